@@ -415,7 +415,7 @@ experiments:
       3: "{follower} Each entry keeps the term in which a leader created it."
       4: "{majority} {commit} {dashed}"
       6: n2 sends a copy of `y=3` to n1, and another copy to n3.
-      7: n2 doesn't know that n3 missed `x=2`. So n2 doesn't send `x=2` again.
+      7: n3 hasn't confirmed `x=2`, but its answer could just be late. To save time, n2 doesn't wait, and sends only the next entry.
     predict: n3's entry 1 is from term 1. With all rules on, does n3 refuse this message?
     is_yes: true
     verdict: With all rules on, n3 refuses this message, because its entry 1 differs from n2's entry 1.
@@ -432,7 +432,7 @@ experiments:
     damage: [read n3]
     damage_stops_at: Linearizable Read
     damage_notes:
-      - "{apply} n2's messages say: “Entry 1 is committed”. n2 means `x=2`. But n3 applies its own entry 1, the dashed `x=1`."
+      - "{apply} n2's messages say: “Entry 1 is committed”. n2 means `x=2`. But n3 believes that its own entry 1 is committed, so it applies `x=1`."
       - "`x` is now 2 on n1 and n2, but 1 on n3. n3 asks n2 only how many entries are committed. Then it answers from its own data."
       - "Before each read, the leader asks the other nodes: “Do you still follow me?”"
       - n2 believes that n3's log is correct. So n2 lets n3 answer.

@@ -628,7 +628,7 @@ class Director:
         start = self.show(facts["start"], about=(node, *who))
         leader = end.row(node)
         term = 1 if leader is None else leader.term or 0
-        return Act(start, end, tuple(Flight("entry", node, name, f"+{facts['counts'][name]}", term) for name in who))
+        return Act(start, end, tuple(Flight("entry", node, name, _amount(facts["counts"][name]), term) for name in who))
 
     def snapshot(self, beat: Beat) -> Act:
         """Show how a leader sends a snapshot to a node."""
@@ -821,9 +821,13 @@ def _short(entry: Entry) -> str:
 
 
 def _label(entries: Sequence[Entry]) -> str:
-    """Return the label of a message: its entries if they fit, or else their number, such as "+3"."""
+    """Return the label of a message: its entries if they fit, or else their number, such as "3 entries"."""
     text = " ".join(map(_short, entries))
-    return text if len(entries) < 2 or (len(entries) == 2 and len(text) <= LONGEST) else f"+{len(entries)}"
+    return text if len(entries) < 2 or (len(entries) == 2 and len(text) <= LONGEST) else _amount(len(entries))
+
+
+def _amount(count: int) -> str:
+    return tr("1 entry") if count == 1 else tr("{count} entries", count=count)
 
 
 def landed(picture: Picture, flight: Flight) -> Picture:

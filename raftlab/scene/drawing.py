@@ -629,7 +629,7 @@ class Painting:
         ]
 
     def _compared(self, row: Row, y: float) -> list[Shape]:
-        """Draw a frame around a node's last entry. An empty log gets a frame at the place of its first entry."""
+        """Draw a frame around a node's last entry. An empty log gets a label instead."""
         index = row.log[-1].index if row.log else 1
         if index not in self.columns or (not row.log and (row.last or row.snapshot)):
             return []
@@ -638,11 +638,9 @@ class Painting:
         frame = Box(key, 1, *edges, 15, "", self.theme.ink, 6)
         if row.log:
             return [frame]
-        size = size_to_fit(EMPTY_LOG, 36, width - 14)
-        return [
-            frame,
-            Text(f"{key} text", 1, x + width / 2, y + size * 0.35, EMPTY_LOG, size, self.theme.ink, "middle"),
-        ]
+        # An empty frame would look like an entry. The words have more room without it.
+        size = size_to_fit(EMPTY_LOG, 36, width if row.time_left else 1.5 * width)
+        return [Text(f"{key} text", 1, x, y + size * 0.35, EMPTY_LOG, size, self.theme.ink)]
 
     def _refusal(self, row: Row, y: float) -> list[Shape]:
         """Draw the answer "no" beside a node, on the side where its messages leave."""
@@ -710,7 +708,8 @@ class Painting:
         cells = [cell for name, cell in self.picture.deleted if name == row.name and cell.index in self.columns]
         if not cells:
             return []
-        if self.gap < 58 and (beside := self._deleted_beside(row, cells, y)):
+        is_tight = self.gap < 58 or row is not self.picture.rows[-1]  # Between two rows, whose entry would it be?
+        if is_tight and (beside := self._deleted_beside(row, cells, y)):
             return beside
         if self.gap < 40:
             return []
@@ -724,7 +723,7 @@ class Painting:
         if self.picture.check and any(it.index == cells[0].index for it in row.log):  # One frame shows the conflict.
             top, full = self.y[row.name] - self.cell_height / 2, self.cell_height + 4 + height
             edges = _inside(self._entry_x(cells[0].index), top, self.places.column - 8, full, -3)
-            found.append(Box(f"{row.name} conflict", 1, *edges, 14, "", self.theme.bad, 7))
+            found.append(Box(f"{row.name} conflict", 1, *edges, 14, "", self.theme.ink, 6))
         # Below an entry that stays, the word would seem to be about that entry.
         x, is_last = self._entry_x(cells[-1].index + 1) + 6, all(it.index <= cells[-1].index for it in row.log)
         if is_last and x + width_of(tr("deleted"), 32) <= self.places.right:

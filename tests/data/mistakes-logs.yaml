@@ -42,14 +42,14 @@
   old: 'if text.lower() not in _NOBODY:'
   new: 'if text not in _NOBODY:'
 - file: raftlab/importers/source.py
-  old: _hidden(found.relative_to(path))
-  new: _hidden(found)
+  old: folders[:] = [it for it in folders if not it.startswith(".")]
+  new: folders[:] = list(folders)
 - file: raftlab/importers/source.py
   old: files = sorted(segments[folder])
   new: files = segments[folder]
 - file: raftlab/importers/etcd/pairing.py
-  old: if fits and in_time and sending.arrival
-  new: if fits and sending.arrival
+  old: fits and in_time and int(term)
+  new: fits and int(term)
 - file: raftlab/importers/etcd/pairing.py
   old: return "MsgAppResp", fact.node, args[4], args[3]
   new: return "MsgAppResp", fact.node, args[4], args[2]
@@ -117,5 +117,5 @@
   old: case.values["restored"] = all(
   new: case.values["restored"] = any(
 - file: raftlab/diagnose/conditions/data.py
-  old: 'new.node in case.nodes and case.is_majority(len(case.nodes))):'
+  old: 'new.node in case.nodes and len(case.nodes) >= case.majority):'
   new: 'new.node in case.nodes):'

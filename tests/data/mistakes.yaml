@@ -169,8 +169,8 @@
   new: return f"{value:.6f}".rstrip("0.")
   why: A watch on `seconds` shows 1 at 10 s, and nothing at 0 s.
 - file: raftlab/session/player.py
-  old: "del self._before[1:]\n        return self.undo()"
-  new: return self.undo()
+  old: del self._before[1:]
+  new: del self._before[2:]
   why: After two actions of the teacher, the story goes back only to the moment before the second one.
 - file: raftlab/session/stepping.py
   old: return cause is not None and cause in group and _same_place(timeline, cause, position)
@@ -201,7 +201,7 @@
   old: event.importance() >= weight
   new: event.importance() > weight
   why: The list of events that is limited to a weight hides the events of exactly this weight.
-- file: raftlab/session/parts.py
+- file: raftlab/session/time_of_day.py
   old: stop = len(timeline) if last is None else parse_position(last, timeline) + 1
   new: stop = len(timeline) if last is None else parse_position(last, timeline)
   why: '`--to 100` leaves out event 100, and `--from 5 --to 5` is refused.'

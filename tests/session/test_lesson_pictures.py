@@ -28,6 +28,7 @@ from raftlab.scene.cells import CellDrawing
 from raftlab.scene.colours import DARK
 from raftlab.scene.drawing import Drawing, Painting
 from raftlab.scene.log_details import with_check
+from raftlab.scene.measure import width_of
 from raftlab.scene.places import WIDE, fitted
 from raftlab.scene.reach import sides
 from raftlab.scene.shapes import SOLID, Box, Circle, Text
@@ -652,9 +653,12 @@ def test_the_caption_and_a_line_explain_a_candidates_timer(name: str, step: int)
     shapes = {it.key: it for it in Drawing(DARK).nodes(scene).still}
 
     assert scene.reason.startswith("A candidate has a timer, too.")
-    log, timer = shapes.get("n3 compared"), shapes["n3 time left"]  # An empty log is between the line and the timer.
+    log, timer = (
+        shapes.get("n3 compared text"),
+        shapes["n3 time left"],
+    )  # An empty log is between the line and the timer.
     assert 0 < (log or timer).x - shapes["n3 way"].points[2] < 60
-    assert log is None or 0 < timer.x - log.x - log.width < 60
+    assert log is None or 0 < timer.x - log.x - width_of(log.text, log.size) < 60
 
 
 def test_before_lesson_4_a_new_leader_comes_with_a_word_about_the_old_leader() -> None:
