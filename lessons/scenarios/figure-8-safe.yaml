@@ -42,6 +42,8 @@ beats:
   - see: entry.can
     say: "(e) s1 commits `y=4`. This also commits `x=2`."
     why: "A majority has an entry of s1's own term. Now no leader can replace `x=2`."
+  - say: "What if no client sends `y=4`?"
+    why: "A real leader doesn't wait for a client. It adds an empty entry when its term begins."
   - {at: 850ms, say: "Leader s1 crashes.", why: "This time, s1 has committed `x=2`."}
   - {at: 900ms, say: "s5 restarts, and the partition ends.", why: "s5 still has `x=3` from term 3. It doesn't know about term 4."}
   - message: [s4, s5]

@@ -472,7 +472,8 @@ class Director:
             return Act(start, end, (higher,))
         text = look_of(request.message, node, sender).flight.text
         sent = Flight("term", node, sender, text, request.message.term, stays=True, is_paired=True)
-        return Act(start, end, (sent, replace(higher, after_ms=ROUND_TRIP_MS, is_paired=True)))
+        text = tr_as("flight", "no: term {term}", term=term)
+        return Act(start, end, (sent, replace(higher, text=text, after_ms=ROUND_TRIP_MS, is_paired=True)))
 
     def transfer(self, beat: Beat) -> Act:
         """Show how a leader asks another node to become the leader."""

@@ -25,6 +25,7 @@ from raftlab.scene.picture import (
 )
 from raftlab.scene.places import GAP, PILL, Places, wide
 from raftlab.scene.reach import share_of
+from raftlab.scene.scene import STAYS_AT
 from raftlab.scene.shapes import DASHED, DOTTED, SOLID, Box, Circle, Path, Shape, Text, between, faded, moved
 from raftlab.scene.story.after_action import off_screen
 from raftlab.scene.story.beat import LETTERS
@@ -44,7 +45,6 @@ _DIM_ENTRY: Final = 0.85
 """A pale node's entries keep this opacity, so that the last row of a hall can read them."""
 _CROWN: Final = (-30, 0, -36, -34, -16, -18, 0, -42, 16, -18, 36, -34, 30, 0, -30, 0)
 _SMALLEST_CROWN: Final = 30
-_TILT: Final = radians(62)
 _CROWN_ROOM: Final = 200
 """Two large nodes need this distance between their middles, so that a crown fits between their rings."""
 _TAGS: Final = {ASK: "request", YES: "vote", NO: "refusal"}
@@ -239,10 +239,18 @@ class Drawing:
         # A follower's request stops near the middle, where its label is far from the answer's label.
         # But if a node's row is in the middle, the label would seem to belong to this node.
         places = [place for place, row in enumerate(picture.rows) if row.name in (flight.source, flight.target)]
-        is_short = flight.is_paired and not flight.after_ms and way[0] >= way[6] and places[-1] - places[0] == 1
+        is_request = flight.is_paired and not flight.after_ms
+        is_short = is_request and way[0] >= way[6] and places[-1] - places[0] == 1
         label, (x, y) = self.flyer(flight), _point(way, flying.progress * (0.6 if is_short else 1))
         if flight.is_paired and way[0] != way[6] and isinstance(box := label[0], Box):
-            x = self.painting(picture).label_x(flight, x, y, box.width / 2)
+            painting, right = self.painting(picture), inf
+            if is_request and way[0] > way[6] and not is_short:
+                # The label goes past its arrow, or it would cover the start of the answer's arrow.
+                is_tight = painting.places.line_x - painting.places.forward_x < 400
+                end = way[7] + copysign(86 if is_tight else _LANE, way[7] - way[1])
+                y += (end - _point(way, STAYS_AT)[1]) * flying.progress / STAYS_AT
+                right = way[0] - 14 - box.width / 2
+            x = min(right, painting.label_x(flight, x, y, box.width / 2))
         return [*trail, *moved(label, x, y)]
 
     def way(self, flight: Flight, picture: Picture) -> tuple[float, ...] | None:
@@ -424,7 +432,16 @@ class Painting:
         """Return a node's radius. A leader or candidate is larger than a follower, if there is room."""
         if row.role == "follower" or self.picture.frames:
             return self.radius
-        return self.radius * (1.0 if self._neighbours(row) else 1.22)
+        return self._neighbour_radius() if self._neighbours(row) else self.radius * 1.22
+
+    def _neighbour_radius(self) -> float:
+        """Return the radius of two neighbours that lead. They shrink a little, if a crown then fits between them."""
+        fitting = (self.row_height - 48) / 2
+        is_tight = any(
+            one.role != "follower" and other.role in ("leader", "old") and place not in self.picture.cuts
+            for place, (one, other) in enumerate(pairwise(self.picture.rows), 1)
+        )
+        return fitting if is_tight and 40 <= fitting < self.radius else self.radius
 
     def _neighbours(self, row: Row, *, above: bool = False) -> bool:
         """Return whether another leader or candidate is close to this node. With `above`, look only upwards."""
@@ -754,19 +771,22 @@ class Painting:
         fill, line = mix(theme.ground, term_colour(cell.term), 0.2), term_line(cell.term, theme)
         style, ink = DASHED, theme.ink
         if cell.was_committed:
-            fill, style, ink = term_colour(cell.term), SOLID, text_on_term(cell.term)
+            fill, line, style, ink = term_colour(cell.term), theme.bad, SOLID, text_on_term(cell.term)
         box = Box(key, 1, *_inside(x, y - height / 2, width, height, 2), 11, fill, line, 4, style)
         band, has_terms = list[Shape](), not (self.picture.without_terms or self.picture.has_ballots)
         if has_terms and height >= _WITH_BAND and self.places.columns <= COLUMNS:
             band = self._band(key, cell.term, x, y - height / 2, 4, ink)
             y, height = y + _BAND / 2 - 2, height - _BAND + 4
         slope = height / 2 - 6
-        strike = Path(f"{key} strike", 1, (x + 6, y + slope, x + width - 6, y - slope), theme.bad, 5)
+        strike = [Path(f"{key} strike", 1, (x + 6, y + slope, x + width - 6, y - slope), theme.bad, 5)]
+        if cell.was_committed:  # On a term's full colour, a red line needs an edge and more width.
+            ends = (x - 2, y + slope + 4, x + width + 2, y - slope - 4)
+            strike = [Path(f"{key} edge", 1, ends, theme.ground, 19), Path(f"{key} strike", 1, ends, theme.bad, 10)]
         shown = replace(cell, text=str(cell.term)) if self.places.columns > COLUMNS else cell
         size = min(36, height * 0.8)
         hole = min(width - 28, width_of(shown.text, size, mono=True) + 8)  # The line stops at the text.
         gap = Box(f"{key} gap", 1, x + (width - hole) / 2, y - slope, hole, 2 * slope, 0, fill)
-        return [box, *band, strike, gap, *self._cell_text(key, shown, x, y, width, ink, size)]
+        return [box, *band, *strike, gap, *self._cell_text(key, shown, x, y, width, ink, size)]
 
     def _faded(self, shapes: list[Shape], part: float) -> list[Shape]:
         """Return the shapes with less opacity. Texts get the main text colour, so that they stay readable."""
@@ -915,27 +935,26 @@ class Painting:
         ]
 
     def _crown_on(self, row: Row, x: float, y: float, radius: float, gap: float) -> Path:
-        """Draw a crown on a node. If one crown has too little room, all crowns get smaller, or all are tilted."""
+        """Draw a crown on a node. If one crown has too little room, all get smaller, or all are at the side."""
         crowned = (it for it in self.picture.rows if it is row or it.role in ("leader", "old"))
         size = min(radius, *map(self._largest_crown, crowned))
         if size >= _SMALLEST_CROWN or size == radius:
             return self._crown(row, x, y - radius - gap + (6 if size < radius else 0), size)
-        return self._crown(row, x + (radius + gap) * sin(_TILT), y - (radius + gap) * cos(_TILT), radius, _TILT)
+        return self._crown(row, x + radius + 42, y - 14, 40)
 
     def _largest_crown(self, row: Row) -> float:
         """Return the size of the largest crown that fits below the ring or the partition line above a node."""
         if not self._neighbours(row, above=True):
             return inf
         is_below_line = self.picture.rows.index(row) in self.picture.cuts
-        room = (self.row_height + GAP) / 2 - 6 if is_below_line else self.row_height - self.radius - 14
-        return (room - self.radius - 10) * 62 / 42  # `_CROWN` is 42 high, and suits a node with the radius 62.
+        radius = self._neighbour_radius()
+        room = (self.row_height + GAP) / 2 - 6 if is_below_line else self.row_height - radius - 14
+        return (room - radius - 10) * 62 / 42  # `_CROWN` is 42 high, and suits a node with the radius 62.
 
-    def _crown(self, row: Row, x: float, y: float, size: float, tilt: float = 0) -> Path:
-        """Draw a crown with its base at (x, y). `size` is the radius of a node that it suits. `tilt` is in radians."""
-        theme, turn = self.theme, complex(cos(tilt), sin(tilt)) * size / 62
-        colour = theme.muted if row.role == "old" else theme.crown
-        corners = (complex(*it) * turn for it in zip(_CROWN[::2], _CROWN[1::2], strict=True))
-        points = tuple(value for it in corners for value in (x + it.real, y + it.imag))
+    def _crown(self, row: Row, x: float, y: float, size: float) -> Path:
+        """Draw a crown with its base at (x, y). `size` is the radius of a node that it suits."""
+        colour = self.theme.muted if row.role == "old" else self.theme.crown
+        points = tuple((y if place % 2 else x) + it * size / 62 for place, it in enumerate(_CROWN))
         return Path(f"{row.name} crown", 1, points, colour, 4, fill=colour)
 
     def _badge(self, row: Row, x: float, y: float, radius: float) -> list[Shape]:

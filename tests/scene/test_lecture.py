@@ -373,6 +373,12 @@ def test_a_deleted_entry_is_filled_if_it_was_committed(number: int, is_committed
     shapes = [it for picture in pictures for it in Drawing(DARK).painting(picture).shapes()]
     boxes = [it for it in shapes if it.key in ("n2 entry 1 1", "n2 deleted 1")]
     assert [it.fill == term_colour(1) for it in boxes] == [is_committed] * 2
+    assert [it.line == DARK.bad for it in boxes] == [is_committed] * 2
+
+
+def test_a_leader_proves_that_it_leads_before_ann_gets_her_answer() -> None:
+    (step,) = steps(scene(9), "read.answer")
+    assert [it.counted for it in scene(9).act(step - 1).end.bars if "follow" in it.label] == [("n1", "n2", "n3")]
 
 
 def test_a_repaired_network_has_no_bar() -> None:
@@ -663,8 +669,8 @@ def test_both_buyers_of_seat_y_have_clear_entries_when_eva_gets_the_seat() -> No
     [
         (7, 4, ["ask n1 n2"]),
         (7, 6, ["ask n4 n3", "ask n4 n5"]),
-        (9, 11, ["ask n2 n5", "no n5 n2"]),
         (9, 12, ["ask n2 n5", "no n5 n2"]),
+        (9, 13, ["ask n2 n5", "no n5 n2"]),
     ],
 )
 def test_the_messages_of_a_check_keep_their_arrows(number: int, step: int, messages: list[str]) -> None:
@@ -742,7 +748,7 @@ def test_the_copies_that_make_a_ticket_safe_are_not_pale() -> None:
 
 def test_anns_ticket_is_not_collected_until_she_asks_for_it() -> None:
     (step,) = steps(scene(9), "entry.more")
-    assert [scene(9).act(it).end.uncollected for it in (step - 1, step, step + 1)] == [(), ("x=Ann",), ()]
+    assert [scene(9).act(it).end.uncollected for it in range(step - 1, step + 3)] == [(), ("x=Ann",), ("x=Ann",), ()]
 
 
 def test_all_nodes_of_etcd_have_heard_of_term_7_when_the_caption_names_it() -> None:

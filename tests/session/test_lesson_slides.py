@@ -162,6 +162,13 @@ def test_two_leaders_wear_the_same_crown(row_height: int, cuts: tuple[int, ...])
     assert [y + distance for y in one[1::2]] == pytest.approx(other[1::2])
 
 
+def test_two_neighbours_among_five_nodes_wear_their_crowns_on_top() -> None:
+    picture = Picture((Row("n1", "old"), Row("n2", "leader"), Row("n3"), Row("n4"), Row("n5")))
+    shapes = {it.key: it for it in Painting(DARK, picture, picture, WIDE).shapes()}
+
+    assert min(shapes["n2 crown"].points[::2]) < shapes["n2 disc"].x < max(shapes["n2 crown"].points[::2])
+
+
 def test_a_crown_below_a_partition_is_between_its_node_and_the_line() -> None:
     picture = Picture((Row("n1", "old"), Row("n2", "leader"), Row("n3"), Row("n4"), Row("n5")), cuts=(1,))
     shapes = {it.key: it for it in Painting(DARK, picture, picture, WIDE).shapes()}

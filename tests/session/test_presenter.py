@@ -881,9 +881,17 @@ def test_the_message_that_makes_a_leader_step_down_stays_in_the_picture() -> Non
 
     assert [(it.source, it.target, it.text) for it in (request, answer)] == [
         ("n1", "n4", "x=7 y=8"),
-        ("n4", "n1", "term 2"),
+        ("n4", "n1", "no: term 2"),
     ]
     assert request.after_ms < answer.after_ms
+
+
+def test_the_label_of_a_refused_request_does_not_cover_the_arrow_of_the_answer() -> None:
+    shapes: dict[str, Any] = {
+        it.key: it for it in Hall(DARK).frame(scenario_at("symmetric-partition", 13).view()).moving
+    }
+
+    assert max(shapes["term n4 n1 way"].points[1::2]) < shapes["term n1 n4"].y - 10
 
 
 @pytest.mark.parametrize(("step", "candidate", "refused"), [(4, "n1", {"n3", "n4"}), (5, "n4", {"n1", "n2"})])
