@@ -6,7 +6,7 @@ tour:
   - In an **election**, a **candidate** adds 1 to its term, and votes for itself. It asks each node for a **vote**. A node that sees a higher term takes this term.
   - A **majority** is more than half of the nodes. A candidate with a majority becomes the **leader**, and gets a crown. The others are its **followers**.
   - A **client** sends **commands**, such as `x=1`, to the leader. Each node stores a command as an **entry** in its **log**, a numbered list.
-  - When a majority has a new entry, the leader **commits** it. Now it must never get lost. Its copies change from dashed to filled. The followers hear of the commit later.
+  - When a majority has a new entry, the leader **commits** it. Now it must never get lost. Its dashed copies become filled, even if the followers don't know of the commit yet.
 words:
   - "Followers **confirm** an entry: “I have it”. To **apply** it means to run its command."
   - Nodes identify an entry only by its term and its **index** (its number). A log is **behind** if its last entry has a lower term. In a tie, the shorter log is behind.
@@ -247,7 +247,7 @@ definitions:
   entry: A node stores each command as an **entry** in its **log**, a numbered list.
   follower: The leader sends copies to the other nodes, its **followers**.
   commit: When a majority has a new entry, the leader **commits** it. From then on, the entry must never get lost.
-  dashed: Committed entries are filled. Followers hear of a commit later.
+  dashed: Filled means committed, even if a follower doesn't know it yet.
   apply: To **apply** a committed entry means to run its command.
   heartbeat: A **heartbeat** is a leader's message without entries.
   step_down: A leader that **steps down** becomes a follower.

@@ -83,6 +83,7 @@ class Home(Page):
             tag(
                 "div.home-start",
                 tag("a.button.main", tr("Start the first lesson"), href="#/learn/why-logs"),
+                tag("a.button.game", tr("Play a game"), href="#/break/game"),
                 tag("p", tag("b", tr("Do you teach Raft?")), lecture_links("a", "a")),
             ),
             tag(
