@@ -246,7 +246,7 @@ class Drawing:
             painting, right = self.painting(picture), inf
             if is_request and way[0] > way[6] and not is_short:
                 # The label goes past its arrow, or it would cover the start of the answer's arrow.
-                is_tight = painting.places.line_x - painting.places.forward_x < 400
+                is_tight = painting.places.line_x - painting.places.forward_x < 400 and not painting.has_pills
                 end = way[7] + copysign(86 if is_tight else _LANE, way[7] - way[1])
                 y += (end - _point(way, STAYS_AT)[1]) * flying.progress / STAYS_AT
                 right = way[0] - 14 - box.width / 2

@@ -123,12 +123,20 @@ class Player:
         return self._is_last and self.at_ms >= self._result_ms()
 
     @property
-    def _action_follows(self) -> bool:
+    def action_follows(self) -> bool:
+        """Return whether the next step repeats an action that `back` has left."""
         return bool(self._ahead) and self._ahead[-1][2] == self.beat
 
     @property
     def _is_last(self) -> bool:
-        return self.beat == len(self.show.beats) - 1 and not self._action_follows
+        return self.beat == len(self.show.beats) - 1 and not self.action_follows
+
+    @property
+    def next_beat(self) -> Beat | None:
+        """Return the beat that follows the current one, or None after the last beat."""
+        if self.action_follows:
+            return self._ahead[-1][1].beats[0]
+        return None if self._is_last else self.show.beats[self.beat + 1]
 
     @property
     def can_undo(self) -> bool:
@@ -237,7 +245,7 @@ class Player:
                 return True
             self.finish()  # Nothing moves in this beat, so its result is already on the screen.
         question = self.show.beats[self.beat].question
-        if question is not None and self._presses <= len(question.options) and not self._action_follows:
+        if question is not None and self._presses <= len(question.options) and not self.action_follows:
             self._presses += 1  # Each press highlights the next option. The last press reveals the answer.
             return True
         if self._is_last:
@@ -246,7 +254,7 @@ class Player:
         return True
 
     def _begin_next(self, *, by_key: bool) -> None:
-        if self._action_follows:
+        if self.action_follows:
             lane, show, beat, command = self._ahead.pop()
             self._before.append((self.lane, self.show, beat, command))
             self.lane, self.show = lane, show

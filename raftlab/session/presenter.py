@@ -21,6 +21,7 @@ from raftlab.language import listed, sentences, tr, tr_as
 from raftlab.scene.hall import PLACES, Key, View
 from raftlab.scene.reach import has_majority, longer_logs, sides
 from raftlab.scene.story.after_action import YOU, waits_for_new_entry
+from raftlab.scene.story.beat import LETTERS
 from raftlab.session.player import Player
 from raftlab.session.real_player import RealPlayer
 
@@ -589,6 +590,20 @@ class Presenter:
         is_last = player.show.is_lecture and player.has_acted and player.beat == len(player.show.beats) - 1
         is_dashed = any(it.state == "waiting" for row in scene.after.rows for it in row.log)
         return is_last and is_dashed and waits_for_new_entry(player.state())
+
+    def upcoming(self) -> tuple[str, str]:
+        """Return the sentence and the reason of the next step, for the teacher. Both are empty if they aren't known."""
+        player = self.player
+        if self._listing or self.shows_rules:
+            return "", ""
+        if self.slide == "lecture":
+            return self.part.title, ""
+        question = None if self.slide or player.action_follows else player.show.beats[player.beat].question
+        if question and not player.scene().is_revealed:
+            return tr("The right answer is {letter}.", letter=LETTERS[question.right]), question.because
+        if beat := player.show.beats[0] if self.slide else player.next_beat:
+            return beat.caption, beat.reason
+        return ("" if player.has_acted else tr("This scene has no more steps.")), ""
 
     def view(self) -> View:
         """Return what the screen shows now."""

@@ -53,6 +53,7 @@ def tag(name: str, /, *children: Child, **attributes: Any) -> Element:
         data_clicker: A held key counts only once. The full-screen mode ends when the reader leaves this page.
         data_copy: A click copies this text.
         data_fullscreen: A click turns the full-screen mode on or off.
+        data_teacher: A click opens the teacher's window, which shows the element with the id "teacher".
         data_restart: A click restarts Python, which stops a long task.
     """
     name, *classes = name.split(".")

@@ -220,6 +220,20 @@ def test_the_saved_notes_give_the_minutes_of_each_scene():
     assert "2. Which node leads?\nPlanned time: 5 min\n" in hall.now["downloads"]["raftlab-notes.txt"]
 
 
+def test_the_teachers_window_shows_the_notes_and_what_comes_next():
+    def teacher():
+        return next((it.text for it in hall.view.walk() if it.attributes.get("id") == "teacher"), "")
+
+    hall = Reader("#/present/lecture?scene=7&step=2")
+    assert not teacher()
+    hall.use("Teacher's window")
+    assert "Nextn1 still thinks that it leads." in teacher()
+    press(hall, "pagedown")
+    assert "NextThe right answer is A." in teacher()
+    press(hall, "o")
+    assert "Reading is easy" in teacher()
+
+
 def test_the_hall_does_not_repair_a_healthy_network():
     hall = Reader("#/present/scenario/leader-crash?step=4")
     press(hall, "x")

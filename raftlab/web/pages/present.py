@@ -23,6 +23,7 @@ from raftlab.session.parts import lecture_parts, lesson_parts, other_parts, sequ
 from raftlab.session.presenter import BACK, BLACK, NEXT, Part, Presenter
 from raftlab.web.elements import Element, button, marked, tag
 from raftlab.web.page import Address, Browser, Page, Problem
+from raftlab.web.prose import prose
 from raftlab.web.sharing import leaving_keys, link_warning, replay_notice
 from raftlab.web.stage import calm, description, picture, placed
 
@@ -73,6 +74,7 @@ class Lecture(Page):
         self._is_embedded = "embed" in address.options
         self.title = self._presenter.part.title
         self._clicks, self._note = 0, ""
+        self._has_teacher = False  # The teacher has opened the second window.
 
     def address(self) -> str | None:
         part, player = self._presenter.part, self._presenter.player
@@ -142,6 +144,33 @@ class Lecture(Page):
         self._browser.downloads["raftlab-notes.txt"] = "\n".join(notes)
         self._click()
 
+    def _open_teacher(self) -> None:
+        self._has_teacher = True
+        self._click()
+
+    def _teacher(self, view: View) -> Element:
+        """Return the content of the teacher's window. `teacher.js` copies it there, and writes the time."""
+        presenter = self._presenter
+        part = next((it for it in self._parts if it.without is presenter.part), presenter.part)
+        plan = ""
+        if part.minutes and not part.is_extra:
+            start = sum(it.minutes for it in self._parts[: self._parts.index(part)])
+            plan = tr("Planned: from minute {start:g} to minute {end:g}", start=start, end=start + part.minutes)
+        now = (view.scene.sentence, view.scene.reason) if view.scene and not view.rules else view.slide or ("", "")
+        now = (tr("The screen is black. Any key brings the picture back."), "") if view.black else now
+        steps = {tr_as("step", "Now"): now, tr_as("step", "Next"): presenter.upcoming()}
+        # In a lecture's notes, each line is a paragraph. A lesson's text is Markdown.
+        notes = prose(part.notes.replace("\n", "\n\n") if part.lecture else part.notes)
+        return tag(
+            "aside", tag("div", tag("h1", presenter.part.title), tag("small", plan)),
+            tag("div.clock", tag("button.button", tr("Restart the clock")), tag("time")),
+            (
+                tag("section", tag("h2", name), tag("b", marked(sentence)), tag("p", marked(reason)))
+                for name, (sentence, reason) in steps.items()
+            ),
+            tag("article", notes, id=f"notes-{part.name}"), id="teacher", hidden=True,
+        )  # fmt: skip
+
     def _draw(self) -> Frame:
         view = self._presenter.view()
         if self._note:
@@ -169,8 +198,9 @@ class Lecture(Page):
         colours = "".join(f"--{name}:{it};" for name, it in asdict(self._hall.theme).items() if it[0] == "#")
         bar, keys = (None, self._leaving_keys(view)) if self._is_embedded else (self._bar(), None)
         return tag(
-            "div.hall", screen, bar, id="hall", style=colours, data_black=view.black, data_clicker=True, data_leave=keys
-        )
+            "div.hall", screen, bar, self._has_teacher and self._teacher(view),
+            id="hall", style=colours, data_black=view.black, data_clicker=True, data_leave=keys,
+        )  # fmt: skip
 
     def _nodes(self, view: View) -> list[Element]:
         """Return a button on each node, if the teacher can choose a node now."""
@@ -219,6 +249,7 @@ class Lecture(Page):
             (button(label, partial(self._click, key)) for label, key in keys.items()),
             button(tr("Dark") if self._hall.theme is LIGHT else tr("Light"), self._change_colours),
             any(part.notes for part in self._parts) and button(tr("Save the notes"), self._save_notes),
+            not self._browser.is_phone and button(tr("Teacher's window"), self._open_teacher, data_teacher=True),
             link and button(tr("Copy the link"), self._confirm_copy, data_copy=self._browser.site + link),
             button(full, self._click, main=True, data_fullscreen=True, data_keys=full_key),
             tag("a.button", tr("Leave"), href=self._back()),

@@ -2,6 +2,7 @@
 import { patch } from "./elements.js";
 import { KINDS, paint } from "./painter.js";
 import { Recording } from "./recording.js";
+import { openTeacher, updateTeacher } from "./teacher.js";
 
 const $ = (selector) => document.querySelector(selector), all = (selector) => [...document.querySelectorAll(selector)];
 const dark = matchMedia("(prefers-color-scheme: dark)"), calm = matchMedia("(prefers-reduced-motion: reduce)");
@@ -130,6 +131,7 @@ function show(answer) {
   if (answer.went && answer.went !== location.hash) history.pushState(SEEN, "", answer.went);
   if (answer.went) scrollTo(0, 0);
   if (answer.title) document.title = answer.title;
+  if (answer.view) updateTeacher();
   // In a lecture, a new title means that a scene has just loaded.
   if (answer.title && $("[data-clicker]")) for (const key of early.splice(0)) if (!onlyMoves(key)) early.push(key);
   if (answer.address && !waiting.some((it) => "open" in it)) history.replaceState(SEEN, "", answer.address);
@@ -227,6 +229,7 @@ addEventListener("click", ({ target, clientX, clientY, detail }) => {
   if (target.matches("button.language")) return changeLanguage(target.lang);
   if (target.closest("[data-restart]")) return start();
   if (target.closest("[data-fullscreen]")) changeFullScreen();
+  if (target.closest("[data-teacher]")) openTeacher();
   if (copied) copy(copied.dataset.copy);
   if (target.maxLength === 1) target.select(); // The next digit replaces the digit in this field.
   // After a mouse click, Enter must confirm the dialog, and not press the clicked button again. A key has `detail` 0.
