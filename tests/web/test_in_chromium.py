@@ -601,6 +601,30 @@ def test_after_the_key_that_adds_a_node_enter_sends_the_membership_change(visit)
         assert page.get_by_role("dialog").count() == dialogs
 
 
+def test_a_new_number_replaces_a_wrong_number_that_was_sent_twice(visit):
+    page = at_step(visit, "quorum-math", "exam-three-crashes")
+    page.get_by_text("step 6 of").wait_for()
+
+    for key in ("1", "Enter", "1", "Enter", "7"):
+        page.keyboard.press(key)
+        page.wait_for_selector("body:not([data-state=busy])")
+
+    assert page.input_value("input[inputmode=numeric]") == "7"
+
+
+def test_a_clicker_works_in_the_teachers_window(visit):
+    page = visit("#/present/lecture?scene=5", reduced_motion="reduce")
+    page.mouse.move(700, 880)
+    with page.expect_popup() as opened:
+        page.get_by_text("Teacher's window").click()
+    now, following = (opened.value.locator("section b").nth(it) for it in (0, 1))
+    sentence = following.inner_text()
+
+    opened.value.keyboard.press("PageDown")
+
+    now.get_by_text(sentence).wait_for()
+
+
 def test_files_that_are_dropped_one_by_one_before_python_open_together(chromium, site):
     logs = sorted((Path(__file__).parent.parent / "data" / "etcd" / "part_leader3-zap").glob("*.log"))
     with chromium.new_page() as page:

@@ -328,6 +328,7 @@ addEventListener("keydown", (event) => {
   const isShortcut = key === "escape" || (target.inputMode === "numeric" && /^[a-z]$/.test(key));
   if (target.matches("input, textarea, select") && !isShortcut) {
     if (key === "enter") act(target, "on-enter", (target.entered = target.value));
+    if (key === "enter" && target.inputMode === "numeric") target.select(); // The next answer replaces this one.
     // A digit after a full field belongs to the next field. Backspace in an empty field deletes the digit before it.
     const digits = [...all("input[maxlength='1']")];
     const step = /^\d$/.test(key) && target.selectionStart === 1 ? 1 : key === "backspace" && !target.value ? -1 : 0;
