@@ -239,7 +239,7 @@ definitions:
   empty_entry: An **empty entry** has no command. A new leader doesn't always know which old entries are committed. When it commits the empty entry, all earlier entries are committed, too. Then its data is up to date.
   term: A **term** is the number of an election. Each node shows its term, and each term has its own colour.
   crown: A crown marks a leader.
-  old_leader: An old leader's crown has no colour. Two leaders are allowed if their terms differ. Alone, the old one can't change the data.
+  old_leader: An old leader's crown has no colour. Two leaders are allowed if their terms differ. Nodes in the higher term refuse the old leader.
   candidate: A **candidate** adds 1 to its term, votes for itself, and asks the other nodes for their votes. To win, it needs 2 votes. Each vote fills a box.
   majority: A **majority** is at least 2 of 3 nodes.
   higher_term: A node that sees a higher term takes this term.
@@ -305,7 +305,7 @@ experiments:
     damage_notes: &two-leaders
       - "{client} {entry} {follower}"
       - *commit
-      - Now n1 can reach n2 again. n1 is a leader, too, and knows nothing about `x=1`.
+      - n1 is a leader, too, and knows nothing about `x=1`. n2 checks only a sender's term, so it listens to both leaders.
       - n1's log was empty, so `x=2` becomes its entry 1.
       - "With one leader in a term, an entry's number and term are enough to recognise it. But term 1 has two leaders. So n2 wrongly tells n1: “I have your entry 1”."
       - n1 trusts n2's answer, and counts 2 copies of `x=2`. That looks like a majority.
@@ -384,7 +384,7 @@ experiments:
     damage_notes:
       - n1 still leads, so it has ignored `x=1`. But n2 follows n3, so it stores the entry.
       - A majority has `x=1`, so n3 commits it. Now this entry must never get lost.
-      - n1 can still reach n2. n1 is a leader, too, and knows nothing about `x=1`.
+      - n1 is a leader, too, and knows nothing about `x=1`. n2 checks only a sender's term, so it listens to both leaders.
       - n1's log was empty, so `x=2` becomes its entry 1.
       - "With one leader in a term, an entry's number and term are enough to recognise it. But term 2 has two leaders. So n2 wrongly tells n1: “I have your entry 1”."
       - n1 trusts n2's answer, and counts 2 copies of `x=2`. That looks like a majority.

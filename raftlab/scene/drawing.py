@@ -608,6 +608,7 @@ class Painting:
             return []
         used = max(sum(cell.index in self.columns for cell in it.log) for it in self.picture.rows)
         x, text = self.places.log_x + used * self.places.column + 8, tr("timer: {time} left", time=row.time_left)
+        x += 36 if used else 0  # The time must not look like a part of the words "empty log".
         if self._has_times_at_nodes():
             x = self.x(row) + self._reach(row) + 48
         size = size_to_fit(text, 40, self.places.right - x, bold=row.runs_out_next)

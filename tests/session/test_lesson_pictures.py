@@ -658,7 +658,7 @@ def test_the_caption_and_a_line_explain_a_candidates_timer(name: str, step: int)
         shapes["n3 time left"],
     )  # An empty log is between the line and the timer.
     assert 0 < (log or timer).x - shapes["n3 way"].points[2] < 60
-    assert log is None or 0 < timer.x - log.x - width_of(log.text, log.size) < 60
+    assert log is None or 30 < timer.x - log.x - width_of(log.text, log.size) < 100
 
 
 def test_before_lesson_4_a_new_leader_comes_with_a_word_about_the_old_leader() -> None:
