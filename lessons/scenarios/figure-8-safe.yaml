@@ -38,12 +38,10 @@ beats:
     check: s1.leads and s3.log_has("x=2") and s1.commit <= 1
   - at: 755ms
     say: "s1 stores `y=4`."
-    why: "s1 leads term 4. So this is an entry of the leader's own term."
+    why: "This entry is from s1's own term 4. An entry without a command would work, too."
   - see: entry.can
     say: "(e) s1 commits `y=4`. This also commits `x=2`."
     why: "A majority has an entry of s1's own term. Now no leader can replace `x=2`."
-  - say: "What if no client sends `y=4`?"
-    why: "A real leader doesn't wait for a client. It adds an empty entry when its term begins."
   - {at: 850ms, say: "Leader s1 crashes.", why: "This time, s1 has committed `x=2`."}
   - {at: 900ms, say: "s5 restarts, and the partition ends.", why: "s5 still has `x=3` from term 3. It doesn't know about term 4."}
   - message: [s4, s5]

@@ -755,12 +755,13 @@ class Painting:
         start = left - 12 - width_of(word, _SMALLEST)
         # A leader's crown reaches into the row above the leader.
         is_near = any(it.role != "follower" and 0 <= self.y[it.name] - y < 170 for it in picture.rows)
-        is_near = is_near and start < places.forward_x + 40
+        free = places.forward_x + 40 if is_near else places.margin
         is_taken = picture.bars or picture.is_asked or picture.arrows() or picture.is_cut(row)
         has_client = any(it and it.node == row.name for it in (picture.client, *picture.waiting))
-        if start < places.margin or is_near or is_taken or has_client:
+        if start < places.margin or left < free or is_taken or has_client:
             return []
-        found: list[Shape] = [Text(f"{row.name} deleted", 1, start, y + 13, word, _SMALLEST, self.theme.bad)]
+        label = Text(f"{row.name} deleted", 1, start, y + 13, word, _SMALLEST, self.theme.bad)
+        found: list[Shape] = [label] if start >= free else []
         for place, cell in enumerate(cells):
             key = f"{row.name} deleted {cell.index}"  # not for people
             found += self._lost(key, cell, left + place * places.column, y, self.cell_height)

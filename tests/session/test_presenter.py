@@ -988,7 +988,9 @@ def test_a_caption_says_that_only_the_crashed_leader_knew_about_a_commit() -> No
     it.player.go(2)
     press(it, "1", "c")
 
-    assert it.player.show.beats[0].reason.endswith("`z=3` is committed, but no running node knows that yet.")
+    assert it.player.show.beats[0].reason.endswith(
+        "We draw `z=3` filled, although no running node knows of its commit."
+    )
 
 
 def test_a_caption_says_why_a_candidate_tries_a_term_that_has_a_leader() -> None:

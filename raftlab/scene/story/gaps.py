@@ -189,7 +189,7 @@ def _explain_unknown_commit(timeline: Timeline, fault: Beat) -> None:
     if others and node.commit_index > max(others) and (entry := node.log.entry(node.commit_index)):
         cluster = timeline.state(fault.position)
         problem = "" if has_majority(cluster) and len(sides(cluster)) == 1 else fault.reason
-        text = tr("{what} is committed, but no running node knows that yet.")
+        text = tr("We draw {what} filled, although no running node knows of its commit.")
         fault.facts["simple_reason"] = fault.reason
         fault.reason = sentences(problem, text.format(what=entry_name(entry)))
 
