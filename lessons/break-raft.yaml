@@ -376,7 +376,7 @@ experiments:
       after: 6
       sentence: Soon all nodes have `x=1`, and n3 commits it.
       why: n1 and n2 both follow n3 now.
-    answer: The higher term tells n1 that it is out of date. So n1 takes term 2, to get the new commands, and steps down. Two leaders in the *same* term could give the nodes different data.
+    answer: n1 takes term 2, to get the new commands, and steps down. If n1 stayed a leader, term 2 would have two leaders. They could give the nodes different data.
     finds: lead-on-in-higher-term
     danger: These leaders can give the nodes different data.
     symptom: A node leads a term that it has never won. A term is the number of an election.
@@ -403,7 +403,7 @@ experiments:
         why: Then n3 crashed. No other node got this entry.
       - moves: [restart n3, elect n2]
         sentence: n3 restarts, and n2 becomes the leader of term 2.
-        why: n1's vote was enough for n2. n3 still has `x=1`, but n2's log is empty.
+        why: n1 votes for n2, because both lack `x=1`. An entry on only one node can get lost.
     moves: [cut n3, write n2, heal all, write n2 y=3]
     purposes:
       cut n3: "{crown} The next step cuts off n3, so that n3 misses the next command."
@@ -432,7 +432,7 @@ experiments:
     damage: [read n3]
     damage_stops_at: Linearizable Read
     damage_notes:
-      - "{apply} n2's messages say: “Entry 1 is committed”. n2 means `x=2`. But n3 believes that its own entry 1 is committed, so it applies `x=1`."
+      - "{apply} n2's messages say: “Entry 1 is committed”. n2 means `x=2`. But n3 takes its own entry 1, and applies `x=1`."
       - "`x` is now 2 on n1 and n2, but 1 on n3. n3 asks n2 only how many entries are committed. Then it answers from its own data."
       - "Before each read, the leader asks the other nodes: “Do you still follow me?”"
       - n2 believes that n3's log is correct. So n2 lets n3 answer.

@@ -10,6 +10,7 @@ from raftlab.web.page import Browser
 from raftlab.web.pages.room import RoomPage
 from tests.session.test_room import game_with, go_on, press
 from tests.tui.screens import SMALL, showing, words_on
+from tests.web.reader import Reader
 
 
 def watched(room: Room, last_words: str) -> list[tuple[str, str]]:
@@ -76,6 +77,15 @@ def test_the_label_of_a_restarted_node_does_not_say_that_the_node_remembers_its_
 def test_the_questions_about_a_vote_have_the_same_form_and_other_answers_differ() -> None:
     assert all(it.predict.endswith("does n2 vote for n3?") for it in content().experiments[:3])
     assert sum(it.is_yes for it in content().experiments[3:]) == 2
+
+
+def test_the_site_says_how_many_steps_an_experiment_has_left() -> None:
+    reader = Reader("#/break/game")
+    reader.use("Two candidates")
+    assert "Steps left: 4" in reader.view.text
+
+    reader.use("Cut off only")
+    assert "Steps left: 3" in reader.view.text
 
 
 def test_the_site_marks_the_button_that_leaves_a_result() -> None:

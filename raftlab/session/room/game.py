@@ -375,7 +375,8 @@ class Game:
         buttons += [self._hint_button(), back]
         note = (experiment is _OWN and self._new_words()) or panel.note
         note = "" if panel.news or self._news else self._with_definitions(note, experiment)
-        return replace(panel, buttons=buttons, hint=self._news, note=note, player=player)
+        steps = 0 if self.run.broken else len(left or ())
+        return replace(panel, buttons=buttons, hint=self._news, note=note, player=player, steps_left=steps)
 
     def _new_words(self) -> str:
         """Return a note that defines up to two new words of the caption. A definition has its word in bold."""
