@@ -34,6 +34,7 @@ from raftlab.diagnose.ending import (
     SAME_TERM,
     SENTENCES,
     SPLIT,
+    down_when_forced_out,
     has_left,
     leader_changes_in_shutdown,
     leaders_of_one_term,
@@ -54,6 +55,7 @@ if TYPE_CHECKING:
     from collections.abc import Collection, Sequence
 
     from raftlab.core.invariants import Broken
+    from raftlab.diagnose.playbook import Sentences
     from raftlab.trace import Timeline
 
 MOST_STEPS: Final = 4
@@ -184,7 +186,8 @@ def diagnose(
         headline = fill(kinds()[cases[-1].kind].together, {**cases[-1].values, "nodes": "…"})
         outcome = outcomes[cases[-1]]
         ends = "back" in cases[-1].marks, outcome.works_again, outcome.state is State.NO_SIGN_OF_AN_END
-        alike.setdefault((headline, *ends) if headline else key, []).append(cases)
+        is_alone = not headline or "other_error" in cases[-1].marks
+        alike.setdefault(key if is_alone else (headline, *ends), []).append(cases)
     findings = tuple(writer.with_changes(writer.joined(groups), groups[0][-1]) for groups in alike.values())
     findings = tuple(map(writer.with_lost_majority, findings))
     if timeline.header.has_unreliable_times:
@@ -202,7 +205,7 @@ def diagnose(
         can_test = history.is_etcd and writes == _WRITES_UNKNOWN and not endangers_data
         return Diagnosis(
             False, findings[0].headline, findings, sentences(*remarks, cut), writer.surely_missing(),
-            ending=sentences(state, writer.other_trouble(findings), writes),
+            ending=sentences(state, writer.new_id_notes(state), writer.other_trouble(findings), writes),
             cannot_write=writer.ending["too_few"] or writer.has_alarm(), endangers_data=endangers_data,
             write_test=_WRITE_TEST if can_test else "",
         )  # fmt: skip
@@ -302,6 +305,11 @@ def _earlier_restarts(cases: list[Case]) -> str:
     return fill(tr("{nodes} restarted shortly before the files show <nodes:its|their> trouble."), {"nodes": nodes})
 
 
+def _headline(choices: Sentences, values: dict[str, Any]) -> str:
+    """Return a headline without the backslashes that JSON puts before quotes. A step quotes the line exactly."""
+    return fill(choices, values).replace('\\"', '"')
+
+
 def _times(count: int) -> str:
     return tr_count("once", "{count:,} times", count) if count else ""
 
@@ -340,7 +348,7 @@ class _Writer:
         lasts = [cases[-1] for cases in groups]
         effect = sentences(effect, _earlier_restarts(lasts), self._writes_stop(lasts), self._how_all_ended(lasts))
         return replace(
-            first, headline=fill(kinds()[first.kind].together, values), effect=effect,
+            first, headline=_headline(kinds()[first.kind].together, values), effect=effect,
             nodes=tuple(nodes), from_us=min(it.from_us for it in found), to_us=max(it.to_us for it in found),
             steps=tuple(steps[:MOST_STEPS]), main=steps[0].event, last_when=steps[-1].when,
             do_first=for_all_nodes(first, nodes, groups[0][-1].node), named_times=(), leaderless_us=(),
@@ -390,7 +398,7 @@ class _Writer:
         last = case if case in ended else cases[-1]
         effect = sentences(effect, self._writes_stop([case]), self._how_it_ended(last))
         return Finding(
-            case.kind, fill(kind.headline, values), effect, tuple(case.nodes), case.start_us, case.end_us,
+            case.kind, _headline(kind.headline, values), effect, tuple(case.nodes), case.start_us, case.end_us,
             tuple(ranked), next((it.event for it in ranked), case.first.position),
             self.adviser.actions(case, values), can_be_earlier="unseen" in case.values or case.kind == "paused-voter",
             named_times=named_times, leaderless_us=leaderless_us, last_when=self._last_when(case, values, ranked),
@@ -409,6 +417,9 @@ class _Writer:
         """Return sentences that say if the trouble of one case has ended."""
         if "back" in case.marks:
             return ""  # A step or the effect already says it.
+        if other := case.marks.get("other_error"):
+            text = tr("At {time}, a later start of {node} fails with another error.")
+            return fill(text, {"time": self._time(other.at_us), "node": other.node})
         return self._proven_end([case]) if self.outcomes[case].works_again else self._how_all_ended([case])
 
     def _how_all_ended(self, cases: list[Case]) -> str:
@@ -650,9 +661,8 @@ class _Writer:
         forced = history.last("forced-new-cluster", leader) if leader and not history.shutdown else None
         if not forced or history.voters(leader) != [leader]:
             return []
-        return sorted(
-            it for it in stopped_by_removal(history) if history.first("removed-still-running", it, forced.at_us)
-        )
+        told = [it for it in stopped_by_removal(history) if history.first("removed-still-running", it, forced.at_us)]
+        return sorted({*told, *down_when_forced_out(history)}) if told else []
 
     def _seems_over(self) -> bool:
         """Return whether all voters follow one leader at the end, and the files show the end of each trouble."""
@@ -672,7 +682,8 @@ class _Writer:
             return "", ""
         ending, writes = self.ending, ""
         if ending["enough"] and any(it.kind in _FORCED_OUT for it in findings):
-            ending = ending | {"down": sorted({*ending["down"], *stopped_by_removal(self.history)})}
+            down = {*ending["down"], *stopped_by_removal(self.history), *down_when_forced_out(self.history)}
+            ending = ending | {"down": sorted(down)}
         if ending["enough"] and self.has_alarm():
             writes = tr("Nobody can write, because an alarm is on.")
         elif self.lacks_old_data():
@@ -691,6 +702,13 @@ class _Writer:
         state = sentences(*dict.fromkeys((fill(SENTENCES, ending), fill(SPLIT, ending))))
         changes = leader_changes_in_shutdown(self.history)
         return sentences(state, fill(LAST_LEADER, ending | {"is_first": not state, "changes": changes})), writes
+
+    def new_id_notes(self, text: str) -> str:
+        """Return a sentence for each name such as "n1+" in the text, with the file of this node."""
+        note = tr("{node} is the node in {file}: it has the name {name}, but another ID.")
+        names = dict.fromkeys(re.findall(r"(?a)[\w.-]+\++", text))
+        files = {it: PurePath(self.history.file_of(self.history.last("line", it))).name for it in names}
+        return sentences(*(fill(note, {"node": it, "file": files[it], "name": original_name(it)}) for it in names))
 
     def other_trouble(self, findings: Sequence[Finding]) -> str:
         """Return a sentence with all voters whose trouble goes on, if the main finding and the ending hide one."""

@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING, Final
 from raftlab.diagnose.case import Case
 from raftlab.diagnose.changes import version_change
 from raftlab.diagnose.conditions import CONDITIONS
-from raftlab.diagnose.history import EVER, OLD_NEWS, UNNAMED
+from raftlab.diagnose.history import EVER, MOMENT, OLD_NEWS, UNNAMED
 from raftlab.diagnose.playbook import Kind, kinds
 from raftlab.diagnose.signs import SECOND, Sign
 
@@ -84,6 +84,7 @@ def find_cases(history: ClusterHistory) -> list[Case]:
     found = [it for it in found if not _answers_soon(it, answers) and not _ends_for_a_restore(it)]
     stalls = [it for it in found if it.kind in (*_PAUSES, "slow-disk")]
     found = _urgent_first(_joined([it for it in found if not _add_to_stalls(it, stalls)]))
+    found = _last_failed_start_first(found)
     stops = Counter(it.node for it in found if it.kind == "stopped")
     return found[:1] + [it for it in found[1:] if not _is_part_of(found[0], it, stops[it.node])]
 
@@ -185,6 +186,26 @@ def _urgent_first(cases: list[Case]) -> list[Case]:
         return _is_minor(case), max([places[case], *behind])
 
     return sorted(cases, key=place)
+
+
+def _last_failed_start_first(cases: list[Case]) -> list[Case]:
+    """If a node that stays down has failed with different errors, move its last error in front of the earlier ones.
+
+    Each earlier case gets the mark "other_error".
+    """
+    failed = [it for it in cases if it.node == it.last.node and it.last.values.get("fatal") and "back" not in it.marks]
+    lasts = {it.node: it for it in sorted(failed, key=lambda it: it.last.position)}
+    ordered: list[Case] = []
+    for case in cases:
+        last = lasts.get(case.node, case) if case in failed else case
+        each = kinds()[case.kind].each
+        if (last.kind, last.values.get(each)) != (case.kind, case.values.get(each)):
+            # One process can log several fatal errors, but only in the same moment.
+            later = (it for it in last.signs if it.at_us > case.last.at_us + MOMENT and it.values.get("fatal"))
+            if case.mark("other_error", next(later, None)):
+                ordered.append(last)
+        ordered.append(case)
+    return list(dict.fromkeys(ordered))
 
 
 def _is_minor(case: Case) -> bool:

@@ -61,7 +61,10 @@ COPY_COUNTS: Final = tr(
 )
 SAME_TERM: Final = (
     tr("{?many}{leaders} all led term {term}. Term numbers restart in a new cluster, and after a restore."),
-    tr("{?restored}{first} and {second} both led term {term}, because term numbers restart after a restore."),
+    tr(
+        "{?restored}{first} led term {term} before {second} started from a restored snapshot. "
+        "The restore restarted the term numbers, and then {second} led a new term {term}."
+    ),
     tr("{first} and {second} both led term {term}, but in different clusters. Each cluster counts its own terms."),
 )
 
@@ -183,6 +186,17 @@ def stopped_by_removal(history: ClusterHistory) -> list[str]:
     """Return the nodes that stopped because another node told them that they were removed, and that stay down."""
     told = (it for node in history.files if (it := history.last("removed-still-running", node)))
     return [it.node for it in told if not history.first("started", history.heir(it.node), it.at_us)]
+
+
+def down_when_forced_out(history: ClusterHistory) -> list[str]:
+    """Return the voters that were down when `--force-new-cluster` removed them, and that stay down."""
+    gone, found = history.gone(), set()
+    for forced in history.all("forced-new-cluster"):
+        for node in gone.intersection(history.voters(forced.node, forced.at_us - 1)):
+            down = history.period("down", node, forced.at_us)
+            if down and "back" not in down.marks and history.heir(node) == node:
+                found.add(node)
+    return sorted(found)
 
 
 def _is_cut(history: ClusterHistory, follows: Sign) -> bool:

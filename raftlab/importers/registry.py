@@ -285,11 +285,13 @@ def _read_cluster(parts: Sequence[tuple[Source, Part]], progress: Progress | Non
 def _check_one_cluster(names: Names) -> None:
     """Raise an error if the files come from several clusters. Together, they could show two leaders in one term.
 
-    But accept all files if one of them has two cluster ids. This can happen after a node is reinstalled.
+    Two cluster ids count as one cluster if a file has both. This can happen after a node is reinstalled.
     """
-    clusters = names.clusters
-    files = [file for found in clusters.values() for file in found]
-    if len(clusters) < 2 or len(set(files)) < len(files):
+    clusters: dict[str, list[str]] = {}
+    for cluster, files in names.clusters.items():
+        linked = [it for it in clusters if set(clusters[it]).intersection(files)]
+        clusters[cluster] = list(dict.fromkeys([*(file for it in linked for file in clusters.pop(it)), *files]))
+    if len(clusters) < 2:
         return
     told = "; ".join(
         tr("cluster {cluster}: {found}", cluster=cluster, found=", ".join(found)) for cluster, found in clusters.items()
@@ -302,6 +304,6 @@ def _check_one_cluster(names: Names) -> None:
             count=len(clusters),
             told=told,
         ),
-        file=files[0],
+        file=next(iter(clusters.values()))[0],
         clusters=clusters,
     )

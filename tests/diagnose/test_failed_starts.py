@@ -7,10 +7,11 @@ from pathlib import Path
 
 import pytest
 
+from raftlab.core.errors import SeveralClustersError
 from raftlab.diagnose import as_text
 from raftlab.diagnose.answer import history_of
 from raftlab.session import open_traces
-from tests.diagnose.test_outages import diagnosed
+from tests.diagnose.test_outages import OUTAGES, diagnosed
 
 
 def zap(second: int, level: str, msg: str, **fields: object) -> str:
@@ -57,3 +58,17 @@ def test_the_advice_is_about_the_directory_in_the_error(tmp_path: Path) -> None:
     assert "namei -l /dev/null/etcd" in text
     assert "n1 used `/old` before" in text
     assert "belong to the user" not in text
+
+
+def test_the_last_failed_start_leads_and_an_earlier_error_is_not_called_unended() -> None:
+    last, earlier, *_ = diagnosed(OUTAGES / "flags-35").findings
+
+    assert [it.line for it in last.steps] == [20, 30]
+    assert earlier.effect.endswith("At 07:24:08, a later start of n4 fails with another error.")
+
+
+def test_a_file_with_two_cluster_ids_does_not_hide_a_third_cluster() -> None:
+    with pytest.raises(SeveralClustersError) as caught:
+        open_traces([str(OUTAGES / "flags-35"), str(OUTAGES / "disk-35")])
+
+    assert [len(it) for it in caught.value.clusters.values()] == [2, 3]

@@ -304,3 +304,13 @@ def test_a_node_gets_the_name_of_its_host_if_other_nodes_have_such_names(tmp_pat
 
     assert timeline.event(timeline.postings("BecameCandidate")[0]).node == "host-1"
     assert history_of(timeline).all("unreachable")[0].peer == "host-1"
+
+
+def test_a_node_that_was_down_before_a_forced_start_still_counts_as_down(tmp_path: Path) -> None:
+    outage = "healthy; 8 b stops; 10 a stops; 11 a forces; 11 a starts 2; 11.05 a removes b; 11.05 a removes c"
+    write_logs(f"{outage}; 11.05 a voters 10; 11.1 c is-out; 12 a leads 3; 30 a connects e", tmp_path / "logs")
+
+    found = diagnose(open_traces([str(tmp_path / "logs")]).timeline)
+
+    assert "b and c are down" in found.ending
+    assert "Keep the data of b and c" in found.findings[0].do_first[0].text

@@ -1749,3 +1749,15 @@ def test_the_box_for_the_first_advice_has_only_one_step():
 
     assert box.startswith("1. Do this first")
     assert "2." not in box
+
+
+def test_the_card_has_room_for_the_error_of_a_long_line():
+    reader = outage("tls-35")
+
+    reader.use("gets an answer without TLS")
+
+    assert '"failed to reach the peer URL", … "error":' in texts(reader, "blockquote")[0]
+
+
+def test_the_chain_of_causes_in_why_has_a_heading():
+    assert "This is the chain of causes" in outage("oneway-35").view.text

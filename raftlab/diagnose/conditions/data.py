@@ -195,6 +195,7 @@ def name_all_who_stop(case: Case) -> bool:
         case.mark("rival", rival_of(case.history, case.node, case.start_us))
     case.values["refusals"] = refusals = _refusals_of_old_data(case)
     case.values["gone"] = sorted({*gone, *(it.node for it in refusals)})
+    case.values["old_nodes"] = sorted({*case.values["gone"], *voters} - {case.node})
     case.mark("told", case.marks.get("told") or next(iter(refusals), None))
     case.values["also_told"] = sorted({it.node for it in told} - {it.node for it in told[:1]})
     leads = old_side_leader(case.history, case.node)

@@ -89,7 +89,7 @@ signs:
     - '^fatal: …(?P<error>range (failed to|cannot) find rev\w*|failed to find a bucket|bucket \S+ does not exist)'
     - '^fatal: …(?P<error>(failed to|cannot) unmarshal[\w. ]*|unmarshal[\w ]* should never fail)'
     - '^fatal: …(?P<error>failed to update; member unknown|attributes of unknown member|conflict with committed entry)'
-  not-added: ['^fatal: (?!.*Name: )…error validating peerURLs…Name:…RemovedMemberIDs']  # An added node has no name yet.
+  not-added: ['^fatal: (?!.*Name: )…error validating peerURLs…Name:…RemovedMemberIDs(…(?P<error>member count is unequal|no match found for existing member|unmatched member))?']  # An added node has no name yet.
   peer-url-mismatch:
     - '^fatal: …(?P<error>no match found for existing member) \(\w+, \[(?P<stored_url>\S+)\]\)(?!.*(failed to resolve|len\())'
     - '^fatal: …(?P<error>(?P<unequal>member count is unequal)|(?P<unmatched>no match found for existing member|unmatched member)(?!.*failed to resolve))'
@@ -465,7 +465,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
   forced-new-cluster:
     - text: "{?several_forced}Stop the clients, and keep the data of all nodes. Remove `--force-new-cluster` on all nodes."
       reason: "Each cluster can have keys that the other clusters don't have."
-    - text: "{?only_one}{?gone}Keep the data of {gone}, although etcd tells you to delete this data. Stop the clients until you have finished the repair."
+    - text: "{?only_one}{?gone}Keep the data of {old_nodes}, even if etcd tells you to delete this data. Stop the clients until you have finished the repair."
       reason: "This data can contain changes that {node} doesn't have."
     - text: "{?only_one}{?all_gone}Remove `--force-new-cluster` from {node}'s flags."
       reason: With this flag, the node removes all other nodes from its cluster at each restart.
@@ -623,7 +623,8 @@ advice:  # A list inside a list is a group of actions that several kinds share.
   wrong-flags:
     - {text: "{?back}Check whether {node} is healthy now. If it is, skip the next steps.", command: etcdctl endpoint health --cluster}
     - text: "The variable `{variable}` and a flag both give the same setting. Remove the variable or the flag."
-    - text: "Correct the setting that the error describes, and start {node}."
+    - text: "{?other_error}If this error returns, correct the setting that it describes."
+    - text: "{?!other_error}Correct the setting that the error describes, and start {node}."
       reason: The setting can also come from an environment variable that begins with `ETCD_`. Don't delete any data.
   not-added:
     - text: "Remove each broken node from the cluster. If the cluster still lists {node}, remove it too. Then add {node}."
@@ -746,7 +747,8 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: Check whether your team planned these restarts. Planned restarts need no repair.
       reason: "If nobody planned them, find out who sent the signals: a person, an automatic update, or a liveness probe."
   not-listening:
-    - text: "{?new_address}If you didn't want to change {node}'s address, put {old_address} back into its `--listen-peer-urls`. Then restart {node}."
+    - text: "{?listens}Other nodes connect to {old_address}. Put this address into {node}'s `--listen-peer-urls`. Then restart {node}."
+    - text: "{?has_moved}If you didn't want to change {node}'s address, put {old_address} back into its `--listen-peer-urls`. Then restart {node}."
     - text: "{?too_few}{?new_address}The cluster needs a leader. Start the nodes that are down. Each node must listen at the peer URL that the cluster has stored for it."
       starts: [voters]
     - text: "{?new_address}If {node} must keep listening at {new_address}, give the cluster {node}'s new peer URL."

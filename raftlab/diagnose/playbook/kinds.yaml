@@ -528,6 +528,7 @@ not-added:
   steps:
     first: "{node} starts without data. The cluster expects no new node, so {node} stops."
     refusal: "{refusal} refuses to add a node, because the cluster could lose its majority."
+    last: "{?retry}{node} tries again, and stops with this error: `{last.error}`."
     stop: *stops
     back: *works
 peer-url-mismatch:
@@ -724,12 +725,12 @@ majority-lost:
     - "From {time} on, nobody could write for at least {length}.{?back}"
     - "From {time} on, nobody can write."
   steps:
-    first: ["{?unseen}{node} stopped at this time or earlier. Too few nodes are running.", "{?first.is_signal}{node} starts to shut down. Without it, too few nodes are running.", "{node} stops. Now too few nodes are running."]
-    stop: ["{?stop.unseen}{stop} stopped at this time or earlier.", *begins, "{stop} stops."]
+    first: ["{?unseen}{node} stopped at this time or earlier. Too few nodes are running.", "{?first.is_signal}{node} starts to shut down. Without it, too few nodes are running.", "{?first.is_crash}{first.witness} loses contact with {node}, which has probably crashed. Now too few nodes are running.", "{?first.is_crash}{node} crashes. Now too few nodes are running.", "{node} stops. Now too few nodes are running."]
+    stop: ["{?stop.unseen}{stop} stopped at this time or earlier.", *begins, &lost "{?stop.seen}{?stop.is_crash}{stop.witness} loses contact with {stop}, which has probably crashed.", &crashes "{?stop.seen}{?stop.is_crash}{stop} crashes.", "{stop} stops."]
     removed: "Somebody removes {removed} from the cluster."
     alone: "{alone} finds no majority."
     back: "{back} restarts."
-    last_node: ["{?last_node.unseen}{last_node} stopped at this time or earlier.", "{?last_node.is_signal}{last_node} starts to shut down.", "{last_node} stops."]
+    last_node: ["{?last_node.unseen}{last_node} stopped at this time or earlier.", "{?last_node.is_signal}{last_node} starts to shut down.", "{?last_node.is_crash}{last_node.witness} loses contact with {last_node}, which has probably crashed.", "{?last_node.is_crash}{last_node} crashes.", "{last_node} stops."]
 needed-voter-removed:
   sign: removed
   when: [removal_costs_the_majority]
@@ -738,7 +739,7 @@ needed-voter-removed:
   effect: ["From {time} on, nobody could write for at least {length}.{?back}", "From {time} on, nobody can write."]
   steps:
     first: "{node} is no longer a voter. Now too few voters are running."
-    stop: [*begins, "{stop} stops."]
+    stop: [*begins, *lost, *crashes, "{stop} stops."]
     gave_up: "{gave_up} can't reach a majority, and steps down."
     back: "{back} restarts."
 slow-disk:
@@ -820,11 +821,11 @@ not-listening:
   when: [should_answer, peer_runs, find_new_listen_address]
   unless: [node]
   headline: ["{node} listened at {new_address}, but other nodes looked for it at {old_address}.", "{node} was running, but its address refused connections."]
-  together: ["{?new_address}{nodes} changed their `--listen-peer-urls`, but other nodes looked for them at the earlier addresses.", "{nodes} were running, but their addresses refused connections."]
+  together: ["{?has_moved}{nodes} changed their `--listen-peer-urls`, but other nodes looked for them at the earlier addresses.", "{nodes} were running, but their addresses refused connections."]
   effect:
     - "{?connected}{others} could not open a connection to {node}. But {node} opened a connection itself, so some messages could still pass."
     - "{others} could not connect to {node}."
-  steps: {first: *no-connection, runs: "{node} writes to its log file, so it is running.", connected: "{connected} has a connection with {node}, so {node} is running.", stop: *stops}
+  steps: {first: *no-connection, listens: "{node} listens for other nodes at {new_address}.", runs: "{node} writes to its log file, so it is running.", connected: "{connected} has a connection with {node}, so {node} is running.", stop: *stops}
 crashed:
   sign: down
   each: sign

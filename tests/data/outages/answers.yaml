@@ -35,7 +35,7 @@ dead-35:
 disc-35:
 - n1 could not use the discovery service.
 - n1 could not find `_etcd-server-ssl._tcp.example.invalid` in DNS.
-- 'n1 could not start because of a setting: `multiple discovery or bootstrap flags are set. Choose one of \"initial-cluster\", \"discovery\" or \"discovery-srv\"`.'
+- 'n1 could not start because of a setting: `multiple discovery or bootstrap flags are set. Choose one of "initial-cluster", "discovery" or "discovery-srv"`.'
 disk-35:
 - n1's disk was too slow, so n2 replaced it as the leader.
 - n2's disk was too slow, so n1 replaced it as the leader.
@@ -52,10 +52,10 @@ exp-35:
 flag-34:
 - 'n3 could not start because of a setting: `--election-timeout[100ms] should be at least as 5 times as --heartbeat-interval[100ms]`.'
 flags-35:
-- 'n4 could not start because of a setting: `couldn''t find local name \"n4\" in the initial cluster configuration`.'
 - 'n4 could not join: nobody had added it as a new node with `etcdctl member add`.'
+- 'n4 could not start because of a setting: `couldn''t find local name "n4" in the initial cluster configuration`.'
 - 'An attempt to start n1 failed: another process was using 10.99.0.1:2380.'
-- 'n1 could not start because of a setting: `couldn''t find local name \"nX\" in the initial cluster configuration`.'
+- 'n1 could not start because of a setting: `couldn''t find local name "nX" in the initial cluster configuration`.'
 - 'n1 could not start because of a setting: `expected IP in URL for binding (http://node1.invalid:2380)`.'
 - 'n1 could not start because of a setting: `--election-timeout[1000ms] should be at least as 5 times as --heartbeat-interval[1000ms]`.'
 - 'n1 could not start because of a setting: `conflicting environment variable is shadowed by corresponding command-line flag`.'
@@ -95,7 +95,7 @@ newips-35:
 - n1, n2 and n3 started with addresses that the cluster didn't know.
 - All 3 nodes ended suddenly. raftlab can't tell why.
 nodial-35:
-- n3 was running, but its address refused connections.
+- n3 listened at http://10.99.0.3:2390, but other nodes looked for it at 10.99.0.3:2380.
 - n1 ended suddenly. raftlab can't tell why.
 nofile-34:
 - Leader n1 ran out of open files, and n3 replaced it.

@@ -56,6 +56,8 @@ from raftlab.web.stage import Stage, caption
 _ROWS: Final = 40
 """The event list is divided into blocks of this many rows. It shows three blocks around the current event."""
 _LONGEST_LINE: Final = 4000
+_CARD_CHARACTERS: Final = 160
+_BEFORE_ERROR: Final = re.compile(r"""(… "msg":"(?:\\.|[^"\\])*",).+?,("error":"(?:\\.|[^"\\])*)""")
 _NAMED_LINES: Final = 5
 _TWO_COLUMNS_PX: Final = 1200
 _WENT_ON: Final = {
@@ -442,6 +444,9 @@ class Stepper:
         # The card has room for only 4 lines. So it leaves out the fields before the message of a line in JSON.
         start = text.find('"msg":') if element.startswith("blockquote") else 0
         words = f"… {text[start:]}" if start > 0 else text
+        # If the error of a long line still doesn't fit, the card also leaves out the fields before this error.
+        if start > 0 and (found := _BEFORE_ERROR.match(words)) and found.end() > _CARD_CHARACTERS:
+            words = f"{found[1]} … {words[found.start(2) :]}"
         raw = tag(element, tag("b", self._place(file, line)), " ", words, tabindex=0)
         nodes = self._now.cluster.nodes.values() if self._quote and element.startswith("blockquote") else ()
         named = (it for it in nodes if it.id != it.name and it.id in re.findall(r"[0-9a-f]{8,}", words))
@@ -482,7 +487,8 @@ class Stepper:
 
     def _why(self) -> Child:
         if self._is_named_by_step:  # The current event doesn't match the step, so its causes would mislead.
-            return self._list(self._row(self.proofs[it], self.seek, step=it) for it in self.findings()[0].steps)
+            proof = (self._row(self.proofs[it], self.seek, step=it) for it in self.findings()[0].steps)
+            return self._list(tag("p.muted", tr("These are the steps of the diagnosis:")), proof)
         explained, here = self._explained, self.lane.position
         effects = [self._row(it, self._visit) for it in explained.effects]
         causes = explained.causes
@@ -505,6 +511,8 @@ class Stepper:
             remark = tr("The diagnosis for this time: {headline}", headline=screen_text(ongoing.headline))
         elif remark and isinstance(self.lane.timeline.event(next(iter(causes))), CommandGiven):
             remark = False
+        if len(causes) > 1:
+            remark = tr("This is the chain of causes, with the oldest event first:")
         rows = self._list(
             remark and tag("p.muted", marked(remark)),
             (self._row(position, self._visit, words) for position, words in causes.items()),
