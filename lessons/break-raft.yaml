@@ -247,7 +247,7 @@ definitions:
   entry: A node stores each command as an **entry** in its **log**, a numbered list.
   follower: The leader sends copies to the other nodes, its **followers**.
   commit: When a majority has a new entry, the leader **commits** it. From then on, the entry must never get lost.
-  dashed: Filled means committed, even if a follower doesn't know it yet.
+  dashed: The picture shows an entry dashed until it is committed.
   apply: To **apply** a committed entry means to run its command.
   heartbeat: A **heartbeat** is a leader's message without entries.
   step_down: A leader that **steps down** becomes a follower.
@@ -263,7 +263,7 @@ experiments:
       elect n1: "{term} Only a **leader** takes commands. So the nodes first elect one."
       cut n3: "{crown} {higher_term} The next step cuts off n3, so that n3 misses the command."
       write n1: "{client} A client will now send the command `x=1`. It means “set `x` to 1”."
-      cut n1: "{commit} {dashed} The next step reconnects n3 and cuts off n1, so only n2 can answer n3."
+      cut n1: "{commit} {dashed} So far, only n1 knows of this commit. The next step reconnects n3 and cuts off n1."
       elect n3: With all rules on, n2 refuses to vote, because n3 lacks `x=1`. We say that n3's log is **behind**.
     asides:
       1: &election "{candidate} {majority}"

@@ -274,7 +274,10 @@ class LessonControls:
     def _rest(self) -> None:
         """Show a still picture. A step's text describes its start, so say if the picture shows a later moment."""
         if self.play.verdict is not None and self.play.step.goal is not None:
-            self.show.show_last_picture(tr("This is the last picture of this step."))
+            # After a restart, the lesson shows the author's solution, and not the learner's.
+            solved = tr("This is the last picture of one possible solution.")
+            is_solved = self.play.passed and self.play.step.allow
+            self.show.show_last_picture(solved if is_solved else tr("This is the last picture of this step."))
         else:
             self.show.rest()
 
