@@ -599,7 +599,9 @@ class Presenter:
         if self.slide == "lecture":
             return self.part.title, ""
         question = None if self.slide or player.action_follows else player.show.beats[player.beat].question
-        if question and not player.scene().is_revealed:
+        if question and not (scene := player.scene()).is_revealed:
+            if not player.playing and (option := 0 if scene.lit is None else scene.lit + 1) < len(question.options):
+                return tr("Hands up for {letter}!", letter=LETTERS[option]), ""
             return tr("The right answer is {letter}.", letter=LETTERS[question.right]), question.because
         if beat := player.show.beats[0] if self.slide else player.next_beat:
             return beat.caption, beat.reason

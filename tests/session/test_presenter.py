@@ -988,9 +988,7 @@ def test_a_caption_says_that_only_the_crashed_leader_knew_about_a_commit() -> No
     it.player.go(2)
     press(it, "1", "c")
 
-    assert it.player.show.beats[0].reason.endswith(
-        "We draw `z=3` filled, although no running node knows of its commit."
-    )
+    assert it.player.show.beats[0].reason.endswith("`z=3` stays filled: it is committed, so it is safe.")
 
 
 def test_a_caption_says_why_a_candidate_tries_a_term_that_has_a_leader() -> None:
@@ -1023,6 +1021,7 @@ def test_a_scenario_explains_the_old_term_of_a_candidate_after_a_repair() -> Non
 def test_a_long_reason_takes_two_lines_that_the_last_row_can_read() -> None:
     it = scenario_at("symmetric-partition", 10)
     press(it, "4", "c")
+    it.player.show.beats[it.player.beat].reason += " This sentence makes it long."
 
     lines = [shape for shape in Hall(DARK).frame(it.view()).moving if shape.key.startswith("reason")]
     assert [line.size for line in lines] == [34, 34]

@@ -229,6 +229,9 @@ def test_the_teachers_window_shows_the_notes_and_what_comes_next():
     hall.use("Teacher's window")
     assert "Nextn1 still thinks that it leads." in teacher()
     press(hall, "pagedown")
+    for letter in "AB":
+        assert f"NextHands up for {letter}!" in teacher()
+        press(hall, "pagedown")
     assert "NextThe right answer is A." in teacher()
     press(hall, "o")
     assert "Reading is easy" in teacher()

@@ -174,15 +174,12 @@ def peer_runs(case: Case) -> bool:
 
 
 def find_new_listen_address(case: Case) -> bool:
-    """Add the node's listen address to the case, if other nodes try its old address or another port of its host."""
+    """Add the node's new listen address to the case, if other nodes still try its old address."""
     settings = case.history.all("setting", case.node, end_us=case.marks["first"].at_us)
-    settings = [it for it in settings if it.values["flag"] == "listen-peer-urls"]
-    addresses = [it.values["value"] for it in settings]
-    tried = re.search(r"dial tcp (([\d.]+:)\d+)", case.values["error"])
+    addresses = [it.values["value"] for it in settings if it.values["flag"] == "listen-peer-urls"]
+    tried = re.search(r"dial tcp ([\d.]+:\d+)", case.values["error"])
     if tried and addresses and not re.search(rf"0\.0\.0\.0|::|{re.escape(tried[1])}", addresses[-1]):
-        case.values["has_moved"] = any(tried[1] in it for it in addresses)
-        if case.values["has_moved"] or (tried[2] in addresses[-1] and case.mark("listens", settings[-1])):
-            case.values["new_address"] = addresses[-1]
+        case.values["new_address"] = addresses[-1] if any(tried[1] in it for it in addresses) else ""
         case.values["old_address"] = tried[1]
     return True
 

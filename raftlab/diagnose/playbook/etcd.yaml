@@ -747,8 +747,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: Check whether your team planned these restarts. Planned restarts need no repair.
       reason: "If nobody planned them, find out who sent the signals: a person, an automatic update, or a liveness probe."
   not-listening:
-    - text: "{?listens}Other nodes connect to {old_address}. Put this address into {node}'s `--listen-peer-urls`. Then restart {node}."
-    - text: "{?has_moved}If you didn't want to change {node}'s address, put {old_address} back into its `--listen-peer-urls`. Then restart {node}."
+    - text: "{?new_address}If you didn't want to change {node}'s address, put {old_address} back into its `--listen-peer-urls`. Then restart {node}."
     - text: "{?too_few}{?new_address}The cluster needs a leader. Start the nodes that are down. Each node must listen at the peer URL that the cluster has stored for it."
       starts: [voters]
     - text: "{?new_address}If {node} must keep listening at {new_address}, give the cluster {node}'s new peer URL."

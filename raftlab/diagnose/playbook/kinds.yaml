@@ -821,11 +821,11 @@ not-listening:
   when: [should_answer, peer_runs, find_new_listen_address]
   unless: [node]
   headline: ["{node} listened at {new_address}, but other nodes looked for it at {old_address}.", "{node} was running, but its address refused connections."]
-  together: ["{?has_moved}{nodes} changed their `--listen-peer-urls`, but other nodes looked for them at the earlier addresses.", "{nodes} were running, but their addresses refused connections."]
+  together: ["{?new_address}{nodes} changed their `--listen-peer-urls`, but other nodes looked for them at the earlier addresses.", "{nodes} were running, but their addresses refused connections."]
   effect:
     - "{?connected}{others} could not open a connection to {node}. But {node} opened a connection itself, so some messages could still pass."
     - "{others} could not connect to {node}."
-  steps: {first: *no-connection, listens: "{node} listens for other nodes at {new_address}.", runs: "{node} writes to its log file, so it is running.", connected: "{connected} has a connection with {node}, so {node} is running.", stop: *stops}
+  steps: {first: *no-connection, runs: "{node} writes to its log file, so it is running.", connected: "{connected} has a connection with {node}, so {node} is running.", stop: *stops}
 crashed:
   sign: down
   each: sign

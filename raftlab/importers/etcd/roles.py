@@ -52,7 +52,7 @@ def settings(builder: Builder, member: Member, fact: Fact, first: int = 0) -> st
     _end_old_process(builder, member, fact)
     for text in fact.args[first:]:
         values = (builder.names.settings.get((text[2:].partition("=")[0], it), ()) for it in ("", member.id))
-        if not text.startswith("--") or max(map(len, values)) > 1 or _is_other_port(builder, member, text):
+        if not text.startswith("--") or max(map(len, values)) > 1:
             builder.trace.emit(e.SourceNoted, member.name, text=_NO_FLAG.sub("", text))
         if text.startswith("--data-dir="):  # A repair can need the node's data directory and URL.
             place = _place_note(text.partition("=")[2], builder.names.urls(member.id))
@@ -61,14 +61,6 @@ def settings(builder: Builder, member: Member, fact: Fact, first: int = 0) -> st
             elif fact.form == "settings" or f"--initial-advertise-peer-urls={DEFAULT_PEER_URL}" in fact.args:
                 builder.trace.emit(e.SourceNoted, member.name, text=place)
     return stored("about the start or the settings of a process")
-
-
-def _is_other_port(builder: Builder, member: Member, setting: str) -> bool:
-    """Return whether a setting makes the node listen at the host of its peer URL, but not at its port."""
-    if not setting.startswith("--listen-peer-urls="):
-        return False
-    own = re.findall(r"//([\d.]+):(\d+)", builder.names.urls(member.id))
-    return any(f"{host}:" in setting and f"{host}:{port}" not in setting for host, port in own)
 
 
 def failed_starts(streams: Sequence[Sequence[Fact]]) -> set[Fact]:

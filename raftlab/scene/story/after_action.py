@@ -150,7 +150,9 @@ def name_other_client(timeline: Timeline, beats: list[Beat], own: list[str], see
             is_missing = not leader.log.snapshot_index and all(it.text != own[-1] for it in leader.log)
             if is_missing and entry and entry.text in sent:
                 text = tr("An automatic client sent {what}. Your `{command}` is not in {leader}'s log.")
-                if own[-1] == YOU:
-                    text = tr("An automatic client sent {what}. Your entry is not in {leader}'s log.")
-                beat.reason = text.format(what=beat.facts["what"], command=own[-1], leader=leader.name)
+                if is_person(entry.text):
+                    text = tr("{person} is another buyer. Your entry is not in {leader}'s log.")
+                beat.reason = text.format(
+                    what=beat.facts["what"], person=entry.text, command=own[-1], leader=leader.name
+                )
                 beat.facts["compares_logs"] = True

@@ -181,7 +181,7 @@ def _explain_shorter_log(timeline: Timeline, win: Beat) -> None:
 def _explain_unknown_commit(timeline: Timeline, fault: Beat) -> None:
     """If the only node that knew about a commit crashes, say why the entry stays filled."""
     crash = timeline.event(fault.position)
-    if not isinstance(crash, e.NodeCrashed):
+    if not isinstance(crash, e.NodeCrashed) or timeline.header.modified:
         return
     nodes = _nodes_before(timeline, fault)
     node = nodes[str(crash.node)]
@@ -189,7 +189,7 @@ def _explain_unknown_commit(timeline: Timeline, fault: Beat) -> None:
     if others and node.commit_index > max(others) and (entry := node.log.entry(node.commit_index)):
         cluster = timeline.state(fault.position)
         problem = "" if has_majority(cluster) and len(sides(cluster)) == 1 else fault.reason
-        text = tr("We draw {what} filled, although no running node knows of its commit.")
+        text = tr("{what} stays filled: it is committed, so it is safe.")
         fault.facts["simple_reason"] = fault.reason
         fault.reason = sentences(problem, text.format(what=entry_name(entry)))
 
