@@ -8,7 +8,9 @@ from raftlab.core.events import BecameLeader, ConfigChanged
 from raftlab.core.invariants.checker import Checker
 from raftlab.core.model import Config
 from raftlab.diagnose import as_markdown
+from tests.diagnose.test_outages import OUTAGES, diagnosed
 from tests.diagnose.test_playbook import A, B, of_lines
+from tests.diagnose.test_short_outages import write_logs
 
 REJECTS = 'I | embed: rejected connection from "127.0.0.1:1" (error "{}")'.format
 REFUSED = REJECTS("remote error: tls: bad certificate")
@@ -55,3 +57,32 @@ def test_each_cluster_can_have_one_leader_in_a_term(voters: tuple[str, ...], bro
         checker.observe(1, BecameLeader(0, node, None, None, term=2))
 
     assert len(checker.broken) == broken
+
+
+def test_a_step_explains_how_a_node_came_to_lead_alone() -> None:
+    steps = diagnosed(*sorted((OUTAGES / "cid-35").glob("n*"))).findings[0].steps
+
+    assert (steps[1].when, steps[1].text) == (
+        "07:23:45",
+        "n3 starts without data, as a cluster of one node. This cluster has the ID 80229157c04f4489.",
+    )
+
+
+@pytest.mark.parametrize(
+    ("start", "is_named"),
+    [
+        ("20 c starts 0; 20 c voters 12; 21 c leads 2", True),
+        ("20 c starts 2; 20 c voters 12; 21 c leads 3", False),
+        ("20 c starts 0; 20 c voters 12; 20 c voters 11 12; 21 c leads 2", False),
+        ("20 c starts 0; 20 c voters 12; 22 c starts 2; 23 c leads 3", False),
+        ("20 c starts 0; 21 c leads 2", False),
+    ],
+)
+def test_only_an_empty_node_that_leads_alone_starts_as_a_cluster(start: str, is_named: bool, tmp_path: Path) -> None:
+    errors = "{0} ab is-foreign-to c".format
+    write_logs(f"0 ab voters 10 11 12; {errors(10)}; {start}; {errors(30)}", tmp_path / "logs")
+
+    found = as_markdown(diagnosed(tmp_path / "logs"))
+
+    assert "c talked to nodes that had a different cluster ID" in found
+    assert ("c starts without data, as a cluster of one node." in found) == is_named

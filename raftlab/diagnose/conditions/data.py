@@ -393,6 +393,24 @@ def find_start_with_defaults(case: Case) -> bool:
     return True
 
 
+def find_start_alone(case: Case) -> bool:
+    """Add to the case the node's last start without data after which it leads as the only voter."""
+    history, node = case.history, case.node
+    for start in history.all("started", node, case.start_us - OLD_NEWS, case.end_us):
+        following = history.first("started", node, start.at_us + 1)
+        until_us = following.at_us - 1 if following else EVER
+        leads = history.first("leads", node, start.at_us, until_us)
+        if not leads or start.values.get("term") != 0 or start.values["restored"]:
+            continue
+        # Each new node lists its voters one by one, so a first list with one voter proves nothing.
+        configs = history.all("voters", node, start.at_us, leads.at_us)
+        if {name for it in configs for name in (*it.values["voters"], *it.values.get("learners", ()))} == {node}:
+            refusal = history.first("stranger", node, start.at_us + 1, until_us)
+            case.marks["starts_alone"] = start
+            case.values["new_cluster"] = refusal.values.get("own_cluster") if refusal else ""
+    return True
+
+
 def some_were_restored(case: Case) -> bool:
     """Check that at least one node started from a restored snapshot. Limit the case to the restored nodes."""
     restored = [it for it in case.signs if it.values.get("restored")]

@@ -41,7 +41,7 @@ signs:
     - 'request sent was ignored \(cluster ID mismatch: peer\[{peer}\]={other_cluster}, local={own_cluster}'
     - 'request sent was ignored…cluster ID mismatch \(…remote-peer-id: {peer}'
     - 'request sent was ignored \(cluster ID mismatch: \w+\[{peer}\]'
-  stranger: ['cluster ID mismatch']
+  stranger: ['cluster ID mismatch(…local-member-cluster-id: {own_cluster})?']
   wrong-id:
     - 'ID mismatch…stream-handler: {owner}, remote-peer-id-header: {peer}'
     - 'streaming request ignored \(ID mismatch got {peer} want {owner}'

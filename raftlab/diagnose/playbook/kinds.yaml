@@ -263,6 +263,9 @@ restore-mistake:
     first:
       - "{first} has the cluster ID {own_cluster}. The node at {peer}'s address has {other_cluster}, so it ignores {first}."
       - "{first} talks to a node with a different cluster ID. That node ignores {first}."
+    starts_alone:
+      - "{node} starts without data, as a cluster of one node. This cluster has the ID {new_cluster}."
+      - "{node} starts without data, as a cluster of one node."
     start: "{node} starts from a restored snapshot."
     back:
       - "{also_restored} <also_restored:has|have> now also started from a restored snapshot. {node} works with another node again."
@@ -292,7 +295,7 @@ cluster-id-mismatch:
   until: works-again
   sign: other-cluster
   about: odd-one
-  when: [count_both_sides, find_start_with_defaults]
+  when: [count_both_sides, find_start_with_defaults, find_start_alone]
   unless: [empty-majority, restored-differently, restore-mistake, new-instead-of-join]
   headline:
     - "After {node} stopped, etcd started with the name `{defaults}` and without `--data-dir`. This process formed its own cluster."
