@@ -415,7 +415,7 @@ experiments:
       3: "{follower} Each entry keeps the term in which a leader created it."
       4: "{majority} {commit} {dashed}"
       6: n2 sends a copy of `y=3` to n1, and another copy to n3.
-      7: n3 hasn't confirmed `x=2`, but its answer could just be late. To save time, n2 doesn't wait, and sends only the next entry.
+      7: n2 doesn't know that its message with `x=2` was lost. To save time, it sends the next entry without waiting for n3's answer.
     predict: n3's entry 1 is from term 1. With all rules on, does n3 refuse this message?
     is_yes: true
     verdict: With all rules on, n3 refuses this message, because its entry 1 differs from n2's entry 1.

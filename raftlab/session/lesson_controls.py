@@ -8,6 +8,7 @@ from typing import TYPE_CHECKING
 from raftlab.core.commands import Propose
 from raftlab.core.errors import CommandError
 from raftlab.core.events import ClientAnswered
+from raftlab.core.model import LEADER, UP
 from raftlab.language import sentences, tr, tr_as
 from raftlab.session.lesson_play import LessonPlay
 from raftlab.session.lesson_show import LessonShow
@@ -344,7 +345,10 @@ class LessonControls:
         for event in self.play.session.timeline.events(before + 1):
             if isinstance(event, ClientAnswered) and event.client == command.client and event.outcome in _REFUSALS:
                 words = _REFUSALS[event.outcome] if event.node else _NO_LEADER
-                return words.format(node=event.node, text=command.text)
+                leader = self.play.session.state().nodes.get(str(event.leader))
+                if event.outcome == "refused" and leader and leader.role is LEADER and leader.status is UP:
+                    words = tr("{node} refuses `{text}`, because it isn't the leader. Send it to {leader}.")
+                return words.format(node=event.node, text=command.text, leader=event.leader)
         return ""
 
     @contextmanager

@@ -426,7 +426,7 @@ def test_candidates_in_a_minority_are_not_told_as_bad_luck() -> None:
     show.solve()
 
     (split,) = [it for it in show.players[0].show.beats if it.kind == "elect.split"]
-    assert split.reason.startswith("No candidate is connected to enough running nodes")
+    assert split.reason.endswith("None is connected to enough running nodes to win.")
 
 
 def test_the_reply_to_a_lost_command_stays_when_the_learner_skips_the_election() -> None:
@@ -785,6 +785,13 @@ def test_a_task_that_needs_a_test_asks_for_an_entry() -> None:
         controls.show.finish()
 
     assert "send an entry to the leader" in controls.remark
+
+
+def test_a_refusal_names_the_leader() -> None:
+    controls = LessonControls(at("log-replication", 11).play, lambda: None)
+    controls.give(Propose("x=3", "n3"))
+
+    assert controls.said == "n3 refuses `x=3`, because it isn't the leader. Send it to n2."
 
 
 def test_one_refused_request_does_not_end_the_repair_of_a_log() -> None:

@@ -452,7 +452,7 @@ class Elections:
             wait = tr("Later, the candidates can ask again in a new term.")
             cluster = self.walk.timeline.state(end)
             if not any(is_quorum(it.config, reached(cluster, it.node)) for it in group):
-                wait = tr("No candidate is connected to enough running nodes, so none of them can win.")
+                wait = tr("Each one has voted for itself. None is connected to enough running nodes to win.")
             elif self._is_random(first):
                 wait = tr("Each node waits a random time. The node with the shortest wait starts a new election.")
             yes, n, title = weakest(first.config, first.yes)
