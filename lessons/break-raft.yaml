@@ -376,7 +376,7 @@ experiments:
       after: 6
       sentence: Soon all nodes have `x=1`, and n3 commits it.
       why: n1 and n2 both follow n3 now.
-    answer: n1 takes term 2, to get the new commands, and steps down. If n1 stayed a leader, term 2 would have two leaders. They could give the nodes different data.
+    answer: n1 sees the higher term 2, takes it, and steps down. If n1 stayed a leader, term 2 would have two leaders. They could give the nodes different data.
     finds: lead-on-in-higher-term
     danger: These leaders can give the nodes different data.
     symptom: A node leads a term that it has never won. A term is the number of an election.
