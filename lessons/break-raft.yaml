@@ -376,7 +376,7 @@ experiments:
       after: 6
       sentence: Soon all nodes have `x=1`, and n3 commits it.
       why: n1 and n2 both follow n3 now.
-    answer: n1 sees the higher term 2, takes it, and steps down. If n1 stayed a leader, term 2 would have two leaders. They could give the nodes different data.
+    answer: n1 must take the higher term 2, and it steps down. If n1 kept its crown, term 2 would have two leaders. They could give the nodes different data.
     finds: lead-on-in-higher-term
     danger: These leaders can give the nodes different data.
     symptom: A node leads a term that it has never won. A term is the number of an election.
@@ -432,7 +432,7 @@ experiments:
     damage: [read n3]
     damage_stops_at: Linearizable Read
     damage_notes:
-      - "{apply} n2's messages say: “Entry 1 is committed”. n2 means `x=2`. But n3 takes its own entry 1, and applies `x=1`."
+      - "{apply} n2's messages say: “Entry 1 is committed”. n2 means `x=2`. But n3 wrongly believes that its dashed `x=1` is committed, and applies it."
       - "`x` is now 2 on n1 and n2, but 1 on n3. n3 asks n2 only how many entries are committed. Then it answers from its own data."
       - "Before each read, the leader asks the other nodes: “Do you still follow me?”"
       - n2 believes that n3's log is correct. So n2 lets n3 answer.

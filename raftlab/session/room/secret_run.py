@@ -56,7 +56,7 @@ _TIMERS: Final = Parameters(
 )
 _PIPELINING: Final = replace(_TIMERS, max_inflight=MOST_COMMANDS)
 _CLUSTER: Final = Scenario("game", nodes=NODES, link=LinkModel(10_000, 0))
-_LOGS_MUST_MATCH: Final = tr("With all rules on, two logs never look like this.")
+_LOGS_MUST_MATCH: Final = tr("Normally each entry is checked, so one match proves all earlier entries.")
 _NO_PREPARATION: Final = Stage(tr("No node is the leader yet."), tr("All nodes start in term 0."))
 
 
