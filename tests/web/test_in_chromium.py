@@ -522,7 +522,7 @@ def test_after_a_click_on_the_legend_enter_still_presses_the_main_button(visit):
 
 def test_on_a_phone_the_picture_stays_in_view_above_the_explanation_of_an_answer(visit):
     page = visit("#/learn/log-replication", 390, 844)
-    for step in ("see what n3 asks", "compare the logs", "any new leader can do this"):
+    for step in ("see what n3 asks", "compare the logs", "we change the leader"):
         page.get_by_text(step).wait_for()
         page.click("#enter")
         page.wait_for_selector("#go-on")
@@ -641,7 +641,7 @@ def test_files_that_are_dropped_one_by_one_before_python_open_together(chromium,
 @pytest.mark.parametrize("how", ["mouse", "keyboard"])
 def test_the_focus_does_not_move_to_another_node_after_a_crash(visit, how):
     page = visit("#/learn/why-logs", reduced_motion="reduce")
-    for number, keys in enumerate(["n n", "n n", "2 Enter n n"], 1):
+    for number, keys in enumerate(["n n", "n n", "n n", "2 Enter n n"], 1):
         for key in keys.split():
             if f"step {number} of" in page.inner_text("h1"):
                 page.keyboard.press(key)
