@@ -62,8 +62,8 @@ COPY_COUNTS: Final = tr(
 SAME_TERM: Final = (
     tr("{?many}{leaders} all led term {term}. Term numbers restart in a new cluster, and after a restore."),
     tr(
-        "{?restored}{first} led term {term} before {second} started from a restored snapshot. "
-        "The restore restarted the term numbers, and then {second} led a new term {term}."
+        "{?restored}By the end of these files, {second} has started from a restored snapshot. "
+        "That restarted the term numbers: {first} led term {term} before, and {second} led it afterwards."
     ),
     tr("{first} and {second} both led term {term}, but in different clusters. Each cluster counts its own terms."),
 )

@@ -627,7 +627,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: "{?!other_error}Correct the setting that the error describes, and start {node}."
       reason: The setting can also come from an environment variable that begins with `ETCD_`. Don't delete any data.
   not-added:
-    - text: "Remove each broken node from the cluster. If the cluster still lists {node}, remove it too. Then add {node}."
+    - text: "Add {node} to the cluster. If `etcdctl member list` shows an earlier {node}, or a node that will never run again, first remove that node."
       wipes: true
       command: "etcdctl member add {name} --peer-urls={peer_url}"
       reason: Start the node with the settings that this command prints, such as `--initial-cluster`. etcd can refuse the command while a voter is down or has just started.
