@@ -6,7 +6,7 @@ tour:
   - In an **election**, a **candidate** adds 1 to its term, and votes for itself. It asks each node for a **vote**. A node that sees a higher term takes this term.
   - A **majority** is more than half of the nodes. A candidate with a majority becomes the **leader**, and gets a crown. The others are its **followers**.
   - A **client** sends **commands**, such as `x=1`, to the leader. Each node stores a command as an **entry** in its **log**, a numbered list.
-  - When a majority has a new entry, the leader **commits** it. Now it must never get lost. Its dashed copies become filled, even if the followers don't know of the commit yet.
+  - When a majority has a new entry, the leader **commits** it. Now it must never get lost. The leader's dashed entry becomes filled. Its next message will tell the followers.
 words:
   - "Followers **confirm** an entry: “I have it”. To **apply** it means to run its command."
   - Nodes identify an entry only by its term and its **index** (its number). A log is **behind** if its last entry has a lower term. In a tie, the shorter log is behind.
@@ -122,7 +122,7 @@ rules:
     sentence: A node doesn't vote for a candidate whose log is behind.
     protects: Leader Completeness
     also_breaks: [Linearizable Read]
-    why: A majority has each committed entry. These nodes refuse a candidate that lacks the entry. The other nodes are too few to elect this candidate.
+    why: A committed entry is on at least 2 of 3 nodes. They refuse a candidate that lacks the entry, so it can't get 2 votes.
     with_rule: n2 doesn't have `x=1`, so n3 refuses to vote for n2. n2 doesn't become the leader.
   append-without-comparing:
     title: Check the previous entry
@@ -247,7 +247,7 @@ definitions:
   entry: A node stores each command as an **entry** in its **log**, a numbered list.
   follower: The leader sends copies to the other nodes, its **followers**.
   commit: When a majority has a new entry, the leader **commits** it. From then on, the entry must never get lost.
-  dashed: The picture shows an entry dashed until it is committed.
+  dashed: An entry is dashed until its node knows of the commit.
   apply: To **apply** a committed entry means to run its command.
   heartbeat: A **heartbeat** is a leader's message without entries.
   step_down: A leader that **steps down** becomes a follower.
@@ -263,7 +263,7 @@ experiments:
       elect n1: "{term} Only a **leader** takes commands. So the nodes first elect one."
       cut n3: "{crown} {higher_term} The next step cuts off n3, so that n3 misses the command."
       write n1: "{client} A client will now send the command `x=1`. It means “set `x` to 1”."
-      cut n1: "{commit} {dashed} So far, only n1 knows of this commit. The next step reconnects n3 and cuts off n1."
+      cut n1: "{commit} {dashed} The next step reconnects n3 and cuts off n1."
       elect n3: With all rules on, n2 refuses to vote, because n3 lacks `x=1`. We say that n3's log is **behind**.
     asides:
       1: &election "{candidate} {majority}"
@@ -273,7 +273,7 @@ experiments:
     surprises:
       7: "**This vote breaks a rule.** n3's log is behind, but n2 votes for n3."
     predict: n3 will now start an election. With all rules on, does n2 vote for n3?
-    answer: n3's log is behind, because it lacks `x=1`. So n2 takes n3's higher term, but doesn't vote for n3. If n3 had won, its followers would copy its log. Then the committed `x=1` could get lost.
+    answer: n3's log is behind, because it lacks `x=1`. So n2 takes n3's higher term, but doesn't vote for n3. As the leader, n3 could overwrite the committed `x=1`. Later, n2 can win an election, and send `x=1` to n3.
     finds: vote-without-comparing
     danger: Without the rule, a committed command can get lost.
     symptom: A node misses a command, but still becomes the leader.
@@ -416,8 +416,7 @@ experiments:
       4: "{majority} {commit} {dashed}"
       6: n2 sends a copy of `y=3` to n1, and another copy to n3.
       7: n2 doesn't know that its message with `x=2` was lost. To save time, it sends the next entry without waiting for n3's answer.
-    predict: n3's entry 1 is from term 1. With all rules on, does n3 refuse this message?
-    is_yes: true
+    predict: n3's entry 1 is from term 1. With all rules on, does n3 store `y=3` now?
     verdict: With all rules on, n3 refuses this message, because its entry 1 differs from n2's entry 1.
     ending:
       after: 9
@@ -429,12 +428,6 @@ experiments:
     symptom: A node keeps a wrong entry 1, and stores the leader's entry 2 after it. An entry is a stored command.
     own_hint: In your own experiment, give two nodes different first entries. Then elect one of them.
     harm: n2 will believe that n3's whole log is correct. So n3 keeps the wrong `x=1`.
-    damage: [read n3]
-    damage_stops_at: Linearizable Read
     damage_notes:
-      - "{apply} n2's messages say: “Entry 1 is committed”. n2 means `x=2`. But n3 wrongly believes that its dashed `x=1` is committed, and applies it."
-      - "`x` is now 2 on n1 and n2, but 1 on n3. n3 asks n2 only how many entries are committed. Then it answers from its own data."
-      - "Before each read, the leader asks the other nodes: “Do you still follow me?”"
-      - n2 believes that n3's log is correct. So n2 lets n3 answer.
-      - "**The client gets a wrong value.** n2 committed `x=2`, but n3 never got this command. No leader has ever committed `x=1`."
+      - "{apply} n2's message also said: “Entry 1 is committed”. n2 committed `x=2`, but n3's entry 1 is `x=1`. So `x` is now 2 on n1 and n2, but 1 on n3."
     hint: Compare entry 1 on n3 and on n2. Should n3 accept entry 2?

@@ -95,6 +95,11 @@ def sentences(*texts: str) -> str:
     return re.sub("(?<=[。？！]) ", "", " ".join(filter(None, texts)))
 
 
+def sentence_count(text: str) -> int:
+    """Return the number of sentences in an English or Chinese text."""
+    return len(re.findall(r"[.?!](?: |$)|[。？！]", text))
+
+
 def typed(text: str) -> str:
     """Return a typed command or answer without the full-width letters and digits of a Chinese keyboard.
 

@@ -1181,12 +1181,14 @@ class Painting:
         The message is at (x, y), and `half` is half the width of its label.
         """
         front, follower = sorted((self.rows[flight.source], self.rows[flight.target]), key=self.x)
-        right = self.x(follower) - self._reach(follower) - 14
-        if front.name == flight.source:  # The other arrow is at the right of this one.
-            right = min(right - 30, x + 44)
+        gap, head, fade = 14, 30, 40  # An arrow's head is `head` long. The label leaves the node's side within `fade`.
+        is_request = front.name == flight.source
+        right = self.x(follower) - self._reach(follower) - gap
+        if is_request:  # The answer's arrow is at the right of this one.
+            right = min(right - head, x + gap + head)
         free = max(self.places.margin + half, min(x, right - half))
-        beside = max(free, self.x(front) + self._reach(front) + half + (20 if front.name == flight.source else 44))
-        away = min(1, max(0, abs(y - self.y[front.name]) - self._reach(front) - 40) / 40)
+        beside = max(free, self.x(front) + self._reach(front) + half + (20 if is_request else gap + head))
+        away = min(1, max(0, abs(y - self.y[front.name]) - self._reach(front) - fade) / fade)
         return beside + (free - beside) * away
 
     def _door(self, row: Row) -> tuple[float, int]:

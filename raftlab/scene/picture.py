@@ -54,6 +54,7 @@ NEWER_LOG: Final = tr_as("flight", "no: my log is newer")
 class Cell(Struct, frozen=True):
     """One log entry in a picture. Its `state` is "committed", "waiting" or "lost" (about to be deleted).
 
+    In the game, the state is "untold" if the entry is committed, but its node doesn't know this.
     `text` is a short label. `command` is the client's whole command, for displays that have enough room.
     """
 
@@ -436,8 +437,8 @@ class Stage:
                 starts = entry.index == columns[0] or log.term_at(entry.index - 1) != entry.term
                 state = "committed" if self.commits.has(entry.index, entry.term, position) else "waiting"
                 if self.is_recording:
-                    state = "waiting" if _is_beyond_commit(node, entry) else "committed"
-                elif has_rival and entry.term == top and _is_beyond_commit(node, entry):
+                    state = "waiting" if is_beyond_commit(node, entry.index) else "committed"
+                elif has_rival and entry.term == top and is_beyond_commit(node, entry.index):
                     state = "waiting"
                 command = self._short(_command(entry))
                 text = _change(cluster, node, entry) if entry.kind == "config" else shortened(command) or "–"
@@ -485,9 +486,10 @@ def _cut(row: Row, other: str, cluster: Cluster) -> Row:
     return replace(row, is_cut=True, lost_way="" if loses_in and loses_out else "in" if loses_in else "out")
 
 
-def _is_beyond_commit(node: Node, entry: Entry) -> bool:
+def is_beyond_commit(node: Node, index: int) -> bool:
+    """Return whether a node doesn't count its entry `index` as committed."""
     commit = node.committed_at_crash if node.status is CRASHED else node.commit_index
-    return commit is not UNKNOWN and entry.index > commit
+    return commit is not UNKNOWN and index > commit
 
 
 def _last_index(cluster: Cluster) -> int:

@@ -14,6 +14,7 @@ from raftlab.view.quorum import configuration, is_quorum, majority, voters_of
 if TYPE_CHECKING:
     from collections.abc import Collection, Sequence
 
+    from raftlab.core.log import Log
     from raftlab.core.model import Cluster, Config, Link, Node
 
 _SHARES: Final = {
@@ -154,26 +155,36 @@ def reached(cluster: Cluster, name: str) -> list[str]:
     ]
 
 
-def longer_logs(cluster: Cluster, *, in_conflict: bool = False) -> list[str]:
+def longer_logs(cluster: Cluster) -> list[str]:
     """Return the followers that have the leader's last entry and later entries.
 
     They delete these later entries only when the leader sends a new entry.
-    With `in_conflict`, return instead the followers that have another entry than the leader at some index.
+    """
+    pairs = _logs_beside_leader(cluster).items()
+    return [name for name, (own, led) in pairs if own.last_index > led.last_index and not _conflict(own, led)]
+
+
+def conflicting_logs(cluster: Cluster) -> list[str]:
+    """Return the followers that have another entry than the leader at some index.
+
     The leader repairs their logs without a new entry.
     """
+    return [name for name, logs in _logs_beside_leader(cluster).items() if _conflict(*logs)]
+
+
+def _logs_beside_leader(cluster: Cluster) -> dict[str, tuple[Log, Log]]:
+    """Return the node's log and the leader's log, for each node of the leader's term that the leader reaches."""
     leader = cluster.leader()
     if leader is None or cluster.off or not runs(cluster, leader.name) or leader.log.last_index is UNKNOWN:
-        return []
-    near = [cluster.nodes[name] for name in reached(cluster, leader.name)]
-    known = [it for it in near if it.log.last_index is not UNKNOWN and it.current_term == leader.current_term]
-    conflicting = []
-    for node in known:
-        index = min(node.log.last_index, leader.log.last_index)  # If two logs agree here, they agree before, too.
-        if len({node.log.term_at(index), leader.log.term_at(index)} - {None}) == 2:
-            conflicting.append(node.name)
-    if in_conflict:
-        return conflicting
-    return [it.name for it in known if it.log.last_index > leader.log.last_index and it.name not in conflicting]
+        return {}
+    near = (cluster.nodes[name] for name in reached(cluster, leader.name))
+    known = (it for it in near if it.log.last_index is not UNKNOWN and it.current_term == leader.current_term)
+    return {it.name: (it.log, leader.log) for it in known}
+
+
+def _conflict(one: Log, other: Log) -> bool:
+    index = min(one.last_index, other.last_index)  # If two logs agree here, they agree before, too.
+    return len({one.term_at(index), other.term_at(index)} - {None}) == 2
 
 
 def has_majority(cluster: Cluster) -> bool:

@@ -44,6 +44,7 @@ _STATES: Final = {
 _ENTRIES: Final = {
     "committed": tr("Entry {entry} is committed."),
     "waiting": tr("Entry {entry} isn't committed yet."),
+    "untold": tr("Entry {entry} is committed, but this node doesn't know it."),
     "lost": tr("Entry {entry} is deleted."),
 }
 

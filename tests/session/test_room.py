@@ -318,7 +318,7 @@ async def test_all_words_fit_in_a_small_terminal_and_the_experiment_waits() -> N
         assert "A node is one computer" in words_on(app)
         assert all(
             it in words_on(app)
-            for it in ("heartbeat", "confirm", "identify", "for itself", "no colour", "dashed", "commit yet.")
+            for it in ("heartbeat", "confirm", "identify", "for itself", "no colour", "dashed", "tell the followers.")
         )
         await pilot.press("escape")
         await pilot.pause()
@@ -467,7 +467,7 @@ async def test_experiment_6_explains_its_moves_and_its_end_in_a_small_terminal()
         app.screen.update_views()
         await pilot.pause()
         seen = " ".join(words_on(app).split())
-        assert all(it in seen for it in ("entry 1 from term 2?", "refuse this message?", "2 No", "esc Experiments"))
+        assert all(it in seen for it in ("entry 1 from term 2?", "store y=3 now?", "2 No", "esc Experiments"))
         while not room.panel().news:
             go_on(room)
         app.screen.update_views()
@@ -1283,7 +1283,7 @@ def test_the_site_shows_no_bar_for_only_one_picture() -> None:
     assert counts == [0, 2]
 
 
-@pytest.mark.parametrize(("number", "right"), list(enumerate("222211", 1)))
+@pytest.mark.parametrize(("number", "right"), list(enumerate("222212", 1)))
 @pytest.mark.parametrize("key", "12")
 def test_the_player_predicts_the_last_move_of_an_experiment(number: int, right: str, key: str) -> None:
     room, experiment = game_with("vote-twice"), content().experiments[number - 1]
@@ -1813,7 +1813,7 @@ def test_each_experiment_explains_a_word_on_the_first_screen_that_has_it(key: st
         assert meaning in next((words for _, _, words in screens if re.search(word, words)), meaning)
 
 
-@pytest.mark.parametrize("secret", [it.finds for it in content().experiments if it.damage])
+@pytest.mark.parametrize("secret", [it.finds for it in content().experiments if it.damage_notes])
 def test_the_damage_goes_on_from_the_problem_and_explains_each_picture(secret: str) -> None:
     room = after_experiment(secret, key_of(secret))
     problem, notes = room.game.run.player.beat, []
@@ -1846,12 +1846,22 @@ def test_experiment_6_asks_while_the_message_is_on_its_way(secret: str) -> None:
     assert not room.game.saved()  # The list of experiments must not tell the result yet.
 
 
-def test_a_winner_can_watch_how_a_wrong_entry_gives_a_client_a_wrong_value() -> None:
+def test_a_winner_can_watch_how_a_wrong_entry_gives_a_node_a_wrong_value() -> None:
     room = after_experiment("append-without-comparing", "6")
 
     press(room, "n", "5", "enter")
 
-    assert story_of(room)[-1].startswith("n3 answers the client: `x=1`.")
+    assert [it.remark for it in last_picture(room).rows] == ["x is 2", "x is 2", "x is 1"]
+    assert {row.log[0].state for row in last_picture(room).rows} == {"committed"}
+
+
+def test_in_the_game_a_follower_fills_an_entry_only_after_a_message_about_the_commit() -> None:
+    def followers(moves: str) -> list[tuple[str, str]]:
+        show = run_after("", moves).player.show
+        return [(it.log[0].state, it.remark) for it in show.act(len(show.beats) - 1).end.rows[1:]]
+
+    assert followers("elect n1, write n1") == [("untold", "not told yet")] * 2
+    assert [state for state, _ in followers("elect n1, write n1, write n1")] == ["committed"] * 2
 
 
 def test_a_game_gives_each_definition_only_once() -> None:
@@ -1939,7 +1949,7 @@ async def test_the_last_picture_marks_an_old_value_as_the_error() -> None:
 def test_experiment_6_asks_about_one_message_and_announces_the_second_message() -> None:
     story = story_of(after_experiment("vote-twice", "6"))
 
-    assert "this message" in content().experiments[5].predict
+    assert "now" in content().experiments[5].predict
     assert story[-1].startswith("n2 tries again, and now sends `x=2` and `y=3` to n3. n3 deletes `x=1`")
 
 
@@ -1976,10 +1986,10 @@ def test_a_shortened_experiment_ends_with_the_same_committed_log_on_all_nodes(ke
     rows = last_picture(after_experiment("vote-twice", key)).rows
 
     assert len({tuple(it.text for it in row.log) for row in rows}) == 1
-    assert {it.state for row in rows for it in row.log} == {"committed"}
+    assert {it.state for row in rows for it in row.log} <= {"committed", "untold"}
 
 
-@pytest.mark.parametrize("secret", [it.finds for it in content().experiments if it.damage])
+@pytest.mark.parametrize("secret", [it.finds for it in content().experiments if it.damage_notes])
 def test_the_damage_keeps_the_order_of_the_rows(secret: str) -> None:
     room = after_experiment(secret, key_of(secret))
 

@@ -17,6 +17,7 @@ from raftlab.language import sentences, shown, tr, tr_count
 from raftlab.scene.evidence import first_proven
 from raftlab.scene.reach import (
     config_of,
+    conflicting_logs,
     has_majority,
     is_voter,
     longer_logs,
@@ -219,7 +220,7 @@ def _why_logs_differ(cluster: Cluster) -> str:
     Otherwise return "".
     """
     leader, longer = cluster.leader(), longer_logs(cluster)
-    if leader is not None and (others := longer_logs(cluster, in_conflict=True)):
+    if leader is not None and (others := conflicting_logs(cluster)):
         names = [name for name in cluster.nodes if name in (*others, *longer)]
         return tr_count(
             "{nodes} still has entries that {leader} doesn't have.",

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import re
 from itertools import pairwise
 from typing import TYPE_CHECKING
 
@@ -10,7 +9,7 @@ from raftlab.core import events as e
 from raftlab.core.messages import RequestVote
 from raftlab.core.model import CANDIDATE
 from raftlab.core.settings import Parameters
-from raftlab.language import listed, sentences, tr, tr_count
+from raftlab.language import listed, sentence_count, sentences, tr, tr_count
 from raftlab.scene.colours import TERMS
 from raftlab.scene.reach import config_of, has_majority, runs, sides
 from raftlab.scene.story.after_action import YOU
@@ -141,7 +140,7 @@ def explain_surprises(timeline: Timeline, beats: list[Beat], action: int) -> Non
         elif beat.kind == "fault":
             _explain_unknown_commit(timeline, beat)
     # These beats have room for a third sentence.
-    short = (it for it in beats if len(re.findall(r"\. |。(?=.)", it.reason)) < 2)
+    short = (it for it in beats if sentence_count(it.reason) < 3)
     if high := next((it for it in short if it.is_about("elect.") and it.facts["term"] > len(TERMS)), None):
         high.reason = sentences(high.reason, tr("After term {count}, our colours repeat.", count=len(TERMS)))
 

@@ -86,8 +86,8 @@ class Experiment(Struct, frozen=True, eq=False):
     After a win, `danger` follows the rule's `why`, and says what can happen to the data.
     If nothing goes wrong, an `ending` can shorten the experiment after it has answered its question.
     If a node restarts in the experiment, `compare_with` can number the same experiment without the restart.
-    If the broken guarantee hasn't harmed the data yet, the moves in `damage` show this harm.
-    `damage_notes` has a text for each picture of this harm. Only the guarantee `damage_stops_at` can stop this run.
+    If the broken guarantee hasn't harmed the data yet, `damage_notes` has a text for each picture of this harm.
+    If the harm needs more moves, `damage` has them.
     The game does the moves of the `preparation` before the player begins.
     With `has_pipelining`, a leader sends the next entry without the earlier entries that a follower hasn't confirmed.
     """
@@ -107,7 +107,6 @@ class Experiment(Struct, frozen=True, eq=False):
     ending: Ending | None = None
     compare_with: int = 0
     damage: tuple[str, ...] = ()
-    damage_stops_at: str = "State Machine Safety"  # not for people
     damage_notes: tuple[str, ...] = ()
     predict: str = ""
     verdict: str = ""

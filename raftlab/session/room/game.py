@@ -24,7 +24,7 @@ from raftlab.session.room.panel import (
     paragraphs,
     start_at_difference,
 )
-from raftlab.session.room.secret_run import NODES, SecretRun, symptom_of
+from raftlab.session.room.secret_run import DIFFERENT_DATA, NODES, SecretRun, symptom_of
 
 ALLOWED: Final = ("timer", "propose", "read", "partition", "heal", "crash", "restart")
 """The player can give only these kinds of commands."""
@@ -259,7 +259,7 @@ class Game:
     def _watch_damage(self) -> None:
         experiment = _experiment_for(self._secret)[1]
         commands = _commands(experiment, *experiment.damage)
-        self.run = SecretRun(self._secret, commands, experiment, experiment.damage_stops_at, is_solved=True)
+        self.run = SecretRun(self._secret, commands, experiment, DIFFERENT_DATA, is_solved=True)
         self.run.player.go(len(self.run.player.show.beats) - len(experiment.damage_notes) - 1)
         self.run.player.next()
 
@@ -478,11 +478,11 @@ class Game:
         rule, (number, experiment) = content().rules[self._secret], _experiment_for(self._secret)
         player = self.run.player
         main = Button(tr("Watch experiment {number} with the rule on", number=number), self._switch_on, "enter")
-        shows_damage = experiment.damage and self.run.commands == _commands(experiment, *experiment.damage)
+        shows_damage = self.run.shows_damage
         shows_experiment = shows_damage or self.run.commands == _commands(experiment)
         if not is_last(player):
             main = next_button(player)
-        elif experiment.damage and not shows_damage:
+        elif experiment.damage_notes and not shows_damage:
             elsewhere = tr("Watch the damage in experiment {number}", number=number)
             label = tr("Watch what happens to the data") if shows_experiment else elsewhere
             main = Button(label, self._watch_damage, "enter")

@@ -25,7 +25,7 @@ from raftlab.core.events import (
     VoteRefused,
 )
 from raftlab.core.messages import AppendEntries
-from raftlab.core.model import Cluster
+from raftlab.core.model import Cluster, Node
 from raftlab.core.scenario import Scenario
 from raftlab.core.settings import LinkModel, Parameters
 from raftlab.explore import GUARANTEES
@@ -33,7 +33,7 @@ from raftlab.language import listed, tr, tr_as
 from raftlab.scene.acts import Act, look_of, refusal_words
 from raftlab.scene.evidence import double_vote_bars
 from raftlab.scene.log_details import check_in
-from raftlab.scene.picture import Picture, Row
+from raftlab.scene.picture import Picture, Row, is_beyond_commit
 from raftlab.scene.scene import Show
 from raftlab.scene.story import Beat
 from raftlab.scene.story.found import broken_beat, step_beats
@@ -47,6 +47,7 @@ from raftlab.trace import Timeline
 NODES: Final = ("n1", "n2", "n3")
 NOT_ELECTED: Final = "Election Quorum"  # not for people
 """This invariant is no guarantee of Raft. But a player can see that it breaks, so the game reports it, too."""
+DIFFERENT_DATA: Final = "State Machine Safety"  # not for people
 MOST_COMMANDS: Final = 40
 _MOST_EVENTS: Final = 10_000
 _TURN_US: Final = 1_000_000
@@ -56,7 +57,8 @@ _TIMERS: Final = Parameters(
 )
 _PIPELINING: Final = replace(_TIMERS, max_inflight=MOST_COMMANDS)
 _CLUSTER: Final = Scenario("game", nodes=NODES, link=LinkModel(10_000, 0))
-_LOGS_MUST_MATCH: Final = tr("Normally each entry is checked, so one match proves all earlier entries.")
+_LOGS_MUST_MATCH: Final = tr("In a correct Raft, logs that share an entry also share all earlier entries.")
+_CONFIRMS: Final = tr_as("flight", "I have it")
 _NO_PREPARATION: Final = Stage(tr("No node is the leader yet."), tr("All nodes start in term 0."))
 
 
@@ -95,7 +97,7 @@ class SecretRun:
             )
         self.commands, self.experiment, self.broken, self.stop_note = commands, experiment, "", ""
         parameters = _PIPELINING if experiment and experiment.has_pipelining else _TIMERS
-        self.is_paused = is_paused
+        self.is_paused, self.shows_damage = is_paused, only == DIFFERENT_DATA
         lane = Lane.begin(replace(_CLUSTER, parameters=parameters, off=(variant,) if variant else ()))
         timeline, start, checked = lane.timeline, 0, [only] if only else [*GUARANTEES, NOT_ELECTED]
         beats, numbered = [], enumerate(commands, 1)
@@ -128,7 +130,7 @@ class SecretRun:
                 beats[-1].sentence = symptom_of(it.invariant)
                 if it.invariant == "Log Matching":  # not for people
                     beats[-1].sentence, beats[-1].reason = beats[-1].reason, _LOGS_MUST_MATCH
-                if it.invariant in ("Log Matching", "State Machine Safety"):  # not for people
+                if it.invariant in ("Log Matching", DIFFERENT_DATA):  # not for people
                     beats[-1].marked = _commands_at(timeline.state(at), beats[-1].facts["lit"])
                 if it.invariant == "Election Safety":  # not for people
                     term = timeline.state(at).nodes[str(it.node)].current_term
@@ -140,6 +142,9 @@ class SecretRun:
             beat.facts["reason_waits"] = bool(beat.facts.get("arrivals"))
         show = Show(timeline, beats=beats)
         show.add_detail(_for_players)
+        show.add_detail(_with_own_commits)
+        if self.shows_damage:
+            show.add_detail(_with_values)
         self.player = Player(lane, show)
         self.player.go(max(0, sum(it.position < start for it in beats) - 1))
         if start:
@@ -244,9 +249,49 @@ def _for_players(act: Act, beat: Beat, timeline: Timeline) -> Act:
     if reasons := dict(_refusals(timeline, beat)):  # In the game, each answer arrives, but a "no" gets no beat.
         end = replace(end, refused=tuple(reasons), reasons=tuple(reasons.items()))
     flights = (beat.facts["sent"],) if "sent" in beat.facts else act.flights
+    if not end.bars:  # A confirmation has its sender's name only so that it can land in a bar.
+        flights = tuple(replace(it, kind="value", text=_CONFIRMS) if it.kind == "vote" else it for it in flights)
     start = replace(act.start, check=end.check)  # The prediction about a check appears before the picture moves.
     start, end = (_with_remarks(it.without_pale_nodes(), timeline) for it in (start, end))
     return Act(start, end, flights)
+
+
+def _with_own_commits(act: Act, _: Beat, timeline: Timeline) -> Act:
+    """Fill only the entries that their own node counts as committed. So a log changes only when a message arrives.
+
+    If the beat commits an entry, label each node that has the entry but doesn't know of the commit.
+    """
+
+    def own(row: Row, node: Node) -> Row:
+        log = (
+            replace(it, state="untold" if it.state == "committed" else it.state)
+            if it.state == "lost" or is_beyond_commit(node, it.index)
+            else replace(it, state="committed")
+            for it in row.log
+        )
+        return replace(row, log=tuple(log))
+
+    start, end = (
+        replace(it, rows=tuple(own(row, timeline.state(it.position).nodes[row.name]) for row in it.rows))
+        for it in (act.start, act.end)
+    )
+    waiting = {(row.name, it.index) for row in start.rows for it in row.log if it.state == "waiting"}
+    untold = {
+        row.name for row in end.rows for it in row.log if it.state == "untold" and (row.name, it.index) in waiting
+    }
+    rows = (replace(it, remark=tr("not told yet")) if it.name in untold else it for it in end.rows)
+    return Act(start, replace(end, rows=tuple(rows)), act.flights)
+
+
+def _with_values(act: Act, beat: Beat, timeline: Timeline) -> Act:
+    """In the last picture of the damage, label each node with its value of `x`."""
+    if not beat.marked:
+        return act
+    values = {it.name: dict(it.machine.items()).get("x") for it in timeline.state(act.end.position).nodes.values()}
+    rows = (
+        replace(it, remark=tr("x is {value}", value=values[it.name]) if values[it.name] else "") for it in act.end.rows
+    )
+    return replace(act, end=replace(act.end, rows=tuple(rows)))
 
 
 def _with_remarks(picture: Picture, timeline: Timeline) -> Picture:
