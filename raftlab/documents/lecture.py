@@ -28,6 +28,7 @@ from raftlab.language import tr
 
 _OPTIONAL: Final = (
     "scenario", "trace", "minutes", "rule", "notes", "long_notes", "only", "live", "without", "beats_without", "hide",
+    "own_commits",
     "cuts",
 )  # fmt: skip
 
@@ -39,6 +40,7 @@ class LectureScene(Struct, frozen=True):
     `beats_without` has the beats of the run without this rule. If it is empty, raftlab chooses the beats.
     `only` is "long" or "extra". It is empty if all versions of the lecture show the scene.
     The teacher gets `long_notes` before `notes`, but not in the short version.
+    With `own_commits`, an entry stays dashed until its own node knows of the commit.
     """
 
     title: str
@@ -54,6 +56,7 @@ class LectureScene(Struct, frozen=True):
     only: str = ""
     is_live: bool = False
     hide: tuple[str, ...] = ()
+    own_commits: bool = False
     cuts: tuple[tuple[str, range], ...] = ()
 
 
@@ -94,6 +97,7 @@ def _scene(item: Reader) -> LectureScene:
         only=fields["only"].choice(("long", "extra")) if "only" in fields else "",
         is_live="live" in fields and fields["live"].boolean(),
         hide=fields["hide"].texts() if "hide" in fields else (),
+        own_commits="own_commits" in fields and fields["own_commits"].boolean(),
         cuts=tuple(map(_cut, fields["cuts"].items())) if "cuts" in fields else (),
     )
 

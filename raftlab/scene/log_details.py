@@ -11,12 +11,14 @@ from msgspec.structs import replace
 from raftlab.core import messages as m
 from raftlab.core.events import MessageReceived
 from raftlab.core.widths import cut
+from raftlab.language import tr, tr_as
 from raftlab.scene.acts import ROUND_TRIP_MS, Act, Flight
-from raftlab.scene.picture import NO, Check
+from raftlab.scene.picture import NO, Check, is_beyond_commit
 
 if TYPE_CHECKING:
     from collections.abc import Callable
 
+    from raftlab.core.model import Node
     from raftlab.scene.picture import Cell, Picture
     from raftlab.scene.story import Beat
     from raftlab.trace import Timeline
@@ -68,6 +70,36 @@ def with_commit_indices(act: Act, beat: Beat, timeline: Timeline) -> Act:
         )
 
     return replace(act, start=marked(act.start), end=marked(act.end))
+
+
+def with_own_commits(act: Act, beat: Beat, timeline: Timeline) -> Act:
+    """Fill only the entries that their own node counts as committed. So a log changes only when a message arrives.
+
+    If the beat commits an entry, label each node that has the entry but doesn't know of the commit.
+    """
+
+    def own(picture: Picture) -> Picture:
+        nodes = timeline.state(picture.position).nodes
+        rows = (replace(it, log=tuple(_as_known(cell, nodes[it.name]) for cell in it.log)) for it in picture.rows)
+        return replace(picture, rows=tuple(rows))
+
+    def changed(old: str, new: str) -> set[str]:
+        before = {(row.name, it.index) for row in start.rows for it in row.log if it.state == old}
+        return {row.name for row in end.rows for it in row.log if it.state == new and (row.name, it.index) in before}
+
+    start, end = own(act.start), own(act.end)
+    if beat.kind == "message" and changed("untold", "committed"):  # The message's check would distract from this news.
+        flights = tuple(replace(it, text=tr_as("flight", "committed"), stays=True) for it in act.flights)
+        return Act(replace(start, check=None), replace(end, check=None), flights)
+    untold = changed("waiting", "untold")
+    rows = (replace(it, remark=tr("doesn't know yet")) if it.name in untold else it for it in end.rows)
+    return Act(start, replace(end, rows=tuple(rows)), act.flights)
+
+
+def _as_known(cell: Cell, node: Node) -> Cell:
+    if cell.state != "lost" and not is_beyond_commit(node, cell.index):
+        return replace(cell, state="committed")
+    return replace(cell, state="untold") if cell.state == "committed" else cell
 
 
 def with_broken_links(act: Act, beat: Beat, timeline: Timeline) -> Act:

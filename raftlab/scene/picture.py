@@ -54,7 +54,7 @@ NEWER_LOG: Final = tr_as("flight", "no: my log is newer")
 class Cell(Struct, frozen=True):
     """One log entry in a picture. Its `state` is "committed", "waiting" or "lost" (about to be deleted).
 
-    In the game, the state is "untold" if the entry is committed, but its node doesn't know this.
+    With `with_own_commits`, the state is "untold" if the entry is committed, but its node doesn't know this.
     `text` is a short label. `command` is the client's whole command, for displays that have enough room.
     """
 

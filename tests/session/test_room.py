@@ -1860,7 +1860,7 @@ def test_in_the_game_a_follower_fills_an_entry_only_after_a_message_about_the_co
         show = run_after("", moves).player.show
         return [(it.log[0].state, it.remark) for it in show.act(len(show.beats) - 1).end.rows[1:]]
 
-    assert followers("elect n1, write n1") == [("untold", "not told yet")] * 2
+    assert followers("elect n1, write n1") == [("untold", "doesn't know yet")] * 2
     assert [state for state, _ in followers("elect n1, write n1, write n1")] == ["committed"] * 2
 
 

@@ -25,15 +25,15 @@ from raftlab.core.events import (
     VoteRefused,
 )
 from raftlab.core.messages import AppendEntries
-from raftlab.core.model import Cluster, Node
+from raftlab.core.model import Cluster
 from raftlab.core.scenario import Scenario
 from raftlab.core.settings import LinkModel, Parameters
 from raftlab.explore import GUARANTEES
 from raftlab.language import listed, tr, tr_as
 from raftlab.scene.acts import Act, look_of, refusal_words
 from raftlab.scene.evidence import double_vote_bars
-from raftlab.scene.log_details import check_in
-from raftlab.scene.picture import Picture, Row, is_beyond_commit
+from raftlab.scene.log_details import check_in, with_own_commits
+from raftlab.scene.picture import Picture, Row
 from raftlab.scene.scene import Show
 from raftlab.scene.story import Beat
 from raftlab.scene.story.found import broken_beat, step_beats
@@ -142,7 +142,7 @@ class SecretRun:
             beat.facts["reason_waits"] = bool(beat.facts.get("arrivals"))
         show = Show(timeline, beats=beats)
         show.add_detail(_for_players)
-        show.add_detail(_with_own_commits)
+        show.add_detail(with_own_commits)
         if self.shows_damage:
             show.add_detail(_with_values)
         self.player = Player(lane, show)
@@ -254,33 +254,6 @@ def _for_players(act: Act, beat: Beat, timeline: Timeline) -> Act:
     start = replace(act.start, check=end.check)  # The prediction about a check appears before the picture moves.
     start, end = (_with_remarks(it.without_pale_nodes(), timeline) for it in (start, end))
     return Act(start, end, flights)
-
-
-def _with_own_commits(act: Act, _: Beat, timeline: Timeline) -> Act:
-    """Fill only the entries that their own node counts as committed. So a log changes only when a message arrives.
-
-    If the beat commits an entry, label each node that has the entry but doesn't know of the commit.
-    """
-
-    def own(row: Row, node: Node) -> Row:
-        log = (
-            replace(it, state="untold" if it.state == "committed" else it.state)
-            if it.state == "lost" or is_beyond_commit(node, it.index)
-            else replace(it, state="committed")
-            for it in row.log
-        )
-        return replace(row, log=tuple(log))
-
-    start, end = (
-        replace(it, rows=tuple(own(row, timeline.state(it.position).nodes[row.name]) for row in it.rows))
-        for it in (act.start, act.end)
-    )
-    waiting = {(row.name, it.index) for row in start.rows for it in row.log if it.state == "waiting"}
-    untold = {
-        row.name for row in end.rows for it in row.log if it.state == "untold" and (row.name, it.index) in waiting
-    }
-    rows = (replace(it, remark=tr("not told yet")) if it.name in untold else it for it in end.rows)
-    return Act(start, replace(end, rows=tuple(rows)), act.flights)
 
 
 def _with_values(act: Act, beat: Beat, timeline: Timeline) -> Act:
