@@ -15,7 +15,7 @@ from msgspec.structs import replace
 from raftlab.core import events as e
 from raftlab.core import messages as m
 from raftlab.core.log import UNKNOWN
-from raftlab.core.model import CANDIDATE, PRE_CANDIDATE
+from raftlab.core.model import CANDIDATE, LEADER, PRE_CANDIDATE
 from raftlab.language import tr, tr_as
 from raftlab.scene.evidence import evidence
 from raftlab.scene.picture import (
@@ -186,6 +186,16 @@ class Director:
             else:
                 yes = tuple(it.name for it in cluster.nodes.values() if (it.voted_for, it.current_term) == (name, term))
                 picture = replace(picture, bars=_bars(cluster, name, yes, term, "votes"))
+        return Act(picture, picture)
+
+    def broken(self, beat: Beat) -> Act:
+        """Show a broken guarantee. If a leader has just committed an older term's entry, a bar counts the copies."""
+        picture, name = self.still(beat).end, beat.facts.get("node")
+        old, node = (self.state(it).nodes.get(name or "") for it in (self.before(beat.position), picture.position))
+        if old and node and node.role is LEADER and not self.stage.is_recording:
+            index = node.commit_index
+            if index > old.commit_index and node.log.term_at(index) != node.current_term:
+                picture = self._with_confirmations(picture, picture.position, node.name, index)
         return Act(picture, picture)
 
     def proof(self, beat: Beat) -> Act:
@@ -736,7 +746,7 @@ class Director:
         yes = [name for name in enough(config_of(cluster, node), [node, *near]) if name != node]
         client = _client(beat, tr_as("client", "waits")) if "client" in beat.facts else None
         start = self.show(position, bars=_bars(cluster, node, (node,), term, "follow", yes), client=client)
-        full = _bars(cluster, node, (node, *yes), term, "follow")
+        full = tuple(replace(it, has_votes=True) for it in _bars(cluster, node, (node, *yes), term, "follow"))
         answers = _answers(yes, node, term, ROUND_TRIP_MS)
         asks = tuple(Flight("ask", node, name, "?", term) for name in near if name != node)
         return Act(start, replace(start, bars=full), asks + answers)
@@ -980,6 +990,7 @@ _ACTS: Final[dict[str, Callable[[Director, Beat], Act]]] = {
     "found.mistake": Director.mistake,
     "found.still": Director.found_still,
     **dict.fromkeys(("proof", "proven"), Director.proof),
+    "broken": Director.broken,
     "fault": Director.fault,
     "stays": Director.stays,
 }

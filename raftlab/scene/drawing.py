@@ -1173,6 +1173,8 @@ class Painting:
         x2, out2 = self._door(other)
         y1, y2, room = self.y[source], self.y[target], abs(x2 - x1) or 360
         early, late = 0.28, 0.95
+        if out1 != out2 and any(bar.has_votes and bar.node == target for bar in self.picture.bars):
+            early, late = 0.95, 0.4  # An answer to a candidate bends later, or it would cover the labels of the votes.
         return x1, y1, x1 + out1 * room * early, y1, x2 + out2 * room * late, y2, x2, y2
 
     def label_x(self, flight: Flight, x: float, y: float, half: float) -> float:

@@ -167,7 +167,7 @@ class Bar(Struct, frozen=True):
         title: This text appears above the line that marks the majority.
         is_open: If true, the bar belongs to a question, so it doesn't show whether the answers are enough.
         twice: This voter has also voted for another candidate, so it is marked red.
-        has_votes: If true, the bar counts the votes of an election.
+        has_votes: If true, each answer gets an arrow. The answers are votes, or they confirm that a node still leads.
         asked: The candidate has just asked these nodes for their votes.
     """
 

@@ -269,8 +269,6 @@ class Show:
             if self.is_lecture and not self._follows_action and self.beats[number].kind == "entry.send":
                 # A slow message that vanishes would look like a lost message.
                 act = replace(act, flights=tuple(replace(it, stays=it.is_late) for it in act.flights))
-            if self.is_lecture and self.beats[number].kind == "read.proof":
-                act = replace(act, flights=tuple(replace(it, stays=it.kind == "ask") for it in act.flights))
             if self._groups:
                 act = without_covered_groups(act)
             if self.hidden:

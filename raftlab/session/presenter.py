@@ -550,9 +550,9 @@ class Presenter:
         return (f"{numbers[0]}-{numbers[-1]}" if len(numbers) > 1 else numbers[0], tr("node"))
 
     def _is_stuck(self) -> bool:
-        """Return whether the teacher's actions in a lecture have left no majority, and no question is still to come."""
+        """Return whether the teacher's actions have left no majority, and no question is still to come."""
         player = self.player
-        if not (player.show.is_lecture and player.has_acted):
+        if not (player.has_acted and player.lane.can_fork):
             return False
         return not has_majority(player.state()) and not any(it.question for it in player.show.beats[player.beat :])
 

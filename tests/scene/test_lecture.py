@@ -19,7 +19,7 @@ from raftlab.scene.lecture_details import with_answer, with_buyers_of
 from raftlab.scene.scene import Show
 from raftlab.scene.shapes import Box, Shape, Text
 from raftlab.scene.tickets import draw_tickets, ticket_labels
-from raftlab.session.parts import lecture_parts
+from raftlab.session.parts import lecture_parts, scenario_part
 from tests.scene.test_drawing import box
 
 
@@ -667,8 +667,6 @@ def test_both_buyers_of_seat_y_have_clear_entries_when_eva_gets_the_seat() -> No
 @pytest.mark.parametrize(
     ("number", "step", "messages"),
     [
-        (7, 4, ["ask n1 n2"]),
-        (7, 6, ["ask n4 n3", "ask n4 n5"]),
         (9, 12, ["ask n2 n5", "no n5 n2"]),
         (9, 13, ["ask n2 n5", "no n5 n2"]),
     ],
@@ -814,3 +812,24 @@ def test_the_large_sentence_says_why_n5_can_win_in_figure_8() -> None:
 def test_the_notes_of_the_short_version_name_only_its_own_scenes() -> None:
     parts = lecture_parts(data_path("lessons", "lecture", "lecture.yaml"), short=True)
     assert all(int(number) <= len(parts) for it in parts for number in re.findall(r"scene (\d+)", it.notes))
+
+
+@pytest.mark.parametrize(("step", "arrows"), [(4, ["n1 n2"]), (6, ["n4 n3", "n4 n5"])])
+def test_the_answers_to_a_leaders_check_stay_in_the_picture(step: int, arrows: list[str]) -> None:
+    heads = [key for key in frame_at_end(scene(7), step - 1) if key.endswith((" way head", " yes head"))]
+    assert heads == [f"arrow {it} yes head" for it in arrows]
+
+
+def test_a_bar_shows_the_copies_that_a_leader_counts_by_mistake() -> None:
+    show = lecture_parts(data_path("lessons", "lecture", "lecture.yaml"))[7].without.begin().show
+    bars = [[it.counted for it in show.act(step).end.bars] for step in steps(show, "broken")]
+    assert bars == [[("n1", "n2", "n3")], []]
+
+
+def test_a_flying_refusal_covers_no_label_of_a_vote() -> None:
+    show = scenario_part("split-vote").begin().show
+    for at_ms in range(50, 900, 50):
+        frame = Drawing(DARK).nodes(show.scene(3, show.reading_ms(3) + at_ms))
+        yes = next(it for it in frame.still if isinstance(it, Box) and it.key == "n2 vote")
+        no = next(it for it in frame.moving if isinstance(it, Box))
+        assert no.x + no.width <= yes.x or abs(no.y + no.height / 2 - yes.y - yes.height / 2) >= no.height, at_ms

@@ -1033,3 +1033,9 @@ def test_a_live_run_says_once_that_the_colours_repeat() -> None:
     press(it, "4", "c")
 
     assert ["our colours repeat" in beat.reason for beat in it.player.show.beats].count(True) == 1
+
+
+def test_a_scenario_without_a_majority_offers_the_keys_that_bring_one_back() -> None:
+    it = scenario_at("symmetric-partition", 8)
+    press(it, "1", "w", "4", "c")
+    assert {("r", "restart"), ("x", "repair")} <= set(it.view().keys)
