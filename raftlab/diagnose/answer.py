@@ -27,6 +27,7 @@ from raftlab.diagnose.case import Case, is_handover
 from raftlab.diagnose.chains import find_cases
 from raftlab.diagnose.changes import Change, changes_before, has_returned, is_added_again, is_correction, never_answered
 from raftlab.diagnose.ending import (
+    ALL_RESTORED,
     COPY_COUNTS,
     LAST_LEADER,
     LEADS,
@@ -186,7 +187,7 @@ def diagnose(
         headline = fill(kinds()[cases[-1].kind].together, {**cases[-1].values, "nodes": "…"})
         outcome = outcomes[cases[-1]]
         ends = "back" in cases[-1].marks, outcome.works_again, outcome.state is State.NO_SIGN_OF_AN_END
-        is_alone = not headline or "other_error" in cases[-1].marks
+        is_alone = not headline or "other_error" in cases[-1].marks or "other_refusal" in cases[-1].marks
         alike.setdefault(key if is_alone else (headline, *ends), []).append(cases)
     findings = tuple(writer.with_changes(writer.joined(groups), groups[0][-1]) for groups in alike.values())
     findings = tuple(map(writer.with_lost_majority, findings))
@@ -397,10 +398,13 @@ class _Writer:
         # A restart has not ended the trouble if a later case follows.
         last = case if case in ended else cases[-1]
         effect = sentences(effect, self._writes_stop([case]), self._how_it_ended(last))
+        actions = self.adviser.actions(case, values)
+        if "other_refusal" in last.marks and not self.outcomes[last].works_again:
+            actions = (Action(fill(tr("Look at the later error of {node}'s certificate instead."), values), "", ""),)
         return Finding(
             case.kind, _headline(kind.headline, values), effect, tuple(case.nodes), case.start_us, case.end_us,
             tuple(ranked), next((it.event for it in ranked), case.first.position),
-            self.adviser.actions(case, values), can_be_earlier="unseen" in case.values or case.kind == "paused-voter",
+            actions, can_be_earlier="unseen" in case.values or case.kind == "paused-voter",
             named_times=named_times, leaderless_us=leaderless_us, last_when=self._last_when(case, values, ranked),
         )  # fmt: skip
 
@@ -420,6 +424,9 @@ class _Writer:
         if other := case.marks.get("other_error"):
             text = tr("At {time}, a later start of {node} fails with another error.")
             return fill(text, {"time": self._time(other.at_us), "node": other.node})
+        if (other := case.marks.get("other_refusal")) and not self.outcomes[case].works_again:
+            text = tr("This error has ended. At {time}, {node}'s certificate is refused for another reason.")
+            return fill(text, {"time": self._time(other.at_us), "node": case.node})
         return self._proven_end([case]) if self.outcomes[case].works_again else self._how_all_ended([case])
 
     def _how_all_ended(self, cases: list[Case]) -> str:
@@ -493,7 +500,9 @@ class _Writer:
         changes.sort(key=lambda it: it.node not in finding.nodes)
         steps = [self._change_step(it, finding) for it in changes[:MOST_STEPS]]
         # If the case has found the wrong address, its own advice says how to undo this change.
-        if not self.outcomes[last].works_again and not last.values.get("new_address"):
+        if not self.outcomes[last].works_again and not (
+            last.values.get("new_address") or "other_refusal" in last.marks
+        ):
             finding = self.adviser.with_change_check(finding, changes, main_us, self._time)
         # Every node logs a membership change, so the finding can already have this step from another file.
         events = {it.event for it in finding.steps}
@@ -697,7 +706,7 @@ class _Writer:
         elif ending["enough"] and not ending["shutdown"] and any(ending[it] for it in ("leader", "down")):
             writes = _WRITES_UNKNOWN
         if ending["has_majority"] and not ending["replaced"]:
-            return sentences(*(fill(it, ending) for it in (LEADS, *OUTSIDE, COPY_COUNTS))), writes
+            return sentences(*(fill(it, ending) for it in (LEADS, *OUTSIDE, COPY_COUNTS, ALL_RESTORED))), writes
         # Always mention separate clusters, even if the first sentence is about something else.
         state = sentences(*dict.fromkeys((fill(SENTENCES, ending), fill(SPLIT, ending))))
         changes = leader_changes_in_shutdown(self.history)
@@ -745,8 +754,12 @@ class _Writer:
         main = findings[0]
         # The ending says that nobody can write, and the effect says since when.
         is_said = self.ending["too_few"] and main.kind in _ABOUT_NO_LEADER and time in main.named_times
+        # A lost majority has its own finding, which says how long nobody could write.
+        losses = [it for it in findings if it.kind == "majority-lost" and it.leaderless_us]
+        losses = losses if gaps[0].to_us < self.history.end_us else []
+        is_said = is_said or any(it.from_us <= gaps[0].from_us and gaps[0].to_us <= it.to_us + SECOND for it in losses)
         if len(gaps) == 1 and (is_said or length in map(self._span, main.leaderless_us)):
-            return ""  # The main finding already says it.
+            return ""  # A finding already says it.
         values = {"count": len(gaps), "length": length, "time": time, "last": last, "end": end}
         return sentences(fill(several if len(gaps) > 1 else one, values), self._other_stop(main, gaps))
 
@@ -844,6 +857,8 @@ class _Writer:
         node = self.timeline.state(case.first.position).nodes.get(case.node)
         known_id = start.values.get("id") if start else node.id if node and node.id is not UNKNOWN else ""
         known_id = known_id or (case.node if history.is_etcd and is_etcd_id(case.node) else "")
+        if known_id == case.node and not is_etcd_id(known_id) and history.first("flags", case.node):
+            known_id = ""  # The node has logged its name, but has stopped before it had an ID.
         # A node that stops while it reads its old entries knows only some voters. A working leader knows all of them.
         voters = sorted(self.voters) if self.ending["has_majority"] else case.voters
         running = [name for name in voters if not history.period("down", name, history.end_us)]

@@ -10,6 +10,7 @@ from raftlab.diagnose.case import Case
 from raftlab.diagnose.changes import version_change
 from raftlab.diagnose.conditions import CONDITIONS
 from raftlab.diagnose.history import EVER, MOMENT, OLD_NEWS, UNNAMED
+from raftlab.diagnose.outcome import REPEATS_OLD_ERRORS
 from raftlab.diagnose.playbook import Kind, kinds
 from raftlab.diagnose.signs import SECOND, Sign
 
@@ -42,6 +43,7 @@ _TOGETHER: Final = {
 _RESTARTS: Final = ("stopped", "killed", "rolling-restart")
 _ANSWERS: Final = ("certificate-expired", "certificate-early", "tls-rejected", "plain-http", "returning-node")
 """In these kinds of trouble, the affected node still answers the other nodes."""
+_BAD_CERTIFICATES: Final = ("certificate-expired", "certificate-early", "tls-rejected")
 _INCLUDES: Final = {
     "plain-http": "trusts-nobody",
     "each-alone": "restored",
@@ -84,7 +86,7 @@ def find_cases(history: ClusterHistory) -> list[Case]:
     found = [it for it in found if not _answers_soon(it, answers) and not _ends_for_a_restore(it)]
     stalls = [it for it in found if it.kind in (*_PAUSES, "slow-disk")]
     found = _urgent_first(_joined([it for it in found if not _add_to_stalls(it, stalls)]))
-    found = _last_failed_start_first(found)
+    found = _last_certificate_error_first(_last_failed_start_first(found))
     stops = Counter(it.node for it in found if it.kind == "stopped")
     return found[:1] + [it for it in found[1:] if not _is_part_of(found[0], it, stops[it.node])]
 
@@ -203,6 +205,25 @@ def _last_failed_start_first(cases: list[Case]) -> list[Case]:
             # One process can log several fatal errors, but only in the same moment.
             later = (it for it in last.signs if it.at_us > case.last.at_us + MOMENT and it.values.get("fatal"))
             if case.mark("other_error", next(later, None)):
+                ordered.append(last)
+        ordered.append(case)
+    return list(dict.fromkeys(ordered))
+
+
+def _last_certificate_error_first(cases: list[Case]) -> list[Case]:
+    """If the same nodes later refuse a node's certificate only for another reason, move this reason to the front.
+
+    Each earlier case gets the mark "other_refusal".
+    """
+    refused = sorted((it for it in cases if it.kind in _BAD_CERTIFICATES), key=lambda it: it.last.position)
+    lasts = {it.node: it for it in refused}
+    ordered: list[Case] = []
+    for case in cases:
+        last = lasts[case.node] if case.kind in _BAD_CERTIFICATES else case
+        if last.kind != case.kind and {*case.others} <= {*last.others}:
+            new = [it for it in case.signs if not REPEATS_OLD_ERRORS.match(it.values.get("text", ""))] or case.signs
+            if new[-1].at_us < last.first.at_us:
+                case.mark("other_refusal", last.first)
                 ordered.append(last)
         ordered.append(case)
     return list(dict.fromkeys(ordered))

@@ -59,14 +59,19 @@ OUTSIDE: Final = tr("{down} <down:is|are> down."), tr("{searching} <searching:kn
 COPY_COUNTS: Final = tr(
     "The majority includes {copy}. {copy} answers with {owner}'s ID, so {leader} counts it as {owner}."
 )
+ALL_RESTORED: Final = tr("{?all_follow}{?all_restored}All {size} voters now form one cluster, with restored data.")
 SAME_TERM: Final = (
     tr("{?many}{leaders} all led term {term}. Term numbers restart in a new cluster, and after a restore."),
     tr(
-        "{?restored}By the end of these files, {second} has started from a restored snapshot. "
-        "That restarted the term numbers: {first} led term {term} before, and {second} led it afterwards."
+        "{restored} started from a restored snapshot. "
+        "Term numbers restart after a restore, so {first} and {second} both led term {term}."
     ),
     tr("{first} and {second} both led term {term}, but in different clusters. Each cluster counts its own terms."),
 )
+
+
+def _restored(history: ClusterHistory) -> list[str]:
+    return sorted({it.node for it in history.all("started") if it.values.get("restored")})
 
 
 def leaders_of_one_term(history: ClusterHistory) -> dict[str, Any]:
@@ -85,7 +90,8 @@ def leaders_of_one_term(history: ClusterHistory) -> dict[str, Any]:
         forced = (history.first("forced-new-cluster", it.node, end_us=it.at_us) for it in (first, second))
         if restored or (is_apart and any(ignored)) or any(forced):
             leaders = sorted({it.node for it in history.all("leads") if it.values.get("term") == term})
-            values = {"first": first.node, "second": second.node, "term": term, "restored": restored}
+            nodes = _restored(history) if restored else []
+            values = {"first": first.node, "second": second.node, "term": term, "restored": nodes}
             return values | {"leaders": leaders, "many": len(leaders) > 2}
     return {}
 
@@ -270,6 +276,7 @@ def state_at_the_end(history: ClusterHistory) -> dict[str, Any]:
         "owner": borrowed.get(copy, ""),
         "has_majority": len(supporters) > 1 and is_majority(supporters, voters) and not history.shutdown,
         "all_follow": len(supporters) > 1 and supporters == voters and not (down or searching),
+        "all_restored": bool(voters) and voters <= {*_restored(history)},
         "is_split": is_split,
         "shutdown": bool(history.shutdown),
         "too_few": too_few,

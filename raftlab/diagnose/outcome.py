@@ -14,7 +14,7 @@ from raftlab.diagnose.history import OLD_NEWS, ClusterHistory
 from raftlab.diagnose.playbook import System, kinds
 from raftlab.diagnose.signs import Sign
 
-_REPEATS_OLD_ERRORS: Final = re.compile("prober detected|health check for peer")
+REPEATS_OLD_ERRORS: Final = re.compile("prober detected|health check for peer")
 
 
 class State(Enum):
@@ -31,7 +31,7 @@ class State(Enum):
     PERHAPS_REPAIRED = auto()
     """The case has the mark "back", or a node started later. Neither proves a repair."""
     NOTHING_TO_SAY = auto()
-    """raftlab looks for no repair of this kind or in this system, or the mark "corrected" already shows the repair."""
+    """raftlab looks for no repair of this kind or in this system, or a mark already shows how the trouble ended."""
     NO_SIGN_OF_AN_END = auto()
     """raftlab has looked for a repair, and has found none."""
 
@@ -59,6 +59,8 @@ def outcome_of(case: Case, system: System) -> CaseOutcome:
     until = kinds()[case.kind].until if "works-again" in system.advice else ""
     if until == "works-again" and (repair := _repair(case)):
         return repair
+    if "other_refusal" in case.marks:
+        return CaseOutcome(State.NOTHING_TO_SAY)
     is_back = "back" in case.marks
     starts = _later_starts(case) or _start_before_other_trouble(case) if until and not is_back else []
     start, nodes = starts[-1] if starts else None, tuple(sorted({it.node for it in starts}))
@@ -103,7 +105,7 @@ def _last_trouble_us(case: Case) -> int:
     times_us = []
     for sign in case.signs:
         # The other nodes can repeat an old error for a few seconds after the repair.
-        can_be_old = files_go_on and _REPEATS_OLD_ERRORS.match(sign.values.get("text", ""))
+        can_be_old = files_go_on and REPEATS_OLD_ERRORS.match(sign.values.get("text", ""))
         times_us.append(sign.at_us - OLD_NEWS if can_be_old else sign.at_us)
     return max(times_us)
 
@@ -139,7 +141,7 @@ def _start_before_other_trouble(case: Case) -> list[Sign]:
     history, node = case.history, case.node
     # If other nodes complain about the node, then the node's own complaints are about other trouble.
     signs = [it for it in case.signs if it.peer == node or case.first.peer != node]
-    last_us = max(it.at_us - OLD_NEWS * bool(_REPEATS_OLD_ERRORS.match(it.values.get("text", ""))) for it in signs)
+    last_us = max(it.at_us - OLD_NEWS * bool(REPEATS_OLD_ERRORS.match(it.values.get("text", ""))) for it in signs)
     starts = history.all("started", node, max(case.first.at_us, last_us) + 1) if node else []
     follows = history.all("follows", node, starts[0].at_us, starts[-1].at_us) if len(starts) > 1 else []
     return starts[:1] if any(it.peer != node for it in follows) else []

@@ -21,6 +21,7 @@ from raftlab.web.pages import PAGES
 WORDS_MS: Final = 100
 """During an animation, the text of the page is updated only once in this many milliseconds."""
 _DEBUG: Final = "#/debug"
+_FILES: Final = "on-files "
 
 
 def prepare() -> None:
@@ -66,13 +67,19 @@ class Host:
             case {"open": address}:
                 self.page, self._sent = self._open(Address.read(address), is_return=message.get("is_return", False)), {}
             case {"dropped": True, "with": [paths]}:
-                fields = (take for name, take in self._actions.items() if name.startswith("on-files "))
-                next(fields, partial(self._go, _DEBUG))(paths)
+                self._drop(paths)
             case {"key": key}:
                 self.page.press(key)
             # The button might have disappeared since the click.
             case {"action": name, "with": values} if name in self._actions:
                 self._actions[name](*values)
+            case {"action": name, "with": [paths]} if name.startswith(_FILES):  # Files must never get lost.
+                self._drop(paths)
+
+    def _drop(self, paths: Sequence[str]) -> None:
+        """Give the files to the page's first file field, or else to the debug page."""
+        fields = (take for name, take in self._actions.items() if name.startswith(_FILES))
+        next(fields, partial(self._go, _DEBUG))(paths)
 
     def _open(self, address: Address, *, is_return: bool = False) -> Page:
         if self.page.address() == _DEBUG:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import gzip
 import re
 from itertools import pairwise
 from pathlib import Path
@@ -385,8 +386,16 @@ def test_the_steps_join_no_election_to_a_win_in_a_lower_term(tmp_path: Path) -> 
     assert not any("starts an election" in it for it in steps)
 
 
-def test_a_warning_against_restarts_comes_before_each_restart() -> None:
-    text = as_text(diagnosed(OUTAGES / "exp-35"), 500)
+def while_expired(folder: Path) -> Path:
+    """Copy the outage "exp-35" up to the time when n3 gets another certificate."""
+    for file in (OUTAGES / "exp-35").glob("*.gz"):
+        lines = gzip.decompress(file.read_bytes()).decode().splitlines(keepends=True)
+        (folder / file.stem).write_text("".join(it for it in lines if re.search(r"T07:27:(3\d|4[0-3])", it[:60])))
+    return folder
+
+
+def test_a_warning_against_restarts_comes_before_each_restart(tmp_path: Path) -> None:
+    text = as_text(diagnosed(while_expired(tmp_path)), 500)
 
     assert text.index("Don't restart a running node") < text.index("Then restart the node")
 
@@ -535,9 +544,9 @@ def test_the_end_of_a_pause_is_not_given_as_its_start(tmp_path: Path) -> None:
     assert (finding.kind, finding.can_be_earlier) == ("paused-voter", True)
 
 
-@pytest.mark.parametrize(("name", "is_down"), [("exp-35", False), ("expstop-35", True)])
-def test_the_advice_starts_nodes_only_if_one_can_be_down(name: str, is_down: bool) -> None:
-    text = as_text(diagnosed(OUTAGES / name), 500)
+@pytest.mark.parametrize("is_down", [False, True])
+def test_the_advice_starts_nodes_only_if_one_can_be_down(is_down: bool, tmp_path: Path) -> None:
+    text = as_text(diagnosed(OUTAGES / "expstop-35" if is_down else while_expired(tmp_path)), 500)
 
     assert "Replace each certificate" in text
     assert ("Start each node that is still down." in text) == is_down

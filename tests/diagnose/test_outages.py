@@ -108,7 +108,7 @@ def test_an_answer_has_the_true_details(path: str, words: str) -> None:
         ("emptymajority-35", "3", ["term-won-twice"]),
         ("longfreeze-35", "2", ["all-time-out", "leader-lost"]),
         ("restore-35", "13", ["restore-mistake", "restored"]),
-        ("exp-35", "2", ["certificate-expired", "certificate-early"]),
+        ("exp-35", "2", ["certificate-early", "certificate-expired"]),
         ("torn-35", "3", ["no-majority"]),
         ("nodial-35", "23", ["not-listening", "unreachable"]),
         ("longfreeze-35", "23", ["paused-follower", "leader-lost"]),

@@ -84,3 +84,11 @@ def test_a_node_that_all_others_refuse_leaves_no_reserve(tmp_path: Path) -> None
 
 def test_the_end_of_a_lost_majority_names_no_single_node() -> None:
     assert diagnosed(OUTAGES / "addlate-35").findings[0].effect.endswith("the cluster has a leader again.")
+
+
+def test_a_later_error_of_a_certificate_ends_the_earlier_one() -> None:
+    active, earlier = diagnosed(OUTAGES / "exp-35").findings
+
+    assert (active.kind, earlier.kind) == ("certificate-early", "certificate-expired")
+    assert "no sign" not in earlier.effect
+    assert [it.text for it in earlier.do_first] == ["Look at the later error of n3's certificate instead."]

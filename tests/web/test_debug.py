@@ -1761,3 +1761,30 @@ def test_the_card_has_room_for_the_error_of_a_long_line():
 
 def test_the_chain_of_causes_in_why_has_a_heading():
     assert "This is the chain of causes" in outage("oneway-35").view.text
+
+
+def test_a_node_without_a_log_file_says_so_in_its_own_row():
+    reader = outage("flags-35")
+
+    assert texts(reader, "no-file") == ["no log file"]
+    assert "no log file" not in texts(reader, "legend")[0]
+
+
+@pytest.mark.parametrize(
+    ("name", "step", "field"),
+    [("slowbeat-35", "heartbeat interval", "heartbeat-interval"), ("tls-35", "--listen-peer-urls", "listen-peer-urls")],
+)
+def test_the_card_has_room_for_the_setting_that_a_step_names(name, step, field):
+    reader = outage(name)
+
+    reader.use(step)
+
+    assert field in texts(reader, "blockquote")[0][:160]
+
+
+def test_files_from_a_field_that_has_disappeared_still_open():
+    reader = Reader("#/")
+
+    reader.send({"action": "on-files Choose files", "with": [[str(it) for it in (OUTAGES / "dead-35").iterdir()]]})
+
+    assert texts(reader, "h1") == ["Leader n3 was stopped with a signal."]

@@ -634,7 +634,9 @@ def test_files_that_are_dropped_one_by_one_before_python_open_together(chromium,
                 data = {"items": [], "files": [str(log)], "dragOperationsMask": 1}
                 for step in ("dragEnter", "dragOver", "drop"):
                     mouse.send("Input.dispatchDragEvent", {"type": step, "x": 300, "y": 300, "data": data})
+            page.locator("#reading").get_by_text(logs[-1].name).wait_for()
 
+        assert page.locator("#reading").is_hidden()
         assert page.locator("header .file-names b").all_inner_texts() == [it.name for it in logs]
 
 

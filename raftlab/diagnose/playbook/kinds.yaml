@@ -228,7 +228,7 @@ disk-error:
     - "{?no_reserve}{node} stops at {ends.time}. If one more node fails, nobody can write."
     - "{?ends_at_once}{node} stops at {ends.time}."
     - "{?ends}The files show this at {time}. {node} stops at {ends.time}."
-  steps: {first: &logs-or-stops ["{?retry}{first} stops with this message: `{text}`.", *logs], last: &again-or-stops ["After a restart at {retry.time}, {last} stops again: `{last.text}`.", "{?last.fatal}{last} stops with this message: `{last.text}`.", &again "{last} logs this problem again. At least {count} lines show it."], new_leader: &leads ["{new_leader} leads term {new_leader.term}.", "{new_leader} leads."]}
+  steps: {first: &logs-or-stops ["{?retry}{first} stops with this message: `{text}`.", *logs], last: &again-or-stops ["After a restart at {retry.time}, {last} stops again: `{last.text}`.", "{?last.fatal}{last} stops with this message: `{last.text}`.", &again "{last} logs this problem again. The files show it at least {count} times."], new_leader: &leads ["{new_leader} leads term {new_leader.term}.", "{new_leader} leads."]}
 
 # -- identity ----------------------------------------------------------------------------------------------------
 each-alone:
@@ -341,8 +341,8 @@ certificate-expired:
 certificate-early:
   until: works-again
   about: peer
-  headline: "{node}'s certificate was not valid before {date}."
-  together: "{nodes} had certificates that were not valid before {date}."
+  headline: "{node}'s certificate was not yet valid (start date: {date})."
+  together: "{nodes} had certificates that were not yet valid (start date: {date})."
   effect: *refuse
   steps: *tls-steps
 certificate-reload:
@@ -791,7 +791,7 @@ paused:
     - "{node} was paused for about {took}, so {new_leader} replaced it as the leader."
     - "{node} was paused for about {took}. {quiet} logged no election, so perhaps {quiet} <quiet:was|were> paused, too."
     - "{node} was paused for about {took}."
-  effect: "From {time} to {end}, {node} sent no heartbeats. raftlab found no restart and no slow write to disk. If etcd's warning blames a slow disk, that is only etcd's guess."
+  effect: "From {time} to {end}, {node} sent no heartbeats. raftlab found no restart and no slow write to disk. etcd's warning can mention a slow disk, but that is only a guess."
   steps:
     first_begins: "{node} is paused. raftlab calculated this time from a later log line: at {first.time}, a heartbeat is {took} late."
     <<: *takeover

@@ -35,6 +35,7 @@ function start() {
     if (early.length) setTimeout(pressEarlyKeys); // The delay lets the focus move first.
   };
   [waiting, held, ready.length] = [[], {}, 0];
+  showReading();
   open();
 }
 
@@ -42,6 +43,14 @@ function showState() {
   const isBusy = held || early.length || waiting.some((it) => !("tick" in it));
   const state = isBusy ? "busy" : now.moving ? "moving" : "still";
   if (document.body.dataset.state !== state) document.body.dataset.state = state;
+  showReading();
+}
+
+// Python can need some seconds before it shows its own progress. Until then, the reader must see that the files have arrived.
+function showReading() {
+  const names = waiting.flatMap((it) => it.files ?? []).map((it) => it.name), isHidden = !names.length || !!$("#loading");
+  if (!isHidden) $("#reading b").textContent = names.join(", ");
+  if ($("#reading").hidden !== isHidden) $("#reading").hidden = isHidden;
 }
 
 async function playRecording() {
@@ -78,6 +87,7 @@ function send(message) {
   }
   waiting.push(message);
   if (!("tick" in message)) document.body.dataset.state = "busy";
+  if (message.files) showReading();
   worker.postMessage(message);
 }
 

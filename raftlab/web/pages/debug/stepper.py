@@ -57,7 +57,9 @@ _ROWS: Final = 40
 """The event list is divided into blocks of this many rows. It shows three blocks around the current event."""
 _LONGEST_LINE: Final = 4000
 _CARD_CHARACTERS: Final = 160
-_BEFORE_ERROR: Final = re.compile(r"""(… "msg":"(?:\\.|[^"\\])*",).+?,("error":"(?:\\.|[^"\\])*)""")
+_SHORT_VALUE: Final = 30
+_JSON_TEXT: Final = re.compile(r'"((?:\\.|[^"\\])*)"?(:"(?:\\.|[^"\\])*"?)?')
+"""This matches a text in JSON, or a key and its text."""
 _NAMED_LINES: Final = 5
 _TWO_COLUMNS_PX: Final = 1200
 _WENT_ON: Final = {
@@ -162,7 +164,7 @@ class Stepper:
                 self._is_named_by_step, self._marked = True, self.proofs[step]
                 self._scene = replace(self._scene, sentence=screen_text(step.text), reason=step.when)
             # The panel also shows the step's line, but the panel can be far below the advice.
-            self._step_line = self._line(self.proofs[step], "blockquote.line")
+            self._step_line = self._line(self.proofs[step], "blockquote.line", step.text)
 
     def _visit(self, position: int) -> None:
         """Go to an event, but keep the old list of causes in the panel "Why?"."""
@@ -433,20 +435,17 @@ class Stepper:
                     return tag("p.muted", text), line
         return None
 
-    def _line(self, position: int, element: str = "p.raw") -> Child:
+    def _line(self, position: int, element: str = "p.raw", step: str = "") -> Child:
         origin = self.lane.timeline.origin(position)
         if origin is None or not self._has_lines:  # Don't open a file that a trace names: it could be any file.
             return None
-        return self._raw(origin.file, origin.line, element)
+        return self._raw(origin.file, origin.line, element, step)
 
-    def _raw(self, file: str, line: int, element: str = "p.raw") -> Child:
+    def _raw(self, file: str, line: int, element: str = "p.raw", step: str = "") -> Child:
         text = screen_text(line_of(file, line, is_trusted=self._has_lines)[:_LONGEST_LINE])
         # The card has room for only 4 lines. So it leaves out the fields before the message of a line in JSON.
         start = text.find('"msg":') if element.startswith("blockquote") else 0
-        words = f"… {text[start:]}" if start > 0 else text
-        # If the error of a long line still doesn't fit, the card also leaves out the fields before this error.
-        if start > 0 and (found := _BEFORE_ERROR.match(words)) and found.end() > _CARD_CHARACTERS:
-            words = f"{found[1]} … {words[found.start(2) :]}"
+        words = f"… {_from_deciding_field(text[start:], step)}" if start > 0 else text
         raw = tag(element, tag("b", self._place(file, line)), " ", words, tabindex=0)
         nodes = self._now.cluster.nodes.values() if self._quote and element.startswith("blockquote") else ()
         named = (it for it in nodes if it.id != it.name and it.id in re.findall(r"[0-9a-f]{8,}", words))
@@ -712,3 +711,20 @@ def _narrow(text: str) -> Child:
     """Return the text, and allow a line break in the middle of each long ID. So more nodes fit side by side."""
     first, *rest = re.split(r"(?<=\b[0-9a-f]{8})(?=[0-9a-f]{4,8}\b)", text)
     return [first, *((tag("wbr"), it) for it in rest)]
+
+
+def _from_deciding_field(line: str, step: str) -> str:
+    """Shorten a line of JSON that begins with its message, if the card has no room for the deciding field.
+
+    This field is a flag that the step names, the error, a timeout or an address. The fields before it are left out.
+    """
+    message, *fields = _JSON_TEXT.finditer(line)
+    names = [*re.findall(r"`--([\w-]+)", step), "error", "updated-remote-peer-urls"]
+    if re.search(r"(?a)\d m?s\b", step):  # The election timeout is the next field.
+        names.append("heartbeat-interval")
+    if re.search(r"\w:\d{4,5}", step):
+        names.append("initial-advertise-peer-urls")
+    field = next((it for name in names for it in fields if it[1].lstrip("-").partition("=")[0] == name), None)
+    if field is None or field is fields[0] or field.end() + _SHORT_VALUE * (not field[2]) <= _CARD_CHARACTERS:
+        return line
+    return f"{message[0]}, … {line[field.start() :]}"

@@ -155,7 +155,6 @@ class TimeScale:
         signs = (tag(f"span.is-{it}", words[it], style=fills.get(it)) for it in kinds)
         has_white = "lost" in fills and not all(terms)
         white = has_white and tag("span.is-lost", tr("tried to become the leader (PreVote, or an unknown term)"))
-        missing = not all(self._lanes.values()) and tag("span.is-missing", tr("no log file"))
         more = tr_count("{count} more node isn't shown", "{count} more nodes aren't shown", self._left_out)
         zooms = (
             button(label, partial(self._zoom, now_us, length_us), data_keys=keys)
@@ -167,7 +166,7 @@ class TimeScale:
         )
         left_out = self._left_out > 0 and tag("span", more)
         pin = bool(pins) and tag("span.is-step", tr("step of the diagnosis"))
-        legend = tag("div.legend", pin, signs, white, missing, left_out, tag("div.row", zooms))
+        legend = tag("div.legend", pin, signs, white, left_out, tag("div.row", zooms))
         return tag("section.card.time-scale", drawing, self._hidden(), legend)
 
     def _hidden(self) -> Child:
@@ -198,8 +197,11 @@ class TimeScale:
         for name, y in self._y.items():
             label = self._labels[name]
             yield tag("text", label if len(label) <= letters else f"…{label[1 - letters :]}", y=y)
-            left = self._x(self._added_us.get(name, self._start_us))
-            yield tag("path" if self._lanes[name] else "path.no-file", d=f"M{left} {y}H{self._width - 14}")
+            if self._lanes[name]:
+                left = self._x(self._added_us.get(name, self._start_us))
+                yield tag("path", d=f"M{left} {y}H{self._width - 14}")
+            else:
+                yield tag("text.no-file", tr("no log file"), x=self._left, y=y)
 
     def _times(self) -> Iterator[Child]:
         unit, least_us = self._timeline.header.unit, ceil(self._length_us * 120 / (self._width - self._left))
