@@ -416,8 +416,9 @@ experiments:
       4: "{majority} {commit} {dashed}"
       6: n2 sends a copy of `y=3` to n1, and another copy to n3.
       7: n2 doesn't know that its message with `x=2` was lost. To save time, it sends the next entry without waiting for n3's answer.
-    predict: n3's entry 1 is from term 1. With all rules on, does n3 store `y=3` now?
-    verdict: With all rules on, n3 refuses this message, because its entry 1 differs from n2's entry 1.
+    predict: n3's entry 1 is from term 1. With all rules on, does n3 notice the difference now?
+    is_yes: true
+    verdict: With all rules on, n3 notices it, because the two entries have different terms. So n3 refuses the message.
     ending:
       after: 9
       sentence: n2 tries again, and now sends `x=2` and `y=3` to n3.

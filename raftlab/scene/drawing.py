@@ -623,6 +623,8 @@ class Painting:
             return []
         x = self.places.log_x + sum(cell.index in self.columns for cell in row.log) * self.places.column + 8
         size = size_to_fit(row.remark, 36, self.places.right - x)
+        if size < 20:  # A long log leaves no room.
+            return []
         return [Text(f"{row.name} remark", 1, x, y + size * 0.35, row.remark, size, self.theme.ink)]
 
     def _group(self, row: Row, y: float) -> list[Shape]:

@@ -23,6 +23,7 @@ from raftlab.scene.log_details import (
     with_broken_links,
     with_check,
     with_commit_indices,
+    with_own_commits,
     with_request_numbers,
     with_short_commands,
 )
@@ -228,6 +229,8 @@ class LessonShow:
     def _add_detail(self, show: Show) -> None:
         if self.play.lesson.hides_terms:
             show.hide_terms(explains_ring=not self._has_explained_ring)
+        if self.play.lesson.shows_own_commits:
+            show.add_detail(with_own_commits)
         if any(it.kind == "hears" for it in self.play.step.tables):
             show.add_detail(with_broken_links)
         if any(it.kind == "sessions" for it in self.play.step.tables):

@@ -607,7 +607,7 @@ def test_both_halves_end_with_the_refusal() -> None:
 
 
 @pytest.mark.parametrize(
-    ("name", "step"), [("why-logs", 6), ("why-logs", 7), ("quorum-math", 1), ("quorum-math", 2), ("quorum-math", 3)]
+    ("name", "step"), [("why-logs", 2), ("why-logs", 7), ("quorum-math", 1), ("quorum-math", 2), ("quorum-math", 3)]
 )
 def test_an_early_step_ends_with_the_bar_that_counts_confirmations(name: str, step: int) -> None:
     assert [bar.label.split()[-1] for bar in last_scenes(name, step)[0].after.bars] == ["confirmed"]

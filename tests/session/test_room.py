@@ -467,7 +467,9 @@ async def test_experiment_6_explains_its_moves_and_its_end_in_a_small_terminal()
         app.screen.update_views()
         await pilot.pause()
         seen = " ".join(words_on(app).split())
-        assert all(it in seen for it in ("entry 1 from term 2?", "store y=3 now?", "2 No", "esc Experiments"))
+        assert all(
+            it in seen for it in ("entry 1 from term 2?", "notice the difference now?", "2 No", "esc Experiments")
+        )
         while not room.panel().news:
             go_on(room)
         app.screen.update_views()
@@ -1283,7 +1285,7 @@ def test_the_site_shows_no_bar_for_only_one_picture() -> None:
     assert counts == [0, 2]
 
 
-@pytest.mark.parametrize(("number", "right"), list(enumerate("222212", 1)))
+@pytest.mark.parametrize(("number", "right"), list(enumerate("222211", 1)))
 @pytest.mark.parametrize("key", "12")
 def test_the_player_predicts_the_last_move_of_an_experiment(number: int, right: str, key: str) -> None:
     room, experiment = game_with("vote-twice"), content().experiments[number - 1]
