@@ -264,7 +264,7 @@ experiments:
       cut n3: "{crown} {higher_term} The next step cuts off n3, so that n3 misses the command."
       write n1: "{client} A client will now send the command `x=1`. It means “set `x` to 1”."
       cut n1: "{commit} {dashed} The next step reconnects n3 and cuts off n1."
-      elect n3: With all rules on, n2 refuses to vote, because n3 lacks `x=1`. We say that n3's log is **behind**.
+      elect n3: With all rules on, n2 refuses to vote, because n3 lacks `x=1`. We say that n3's log is **behind**. n2 only compares logs, and doesn't need to know of the commit.
     asides:
       1: &election "{candidate} {majority}"
       4: &copies "{entry} {follower}"
@@ -273,7 +273,7 @@ experiments:
     surprises:
       7: "**This vote breaks a rule.** n3's log is behind, but n2 votes for n3."
     predict: n3 will now start an election. With all rules on, does n2 vote for n3?
-    answer: n3's log is behind, because it lacks `x=1`. So n2 takes n3's higher term, but doesn't vote for n3. As the leader, n3 could overwrite the committed `x=1`. Later, n2 can win an election, and send `x=1` to n3.
+    answer: n3's log is behind, because it lacks `x=1`. So n2 takes n3's higher term, but doesn't vote for n3. If n3 had won, the committed `x=1` could get lost. Later, n2 can win an election, and send `x=1` to n3.
     finds: vote-without-comparing
     danger: Without the rule, a committed command can get lost.
     symptom: A node misses a command, but still becomes the leader.
@@ -403,7 +403,7 @@ experiments:
         why: Then n3 crashed. No other node got this entry.
       - moves: [restart n3, elect n2]
         sentence: n3 restarts, and n2 becomes the leader of term 2.
-        why: n1 votes for n2, because both lack `x=1`. An entry on only one node can get lost.
+        why: n1's vote is enough for n2. Only n3 has `x=1`, so this entry can still get lost.
     moves: [cut n3, write n2, heal all, write n2 y=3]
     purposes:
       cut n3: "{crown} The next step cuts off n3, so that n3 misses the next command."
@@ -416,6 +416,8 @@ experiments:
       4: "{majority} {commit} {dashed}"
       6: n2 sends a copy of `y=3` to n1, and another copy to n3.
       7: n2 doesn't know that its message with `x=2` was lost. To save time, it sends the next entry without waiting for n3's answer.
+    surprises:
+      9: "The message also says: “Entry 1 is committed”. n2 means its `x=2`. But n3 thinks of its own `x=1`, so this box is filled."
     predict: n3's entry 1 is from term 1. With all rules on, does n3 notice the difference now?
     is_yes: true
     verdict: With all rules on, n3 notices it, because the two entries have different terms. So n3 refuses the message.
@@ -428,7 +430,7 @@ experiments:
     danger: Without the rule, the nodes can keep different data.
     symptom: A node keeps a wrong entry 1, and stores the leader's entry 2 after it. An entry is a stored command.
     own_hint: In your own experiment, give two nodes different first entries. Then elect one of them.
-    harm: n2 will believe that n3's whole log is correct. So n3 keeps the wrong `x=1`.
+    harm: n3 now believes that the wrong `x=1` is committed. n2 won't repair it.
     damage_notes:
       - "{apply} n2's message also said: “Entry 1 is committed”. n2 committed `x=2`, but n3's entry 1 is `x=1`. So `x` is now 2 on n1 and n2, but 1 on n3."
     hint: Compare entry 1 on n3 and on n2. Should n3 accept entry 2?

@@ -1544,8 +1544,8 @@ async def test_experiment_2_answers_whether_the_restart_is_the_cause(secret: str
         assert all(it in " ".join(words_on(app).split()) for it in (f"restart {verdict} cause", "Raft words"))
 
 
-def test_the_last_picture_of_experiment_6_marks_the_different_entries() -> None:
-    assert last_picture(after_experiment("append-without-comparing", "6")).marked == ("x=1", "x=2")
+def test_the_last_picture_of_experiment_6_marks_the_wrong_entry() -> None:
+    assert last_picture(after_experiment("append-without-comparing", "6")).marked == ("x=1",)
 
 
 def test_a_commit_names_its_command_if_other_nodes_have_another_entry_at_this_index() -> None:

@@ -126,15 +126,7 @@ class SecretRun:
             if broken:
                 at, it = broken[0]
                 self.broken, self.stop_note = it.invariant, _stop_note(command, timeline, start, stop)
-                beats.append(broken_beat(timeline, at, it))
-                beats[-1].sentence = symptom_of(it.invariant)
-                if it.invariant == "Log Matching":  # not for people
-                    beats[-1].sentence, beats[-1].reason = beats[-1].reason, _LOGS_MUST_MATCH
-                if it.invariant in ("Log Matching", DIFFERENT_DATA):  # not for people
-                    beats[-1].marked = _commands_at(timeline.state(at), beats[-1].facts["lit"])
-                if it.invariant == "Election Safety":  # not for people
-                    term = timeline.state(at).nodes[str(it.node)].current_term
-                    beats[-1].facts["bars"] = double_vote_bars(timeline, at, term)
+                beats.append(_problem_beat(timeline, at, it))
                 break
         if ending and not (self.broken or is_paused):
             beats[ending.after + 1 :] = [replace(beats[-1], sentence=ending.sentence, reason=ending.why)]
@@ -165,6 +157,22 @@ def _give(lane: Lane, command: AnyCommand, at_us: int) -> None:
     except (AssertionError, ScenarioError):
         raise CommandError(tr("A rule is off, so a node reaches an impossible state. Try another action.")) from None
     lane.position = len(lane.timeline) - 1
+
+
+def _problem_beat(timeline: Timeline, position: int, event: InvariantBroken) -> Beat:
+    """Return the beat that shows a broken guarantee in plain words, and marks its evidence."""
+    beat, cluster = broken_beat(timeline, position, event), timeline.state(position)
+    beat.sentence = symptom_of(event.invariant)
+    if event.invariant == "Log Matching":  # not for people
+        beat.sentence, beat.reason = beat.reason, _LOGS_MUST_MATCH
+        leader = cluster.leader()
+        right = {it.text for it in leader.log.between(1, leader.log.last_index)} if leader else set()
+        beat.marked = tuple(it for it in _commands_at(cluster, beat.facts["lit"]) if it not in right)
+    elif event.invariant == DIFFERENT_DATA:
+        beat.marked = _commands_at(cluster, beat.facts["lit"])
+    elif event.invariant == "Election Safety":  # not for people
+        beat.facts["bars"] = double_vote_bars(timeline, position, cluster.nodes[str(event.node)].current_term)
+    return beat
 
 
 def _commands_at(cluster: Cluster, index: int) -> tuple[str, ...]:
