@@ -35,7 +35,7 @@ class EtcdDiscovery(Board, frozen=True):
 
     def sheet(self) -> Sheet:
         rows = tuple(
-            (Box(f"n{it}", "filled", 1), Box(f"http://10.0.0.{it}:2380"))
+            (Box(f"n{it}", "node", 1), Box(f"http://10.0.0.{it}:2380"))
             if it <= self.started
             else (Box("", "dashed"), Box(tr("no address yet"), "muted"))
             for it in range(1, self.size + 1)

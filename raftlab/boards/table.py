@@ -16,7 +16,7 @@ if TYPE_CHECKING:
 
     from raftlab.documents import Reader
 
-_LOOKS: Final[dict[str, Look]] = {"muted": "muted", "strong": "strong", "bad": "bad", "filled": "filled"}
+_LOOKS: Final[tuple[Look, ...]] = ("muted", "strong", "bad", "filled", "node")
 
 
 class WordTable(Board, frozen=True):
@@ -62,4 +62,4 @@ def _box(reader: Reader) -> Box:
         term = fields["term"].integer(1, 99)
         return Box(tr("term {term}", term=term), "dashed", term)
     colour = fields["colour"].integer(1, 6) if "colour" in fields else 1
-    return next((Box(tr(fields[name].text()), look, colour) for name, look in _LOOKS.items() if name in fields), Box())
+    return next((Box(tr(fields[look].text()), look, colour) for look in _LOOKS if look in fields), Box())

@@ -611,6 +611,8 @@ class Painting:
         x += 36 if used else 0  # The time must not look like a part of the words "empty log".
         if self._has_times_at_nodes():
             x = self.x(row) + self._reach(row) + 48
+        if used and self.places.right - x < 330:  # The long text would be too small to read.
+            text = tr("{left} left", left=row.time_left)
         size = size_to_fit(text, 40, self.places.right - x, bold=row.runs_out_next)
         colour = self.theme.muted if self._has_times_at_nodes() and not row.runs_out_next else self.theme.ink
         timer = Text(f"{row.name} time left", 1, x, y + size * 0.35, text, size, colour, bold=row.runs_out_next)
@@ -740,10 +742,6 @@ class Painting:
         for cell in cells:
             key = f"{row.name} deleted {cell.index}"  # not for people
             found += self._lost(key, cell, self._entry_x(cell.index), y, height)
-        if self.picture.check and any(it.index == cells[0].index for it in row.log):  # One frame shows the conflict.
-            top, full = self.y[row.name] - self.cell_height / 2, self.cell_height + 4 + height
-            edges = _inside(self._entry_x(cells[0].index), top, self.places.column - 8, full, -3)
-            found.append(Box(f"{row.name} conflict", 1, *edges, 14, "", self.theme.ink, 6))
         # Below an entry that stays, the word would seem to be about that entry.
         x, is_last = self._entry_x(cells[-1].index + 1) + 6, all(it.index <= cells[-1].index for it in row.log)
         if is_last and x + width_of(tr("deleted"), 32) <= self.places.right:
@@ -930,12 +928,14 @@ class Painting:
         if not (row.timer or row.time_left) or row.is_dim or row.role in ("leader", "old"):
             return []
         key, colour = f"{row.name} timer", self.theme.ink if row.runs_out_next else self.theme.muted  # not for people
-        angles = (radians(330 * row.timer * step / 24) for step in range(25))  # A full circle would look like a dot.
+        angles = (radians(360 * row.timer * step / 24) for step in range(25))
         edge = (it for angle in angles for it in (x - 21 * sin(angle), y - 21 * cos(angle)))
         return [
             Box(f"{key} button", 1, x - 8, y - 37, 16, 10, 3, colour),
             Circle(f"{key} face", 1, x, y, 29, self.theme.ground, colour, 4),
             Path(key, 1, (x, y, *edge, x, y), colour, 2, fill=colour),
+            # Without a hand, a full clock would look like a dot.
+            *([Path(f"{key} hand", 1, (x, y, x, y - 22), self.theme.ground, 4)] if row.timer > 0.95 else []),
         ]
 
     def _crown_on(self, row: Row, x: float, y: float, radius: float, gap: float) -> Path:

@@ -44,7 +44,8 @@ def with_check(act: Act, beat: Beat, timeline: Timeline) -> Act:
     log = timeline.state(position).nodes[asked.node].log
     done = replace(asked, matches=asked.index < log.snapshot_index or log.term_at(asked.index) == asked.term)
     flights = tuple(replace(it, stays=False) for it in act.flights)  # The check shows what the message has said.
-    return Act(replace(act.start, check=asked, lit=asked.index), replace(act.end, check=done, lit=asked.index), flights)
+    start, end = (replace(it, lit=asked.index, also_lit=()) for it in (act.start, act.end))
+    return Act(replace(start, check=asked), replace(end, check=done), flights)
 
 
 def with_refusal(act: Act) -> Act:

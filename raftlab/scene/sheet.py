@@ -14,14 +14,15 @@ from raftlab.scene.story.beat import Beat
 if TYPE_CHECKING:
     from collections.abc import Sequence
 
-Look = Literal["plain", "muted", "strong", "bad", "filled", "dashed", "bar"]
-ENTRY_LOOKS = ("filled", "dashed")
+Look = Literal["plain", "muted", "strong", "bad", "filled", "dashed", "node", "bar"]
+SHAPE_LOOKS = ("filled", "dashed", "node")
 
 
 class Box(Struct, frozen=True):
     """One cell of a table.
 
     With the look "filled" or "dashed", the cell looks like a log entry of the term `colour`.
+    With the look "node", the cell is round, like a node.
     With the look "bar", it shows a bar and then its text. `part` is the bar's length, from 0 to 1.
     """
 

@@ -9,7 +9,7 @@ from raftlab.core.widths import cut
 from raftlab.scene.colours import term_colour, term_line, text_on_term
 from raftlab.scene.measure import width_of
 from raftlab.scene.shapes import DASHED, Box, Shape, Text, moved
-from raftlab.scene.sheet import ENTRY_LOOKS
+from raftlab.scene.sheet import SHAPE_LOOKS
 
 if TYPE_CHECKING:
     from raftlab.scene.colours import Theme
@@ -36,7 +36,7 @@ def draw_table(sheet: Sheet, theme: Theme, width: float, height: float) -> list[
     ]
     widths = [0.0] * max(map(len, rows))
     for line, column, box, length in fields:
-        if box.look in ENTRY_LOOKS or column + 1 < len(rows[line]):
+        if box.look in SHAPE_LOOKS or column + 1 < len(rows[line]):
             widths[column] = max(widths[column], length)
     lefts = list(accumulate((it + 8 for it in widths), initial=0.0))
     needed = max(lefts[column] + length + _LEAST_BAR * (box.look == "bar") for _, column, box, length in fields)
@@ -49,7 +49,13 @@ def draw_table(sheet: Sheet, theme: Theme, width: float, height: float) -> list[
     for line, column, box, length in fields:
         key, x, top = f"field {first + line} {column}", lefts[column], (line + 0.08) * step  # not for people
         fill, rim = term_colour(box.colour), term_line(box.colour, theme)
-        if box.look in ENTRY_LOOKS:
+        if box.look == "node":
+            # A short name gets a circle. A longer text needs a wider shape.
+            high = step * 0.92
+            wide = high if length - 24 <= high else length
+            found.append(Box(key, 1, x + (widths[column] - wide) / 2, (line + 0.04) * step, wide, high, high / 2, fill))
+            x += (widths[column] - length) / 2 + 16
+        elif box.look in SHAPE_LOOKS:
             look = (fill, fill, 3, 0) if box.look == "filled" else (theme.ground, rim, 4, DASHED)
             found.append(Box(key, 1, x, top, widths[column], step * 0.84, 11, *look))
             x += (widths[column] - length) / 2 + 16
@@ -57,7 +63,8 @@ def draw_table(sheet: Sheet, theme: Theme, width: float, height: float) -> list[
             bar = max(8.0, min(1.0, box.part) * (bar_end - x))
             found.append(Box(key, 1, x, top, bar, step * 0.84, 4, fill))
             x += bar + 16
-        ink = {"muted": theme.muted, "bad": theme.bad, "filled": text_on_term(box.colour)}.get(box.look, theme.ink)
+        on_fill = text_on_term(box.colour)
+        ink = {"muted": theme.muted, "bad": theme.bad, "filled": on_fill, "node": on_fill}.get(box.look, theme.ink)
         if box.text:
             y, strong = (line + 0.5) * step + 13, box.look == "strong"
             found.append(Text(f"{key} text", 1, x, y, _short(box.text), _SIZE, ink, bold=strong, mono=not strong))

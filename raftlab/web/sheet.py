@@ -7,7 +7,7 @@ from functools import partial
 
 from raftlab.language import tr
 from raftlab.scene.colours import term_colour, term_line, text_on_term
-from raftlab.scene.sheet import ENTRY_LOOKS, Box, Sheet
+from raftlab.scene.sheet import SHAPE_LOOKS, Box, Sheet
 from raftlab.web.elements import Child, Element, tag
 from raftlab.web.page import Browser
 
@@ -36,12 +36,12 @@ def table(sheet: Sheet, browser: Browser, on_move: Callable[[str], object] | Non
 
 def _cells(row: tuple[Box, ...], columns: int, browser: Browser) -> Iterator[Element]:
     for column, box in enumerate(row, 1):
-        is_entry, is_bar = box.look in ENTRY_LOOKS, box.look == "bar"
+        is_shape, is_bar = box.look in SHAPE_LOOKS, box.look == "bar"
         yield tag(
             f"td.is-{box.look}",
             is_bar and box.part > 0 and tag("i", style=f"--part:{min(1, box.part):.3f}"),
             tag("span", box.text),
-            role=column == 1 < len(row) and not is_entry and "rowheader",
-            colspan=column == len(row) and not is_entry and columns - column + 1,
-            style=(is_entry or is_bar) and term_style(box.colour, browser),
+            role=column == 1 < len(row) and not is_shape and "rowheader",
+            colspan=column == len(row) and not is_shape and columns - column + 1,
+            style=(is_shape or is_bar) and term_style(box.colour, browser),
         )

@@ -1056,10 +1056,10 @@ def test_a_board_shows_the_answer_only_after_the_right_answer() -> None:
         assert show.board.sheet.rows[-1][0].text == label
 
 
-def test_the_node_that_two_majorities_share_has_its_own_colour() -> None:
+def test_the_node_that_two_majorities_share_has_its_own_row() -> None:
     show = at("quorum-math", 5)
     show.solve()
-    assert [box.text for row in show.play.boards[-1].sheet().rows for box in row if box.colour == 2] == ["n3", "n3"]
+    assert [box.text for box in show.play.boards[-1].sheet().rows[-1] if box.text] == ["in both", "n3"]
 
 
 def test_an_election_with_timers_keeps_an_empty_log_and_the_dots_to_the_winners_log() -> None:
@@ -1070,13 +1070,14 @@ def test_an_election_with_timers_keeps_an_empty_log_and_the_dots_to_the_winners_
     assert {"n2 way", "n3 compared text", "n3 time left"} <= keys
 
 
-def test_a_conflict_is_marked_and_the_deleted_entries_keep_their_term() -> None:
+def test_a_conflict_highlights_only_the_checked_entry_and_the_deleted_entries_keep_their_term() -> None:
     show = at("log-replication", 7)
     show.solve()
     show.finish()
     scene = show.players[0].scene()
     keys = {it.key for it in Drawing(DARK).nodes(scene).still}
-    assert {"n3 conflict", "n3 deleted 3 term", "n3 deleted 4 term"} <= keys
+    assert {"n3 deleted 3 term", "n3 deleted 4 term"} <= keys
+    assert {it for it in keys if it.startswith(("lit", "n3 conflict"))} == {"lit 0"}
 
 
 def test_a_leader_in_the_middle_does_not_hide_the_broken_link_between_its_followers() -> None:
@@ -1141,3 +1142,36 @@ def test_the_caption_does_not_give_away_an_open_task() -> None:
 
 def test_the_last_picture_shows_the_committed_entry_that_is_lost() -> None:
     assert [name for name, _ in last_scenes("figure-8", 5)[0].after.deleted] == ["n2", "n3", "n4"]
+
+
+def test_the_client_of_a_replaced_entry_stays_in_the_table_and_gets_an_answer() -> None:
+    show = at("elections", 7)
+    show.solve()
+    show.finish()
+    assert [row[-1].text.partition(" (")[0] for row in show.tables()] == ["result unknown", "done"]
+
+
+@pytest.mark.parametrize("step", [9, 10])
+def test_a_timers_label_beside_a_log_is_as_large_as_the_other_labels(step: int) -> None:
+    scene = at("elections", step).scene_with_timers(0)
+    places = fitted(scene.after, is_narrow=False, is_still=False)
+    shapes = {it.key: it for it in Painting(DARK, scene.after, scene.after, places).shapes()}
+    assert shapes["n2 time left"].size >= 34
+
+
+def test_the_clock_of_a_timer_that_has_just_started_is_full() -> None:
+    shapes = {it.key: it for it in Drawing(DARK).nodes(at("split-votes", 5).scene_with_timers(0)).still}
+    points = shapes["n1 timer"].points
+    assert points[2:4] == pytest.approx(points[-4:-2])
+
+
+@pytest.mark.parametrize(("name", "step"), [("quorum-math", 5), ("quorum-math", 6), ("odd-node-sizing", 6)])
+def test_a_node_on_a_board_looks_like_no_entry_and_has_no_other_terms_colour(name: str, step: int) -> None:
+    boxes = [box for page in at(name, step).play.boards[-1].pages for row in page.rows for box in row]
+    assert {(it.look, it.colour) for it in boxes if it.look in ("node", "filled")} == {("node", 1)}
+
+
+def test_the_first_captions_do_not_use_the_word_log() -> None:
+    show = at("why-logs", 1)
+    show.solve()
+    assert not any("log" in it.sentence for it in show.players[0].show.beats)

@@ -9,7 +9,7 @@ from raftlab.language import tr
 from raftlab.scene.cells.canvas import BOLD, Canvas
 from raftlab.scene.cells.palette import hue
 from raftlab.scene.cells.places import MARGIN
-from raftlab.scene.sheet import ENTRY_LOOKS
+from raftlab.scene.sheet import SHAPE_LOOKS
 
 if TYPE_CHECKING:
     from raftlab.scene.cells.palette import Palette
@@ -39,15 +39,15 @@ class _Table:
         self.widths = [0] * max(map(len, rows), default=0)
         for row in rows:
             for column, box in enumerate(row):
-                if box.look in ENTRY_LOOKS or column + 1 < len(row):
-                    around = 4 if box.look in ENTRY_LOOKS else 1
+                if box.look in SHAPE_LOOKS or column + 1 < len(row):
+                    around = 4 if box.look in SHAPE_LOOKS else 1
                     self.widths[column] = max(self.widths[column], cells(box.text) + around)
         self.bar_words = max((cells(box.text) for row in rows for box in row if box.look == "bar"), default=0)
 
     def draw(self, top: int, cursor: int | None, *, flat: bool) -> None:
         """Paint the rows around the cursor, until there is no more room."""
         canvas, room = self.canvas, self.canvas.height - top
-        heights = [3 if any(box.look in (*ENTRY_LOOKS, "bar") for box in row) else 1 for row in self.rows]
+        heights = [3 if any(box.look in (*SHAPE_LOOKS, "bar") for box in row) else 1 for row in self.rows]
         if flat or sum(heights) > room:
             # We keep a gap between bars if we can, because bars that touch look like one shape.
             heights = [2 if self.bar_words and 2 * len(heights) <= room else 1] * len(heights)
@@ -75,6 +75,11 @@ class _Table:
             canvas.block(x, y, width, palette.fills[colour], high=high)
         elif box.look == "dashed":
             canvas.frame(x, y, width, palette.lines[colour], high=high, dashed=True)
+        elif box.look == "node":
+            inside = "─" * (width - 2)
+            edges = (f"╭{inside}╮", f"│{' ' * len(inside)}│", f"╰{inside}╯") if high else (f"({' ' * len(inside)})",)
+            for line, edge in enumerate(edges, y - high):
+                canvas.text(x, line, edge, palette.lines[colour])
         elif box.look == "bar" and box.part > 0:
             length = max(1, round(min(1.0, box.part) * (room - self.bar_words - 2)))
             if lines == 1:
@@ -82,7 +87,7 @@ class _Table:
             else:
                 canvas.block(x, y, length, palette.fills[colour], high=high)
             x += length + 1
-        if box.look in ENTRY_LOOKS:
+        if box.look in SHAPE_LOOKS:
             x += (width - cells(box.text)) // 2
         text = cut(box.text, room)
         canvas.text(x, y, text, ink or palette.ink, style=BOLD if box.look == "strong" else style)
