@@ -370,6 +370,7 @@ experiments:
     asides:
       2: *second-election
       5: "{client} {entry} {commit} {dashed}"
+      6: n3 sends one copy of `x=1` to n1, and one to n2. The copy for n2 is still on its way.
     predict: n3 will get the command `x=1`, and send n1 a copy. So n1 will see term 2. With all rules on, does n1 **step down** (stop being a leader)?
     is_yes: true
     ending:
@@ -408,21 +409,21 @@ experiments:
     purposes:
       cut n3: "{crown} The next step cuts off n3, so that n3 misses the next command."
       write n2: "{client} A client will now send `x=2`. This command will be n2's entry 1."
-      heal all: "{majority} {commit} {dashed} The next step lets n2 reach n3."
+      heal all: The next step lets n2 reach n3.
       write n2 y=3: "Compare entry 1: n2 has `x=2`, but n3 still has `x=1`. No node has noticed this difference yet."
     asides:
       0: "{term} {entry}"
       3: "{follower} Each entry keeps the term in which a leader created it."
       4: "{majority} {commit} {dashed}"
-      6: n2 sends a copy of `y=3` to n1, and another copy to n3.
-      7: n2 doesn't know that its message with `x=2` was lost. To save time, it sends the next entry without waiting for n3's answer.
+      7: n2 sends a copy of `y=3` to n1, and another copy to n3.
+      8: n2 doesn't know that its message with `x=2` was lost. To save time, it sends the next entry without waiting for n3's answer.
     surprises:
-      9: "The message also says: “Entry 1 is committed”. n2 means its `x=2`. But n3 thinks of its own `x=1`, so this box is filled."
+      10: "The message also says: “Entry 1 is committed”. n2 means its `x=2`. But n3 thinks of its own `x=1`, so this box is filled."
     predict: n3's entry 1 is from term 1. With all rules on, does n3 notice the difference now?
     is_yes: true
     verdict: With all rules on, n3 notices it, because the two entries have different terms. So n3 refuses the message.
     ending:
-      after: 9
+      after: 10
       sentence: n2 tries again, and now sends `x=2` and `y=3` to n3.
       why: n3 deletes `x=1`, and stores both entries. n2 has committed `y=3`, too.
     answer: n3 has a different entry 1, so it refuses the first message. n2's second message has both entries, so the logs become the same. n3 can delete `x=1`, because no leader has committed it.

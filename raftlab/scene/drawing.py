@@ -624,10 +624,16 @@ class Painting:
         if not row.remark:
             return []
         x = self.places.log_x + sum(cell.index in self.columns for cell in row.log) * self.places.column + 8
-        size = size_to_fit(row.remark, 36, self.places.right - x)
+        room = self.places.right - x
+        lines = [row.remark] if size_to_fit(row.remark, 36, room) >= 30 else two_lines(row.remark)
+        size = min(size_to_fit(it, 36 if len(lines) == 1 else 30, room) for it in lines)
         if size < 20:  # A long log leaves no room.
             return []
-        return [Text(f"{row.name} remark", 1, x, y + size * 0.35, row.remark, size, self.theme.ink)]
+        top = y + size * (0.9 - 0.55 * len(lines))
+        return [
+            Text(f"{row.name} remark{' end' * at}", 1, x, top + at * size * 1.1, line, size, self.theme.ink)
+            for at, line in enumerate(lines)
+        ]
 
     def _group(self, row: Row, y: float) -> list[Shape]:
         """Write the node's group at the left of the followers, unless votes or deleted entries need this room."""

@@ -93,7 +93,7 @@ def with_own_commits(act: Act, beat: Beat, timeline: Timeline) -> Act:
         flights = tuple(replace(it, text=tr_as("flight", "committed"), stays=True) for it in act.flights)
         return Act(replace(start, check=None), replace(end, check=None), flights)
     untold = changed("waiting", "untold")
-    rows = (replace(it, remark=tr("doesn't know yet")) if it.name in untold else it for it in end.rows)
+    rows = (replace(it, remark=tr("doesn't know of the commit")) if it.name in untold else it for it in end.rows)
     return Act(start, replace(end, rows=tuple(rows)), act.flights)
 
 

@@ -118,7 +118,7 @@ def test_the_experiments_show_the_secret_but_never_name_it(secret: str) -> None:
         press(room, "escape")
     right = suspects().index(secret) + 1
     press(room, "n", str(right % 6 + 1))
-    assert "Not yet" in room.panel().news
+    assert "Not this rule" in room.panel().news
     press(room, str(right))
     assert content().rules[secret].why in room.panel().news
     assert f"The rule **{content().rules[secret].title}** was off" in room.panel().text
@@ -207,7 +207,12 @@ def test_a_broken_run_names_the_values_and_explains_the_guarantee(secret: str, k
         ("read-at-once", "4", "append-without-comparing", "no follower stores an entry after a wrong"),
         ("append-without-comparing", "6", "forget-vote-at-restart", "No node votes twice"),
         ("vote-twice", "4", "read-at-once", "Experiment 4 tests this rule, and it went well. So this rule is on."),
-        ("forget-vote-at-restart", "2", "vote-twice", "**Not yet.** Experiment 2 tests this rule, and it went well"),
+        (
+            "forget-vote-at-restart",
+            "2",
+            "vote-twice",
+            "**Not this rule.** Experiment 2 tests this rule, and it went well",
+        ),
         (
             "forget-vote-at-restart",
             "3",
@@ -780,11 +785,11 @@ def test_experiment_6_needs_two_elections_and_shows_only_its_own_mistake(secret:
 def test_experiment_6_names_the_different_entry_and_repairs_it_in_the_next_picture() -> None:
     beats = after_experiment("vote-twice", "6").game.run.player.show.beats
 
-    assert len(beats) == 11
-    assert beats[9].sentence == "n3 refuses n2's message: their logs differ at entry 1."
-    assert beats[9].reason == "Entry 1 has term 2 on n2, but term 1 on n3."
-    assert beats[10].sentence.startswith("n2 tries again")
-    assert beats[10].reason.endswith("n2 has committed `y=3`, too.")
+    assert len(beats) == 12
+    assert beats[10].sentence == "n3 refuses n2's message: their logs differ at entry 1."
+    assert beats[10].reason == "Entry 1 has term 2 on n2, but term 1 on n3."
+    assert beats[11].sentence.startswith("n2 tries again")
+    assert beats[11].reason.endswith("n2 has committed `y=3`, too.")
 
 
 def test_the_result_says_why_only_one_node_has_the_command() -> None:
@@ -1857,12 +1862,19 @@ def test_a_winner_can_watch_how_a_wrong_entry_gives_a_node_a_wrong_value() -> No
     assert {row.log[0].state for row in last_picture(room).rows} == {"committed"}
 
 
+def test_experiment_6_shows_the_message_that_fills_the_entry_of_n1() -> None:
+    story = story_of(after_experiment("vote-twice", "6"))
+
+    assert story[5].startswith("n2 tells n1 of the commit.")
+    assert story[6].startswith("All links work again.")
+
+
 def test_in_the_game_a_follower_fills_an_entry_only_after_a_message_about_the_commit() -> None:
     def followers(moves: str) -> list[tuple[str, str]]:
         show = run_after("", moves).player.show
         return [(it.log[0].state, it.remark) for it in show.act(len(show.beats) - 1).end.rows[1:]]
 
-    assert followers("elect n1, write n1") == [("untold", "doesn't know yet")] * 2
+    assert followers("elect n1, write n1") == [("untold", "doesn't know of the commit")] * 2
     assert [state for state, _ in followers("elect n1, write n1, write n1")] == ["committed"] * 2
 
 

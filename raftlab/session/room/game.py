@@ -239,7 +239,7 @@ class Game:
         if variant != self._secret:
             self._wrong.add(variant)
             self._news = sentences(
-                tr("**Not yet.**"), self._about_second_vote(variant), self._evidence_against(variant)
+                tr("**Not this rule.**"), self._about_second_vote(variant), self._evidence_against(variant)
             )
             return
         experiment = _experiment_for(variant)[1]

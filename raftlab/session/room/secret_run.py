@@ -122,6 +122,7 @@ class SecretRun:
                 break
             beats += told or [_beat(lane, _quiet_words(command, timeline.state(start - 1)), _quiet_reason(command))]
             if not broken:
+                beats += _commit_news(timeline, max(start, beats[-1].position + 1))
                 beats += [_beat(lane, *words) for words in dict.fromkeys(unanswered_reads(timeline, start))]
             if broken:
                 at, it = broken[0]
@@ -213,6 +214,17 @@ def _on_its_way(timeline: Timeline, beat: Beat) -> Iterator[Beat]:
     )
 
 
+def _commit_news(timeline: Timeline, start: int) -> Iterator[Beat]:
+    """Yield a beat if followers hear of a commit after `start`. Otherwise their entries would fill without a reason."""
+    events = enumerate(timeline.events(start), start)
+    told = {at: timeline.state(at).nodes[str(it.node)] for at, it in events if isinstance(it, CommitAdvanced)}
+    told = {at: it for at, it in told.items() if it.leader != it.name}
+    if told and (leader := told[max(told)].leader):
+        names = listed(sorted({it.name for it in told.values()}))
+        sentence = tr("{leader} tells {names} of the commit.", leader=leader, names=names)
+        yield Beat("own", max(told), timeline.time_of(max(told)), {}, sentence=sentence)
+
+
 def _tell_lost_election(beat: Beat, events: list[Event]) -> None:
     """If the beat shows an election without a win, say so. The result appears after the messages arrive."""
     winners = {it.node for it in events if isinstance(it, BecameLeader)}
@@ -259,6 +271,8 @@ def _for_players(act: Act, beat: Beat, timeline: Timeline) -> Act:
     flights = (beat.facts["sent"],) if "sent" in beat.facts else act.flights
     if not end.bars:  # A confirmation has its sender's name only so that it can land in a bar.
         flights = tuple(replace(it, kind="value", text=_CONFIRMS) if it.kind == "vote" else it for it in flights)
+    if [it.kind for it in flights] == ["entry"] and [it.log for it in act.start.rows] == [it.log for it in end.rows]:
+        flights = (replace(flights[0], stays=True),)  # No log shows that this message has arrived.
     start = replace(act.start, check=end.check)  # The prediction about a check appears before the picture moves.
     start, end = (_with_remarks(it.without_pale_nodes(), timeline) for it in (start, end))
     return Act(start, end, flights)
