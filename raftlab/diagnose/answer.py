@@ -38,6 +38,7 @@ from raftlab.diagnose.ending import (
     down_when_forced_out,
     has_left,
     leader_changes_in_shutdown,
+    leader_left_behind,
     leaders_of_one_term,
     state_at_the_end,
     stopped_by_removal,
@@ -45,7 +46,7 @@ from raftlab.diagnose.ending import (
 from raftlab.diagnose.filling import fill, shown_keys
 from raftlab.diagnose.finding import Finding, ProofStep
 from raftlab.diagnose.history import MOMENT, OLD_NEWS, UNNAMED, ClusterHistory, is_majority
-from raftlab.diagnose.outcome import CaseOutcome, State, later_start, outcome_of
+from raftlab.diagnose.outcome import CaseOutcome, State, later_restore, later_start, outcome_of
 from raftlab.diagnose.periods import Period, has_known_start, periods
 from raftlab.diagnose.playbook import Action, System, kinds, system_of
 from raftlab.diagnose.signs import SECOND, Sign, read_signs
@@ -71,7 +72,10 @@ _TEST_REQUEST: Final = tr("For example, run `etcdctl endpoint health --cluster`.
 _NO_END: Final = tr("raftlab found no sign that this trouble has ended.")
 _END_UNKNOWN: Final = tr("raftlab can't tell whether that ended the trouble.")
 _WRITES_UNKNOWN: Final = tr("raftlab can't tell whether writes succeed.")
-_WRITE_TEST: Final = tr("To test this now, run `etcdctl lease grant 10`. It writes a lease that expires by itself.")
+WRITE_COMMAND: Final = "etcdctl lease grant 10 --endpoints=CLIENT_URL"  # not for people
+_WRITE_TEST: Final = tr(
+    "To test this now, run `{command}` with the URL of a running node. It writes a lease that expires by itself."
+).format(command=WRITE_COMMAND)
 _WRITES_ALONE: Final = tr(
     "{leader} is the only voter in its cluster, and can accept writes that {gone} <gone:doesn't|don't> have."
 )
@@ -203,7 +207,8 @@ def diagnose(
         cut = tr("The files are incomplete or damaged.") if timeline.cut_short else ""
         state, writes = writer.last_state(findings)
         endangers_data = writer.ending["is_split"] or writer.lacks_old_data() or writer.lacks_old_majority(findings)
-        can_test = history.is_etcd and writes == _WRITES_UNKNOWN and not endangers_data
+        can_run = bool(writer.missing) or not {*history.files} <= {*writer.ending["down"]}
+        can_test = history.is_etcd and can_run and writes == _WRITES_UNKNOWN and not endangers_data
         return Diagnosis(
             False, findings[0].headline, findings, sentences(*remarks, cut), writer.surely_missing(),
             ending=sentences(state, writer.new_id_notes(state), writer.other_trouble(findings), writes),
@@ -653,9 +658,7 @@ class _Writer:
         """Return whether a majority formed an empty cluster, and the files show no attempt to repair this."""
         cases = (it for it in self.outcomes if it.kind == "empty-majority")
         last = max(cases, key=lambda it: it.start_us, default=None)
-        if last is None or self.outcomes[last].state is not State.NO_SIGN_OF_AN_END:
-            return False
-        return not any(it.values.get("restored") for it in self.history.all("started", "", last.start_us))
+        return last is not None and self.outcomes[last].state is State.NO_SIGN_OF_AN_END
 
     def lacks_old_majority(self, findings: Sequence[Finding]) -> bool:
         """Return whether a majority of the old voters was forced out of the cluster, and is still down."""
@@ -706,11 +709,39 @@ class _Writer:
         elif ending["enough"] and not ending["shutdown"] and any(ending[it] for it in ("leader", "down")):
             writes = _WRITES_UNKNOWN
         if ending["has_majority"] and not ending["replaced"]:
-            return sentences(*(fill(it, ending) for it in (LEADS, *OUTSIDE, COPY_COUNTS, ALL_RESTORED))), writes
+            leads, *rest = (fill(it, ending) for it in (LEADS, *OUTSIDE, COPY_COUNTS, ALL_RESTORED))
+            return sentences(leads, self._later_win(findings[0]), *rest), writes
         # Always mention separate clusters, even if the first sentence is about something else.
         state = sentences(*dict.fromkeys((fill(SENTENCES, ending), fill(SPLIT, ending))))
         changes = leader_changes_in_shutdown(self.history)
-        return sentences(state, fill(LAST_LEADER, ending | {"is_first": not state, "changes": changes})), writes
+        leader = self._restored_alone() or fill(LAST_LEADER, ending | {"is_first": not state, "changes": changes})
+        return sentences(state, leader, self._later_win(findings[0]) if leader else ""), writes
+
+    def _restored_alone(self) -> str:
+        """Return sentences about both clusters, if a restore has made the last leader a cluster of its own."""
+        history, leader = self.history, self.ending["leader"]
+        start = history.last("started", leader) if leader and not history.shutdown else None
+        if not (start and start.values.get("restored")) or history.voters(leader) != [leader]:
+            return ""
+        if len(history.voters(leader, start.at_us - SECOND // 10)) < 2:
+            return ""
+        values = {"leader": leader, "time": self._time(start.at_us), "other": leader_left_behind(history, start)}
+        alone = tr("{leader} started from a restored snapshot at {time}, and leads a separate cluster with one voter.")
+        return sentences(
+            fill(alone, values), fill(tr("The last known leader of the other cluster is {other}."), values)
+        )
+
+    def _later_win(self, main: Finding) -> str:
+        """Return when the last leader won, if the main finding says that another node replaced this leader."""
+        leader = self.ending["leader"]
+        won = self.history.last("leads", leader, main.from_us) if leader in main.nodes else None
+        cases = (it for it in self.outcomes if it.kind == main.kind and it.start_us == main.from_us)
+        new = next((it.marks["new_leader"] for it in cases if "new_leader" in it.marks), None)
+        if not (won and new and new.peer == leader and new.at_us < won.at_us):
+            return ""
+        return fill(
+            tr("{leader} became the leader again at {time}."), {"leader": leader, "time": self._time(won.at_us)}
+        )
 
     def new_id_notes(self, text: str) -> str:
         """Return a sentence for each name such as "n1+" in the text, with the file of this node."""
@@ -904,10 +935,14 @@ class _Writer:
         values["setting"] = re.sub(r"^([\d.]+)(m?s)$", r"\1 \2", values.get("setting", ""))
         values["not_fatal"] = "ends" not in case.marks
         values["one_try"] = case.values.get("tries") == 1
+        values["elections"] = len(case.nodes) == 1 and case.values.get("tries", 0) > 1 and case.values["tries"]
+        values["has_recovered"] = self._has_recovered(case) and not (too_few or values["still_searches"])
         values["one_moment"] = values["time"] == values["end"]
         for key in [key for key in values if key.endswith("_us")]:
             values[key.removesuffix("_us")] = self._span(values[key])
         marks, outcome = dict(case.marks), self.outcomes[case]
+        if restore := later_restore(case):
+            marks["later_restore"] = restore
         if outcome.works_again and outcome.sign:
             marks["works_again"] = outcome.sign
             values["same_id"] = case.node in outcome.nodes
@@ -919,6 +954,11 @@ class _Writer:
             values["renamed"] = values.get("renamed") or sign.values.get("renamed", ())
         values["ends_at_once"] = values.get("ends.time") == values["time"]
         return values
+
+    def _has_recovered(self, case: Case) -> bool:
+        """Return whether the trouble ends after its last event, and its node isn't down or unreachable at the end."""
+        back, away = case.marks.get("back"), (*self.ending["down"], *self.ending["unreached"])
+        return bool(back and back.at_us >= case.last.at_us) and case.node not in away
 
     def _has_no_reserve(self, failed: str) -> bool:
         """Return whether, at the end of the files, the cluster works without this voter but needs every other node."""

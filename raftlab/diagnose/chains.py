@@ -44,6 +44,9 @@ _RESTARTS: Final = ("stopped", "killed", "rolling-restart")
 _ANSWERS: Final = ("certificate-expired", "certificate-early", "tls-rejected", "plain-http", "returning-node")
 """In these kinds of trouble, the affected node still answers the other nodes."""
 _BAD_CERTIFICATES: Final = ("certificate-expired", "certificate-early", "tls-rejected")
+_STOP_WRITES: Final = (
+    "majority-lost", "no-majority", "needed-voter-removed", "new-voter-missing", "no-space", "corrupt-alarm",
+)  # fmt: skip
 _INCLUDES: Final = {
     "plain-http": "trusts-nobody",
     "each-alone": "restored",
@@ -246,6 +249,8 @@ def _matters_more(other: Case, case: Case) -> bool:
         # The failed elections matter more than a crash, and more than a fault that ended long before they did.
         is_over_early = "back" in case.marks and 2 * case.end_us < other.start_us + other.end_us
         return case.kind == "crashed" or is_over_early
+    if case.kind == "removed-still-running" and other.kind in _STOP_WRITES:
+        return True  # The cluster only refuses the removed node, and this harms nobody.
     if case.kind in _RESTARTS and case.node in other.values.get("also", ()):
         return True
     if case.kind in _RESTARTS and other.kind == "no-majority" and _lasts(other):

@@ -63,6 +63,8 @@ def outcome_of(case: Case, system: System) -> CaseOutcome:
         return CaseOutcome(State.NOTHING_TO_SAY)
     is_back = "back" in case.marks
     starts = _later_starts(case) or _start_before_other_trouble(case) if until and not is_back else []
+    if not starts and (restore := later_restore(case)):
+        starts = [restore]
     start, nodes = starts[-1] if starts else None, tuple(sorted({it.node for it in starts}))
     if _is_removed_later(case):
         return CaseOutcome(State.REMOVED, start, nodes)
@@ -81,6 +83,12 @@ def later_start(case: Case, outcome: CaseOutcome) -> Sign | None:
     after_us = case.last.at_us + OLD_NEWS if case.kind == "forced-new-cluster" else case.first.at_us + 1
     starts = (case.history.last("started", it, after_us) for it in outcome.nodes or case.nodes)
     return max(filter(None, starts), key=lambda it: it.at_us, default=None)
+
+
+def later_restore(case: Case) -> Sign | None:
+    """Return the last start from a restored snapshot after a majority has formed an empty cluster, or None."""
+    starts = case.history.all("started", "", case.start_us) if case.kind == "empty-majority" else []
+    return next((it for it in reversed(starts) if it.values.get("restored")), None)
 
 
 def _repair(case: Case) -> CaseOutcome | None:

@@ -8,7 +8,7 @@ from functools import partial
 from typing import Final
 
 from raftlab.core.screen_text import screen_text
-from raftlab.diagnose.answer import Diagnosis
+from raftlab.diagnose.answer import WRITE_COMMAND, Diagnosis
 from raftlab.diagnose.finding import Finding, ProofStep
 from raftlab.diagnose.playbook import Action
 from raftlab.diagnose.rendering import AFTER_MAIN, numbered
@@ -36,7 +36,8 @@ class Findings:
     def ending(self) -> Child:
         """Return the state of the cluster at the end of the files. It is the same for all findings."""
         look = "p.ending.urgent" if self.diagnosis.is_urgent else "p.ending"
-        test = bool(self.diagnosis.write_test) and (" ", tag("small", _words(self.diagnosis.write_test)))
+        copy = tag("button", tr("Copy"), data_copy=WRITE_COMMAND)
+        test = bool(self.diagnosis.write_test) and (" ", tag("small", _words(self.diagnosis.write_test), " ", copy))
         return bool(self.diagnosis.ending) and tag(look, _words(self.diagnosis.ending), test)
 
     def view(self, position: int = -1) -> Element:

@@ -60,7 +60,7 @@ def test_each_action_that_can_destroy_data_depends_on_the_end_of_the_files() -> 
         ("forcegrown-35", "The trouble has ended", "nobody can write|is down|are down|empty dir"),
         (
             "emptyrestored-35",
-            "Do this first: Check whether somebody has already repaired",
+            "Do this first: n. started from a restored snapshot .* before you restore again",
             "lacks the old|(has|knows) no leader",
         ),
         ("emptymajority-35", "raftlab found no sign that this trouble has ended", "already repaired"),

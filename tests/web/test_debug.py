@@ -349,6 +349,8 @@ def test_the_search_goes_on_at_the_start_and_a_stopped_node_has_not_crashed():
 )
 def test_the_table_of_nodes_shows_no_old_state(outage, step, rows):
     reader = dropped(*sorted((OUTAGES / outage).iterdir()))
+    if outage == "removed-35":  # This step isn't in the main finding.
+        reader.use("n1 was removed from the cluster, but somebody started it again.")
 
     reader.use(step)
     reader.use("Nodes")
@@ -1609,7 +1611,9 @@ def test_the_banner_names_a_test_for_writes_unless_data_is_in_danger(tmp_path):
 
     assert "b and c are down" in banner
     assert "etcdctl" not in banner
-    assert "etcdctl lease grant" in texts(dropped(*sorted((OUTAGES / "tls-35").iterdir())), "ending")[0]
+    ending = texts(dropped(*sorted((OUTAGES / "tls-35").iterdir())), "ending")[0]
+    assert "etcdctl lease grant 10 --endpoints=" in ending
+    assert ending.endswith("Copy")
 
 
 def test_the_card_shows_a_step_that_names_a_flag():

@@ -167,7 +167,10 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: Check that all nodes are healthy.
       command: etcdctl endpoint health --cluster
   perhaps-repaired:
-    - text: Check whether somebody has already repaired the cluster. In that case, skip the next steps, because they can delete data.
+    - text: "{later_restore} started from a restored snapshot at {later_restore.time}. Check whether {later_restore} has the old keys before you restore again."
+      command: etcdctl --endpoints=CLIENT_URL get OLD_KEY
+      reason: OLD_KEY is the name of an old key. If the old keys are there, don't restore again.
+    - text: "{?!later_restore}Check whether somebody has already repaired the cluster. In that case, skip the next steps, because they can delete data."
       command: etcdctl endpoint health --cluster; etcdctl alarm list
       reason: Without a leader, these commands can fail with `context deadline exceeded`. A node can be healthy and still have wrong data. So also read a few important keys from each node.
   crashed: &on-purpose [{text: "Open this run with `raftlab debug`, and press `f` to go to the next fault.", reason: A command in `raftlab etcd up` caused this fault.}]

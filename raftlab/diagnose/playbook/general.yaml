@@ -115,9 +115,12 @@ advice:
     - {<<: *hangs, text: "Check that {quiet}'s machine and its process are running."}
     - text: "{?none_is_new}If {also_down} <also_down:is|are> still down, start <also_down:it|them> with <also_down:its|their> old data."
       starts: [also_down]
-    - text: "{?none_is_new}Check that {silent} <silent:is|are> running. If a node has stopped, start it with its old data."
+    - text: "{?has_recovered}{?none_is_new}Find out why {silent} didn't answer at {time}. Read <silent:its|their> log <silent:file|files>."
+      reason: &leader-again "At {back.time}, the cluster had a leader again. If a node is still down, start it with its old data."
+    - {text: "{?has_recovered}{?none_is_new}{?!silent}Find out why {node} found no majority at {time}. Read the log files of the other nodes.", reason: *leader-again}
+    - text: "{?!has_recovered}{?none_is_new}Check that {silent} <silent:is|are> running. If a node has stopped, start it with its old data."
       reason: &others-can-lead "{?others_can_lead}If the other nodes are a majority without {node}, they can still have a leader."
-    - {text: "{?none_is_new}{?!silent}Check that the other nodes are running. If a node has stopped, start it with its old data.", reason: *others-can-lead}
+    - {text: "{?!has_recovered}{?none_is_new}{?!silent}Check that the other nodes are running. If a node has stopped, start it with its old data.", reason: *others-can-lead}
     - {text: "Check that {old} <old:is|are> running. If a node has stopped, start it with its old data.", reason: *others-can-lead, starts: [voters]}
     - text: "If {new} has never run, start it with `--initial-cluster-state=existing`."
       reason: "Somebody added node {new} at {added.time}. The files show no successful connection to this node."
@@ -127,7 +130,9 @@ advice:
     - {<<: *network, text: "{?silent_unknown}Test the connections between {node} and the other nodes, in both directions."}
   unreachable: &unreachable
     - text: "{?tls}Compare the certificates and the TLS settings of both nodes."
-    - text: "Check that {node} is running, and read the end of its log file."
+    - text: "{?has_recovered}Read {node}'s log file at {time} and shortly before. Look for a stop, a restart or a pause."
+      reason: "At {back.time}, {back} was connected to {node} again."
+    - text: "{?!has_recovered}Check that {node} is running, and read the end of its log file."
     - *network
     - text: "{?no_answer}If {node} is running but doesn't answer, count its open files. Compare this number with the limit for open files."
       command: ls /proc/PID/fd | wc -l; grep 'open files' /proc/PID/limits

@@ -802,7 +802,7 @@ paused-leader:
   when: [old_leader_sleeps]
   unless: [node]
   headline: "{node} was probably paused, so {first} replaced it as the leader."
-  effect: "{node} didn't notice the election at {time} until {length} later. A leader that is only cut off would have stepped down earlier."
+  effect: "{node} didn't notice the election at {time} until {length} later. A leader that is only cut off would have stepped down earlier. So {node} was probably paused."
   steps: *takeover
 updated-address:
   sign: unreachable
@@ -924,7 +924,7 @@ paused-follower:
     first: "{first} gets no answer from {node}."
     last: "{last} gets no answer from {node}."
     wakes:
-      - "{wakes} writes to its log file again. It has logged nothing important since {before_wakes.time}. A voter that is only cut off would have asked for votes."
+      - "{wakes} writes to its log file again. It has logged nothing important since {before_wakes.time}. A voter that is only cut off would have asked for votes. So {wakes} was probably paused."
       - "{wakes} writes to its log file again."
 paused-voter:
   sign: refused-lease
@@ -934,19 +934,19 @@ paused-voter:
   headline: "{node} was probably paused while {peer} asked for its vote."
   effect: "{node} continues at {first.time}."
   steps:
-    first: "{node} reads several vote requests from {peer} at the same time. It still thinks that {peer} is the leader, and it has started no election. A voter that is only cut off would have asked for votes."
+    first: "{node} reads several vote requests from {peer} at the same time. It still thinks that {peer} is the leader, and it has started no election. A voter that is only cut off would have asked for votes. So {node} was probably paused."
     asks: "{asks} finds no majority."
 paused-together:  # chains.py makes this kind from several pauses that end together.
   headline: "{nodes} were probably paused at the same time."
   effect: "The first pause begins at {time} or earlier, and the last pause ends at {end}."
   steps:
     wakes:
-      - "{?wakes_reads}{wakes} reads several vote requests from {wakes.peer} at the same time, and ignores them. While these requests waited, {wakes} started no election. A voter that is only cut off would have asked for votes."
-      - "{wakes} writes to its log file again. It has logged nothing important since {before_wakes.time}. A voter that is only cut off would have asked for votes."
+      - "{?wakes_reads}{wakes} reads several vote requests from {wakes.peer} at the same time, and ignores them. While these requests waited, {wakes} started no election. A voter that is only cut off would have asked for votes. So {wakes} was probably paused."
+      - "{wakes} writes to its log file again. It has logged nothing important since {before_wakes.time}. A voter that is only cut off would have asked for votes. So {wakes} was probably paused."
       - "{wakes} writes to its log file again."
     also_wakes:
-      - "{?also_wakes_reads}{also_wakes} reads several vote requests from {also_wakes.peer} at the same time. While these requests waited, {also_wakes} started no election either."
-      - "{also_wakes} writes to its log file again. It has logged nothing important since {before_also_wakes.time}."
+      - "{?also_wakes_reads}{also_wakes} reads several vote requests from {also_wakes.peer} at the same time. While these requests waited, {also_wakes} started no election either. So {also_wakes} was probably paused, too."
+      - "{also_wakes} writes to its log file again. It has logged nothing important since {before_also_wakes.time}. So {also_wakes} was probably paused, too."
       - "{also_wakes} writes to its log file again."
     alone: ["{?alone_led}{alone} steps down, because no majority answers.", "{alone} finds no majority."]
     first: "{?error}{first} gets no answer from {peer}."
@@ -1200,7 +1200,7 @@ all-time-out:
   when: [all_time_out_at_once]
   unless: [node]
   headline: "{node}'s connections to {others} failed at the same moment. Perhaps {node} itself was paused."
-  steps: {first: "{node} gets no answer from {peer}. In the seconds before this, {node} started no election. A voter that is only cut off would have asked for votes."}
+  steps: {first: "{node} gets no answer from {peer}. In the seconds before this, {node} started no election. A voter that is only cut off would have asked for votes. So perhaps {node} was paused."}
 unreachable:
   symptom: true
   about: peer
@@ -1314,6 +1314,7 @@ many-elections:
   unless: [any, many-elections]
   headline:
     - "{?never_a_leader}The cluster never had a leader: {nodes} started several elections without success."
+    - "{node} found no leader, and started at least {elections} elections in a row."
     - "{nodes} started several elections without success."
   effect: *no-leader
   steps: *search-steps

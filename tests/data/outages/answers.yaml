@@ -126,9 +126,9 @@ perm-34:
 port-34:
 - 'n3 failed to start at least 3 times: another process was using 127.83.6.3:2379.'
 removed-35:
+- n1 was removed and n2 was down, so the cluster of 2 nodes lost its majority.
 - n1 was removed from the cluster, but somebody started it again.
 - n2 was removed from the cluster, but somebody started it again.
-- n1 was removed and n2 was down, so the cluster of 2 nodes lost its majority.
 restore-35:
 - n3 was restored from a snapshot, but the other nodes were not. So they ignored n3.
 - n1, n2 and n3 started from a restored snapshot.

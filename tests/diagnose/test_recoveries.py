@@ -1,0 +1,46 @@
+"""The headline, the ending and the advice must agree about what has happened since the trouble."""
+
+from __future__ import annotations
+
+from pathlib import Path
+
+import pytest
+
+from tests.diagnose.test_outages import OUTAGES, diagnosed
+from tests.diagnose.test_short_outages import write_logs
+
+
+def test_a_restore_after_the_loss_of_data_is_checked_before_another_restore() -> None:
+    found = diagnosed(OUTAGES / "emptyrepair-35")
+
+    assert "n1 started from a restored snapshot at 07:31:04, and leads a separate cluster" in found.ending
+    assert "The last known leader of the other cluster is n3." in found.ending
+    assert "no sign" not in found.findings[0].effect
+    assert "has the old keys before you restore again" in found.findings[0].do_first[0].text
+
+
+def test_a_lost_majority_comes_before_the_start_of_a_removed_node() -> None:
+    assert diagnosed(OUTAGES / "removed-35").findings[0].kind == "majority-lost"
+
+
+def test_the_ending_says_when_a_replaced_leader_returned() -> None:
+    assert "n1 became the leader again at 07:" in diagnosed(OUTAGES / "disk-35").ending
+
+
+def test_a_test_for_writes_needs_a_node_that_can_be_running() -> None:
+    assert not diagnosed(OUTAGES / "disc-35").write_test
+
+
+@pytest.mark.parametrize(
+    ("outage", "advice"),
+    [
+        ("3 a leads 2; 20 a asks 3; 23 a asks 4; 26 a asks 5", "Check that"),
+        ("3 a leads 2; 20 a asks 3; 23 a asks 4; 26 a asks 5; 30 a follows b 6", "Find out why"),
+        ("3 a leads 2; 20 a is-refused b; 40 a leads 3", "Check that b is running"),
+        ("3 a leads 2; 20 a is-refused b; 22 a connects b; 40 a leads 3", "Read b's log file"),
+    ],
+)
+def test_after_a_recovery_the_advice_looks_for_the_cause(tmp_path: Path, outage: str, advice: str) -> None:
+    write_logs(outage, tmp_path / "logs")
+
+    assert diagnosed(tmp_path / "logs").findings[0].do_first[0].text.startswith(advice)
