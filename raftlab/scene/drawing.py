@@ -114,11 +114,20 @@ class Drawing:
         flying = list[Shape]()
         for it in scene.flying:
             if it.flight.stays and 0 < scene.change < 1:  # The arrow follows a node that moves to the other column.
-                flying += between(self._flight(it, scene.before), self._flight(it, scene.after), scene.change)
+                shapes = between(self._flight(it, scene.before), self._flight(it, scene.after), scene.change)
+                if self._steps_back(it.flight.target, scene):  # The label would cover the node on its way.
+                    part = max(0.0, 1 - 8 * min(scene.change, 1 - scene.change))
+                    shapes = [shape if " way" in shape.key else faded(shape, part) for shape in shapes]
+                flying += shapes
             else:
                 flying += self._flight(it, picture)
         flying.sort(key=lambda it: " way" not in it.key)  # Trails go first, so that they cross no label.
         return Frame(still, flying)
+
+    def _steps_back(self, name: str, scene: Scene) -> bool:
+        """Return whether a node moves into the followers' column in this scene."""
+        old, new = scene.before.row(name), scene.after.row(name)
+        return old is not None and new is not None and old.role != new.role == "follower"
 
     def painting(self, picture: Picture, later: Picture | None = None) -> Painting:
         """Return the `Painting` that lays out and draws a picture. `later` is the picture that comes next."""

@@ -11,6 +11,7 @@ from typing import TYPE_CHECKING, Final
 
 from raftlab.core.commands import Crash, Propose
 from raftlab.core.errors import CommandError
+from raftlab.core.events import CommandGiven
 from raftlab.core.model import CRASHED
 from raftlab.core.scenario import StoryLine
 from raftlab.language import tr
@@ -152,6 +153,14 @@ class Player:
     def actions(self) -> list[tuple[int, AnyCommand | None]]:
         """Return the beat and the command of each action that the user has taken in this run."""
         return [(beat, command) for _, _, beat, command in self._before]
+
+    def used_commands(self) -> set[str]:
+        """Return the commands that are in a log now, that the script sends, or that the user has sent."""
+        timelines = [*(lane.timeline for lane, _, _, _ in self._before[:1]), self.lane.timeline]
+        events = (it.event(at) for it in timelines for at in it.postings("CommandGiven"))
+        given = (it.command for it in events if isinstance(it, CommandGiven))
+        stored = {it.text for node in self.state().nodes.values() for it in node.log.tail(node.log.last_index)}
+        return stored | {it.text for it in given if isinstance(it, Propose)}
 
     @property
     def earlier_terms(self) -> tuple[int, ...]:
@@ -381,7 +390,7 @@ class Player:
             explain_gaps(lane.timeline, self.show.beats)
         else:
             name_skipped_elections(lane.timeline, self.show.beats, position)
-        explain_surprises(lane.timeline, self.show.beats, position)
+        explain_surprises(lane.timeline, self.show.beats, position, self._seen())
         if is_lecture:
             name_buyers(self.show.beats)
         else:  # A lecture's pictures show the timers.

@@ -270,8 +270,10 @@ class Presenter:
             self._switch_rule_on()
         elif self.at + 1 < len(self.parts) and (self.part.is_extra or not self.parts[self.at + 1].is_extra):
             self._begin_scene(self.at + 1)
-        else:
+        elif self._rules:
             self.show_rules()
+        elif not isinstance(self.player, RealPlayer):  # A real cluster has no end.
+            self._message = tr("This is the end. Press PageUp to go back, or s to choose a scene.")
 
     def _back(self) -> None:
         if self.shows_rules:
@@ -477,7 +479,10 @@ class Presenter:
                 text = f"{YOU}{count + 1}" if count else YOU  # This scene's entries are only names.
             self._do(Propose(text, leader))
         else:
-            self._do(Propose(f"z={last + 1}", leader))
+            used, number = self.player.used_commands(), last + 1
+            while f"z={number}" in used:  # Two entries with the same command would look like copies of one entry.
+                number += 1
+            self._do(Propose(f"z={number}", leader))
 
     def _is_network_cut(self) -> bool:
         cluster = self.player.state()

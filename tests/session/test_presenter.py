@@ -6,6 +6,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
+from msgspec.structs import replace
 
 from raftlab.content import data_path
 from raftlab.core.commands import Crash, Heal, Partition, Pause, Propose, Restart, Resume
@@ -1039,3 +1040,43 @@ def test_a_scenario_without_a_majority_offers_the_keys_that_bring_one_back() -> 
     it = scenario_at("symmetric-partition", 8)
     press(it, "1", "w", "4", "c")
     assert {("r", "restart"), ("x", "repair")} <= set(it.view().keys)
+
+
+def test_each_live_entry_differs_from_the_script_and_from_earlier_live_entries() -> None:
+    it = presenter("symmetric-partition")
+    it.player.go(8)
+    press(it, "w", "1", "w")
+
+    assert given(it) == [Propose("z=6"), Propose("z=7", "n1")]
+    assert not scene_of(it).after.also_lit
+
+
+def test_page_down_after_the_last_step_says_that_this_is_the_end() -> None:
+    it = presenter("split-vote")
+    it.player.go(len(it.player.show.beats) - 1)
+    assert not it.view().message
+
+    press(it, "pagedown")
+    assert it.view().message.startswith("This is the end.")
+
+
+def test_a_leader_that_steps_down_never_moves_behind_a_label() -> None:
+    it, hall = presenter("symmetric-partition"), Hall(DARK)
+    it.player.go(12)
+    for change in (0.3, 0.5, 0.7):
+        scene = replace(scene_of(it), before=it.player.show.act(12).start, change=change)
+        labels = [shape for shape in hall.frame(View(scene)).moving if getattr(shape, "text", "") == "no: term 2"]
+
+        assert not any(label.opacity for label in labels)
+
+
+def test_a_lost_election_names_its_start_and_the_colours_are_explained_once() -> None:
+    it = presenter("figure-8")
+    it.player.go(12)
+    press(it, "5", "r")
+    first = it.player.show.beats
+    it.player.go(len(first) - 1)
+    press(it, "x")
+
+    assert next(beat for beat in first if beat.kind == "elect.lost").reason.startswith("s5 has started term 5.")
+    assert sum("colours repeat" in beat.reason for beat in (*first, *it.player.show.beats)) == 1

@@ -102,7 +102,10 @@ def _yes(candidate: Node) -> list[str]:
 
 
 def name_skipped_elections(timeline: Timeline, beats: list[Beat], action: int) -> None:
-    """If `beats` skip terms that nobody wins, name the candidates of these terms in the next election's reason."""
+    """If `beats` skip terms that nobody wins, name the candidates of these terms in the next election's reason.
+
+    If only the loss of an election has a beat, also say that this election has started.
+    """
     won = {_term_at(timeline, at) for at in timeline.postings("BecameLeader")}
     tries = [(at, _term_at(timeline, at)) for at in timeline.postings("BecameCandidate") if at > action]
     told = max(it.current_term for it in timeline.state(action).nodes.values())
@@ -116,13 +119,16 @@ def name_skipped_elections(timeline: Timeline, beats: list[Beat], action: int) -
                 text = tr("In terms {first} to {last}, {nodes} tried and didn't win.")
             nodes = list_or_count(sorted(losers))
             beat.reason = sentences(beat.reason, text.format(first=first, last=last, nodes=nodes))
+        elif beat.kind == "elect.lost" and term > told and any(it == term and at < beat.position for at, it in tries):
+            start = tr("{node} has started term {term}.", node=beat.facts["node"], term=term)
+            beat.reason = sentences(start, beat.reason)
         told = max(told, term)
 
 
-def explain_surprises(timeline: Timeline, beats: list[Beat], action: int) -> None:
+def explain_surprises(timeline: Timeline, beats: list[Beat], action: int, seen: list[Beat]) -> None:
     """Explain what would look like a mistake, such as a shorter log that wins, or two commits in one picture.
 
-    `action` is the position of the last event before the user's action.
+    `action` is the position of the last event before the user's action. The user saw the beats `seen` before it.
     """
     if timeline.header.modified:
         return  # These reasons rely on the rules of Raft.
@@ -139,10 +145,13 @@ def explain_surprises(timeline: Timeline, beats: list[Beat], action: int) -> Non
             beat.reason = _why_term_is_old(cluster, beat.facts["node"], beat.facts["term"]) or beat.reason
         elif beat.kind == "fault":
             _explain_unknown_commit(timeline, beat)
+    colours = tr("After term {count}, our colours repeat.", count=len(TERMS))
+    if any(colours in it.reason for it in seen):
+        return
     # These beats have room for a third sentence.
     short = (it for it in beats if sentence_count(it.reason) < 3)
     if high := next((it for it in short if it.is_about("elect.") and it.facts["term"] > len(TERMS)), None):
-        high.reason = sentences(high.reason, tr("After term {count}, our colours repeat.", count=len(TERMS)))
+        high.reason = sentences(high.reason, colours)
 
 
 def explain_long_timers(timeline: Timeline, beats: list[Beat], action: int) -> None:
