@@ -76,25 +76,25 @@ def with_commit_indices(act: Act, beat: Beat, timeline: Timeline) -> Act:
 def with_own_commits(act: Act, beat: Beat, timeline: Timeline) -> Act:
     """Fill only the entries that their own node counts as committed. So a log changes only when a message arrives.
 
-    If the beat commits an entry, label each node that has the entry but doesn't know of the commit.
+    Label each node that has a committed entry, but doesn't know of the commit.
     """
 
     def own(picture: Picture) -> Picture:
-        nodes = timeline.state(picture.position).nodes
-        rows = (replace(it, log=tuple(_as_known(cell, nodes[it.name]) for cell in it.log)) for it in picture.rows)
+        nodes, rows = timeline.state(picture.position).nodes, []
+        for row in picture.rows:
+            log = tuple(_as_known(it, nodes[row.name]) for it in row.log)
+            remark = tr("doesn't know of the commit") if any(it.state == "untold" for it in log) else ""
+            rows.append(replace(row, log=log, remark=row.remark or remark))
         return replace(picture, rows=tuple(rows))
 
-    def changed(old: str, new: str) -> set[str]:
-        before = {(row.name, it.index) for row in start.rows for it in row.log if it.state == old}
-        return {row.name for row in end.rows for it in row.log if it.state == new and (row.name, it.index) in before}
-
     start, end = own(act.start), own(act.end)
-    if beat.kind == "message" and changed("untold", "committed"):  # The message's check would distract from this news.
+    if beat.kind == "message" and any(
+        old.remark and not new.remark for old, new in zip(start.rows, end.rows, strict=False)
+    ):
+        # The message brings the news of a commit. Its check would distract from this news.
         flights = tuple(replace(it, text=tr_as("flight", "committed"), stays=True) for it in act.flights)
         return Act(replace(start, check=None), replace(end, check=None), flights)
-    untold = changed("waiting", "untold")
-    rows = (replace(it, remark=tr("doesn't know of the commit")) if it.name in untold else it for it in end.rows)
-    return Act(start, replace(end, rows=tuple(rows)), act.flights)
+    return Act(start, end, act.flights)
 
 
 def _as_known(cell: Cell, node: Node) -> Cell:

@@ -175,6 +175,10 @@ class Show:
         """Let `detail` change the animation of each beat. See the module `log_details`."""
         self._details, self._acts, self._landings = (*self._details, detail), {}, {}
 
+    def has_detail(self, detail: Callable[[Act, Beat, Timeline], Act]) -> bool:
+        """Return whether `add_detail` has added this detail."""
+        return detail in self._details
+
     def hide_terms(self, *, explains_ring: bool = True) -> None:
         """Show no terms in the pictures and sentences, for people who don't know elections yet."""
         self._hides_terms = True

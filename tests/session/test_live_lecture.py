@@ -83,10 +83,22 @@ def nodes_in(picture: Picture, other: Picture) -> dict[str, object]:
             row.status,
             row.term,
             row.role in ("leader", "old"),
-            [(it.index, it.term, it.state) for it in row.log if it.index in other.columns],
+            [
+                (it.index, it.term, it.state.replace("untold", "committed"))
+                for it in row.log
+                if it.index in other.columns
+            ],
         )
         for row in picture.rows
     }
+
+
+def test_an_action_does_not_fill_the_entries_of_followers_that_have_not_heard_of_the_commit() -> None:
+    it = at_step(parts()["3-ann-buys"], 3)
+
+    press(it, "1", "c")
+
+    assert [row.log[0].state for row in scene_of(it).after.rows[1:3]] == ["untold"] * 2
 
 
 def assert_action_meets_the_screen(it: Presenter, key: str) -> None:
@@ -119,7 +131,8 @@ def assert_no_step_back(show: Show, first: Picture | None = None) -> None:
             cells = {(it.index, it.term): it.state for it in after.log}
             for cell in (it for it in before.log if it.index in new.columns and follows_rules):
                 state = cells.get((cell.index, cell.term))
-                assert cell.state != "committed" or state == "committed", sentence
+                # A restarted node forgets its commit index. Only a scene with `own_commits` shows this.
+                assert cell.state != "committed" or state in ("committed", "untold"), sentence
                 is_replaced = any(it.index <= cell.index and it.term > cell.term for it in after.log)
                 assert state or is_replaced or cell.state == "lost", sentence
     clocks = [show.scene(number, show.result_ms(number)).at_us for number in range(len(show.beats))]
