@@ -404,7 +404,7 @@ experiments:
         why: Then n3 crashed. No other node got this entry.
       - moves: [restart n3, elect n2]
         sentence: n3 restarts, and n2 becomes the leader of term 2.
-        why: n1's vote is enough for n2. Only n3 has `x=1`, so this entry can still get lost.
+        why: "n2 doesn't need n3's vote: 2 of 3 votes are enough. Only n3 has `x=1`."
     moves: [cut n3, write n2, heal all, write n2 y=3]
     purposes:
       cut n3: "{crown} The next step cuts off n3, so that n3 misses the next command."
@@ -418,7 +418,7 @@ experiments:
       7: n2 sends a copy of `y=3` to n1, and another copy to n3.
       8: n2 doesn't know that its message with `x=2` was lost. To save time, it sends the next entry without waiting for n3's answer.
     surprises:
-      10: "The message also says: “Entry 1 is committed”. n2 means its `x=2`. But n3 thinks of its own `x=1`, so this box is filled."
+      10: "The message also says: “Entry 1 is committed”. n2 means its `x=2`. But n3 wrongly marks its own `x=1` as committed."
     predict: n3's entry 1 is from term 1. With all rules on, does n3 notice the difference now?
     is_yes: true
     verdict: With all rules on, n3 notices it, because the two entries have different terms. So n3 refuses the message.
@@ -429,9 +429,9 @@ experiments:
     answer: n3 has a different entry 1, so it refuses the first message. n2's second message has both entries, so the logs become the same. n3 can delete `x=1`, because no leader has committed it.
     finds: append-without-comparing
     danger: Without the rule, the nodes can keep different data.
-    symptom: A node keeps a wrong entry 1, and stores the leader's entry 2 after it. An entry is a stored command.
+    symptom: A node keeps a wrong entry that an old leader left. An entry is a stored command.
     own_hint: In your own experiment, give two nodes different first entries. Then elect one of them.
-    harm: n3 now believes that the wrong `x=1` is committed. n2 won't repair it.
+    harm: n3 answers “OK”, so n2 will believe that their logs match. n3 keeps the wrong `x=1`.
     damage_notes:
       - "{apply} n2's message also said: “Entry 1 is committed”. n2 committed `x=2`, but n3's entry 1 is `x=1`. So `x` is now 2 on n1 and n2, but 1 on n3."
     hint: Compare entry 1 on n3 and on n2. Should n3 accept entry 2?

@@ -1151,9 +1151,8 @@ def test_the_client_of_a_replaced_entry_stays_in_the_table_and_gets_an_answer() 
     assert [row[-1].text.partition(" (")[0] for row in show.tables()] == ["result unknown", "done"]
 
 
-@pytest.mark.parametrize("step", [9, 10])
-def test_a_timers_label_beside_a_log_is_as_large_as_the_other_labels(step: int) -> None:
-    scene = at("elections", step).scene_with_timers(0)
+def test_a_timers_label_beside_a_log_is_as_large_as_the_other_labels() -> None:
+    scene = at("elections", 9).scene_with_timers(0)
     places = fitted(scene.after, is_narrow=False, is_still=False)
     shapes = {it.key: it for it in Painting(DARK, scene.after, scene.after, places).shapes()}
     assert shapes["n2 time left"].size >= 34

@@ -1231,10 +1231,10 @@ def test_an_experiment_says_before_its_last_move_what_to_expect(number: int) -> 
     assert "With all rules on" in (experiment.verdict or experiment.purposes[experiment.moves[-1]])
 
 
-def test_the_first_hint_for_different_logs_names_the_entries() -> None:
+def test_the_first_hint_for_different_logs_names_the_wrong_entry() -> None:
     room = game_with("append-without-comparing")
     press(room, "h")
-    assert "a wrong entry 1" in room.panel().news
+    assert "a wrong entry that an old leader left" in room.panel().news
 
 
 def test_a_hint_says_why_two_elections_do_not_show_the_missing_check() -> None:
