@@ -11,7 +11,7 @@ words:
   - "Followers **confirm** an entry: “I have it”. To **apply** it means to run its command."
   - Nodes identify an entry only by its term and its **index** (its number). A log is **behind** if its last entry has a lower term. In a tie, the shorter log is behind.
   - A **heartbeat** is a leader's message without entries. If a follower hears no leader, its **timer** runs out, and it starts an election. The game has no timers.
-  - An **old leader** has missed a new leader's election. Its crown has no colour. A ring alone marks a candidate.
+  - An **old leader** has missed a new leader's election. Its crown is grey. A ring alone marks a candidate.
   - All nodes together are the **cluster**. A **run** is one order of events. A **guarantee** must hold in every run.
 
 symptoms:
@@ -239,7 +239,7 @@ definitions:
   empty_entry: An **empty entry** has no command. A new leader doesn't always know which old entries are committed. When it commits the empty entry, all earlier entries are committed, too. Then its data is up to date.
   term: A **term** is the number of an election. Each node shows its term, and each term has its own colour.
   crown: A crown marks a leader.
-  old_leader: An old leader's crown has no colour. Two leaders are allowed if their terms differ. Nodes in the higher term refuse the old leader.
+  old_leader: An old leader's crown is grey. Two leaders are allowed if their terms differ. Nodes in the higher term refuse the old leader.
   candidate: A **candidate** adds 1 to its term, votes for itself, and asks the other nodes for their votes. To win, it needs 2 votes. Each vote fills a box.
   majority: A **majority** is at least 2 of 3 nodes.
   higher_term: A node that sees a higher term takes this term.
@@ -260,7 +260,7 @@ experiments:
     question: n3 misses the command `x=1`. Can n3 still become the leader?
     moves: [elect n1, cut n3, write n1, cut n1, elect n3]
     purposes:
-      elect n1: "{term} Only a **leader** takes commands. So the nodes first elect one."
+      elect n1: "{term} Only a **leader** takes commands. So the nodes first elect one. Normally a timer starts an election. In this game, you do."
       cut n3: "{crown} {higher_term} The next step cuts off n3, so that n3 misses the command."
       write n1: "{client} A client will now send the command `x=1`. It means “set `x` to 1”."
       cut n1: "{commit} {dashed} The next step reconnects n3 and cuts off n1."
@@ -321,7 +321,7 @@ experiments:
     purposes:
       crash n2: "{term} {crown} The next step crashes n2."
       restart n2: A crash deletes the data in a node's memory. The data on its disk stays.
-      cut n1: The next step reconnects n3 and cuts off n1, so only n2 can answer n3.
+      cut n1: You can't see whether n2 still knows its vote. A second election will test this. The next step reconnects n3 and cuts off n1.
       elect n3: With all rules on, n2 refuses, because its vote for n1 is on its disk.
     asides:
       4: *election

@@ -323,7 +323,7 @@ async def test_all_words_fit_in_a_small_terminal_and_the_experiment_waits() -> N
         assert "A node is one computer" in words_on(app)
         assert all(
             it in words_on(app)
-            for it in ("heartbeat", "confirm", "identify", "for itself", "no colour", "dashed", "tell the followers.")
+            for it in ("heartbeat", "confirm", "identify", "for itself", "is grey", "dashed", "tell the followers.")
         )
         await pilot.press("escape")
         await pilot.pause()

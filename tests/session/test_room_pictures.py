@@ -82,10 +82,10 @@ def test_the_questions_about_a_vote_have_the_same_form_and_other_answers_differ(
 def test_the_site_says_how_many_steps_an_experiment_has_left() -> None:
     reader = Reader("#/break/game")
     reader.use("Two candidates")
-    assert "Steps left: 4" in reader.view.text
+    assert "Actions left: 4" in reader.view.text
 
     reader.use("Cut off only")
-    assert "Steps left: 3" in reader.view.text
+    assert "Actions left: 3" in reader.view.text
 
 
 def test_the_site_marks_the_button_that_leaves_a_result() -> None:

@@ -120,7 +120,8 @@ class SecretRun:
             if is_paused and (checks := [at for at, it in enumerate(told) if "check" in it.facts]):
                 beats += told[: checks[0] + 1]
                 break
-            beats += told or [_beat(lane, _quiet_words(command, timeline.state(start - 1)), _quiet_reason(command))]
+            before = timeline.state(start - 1)
+            beats += told or [_beat(lane, _quiet_words(command, before), _quiet_reason(command, before))]
             if not broken:
                 beats += _commit_news(timeline, max(start, beats[-1].position + 1))
                 beats += [_beat(lane, *words) for words in dict.fromkeys(unanswered_reads(timeline, start))]
@@ -332,10 +333,14 @@ def _beat(lane: Lane, sentence: str, reason: str = "", client_waits_at: str = ""
     return Beat("own", lane.position, lane.now_us, facts, 0, sentence, reason)
 
 
-def _quiet_reason(command: AnyCommand) -> str:
+def _quiet_reason(command: AnyCommand, before: Cluster) -> str:
     """Return the second line for a command that causes no beat, or ""."""
     if isinstance(command, Heal):  # A heartbeat here would end experiments 5 and 6 before their last move.
         return tr("In this game, the nodes send nothing until you act.")
+    if isinstance(command, Partition) and (node := min(command.groups, key=len)[0]) in (
+        it.name for it in before.leaders()
+    ):
+        return tr("{node} doesn't notice this, so it keeps its crown.", node=node)
     return ""
 
 
