@@ -37,6 +37,8 @@ _ADDS: Final = "member add"  # not for people
 _SAVES: Final = "snapshot save"  # not for people
 _NEW_CLUSTER: Final = re.compile("--force-new-cluster|snapshot restore")
 _RIGHT_AFTER: Final = 60 * SECOND
+_NO_ENDPOINTS: Final = re.compile(r"\betcdctl(?: (?!--endpoints)[^\s;&|>]+)+(?= [&|>]|;|$)", re.MULTILINE)
+"""Matches a whole `etcdctl` command without `--endpoints`."""
 _PLACEHOLDERS: Final = {
     "ALL": tr("ALL lists the name and peer URL of each node, as in `n1=http://10.0.0.1:2380,n2=…`."),
     "BACKUP_DIR": tr("BACKUP_DIR is a new directory for the copy."),
@@ -100,7 +102,10 @@ class Adviser:
         return self._with_endpoints_note(actions)
 
     def _with_endpoints_note(self, actions: list[Action]) -> tuple[Action, ...]:
-        """Explain `--endpoints` at the first action with an `etcdctl` command."""
+        """Give `--endpoints` to each `etcdctl` command, and explain this flag at the first such command."""
+        actions = [
+            replace(it, command=_NO_ENDPOINTS.sub(r"\g<0> --endpoints=RUNNING_NODE", it.command)) for it in actions
+        ]
         note = tr(
             "Each `etcdctl` command needs the client URL of a running node, as in `--endpoints=http://HOST:2379`."
         )

@@ -715,7 +715,18 @@ class _Writer:
         state = sentences(*dict.fromkeys((fill(SENTENCES, ending), fill(SPLIT, ending))))
         changes = leader_changes_in_shutdown(self.history)
         leader = self._restored_alone() or fill(LAST_LEADER, ending | {"is_first": not state, "changes": changes})
-        return sentences(state, leader, self._later_win(findings[0]) if leader else ""), writes
+        later = leader and (self._majority_back(findings[0]) or self._later_win(findings[0]))
+        return sentences(state, leader, later), writes
+
+    def _majority_back(self, main: Finding) -> str:
+        """Return when the last leader won, if this was after the main finding's nodes had cost the majority."""
+        leader = self.ending["leader"]
+        won = self.history.last("leads", leader) if leader and main.kind == "majority-lost" else None
+        # `--force-new-cluster` can make a leader without the old majority.
+        if not won or won.position < main.main or any(it.kind in _FORCED_OUT for it in self.outcomes):
+            return ""
+        text = tr("The majority was back at {time}, when {leader} won an election.")
+        return fill(text, {"leader": leader, "time": self._time(won.at_us)})
 
     def _restored_alone(self) -> str:
         """Return sentences about both clusters, if a restore has made the last leader a cluster of its own."""

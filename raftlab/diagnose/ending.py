@@ -45,6 +45,7 @@ SENTENCES: Final = (
         "raftlab can't tell whether {doubtful_leader} still has a majority at the end."
     ),
     tr("{?no_leader}raftlab can't tell whether region {region} has a leader at the end."),
+    tr("{?no_leader}{?!shutdown}At the end of these files, {asking} <asking:knows|know> no leader."),
     tr("{?no_leader}raftlab can't tell whether the cluster has a leader at the end."),
     tr("{?shutdown}The files end with a shutdown."),
 )
@@ -250,6 +251,7 @@ def state_at_the_end(history: ClusterHistory) -> dict[str, Any]:
     """Return the values for `SENTENCES` and `LAST_LEADER`.
 
     `down` has all nodes that are down, and `searching` has the running nodes that find no leader.
+    `asking` has the nodes that ask for votes in the last second, even if they have only just begun.
     `too_few` says that the other voters are no majority. `too_many_down` says that `down` alone causes this.
     """
     leader = history.last("new-leader")
@@ -257,8 +259,10 @@ def state_at_the_end(history: ClusterHistory) -> dict[str, Any]:
     nodes = sorted({history.heir(it) for it in history.files} - history.gone())
     down = [name for name in nodes if (it := history.last("down", name)) and "back" not in it.marks]
     searches = (history.period("search", name, history.end_us, 3 * SECOND) for name in nodes if name not in down)
-    failed = (it for it in searches if it and "back" not in it.marks and it.values["tries"] > 2)
-    searching = [it.node for it in failed if not history.first("follows", it.node, it.end_us + 1)]
+    failed = [
+        it for it in searches if it and "back" not in it.marks and not history.first("follows", it.node, it.end_us + 1)
+    ]
+    searching = [it.node for it in failed if it.values["tries"] > 2]
     if leader and _has_lost_its_role(history, leader):
         leader = None
     if leader and (_is_from_before_a_restore(history, leader) or _has_left_its_term(history, leader)):
@@ -293,6 +297,7 @@ def state_at_the_end(history: ClusterHistory) -> dict[str, Any]:
         "size": len(voters),
         "replaced": down[0] if len(down) == 1 and not history.shutdown and _is_replaced(history, down[0]) else "",
         "searching": searching,
+        "asking": [it.node for it in failed if it.values["tries"] and history.end_us - it.end_us < SECOND],
         "leader": "" if is_split else name,
         "doubtful_leader": doubtful_leader,
         "no_leader": not name,

@@ -248,7 +248,7 @@ def test_no_command_has_a_made_up_address(source: str) -> None:
 @pytest.mark.parametrize(
     ("name", "pattern"),
     [
-        ("addstop-35", r"etcdctl member remove [0-9a-f]{12,16}\n"),
+        ("addstop-35", r"etcdctl member remove [0-9a-f]{12,16} --endpoints=RUNNING_NODE\n"),
         ("wipe-34", r"(?s)snapshot save FILE.*etcdctl member remove"),
         ("forcenew-35", r"you lose the changes that only the other cluster has"),
     ],
@@ -483,7 +483,8 @@ def test_the_main_advice_removes_a_voter_that_never_answers(outage: str, is_advi
     main = diagnosed(tmp_path / "x").findings[0]
 
     assert "another process" in main.headline
-    assert any(it.command == "etcdctl member remove 1234567890abcdef" for it in main.do_first) is is_advised
+    command = "etcdctl member remove 1234567890abcdef --endpoints=RUNNING_NODE"
+    assert any(it.command == command for it in main.do_first) is is_advised
 
 
 @pytest.mark.parametrize(
@@ -630,3 +631,15 @@ def test_the_advice_begins_with_the_start_that_restores_the_majority(tmp_path: P
     assert found.findings[0].nodes == ("b",)
     assert found.findings[0].do_first[0].text == "If a is still down, start it with its old data."
     assert "This period begins when leader a stops." in found.remarks
+
+
+@pytest.mark.parametrize("name", ["wipe-34", "full-35", "corrupt-35", "forcenew-35"])
+def test_each_etcdctl_command_names_its_endpoints_once(name: str) -> None:
+    actions = (it for finding in diagnosed(OUTAGES / name).findings for it in finding.do_first)
+    commands = [it for action in actions for it in re.split(r";|&&|\n", action.command) if "etcdctl" in it]
+
+    assert {it.count(" --endpoints=") for it in commands} == {1}
+
+
+def test_the_advice_to_save_snapshots_has_its_command() -> None:
+    assert "snapshot save" in diagnosed(OUTAGES / "corrupt-35").findings[0].do_first[0].command

@@ -164,7 +164,7 @@ def said(outage: str, folder: Path) -> str:
         (f"{PLACE}; 9 {LISTENS} c:1; 10 ac warns {UPDATE}; 20 {LISTENS} 0.0.0.0:9", "listens there", False),
         (f"{PLACE}; 10 c warns {UPDATE}; 20 c warns {UPDATE.replace(':9', ':1')}", "listens there", False),
         (f"{PLACE}; 9 c starts 2; 10 c warns {UPDATE}", "listens there", False),
-        (f"10 {DAMAGED}", "member remove c &&", True),
+        (f"10 {DAMAGED}", "member remove c --endpoints=RUNNING_NODE &&", True),
         (f"5 b stops; 10 {DAMAGED}; 11 c starts 2", "member remove", False),
         (f"5 b stops; 10 {DAMAGED}; 11 c starts 2", "Don't remove c yet", True),
     ],

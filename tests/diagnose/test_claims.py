@@ -274,7 +274,7 @@ def test_a_slow_request_is_logged_after_the_election_but_began_before_it(tmp_pat
 
     steps = diagnosed(tmp_path / "logs").findings[0].steps
 
-    assert steps[0].text.startswith("b begins a request that takes 2 s. The log file shows this request when it ends")
+    assert steps[0].text.startswith("b begins to apply an entry or to read keys, and needs 2 s. raftlab calculated")
     assert steps[0].at_us < steps[1].at_us
 
 
@@ -469,3 +469,20 @@ def test_a_lost_majority_shows_the_last_stop_and_does_not_ask_about_a_logged_err
     assert lost.headline.startswith("a, b and c were down")
     assert "c stopped at this time or earlier." in [it.text for it in lost.steps]
     assert [it.text for it in lost.do_first] == ["Find out why b and c stopped."]
+
+
+def test_the_ending_says_when_a_lost_majority_was_back() -> None:
+    assert "The majority was back at 07:23:12, when n1 won an election." in diagnosed(OUTAGES / "majority-35").ending
+
+
+def test_a_node_that_asks_for_votes_in_the_last_line_knows_no_leader(tmp_path: Path) -> None:
+    (tmp_path / "a.log").write_text(
+        "2026/03/09 02:14:11 [ERR] raft: peer 10.1.1.5:8300 has newer term, stopping replication\n"
+        "2026/03/09 02:14:11 [INFO] raft: Node at 10.1.0.5:8300 [Follower] entering Follower state\n"
+        "2026/03/09 02:14:29 [INFO] raft: Node at 10.1.0.5:8300 [Candidate] entering Candidate state\n"
+        "2026/03/09 02:14:31 [WARN] raft: Election timeout reached, restarting election\n"
+        "2026/03/09 02:14:31 [INFO] raft: Node at 10.1.0.5:8300 [Candidate] entering Candidate state\n",
+        encoding="utf-8",
+    )
+
+    assert diagnosed(tmp_path).ending == "At the end of these files, 10.1.0.5:8300 knows no leader."

@@ -338,7 +338,7 @@ def test_the_search_goes_on_at_the_start_and_a_stopped_node_has_not_crashed():
 @pytest.mark.parametrize(
     ("outage", "step", "rows"),
     [
-        ("killl-34", "n2 leads term 3.", {"statusdownupup", "rolecandidate leaderfollower"}),
+        ("killl-34", "n2 leads term 3.", {"statusdownupup", "role–candidate leaderfollower"}),
         ("killall-34", "n1 restarts.", {"statusdown updowndown"}),
         ("removed-35", "n1 stops itself.", {"statusup downupup"}),
         ("twice-34", "n2 logs", {"statusupupup"}),
@@ -1792,3 +1792,24 @@ def test_files_from_a_field_that_has_disappeared_still_open():
     reader.send({"action": "on-files Choose files", "with": [[str(it) for it in (OUTAGES / "dead-35").iterdir()]]})
 
     assert texts(reader, "h1") == ["Leader n3 was stopped with a signal."]
+
+
+def test_the_card_and_the_table_of_nodes_cite_the_same_line_for_a_step():
+    reader = dropped(*(OUTAGES / "addkill-34").glob("*.gz"))
+    reader.use(next(it for it in texts(reader, "proof") if "steps down" in it))
+
+    reader.use("Nodes")
+
+    assert texts(reader, "raw")[0].split()[0] == texts(reader, "line")[0].split()[0]
+
+
+def test_the_table_of_nodes_has_no_empty_cell_and_does_not_break_the_name_of_a_voter():
+    reader = dropped(*(OUTAGES / "addkill-34").glob("*.gz"))
+    reader.use(next(it for it in texts(reader, "proof") if "steps down" in it))
+
+    reader.use("Nodes")
+
+    assert all(texts(reader, "td"))
+    voters = [it for it in reader.view.walk() if it.tag == "td" and it.text.startswith("voters")]
+    assert voters
+    assert not any(it.tag == "wbr" for cell in voters for it in cell.walk())

@@ -351,7 +351,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: Give the client the current password. Check the client's user name and roles. Ask your team whether somebody has turned on authentication.
       command: etcdctl --user root user get USER --detail
   request-failed: [{text: "Read the failed request in these lines of the log file. Find the client that sends this request."}]
-  cleanup-fails: [{text: "Read the error in this line. Check {node}'s free disk space, and the size of its database.", command: df -h; etcdctl endpoint status -w table}]
+  cleanup-fails: [{text: "Read the error in this line. Check {node}'s free disk space, and the size of its database.", command: df -h; etcdctl --endpoints=CLIENT_URL endpoint status -w table}]
   memory-fault:
     - text: Look for `bolt` in the lines after the error. If you don't find this word, check the machine's memory and skip the next steps.
       reason: etcd's database library is called `bolt`. It causes a memory fault if the database file is too short.
@@ -365,7 +365,8 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       reason: "The flag `--initial-cluster-state=existing` is not enough: without its data, the node crashes."
     - *repair
   corrupt-alarm:
-    - text: Save a snapshot of each node. Then run this command, and find the node whose hash differs from the other hashes.
+    - {text: Save a snapshot of each node. Use a different file for each node., command: etcdctl --endpoints=ONE_NODE snapshot save FILE}
+    - text: Find the node whose hash differs from the other hashes.
       command: etcdctl endpoint hashkv --cluster -w table
       reason: The alarm doesn't prove which node is wrong. The node with bad data can give clients wrong values.
     - text: If all other nodes are running, remove the node with the different hash, and add it again.

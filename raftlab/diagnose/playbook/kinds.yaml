@@ -214,7 +214,7 @@ no-space:
   headline: ["{?defragmented}The database became full (NOSPACE). The NOSPACE alarm stayed on after a defragmentation.", "The database was full (NOSPACE)."]
   effect: ["Nobody could write from {time} to {back.time}.", "etcd refuses writes at {time}. Nobody can write until you free some space and remove the alarm."]
   steps:
-    first: ["{first}'s database reaches its limit of {limit}.", "{owner}'s database reaches its limit.", "{first} reports a full database. This line doesn't say on which node."]
+    first: ["{first}'s database reaches its limit of {limit}. etcd then turns on an alarm.", "{owner}'s database reaches its limit.", "{first} reports a full database. This line doesn't say on which node."]
     back: *disarmed
     removed: *disarmed
     restart: "{restart} restarts. A restart doesn't remove the alarm, even if the size limit is now higher."
@@ -973,7 +973,7 @@ late-answers:
     first_try: "From this time on, {node} asks for votes at least {tries}."
     gave_up: &gives-up "{node} steps down, because no majority answers."
     back: &follows ["{?leads_itself}{node} is now the leader.", "{node} has a leader again: {back.peer}."]
-    last_try: "{node} asks for votes again."
+    last_try: "{node} still has no leader, and asks for votes again."
 returning-node:
   sign: higher-term
   about: peer
@@ -988,9 +988,11 @@ returning-node:
   effect: ["At {first.time} the cluster lost its leader. Nobody could write for {leaderless}.", "{first} lost its role as the leader at {first.time}."]
   steps:
     first: ["{first} sees {node}'s higher term ({term}) and steps down.", "{first} sees {node}'s higher term and steps down."]
-    asks: "{node} asks for votes."
+    asks: ["{?asks.real}{node} raises its term and asks for votes.", "{node} asks for votes."]
     heard: "{heard} ignores {node}'s request, because the cluster has a leader. But {node} keeps its higher term."
-    slow_begins: "{node} begins a request that takes {request}. The log file shows this request when it ends, at {slow.time}. Something has delayed this request. Perhaps {node} was too busy, or messages between {node} and the leader were late or lost. Each of these problems can start an election."
+    slow_begins:
+      - "{?is_applying}{node} begins to apply an entry or to read keys, and needs {request}. raftlab calculated this start from a later log line, at {slow.time}. Perhaps {node} was too busy, or its messages were late or lost. That can start an election."
+      - "{node} begins to handle a client's request, and needs {request}. raftlab calculated this start from a later log line, at {slow.time}. Perhaps {node} was too busy, or its messages were late or lost. That can start an election."
     gave_up: *gives-up
     new_leader: *leads
     restarted: "{restarted} restarts."
@@ -1060,7 +1062,7 @@ cut-off:
     failed: &connection-fails "{node}'s connection to {failed.peer} fails: `{failed.error}`."
     back: *follows
     new_leader: *leads
-    last_try: &asks-again "{node} asks for votes again."
+    last_try: &asks-again "{node} still has no leader, and asks for votes again."
 new-voter-missing:
   until: works-again
   sign: search
@@ -1073,7 +1075,7 @@ new-voter-missing:
     - "Somebody added node {new}, but it didn't answer. So leader {node} lost its majority."
   effect: *no-leader
   steps:
-    added: "{new} becomes a voter. The cluster now includes {new} when it calculates the majority."
+    added: "{new} becomes a voter. From now on, it counts for the majority, even if it isn't running."
     gave_up: ["{node} steps down: it reaches at most {reached} of the {size} voters, including itself.", *gives-up]
     stopped: "{stopped} gets a signal and begins to shut down."
     restarted: "{restarted} restarts."
@@ -1123,7 +1125,7 @@ log-behind:
       - "{?refused}{failure} can't reach {failure.peer}: this address refuses connections. This often means that the process isn't running."
       - "{failure} can't reach {failure.peer}: `{failure.error}`."
       - "{failure} can't reach {failure.peer}."
-    last: "{last} has a newer log, so it refuses to vote for {node}."
+    last: "{last} refuses another vote request from {node}, for the same reason."
     new_leader: *leads
 votes-refused:
   symptom: true
@@ -1133,7 +1135,7 @@ votes-refused:
   unless: [any]
   headline: "{node} could not become the leader: {others} refused to vote for it."
   effect: *no-leader
-  steps: {refusal: "{refusal.peer} refuses to vote. So at least one request from {node} has reached {refusal.peer}.", <<: *search-steps}
+  steps: {refusal: "{refusal.peer} refuses to vote for {node}.", <<: *search-steps}
 refuses-votes:
   symptom: true
   least: 2
@@ -1146,7 +1148,7 @@ snapshot-fails:
   about: peer
   unless: [node]
   headline: ["{node} was behind and needed a snapshot, but the snapshot didn't arrive.", "A snapshot didn't arrive."]
-  steps: *error-steps
+  steps: {first: ["{first} can't send the snapshot to {first.peer}: `{error}`.", "{first} gets the error `{error}`.", *logs], last: *again}
 learner-not-ready:
   about: peer
   when: [note_a_promotion]

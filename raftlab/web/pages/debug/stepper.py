@@ -378,12 +378,15 @@ class Stepper:
         panel = (
             tag("div.row", tag("b", self._said, role="status"), stop),
             tag("div.panel", self.panels[self.front][1](), id=f"panel-{self.front}"),
-            self._found_line or (self.front == "why" and self._proof()) or self._line(self._marked),
+            self._found_line or (self.front != "events" and self._proof()) or self._line(self._marked),
         )
         words = self._with_hits(caption(self._scene))
         quote = self._step_line or (bool(self._quote) and self._line(self.lane.position, "blockquote.line"))
+        # The list of all events cites the event's own line. So say why the card has another one.
+        proof = self._proof() if self.front == "events" and self._step_line else None
         content = (
             tag("div.moment", words, steps),
+            proof[0] if proof else None,
             quote,
             self._why_down(),
             _snapshot_note(self._scene.after),
@@ -424,7 +427,7 @@ class Stepper:
         text = tr("{node} is the node that wrote {file}. raftlab didn't find the node's real name.")
         return [tag("p.muted", screen_text(text.format(node=node, file=file))) for node, file in self.unnamed.items()]
 
-    def _proof(self) -> Child:
+    def _proof(self) -> tuple[Element, Child] | None:
         """Return the log line that proves the current step of the diagnosis, unless it is the event's own line."""
         here = self.lane.position
         for finding in self.findings()[:1]:
@@ -576,11 +579,12 @@ class Stepper:
         def cell(name: str, field: str) -> Child:
             value, was = facts[name].get(field, ""), old.get(name, {}).get(field, "")
             is_unknown = field in unknown_fields(nodes[name])
-            words = tag("span.muted", tr("unknown")) if is_unknown else _narrow(value)
+            shown = _narrow if field == "id" else str  # In a list of nodes, a broken ID would look like two nodes.
+            words = tag("span.muted", tr("unknown")) if is_unknown else shown(value or "–")
             # If nothing replaces an old value, such as the role of a node that is down, it would look current.
             if value == was or not (value or is_unknown):
                 return words
-            return (tag("del", _narrow(was)), " ", tag("ins", words))
+            return (tag("del", shown(was)), " ", tag("ins", words))
 
         fullest_first = sorted(facts.values(), key=len, reverse=True)
         fields = sorted(dict.fromkeys(field for it in fullest_first for field in it), key=lambda it: it == "id")
