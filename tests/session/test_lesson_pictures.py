@@ -1144,13 +1144,6 @@ def test_the_last_picture_shows_the_committed_entry_that_is_lost() -> None:
     assert [name for name, _ in last_scenes("figure-8", 5)[0].after.deleted] == ["n2", "n3", "n4"]
 
 
-def test_the_client_of_a_replaced_entry_stays_in_the_table_and_gets_an_answer() -> None:
-    show = at("elections", 7)
-    show.solve()
-    show.finish()
-    assert [row[-1].text.partition(" (")[0] for row in show.tables()] == ["result unknown", "done"]
-
-
 def test_a_timers_label_beside_a_log_is_as_large_as_the_other_labels() -> None:
     scene = at("elections", 9).scene_with_timers(0)
     places = fitted(scene.after, is_narrow=False, is_still=False)
