@@ -277,12 +277,12 @@ experiments:
     finds: vote-without-comparing
     danger: Without the rule, a committed command can get lost.
     symptom: A node misses a command, but still becomes the leader.
-    damage: [write n3]
+    damage: [write n3 y=2]
     damage_notes:
-      - n3's log was empty, so `x=2` becomes its entry 1. But n1 has already committed `x=1` as entry 1.
+      - n3's log was empty, so `y=2` becomes its entry 1. But n1 has already committed `x=1` as entry 1.
       - A follower always makes its log match the leader's log. That is safe only if the leader has all committed entries.
-      - A majority has `x=2`, so n3 commits it. Only n1 still has `x=1`.
-      - "{apply} n1 committed and applied `x=1`. But n1 can't bring this entry back. n3 leads a higher term, so all nodes must copy n3's log."
+      - A majority has `y=2`, so n3 commits it. Only n1 still has `x=1`.
+      - "{apply} n1 committed `x=1`, and told the client “done”. But the new leader has no `x`, and all nodes must copy its log. So `x=1` is lost."
     hint: Look at the logs of n2 and n3. Should n2 vote for n3?
   - title: Two candidates
     question: n2 votes for n1. What does n2 do when n3 asks, too?

@@ -1383,7 +1383,7 @@ def test_a_winner_can_watch_how_a_leader_without_a_committed_entry_overwrites_it
     press(room, "n", str(suspects().index("vote-without-comparing") + 1), "enter")
 
     assert room.game.run.broken == "State Machine Safety"
-    assert "n3's message makes n2 delete the committed `x=1`. n2 stores `x=2` as entry 1." in story_of(room)
+    assert "n3's message makes n2 delete the committed `x=1`. n2 stores `y=2` as entry 1." in story_of(room)
     assert "n1 has already applied `x=1`" in story_of(room)[-1]
 
 
@@ -1860,6 +1860,18 @@ def test_a_winner_can_watch_how_a_wrong_entry_gives_a_node_a_wrong_value() -> No
 
     assert [it.remark for it in last_picture(room).rows] == ["x is 2", "x is 2", "x is 1"]
     assert {row.log[0].state for row in last_picture(room).rows} == {"committed"}
+
+
+def test_an_early_right_guess_continues_the_experiment_and_explains_the_mistake() -> None:
+    room = game_with("append-without-comparing")
+    press(room, "6")
+    while "Predict" not in room.panel().text:
+        go_on(room)
+
+    press(room, "n", "5", "enter")
+    room.tick(10_000)
+
+    assert "wrongly marks" in room.panel().note
 
 
 def test_experiment_6_shows_the_message_that_fills_the_entry_of_n1() -> None:

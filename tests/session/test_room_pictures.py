@@ -79,13 +79,12 @@ def test_the_questions_about_a_vote_have_the_same_form_and_other_answers_differ(
     assert sum(it.is_yes for it in content().experiments[3:]) == 2
 
 
-def test_the_site_says_how_many_steps_an_experiment_has_left() -> None:
+def test_the_site_says_how_many_steps_an_experiment_has() -> None:
     reader = Reader("#/break/game")
     reader.use("Two candidates")
-    assert "Actions left: 4" in reader.view.text
 
     reader.use("Cut off only")
-    assert "Actions left: 3" in reader.view.text
+    assert "Step 1 of 4" in reader.view.text
 
 
 def test_the_site_marks_the_button_that_leaves_a_result() -> None:

@@ -252,8 +252,9 @@ class Game:
             self.hold()
             self._show(self._won)
         else:
+            seen = self.run.player.beat if self._experiment is experiment and self._moves_left() is not None else 0
             self.run = _whole_run(variant, experiment, is_solved=True)
-            self.run.player.go(0)
+            self.run.player.go(seen)
             self._show(self._proof)
 
     def _watch_damage(self) -> None:
@@ -375,8 +376,13 @@ class Game:
         buttons += [self._hint_button(), back]
         note = (experiment is _OWN and self._new_words()) or panel.note
         note = "" if panel.news or self._news else self._with_definitions(note, experiment)
-        steps = 0 if self.run.broken else len(left or ())
-        return replace(panel, buttons=buttons, hint=self._news, note=note, player=player, steps_left=steps)
+        count = len(experiment.moves)
+        step = (
+            tr("Step {number} of {count}", number=count - len(left), count=count)
+            if left is not None and len(left) < count
+            else ""
+        )
+        return replace(panel, buttons=buttons, hint=self._news, note=note, player=player, step=step)
 
     def _new_words(self) -> str:
         """Return a note that defines up to two new words of the caption. A definition has its word in bold."""
@@ -470,9 +476,9 @@ class Game:
             news = _explained(self.run.broken, experiment)
         buttons = [main, self._previous_button(), Button(tr("New game"), self._begin, "g"), _LEAVE]
         look: Literal["bad", "plain"] = "bad" if news else "plain"
-        return Panel(
-            "won", tr("You found it!"), paragraphs(text, experiment.question), news, buttons, player=player, look=look
-        )
+        text = paragraphs(text, experiment.question)
+        note = "" if caption_waits(player) else experiment.surprises.get(player.beat, "")
+        return Panel("won", tr("You found it!"), text, news, buttons, player=player, note=note, look=look)
 
     def _won(self) -> Panel:
         rule, (number, experiment) = content().rules[self._secret], _experiment_for(self._secret)

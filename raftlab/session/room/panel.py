@@ -54,7 +54,7 @@ class Panel(Struct, frozen=True):
     note: str = ""
     hint: str = ""
     harm: str = ""
-    steps_left: int = 0  # An experiment needs this many more steps. Each step adds pictures.
+    step: str = ""  # This text says how far an experiment has come. Each step adds pictures.
     look: Literal["plain", "good", "bad", "verdict"] = "plain"
 
     @property

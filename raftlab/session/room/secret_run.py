@@ -283,10 +283,12 @@ def _with_values(act: Act, beat: Beat, timeline: Timeline) -> Act:
     """In the last picture of the damage, label each node with its value of `x`."""
     if not beat.marked:
         return act
-    values = {it.name: dict(it.machine.items()).get("x") for it in timeline.state(act.end.position).nodes.values()}
-    rows = (
-        replace(it, remark=tr("x is {value}", value=values[it.name]) if values[it.name] else "") for it in act.end.rows
-    )
+
+    def value(name: str) -> str:
+        data = dict(timeline.state(act.end.position).nodes[name].machine.items())
+        return tr("x is {value}", value=data["x"]) if "x" in data else tr("has no x") if data else ""
+
+    rows = (replace(it, remark=value(it.name)) for it in act.end.rows)
     return replace(act, end=replace(act.end, rows=tuple(rows)))
 
 
