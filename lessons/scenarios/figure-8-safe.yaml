@@ -37,8 +37,8 @@ beats:
     why: "We start at (c): 3 of 5 nodes have `x=2` from term 2. It isn't committed yet."
     check: s1.leads and s3.log_has("x=2") and s1.commit <= 1
   - at: 755ms
-    say: "s1 stores `y=4`."
-    why: "This entry is from s1's own term 4. An entry without a command would work, too."
+    say: "s1 stores `y=4`, an entry of its own term 4."
+    why: "Real leaders add such an entry, without a command, right after their election."
   - see: entry.can
     say: "(e) s1 commits `y=4`. This also commits `x=2`."
     why: "A majority has an entry of s1's own term. Now no leader can replace `x=2`."

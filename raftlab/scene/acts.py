@@ -214,10 +214,10 @@ class Director:
         if other is None:
             return self.stays(beat) if beat.facts.get("shows_reach") else self.still(beat)
         end = self.act(other).end
+        # A question must show all nodes and logs clearly, but must not give away the answer. The next beat can.
+        end = replace(end, bars=tuple(replace(bar, is_open=beat.question is not None) for bar in end.bars))
         if beat.question is not None:
-            # A question must show all nodes and logs clearly, but must not give away the answer.
-            bars = tuple(replace(bar, is_open=True) for bar in end.bars)
-            end = replace(end.without_pale_nodes(), bars=bars, is_asked=True)
+            end = replace(end.without_pale_nodes(), is_asked=True)
         return Act(end, end)
 
     def message(self, beat: Beat) -> Act:
@@ -316,29 +316,34 @@ class Director:
         end = self.show(last)
         cluster = self.state(last)
         if beat.facts["network"]:
-            end = replace(end, bars=self._reach_bars(cluster, end))
+            end = replace(end, bars=self._leader_bars(cluster, end))
         return Act(self.show(self.before(beat.position)), end)
 
     def stays(self, beat: Beat) -> Act:
         """Show a still picture. If a leader can't reach all voters, a bar shows the voters that it can reach."""
         end = self.show(beat.position)
-        bars = self._reach_bars(self.state(beat.position), end)
+        bars = self._leader_bars(self.state(beat.position), end)
         end = replace(end, bars=tuple(bar for bar in bars if len(bar.counted) < len(bar.voters)))
         return Act(end, end)
 
-    def _reach_bars(self, cluster: Cluster, picture: Picture) -> tuple[Bar, ...]:
+    def _leader_bars(self, cluster: Cluster, picture: Picture) -> tuple[Bar, ...]:
         """Return a bar for each leader, with the voters that it reaches.
 
         A leader that reaches a node in a higher term gets no bar, because it will step down soon.
         """
         return tuple(
-            replace(bar, title="")
+            bar
             for row in picture.rows
             if row.role == "leader"
             or (row.role == "old" and not is_quorum(config_of(cluster, row.name), reached(cluster, row.name)))
             if not _reaches_higher_term(cluster, row.name)
-            for bar in _bars(cluster, row.name, reached(cluster, row.name), row.term or 0, "reaches")
+            for bar in self.reach_bars(cluster, row.name, reached(cluster, row.name))
         )
+
+    def reach_bars(self, cluster: Cluster, node: str, near: Collection[str]) -> tuple[Bar, ...]:
+        """Return the bars which show that one node reaches the nodes `near`."""
+        bars = _bars(cluster, node, near, cluster.nodes[node].current_term or 0, "reaches")
+        return tuple(replace(it, title="") for it in bars)
 
     # Elections
 
@@ -458,7 +463,7 @@ class Director:
         start = self.show(self.before(beat.position), about=(node, sender) if sender else (node,))
         end = self.show(self.after(beat.position), about=(node, sender) if sender else (node,))
         if beat.kind == "down.quorum":
-            bars = self._reach_bars(self.state(self.before(beat.position)), start)
+            bars = self._leader_bars(self.state(self.before(beat.position)), start)
             few = tuple(bar for bar in bars if bar.node == node and len(bar.counted) <= len(bar.voters) // 2)
             start, end = replace(start, bars=few), replace(end, bars=few)
         if beat.kind == "down.left":

@@ -104,7 +104,19 @@ class Course:
         end = self._moved(act.end, last)
         if act.start == act.end and not act.flights:
             start = end
+        if beat.kind == "entry.wait" and not self._have_entry(beat, end):
+            # A later beat shows how the entry arrives, such as after a deletion. So nobody can confirm it here.
+            node = beat.facts["node"]
+            bars = director.reach_bars(self._timeline.state(beat.position), node, (node, *beat.facts["nodes"]))
+            start, end = replace(start, bars=bars), replace(end, bars=bars)
+            act = replace(act, flights=tuple(it for it in act.flights if it.kind == "entry"))
         return Stop(Act(start, end, tuple(_checked(it, start, end) for it in act.flights)), last, last)
+
+    def _have_entry(self, beat: Beat, picture: Picture) -> bool:
+        """Return whether all nodes that the picture's bars count really have the beat's entry."""
+        nodes, index = self._timeline.state(picture.position).nodes, beat.facts["index"]
+        term = self._timeline.state(beat.position).nodes[beat.facts["node"]].log.term_at(index)
+        return all(nodes[name].log.term_at(index) == term for bar in picture.bars for name in bar.counted)
 
     def _arrival(self, beat: Beat, following: Beat | None) -> int:
         """Return the position at which a beat's messages have arrived. Stop before the `following` beat begins."""

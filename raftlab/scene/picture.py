@@ -289,7 +289,10 @@ class Picture(Struct, frozen=True):
         return {row.name: sum(cut <= place for cut in self.cuts) for place, row in enumerate(self.rows)}
 
     def arrows(self) -> list[Arrow]:
-        """Return who has asked whom for a vote, and who has answered. No arrow crosses a partition line."""
+        """Return who has asked whom for a vote, and who has answered. No arrow crosses a partition line.
+
+        A crashed voter has no arrow, because it would seem to vote after its crash.
+        """
         side = self.sides()
         followers = {row.name for row in self.rows if row.role == "follower"}
         down = {row.name for row in self.rows if row.status == "crashed"}
@@ -299,7 +302,7 @@ class Picture(Struct, frozen=True):
             if bar.has_votes and bar.node not in followers
             for text, names in ((ASK, bar.asked), (NO, self.refused), (YES, bar.counted))
             for name in names
-            if name in followers and side[name] == side.get(bar.node) and not (text == ASK and name in down)
+            if name in followers and side[name] == side.get(bar.node) and name not in down
         }
         return list(found.values())
 

@@ -1112,3 +1112,68 @@ def test_the_first_picture_with_a_new_buyer_names_this_buyer() -> None:
     assert beats[1].kind == "log.catchup"
     assert beats[1].reason.startswith("Eva has asked for a ticket.")
     assert beats[2].reason.endswith("n3 commits Eva's entry at the same time.")
+
+
+def false_confirmations(show: Show) -> list[tuple[str, str]]:
+    """Return the sentence and the node for each confirmation in a bar whose node lacks the entry in that picture."""
+    found = []
+    for number, beat in enumerate(show.beats):
+        for picture in (show.act(number).start, *(it for _, it in show.landings(number))):
+            terms = {row.name: it.term for row in picture.rows for it in row.log if it.index == picture.lit}
+            rows = [row.name for row in picture.rows if row.snapshot < picture.lit]
+            for bar in (it for it in picture.bars if "confirmed" in it.label and it.node in terms):
+                found += [(beat.sentence, it) for it in bar.counted if it in rows and terms.get(it) != terms[bar.node]]
+    return found
+
+
+@pytest.mark.parametrize(
+    ("name", "step", "keys"),
+    [
+        ("symmetric-partition", 9, "1 w 4 c n x n n n n / 1 3 enter w"),  # n1 must delete first.
+        ("leader-crash", 9, "5 z n n 2 / / 3 5 enter 3 w"),  # n4 must catch up first.
+    ],
+)
+def test_a_follower_with_another_log_does_not_confirm_too_early(name: str, step: int, keys: str) -> None:
+    it = at_step(scenario_part(name), step)
+    for key in keys.split():
+        press(it, key)
+        it.player.finish()
+
+    assert false_confirmations(it.player.show) == []
+    assert [bar.label for bar in scene_of(it).after.bars] == ["reaches 2 of 5"]
+
+
+def test_after_random_actions_each_node_that_confirms_an_entry_has_it(full: bool) -> None:
+    part = scenario_part("symmetric-partition")
+    for seed in range(60 if full else 3):
+        part.begin().leave_actions()
+        it, dice = at_step(part, 9), Random(seed)
+        for _ in range(3):
+            a, b = dice.sample("12345", 2)
+            press(it, *dice.choice([("x",), (a, "c"), (a, "r"), ("/", a, b, "enter")]))
+            it.player.go(it.player.beat + dice.randrange(5))
+            press(it, "w")
+            assert false_confirmations(it.player.show) == [], seed
+
+
+def test_the_step_after_a_question_says_why_a_majority_is_not_enough() -> None:
+    (bar,) = scene_of(at_step(parts()["8-not-committed"], 11)).after.bars
+    assert (bar.is_open, bar.label) == (False, "3 of 5 nodes, but term 1")
+
+
+def test_an_action_does_not_repeat_the_authors_result_of_an_election() -> None:
+    it = at_step(scenario_part("split-vote"), 6)
+    press(it, "3", "c")
+    assert "Nobody wins term 1." not in [beat.sentence for beat in it.player.show.beats]
+
+
+def test_a_crashed_voter_has_no_arrow() -> None:
+    it = at_step(scenario_part("split-vote"), 1)
+    press(it, "2", "c")
+    assert [arrow.voter for arrow in it.player.show.act(1).end.arrows()] == ["n3"]
+
+
+def test_the_reason_of_a_crash_gets_no_third_sentence() -> None:
+    it = at_step(scenario_part("symmetric-partition"), 9)
+    press(it, "1", "w", "4", "c")
+    assert it.player.show.beats[0].reason == "4 of 5 nodes still run. But no part of the network has a majority."

@@ -985,8 +985,8 @@ def test_a_caption_says_why_a_shorter_log_wins() -> None:
 
 def test_a_caption_says_that_only_the_crashed_leader_knew_about_a_commit() -> None:
     it = scenario_at("figure-8", 14)
-    press(it, "w")
-    it.player.go(2)
+    press(it, "x", "w")
+    it.player.go([beat.kind for beat in it.player.show.beats].index("entry.commit"))
     press(it, "1", "c")
 
     assert it.player.show.beats[0].reason.endswith("`z=3` stays filled: it is committed, so it is safe.")
@@ -1022,7 +1022,9 @@ def test_a_scenario_explains_the_old_term_of_a_candidate_after_a_repair() -> Non
 def test_a_long_reason_takes_two_lines_that_the_last_row_can_read() -> None:
     it = scenario_at("symmetric-partition", 10)
     press(it, "4", "c")
-    it.player.show.beats[it.player.beat].reason += " This sentence makes it long."
+    it.player.show.beats[
+        it.player.beat
+    ].reason += " This sentence makes the reason so long that it is too wide for one line of text."
 
     lines = [shape for shape in Hall(DARK).frame(it.view()).moving if shape.key.startswith("reason")]
     assert [line.size for line in lines] == [34, 34]

@@ -89,9 +89,9 @@ def with_open_election(timeline: Timeline, beats: list[Beat], action: int, seen:
         for name, node in cluster.nodes.items()
         if node.role is CANDIDATE and node.current_term == term
     ]
-    if not counts:
-        return beats
     sentence, reason = tr("Nobody wins term {term}.", term=term), sentences(*counts, tr("Nobody has a majority."))
+    if not counts or any(it.sentence.startswith(sentence) for it in seen):  # An author's beat has no facts.
+        return beats
     facts = {"term": term, "without_term": tr("Nobody wins this election.")}
     lost = Beat("own", end, timeline.time_of(end), facts, sentence=sentence, reason=reason)
     return sorted([*beats, lost], key=lambda it: it.position)
@@ -197,6 +197,8 @@ def _explain_unknown_commit(timeline: Timeline, fault: Beat) -> None:
     if others and node.commit_index > max(others) and (entry := node.log.entry(node.commit_index)):
         cluster = timeline.state(fault.position)
         problem = "" if has_majority(cluster) and len(sides(cluster)) == 1 else fault.reason
+        if sentence_count(problem) > 1:
+            return  # A third sentence would make the line too small.
         text = tr("{what} stays filled: it is committed, so it is safe.")
         fault.facts["simple_reason"] = fault.reason
         fault.reason = sentences(problem, text.format(what=entry_name(entry)))
