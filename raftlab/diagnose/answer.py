@@ -29,8 +29,10 @@ from raftlab.diagnose.changes import Change, changes_before, has_returned, is_ad
 from raftlab.diagnose.ending import (
     ALL_RESTORED,
     COPY_COUNTS,
+    JUST_CUT,
     LAST_LEADER,
     LEADS,
+    NO_PROOF,
     OUTSIDE,
     SAME_TERM,
     SENTENCES,
@@ -708,25 +710,34 @@ class _Writer:
             writes = tr("The trouble seems to have ended before the shutdown.")
         elif ending["enough"] and not ending["shutdown"] and any(ending[it] for it in ("leader", "down")):
             writes = _WRITES_UNKNOWN
-        if ending["has_majority"] and not ending["replaced"]:
+        if (ending["has_majority"] or ending["just_cut"]) and not ending["replaced"]:
             leads, *rest = (fill(it, ending) for it in (LEADS, *OUTSIDE, COPY_COUNTS, ALL_RESTORED))
+            rest += self._reserve_warning(), fill(JUST_CUT, ending)
             return sentences(leads, self._later_win(findings[0]), *rest), writes
         # Always mention separate clusters, even if the first sentence is about something else.
         state = sentences(*dict.fromkeys((fill(SENTENCES, ending), fill(SPLIT, ending))))
         changes = leader_changes_in_shutdown(self.history)
-        leader = self._restored_alone() or fill(LAST_LEADER, ending | {"is_first": not state, "changes": changes})
-        later = leader and (self._majority_back(findings[0]) or self._later_win(findings[0]))
-        return sentences(state, leader, later), writes
+        if alone := self._restored_alone():
+            return sentences(state, alone, self._later_win(findings[0])), writes
+        leader = fill(LAST_LEADER, ending | {"is_first": not state, "changes": changes})
+        is_open = writes == _WRITES_UNKNOWN and not ending["has_majority"] and len(self.voters) != 1
+        doubt = fill(NO_PROOF, ending) if is_open else ""
+        return sentences(state, leader, leader and self._later_win(findings[0]), doubt), writes
 
-    def _majority_back(self, main: Finding) -> str:
-        """Return when the last leader won, if this was after the main finding's nodes had cost the majority."""
-        leader = self.ending["leader"]
-        won = self.history.last("leads", leader) if leader and main.kind == "majority-lost" else None
-        # `--force-new-cluster` can make a leader without the old majority.
-        if not won or won.position < main.main or any(it.kind in _FORCED_OUT for it in self.outcomes):
+    def _reserve_warning(self) -> str:
+        """Return a warning if the cluster has lost voters, and now needs every voter that still works."""
+        up = self.voters.difference(self.ending["down"], (it.node for it in self.outcomes if self._is_shut_out(it)))
+        if is_majority(sorted(up)[1:], self.voters) or self._has_learners() or self.has_alarm():
             return ""
-        text = tr("The majority was back at {time}, when {leader} won an election.")
-        return fill(text, {"leader": leader, "time": self._time(won.at_us)})
+        if up != self.voters:
+            return tr("If one more node fails, nobody can write.")
+        return tr("Only 2 voters remain. If one of them fails, nobody can write.") if self.history.gone() else ""
+
+    def _is_shut_out(self, case: Case) -> bool:
+        """Return whether the node still has no leader, and no other voter accepts its connections."""
+        by_all = case.kind in ("plain-http", "certificate-expired") or self.voters <= {case.node, *case.others}
+        goes_on = self.outcomes[case].state is State.NO_SIGN_OF_AN_END
+        return by_all and goes_on and case.node in self.ending["searching"]
 
     def _restored_alone(self) -> str:
         """Return sentences about both clusters, if a restore has made the last leader a cluster of its own."""
@@ -920,7 +931,6 @@ class _Writer:
             "can_be_down": bool(self.ending["down"] or self.missing or not voters),
             "still_searches": any("back" not in it.marks for it in history.all("search", case.node)[-1:]),
             "no_leader_yet": not history.first("new-leader") and bool(start and start.values.get("term") == 0),
-            "no_reserve": self._has_no_reserve(case.node) and case.node in self.ending["down"],
         }  # fmt: skip
         values |= raft_address(case, values["peer_url"], self.timeline.header.peer_urls)
         values["is_raft_port"] = values.get("address", "").endswith(f":{values['raft_port']}")
@@ -928,9 +938,7 @@ class _Writer:
         values |= next_to_add(case, self.timeline.header.peer_urls)
         rest = {*voters} - {case.node}
         values["is_needed"] = bool(rest) and not too_few and not is_majority(running, rest)
-        is_left_out = self._has_no_reserve(case.node) and case.node in self.ending["searching"]
-        goes_on = self.outcomes[case].state is State.NO_SIGN_OF_AN_END
-        values["is_shut_out"] = is_left_out and goes_on and rest <= {*case.others}
+        values["is_shut_out"] = self.ending["has_majority"] and self._is_shut_out(case)
         values["not_needed"] = not values["is_needed"]
         if back := case.marks.get("back"):
             values["added_again"] = is_added_again(history, case.node, case.first.at_us, back.at_us)
@@ -971,14 +979,12 @@ class _Writer:
         back, away = case.marks.get("back"), (*self.ending["down"], *self.ending["unreached"])
         return bool(back and back.at_us >= case.last.at_us) and case.node not in away
 
-    def _has_no_reserve(self, failed: str) -> bool:
-        """Return whether, at the end of the files, the cluster works without this voter but needs every other node."""
-        return bool(self.ending["has_majority"]) and self._needs_the_rest(failed)
+    def _has_learners(self) -> bool:
+        return any(it.values.get("learners") for it in self.history.all("voters")[-1:])
 
     def _needs_the_rest(self, failed: str) -> bool:
         """Return whether, without this voter, writes are possible only if every other node works."""
-        has_learners = any(it.values.get("learners") for it in self.history.all("voters")[-1:])
-        return failed in self.voters and len(self.voters) in (3, 4) and not (has_learners or self.has_alarm())
+        return failed in self.voters and len(self.voters) in (3, 4) and not (self._has_learners() or self.has_alarm())
 
     def _is_explained(self, case: Case) -> bool:
         """Return whether a cut link or a wrong ID can explain why the node didn't hear the leader."""

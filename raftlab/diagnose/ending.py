@@ -54,7 +54,12 @@ LAST_LEADER: Final = (
     tr("{?enough}{?is_first}At the end of these files, the last known leader is {leader}."),
     tr("{?enough}The last known leader is {leader}."),
 )
-LEADS: Final = tr("At the end of these files, {leader} seems to be the leader and to have a majority.")
+LEADS: Final = (
+    tr("{?just_cut}Until the last second of these files, {leader} seems to be the leader and to have a majority."),
+    tr("At the end of these files, {leader} seems to be the leader and to have a majority."),
+)
+NO_PROOF: Final = tr("raftlab found no proof that a majority still follows {leader}.")
+JUST_CUT: Final = tr("In the last second, {leader} loses its connection to {just_cut}.")
 OUTSIDE: Final = tr("{down} <down:is|are> down."), tr("{searching} <searching:knows|know> no leader.")
 """These sentences follow `LEADS`. They name the nodes that don't belong to the majority."""
 COPY_COUNTS: Final = tr(
@@ -63,10 +68,7 @@ COPY_COUNTS: Final = tr(
 ALL_RESTORED: Final = tr("{?all_follow}{?all_restored}All {size} voters now form one cluster, with restored data.")
 SAME_TERM: Final = (
     tr("{?many}{leaders} all led term {term}. Term numbers restart in a new cluster, and after a restore."),
-    tr(
-        "{restored} started from a restored snapshot. "
-        "Term numbers restart after a restore, so {first} and {second} both led term {term}."
-    ),
+    tr("{?restored}Term numbers restart after a restore, so {first} and {second} both led term {term}."),
     tr("{first} and {second} both led term {term}, but in different clusters. Each cluster counts its own terms."),
 )
 
@@ -91,8 +93,7 @@ def leaders_of_one_term(history: ClusterHistory) -> dict[str, Any]:
         forced = (history.first("forced-new-cluster", it.node, end_us=it.at_us) for it in (first, second))
         if restored or (is_apart and any(ignored)) or any(forced):
             leaders = sorted({it.node for it in history.all("leads") if it.values.get("term") == term})
-            nodes = _restored(history) if restored else []
-            values = {"first": first.node, "second": second.node, "term": term, "restored": nodes}
+            values = {"first": first.node, "second": second.node, "term": term, "restored": restored}
             return values | {"leaders": leaders, "many": len(leaders) > 2}
     return {}
 
@@ -212,9 +213,9 @@ def down_when_forced_out(history: ClusterHistory) -> list[str]:
     return sorted(found)
 
 
-def _is_cut(history: ClusterHistory, follows: Sign) -> bool:
+def _is_cut(history: ClusterHistory, follows: Sign, end_us: int) -> bool:
     """Return whether the last news about the connection between this follower and its leader is a failure."""
-    signs = (it for name in _CONNECTION_NEWS for it in history.all(name, "", follows.at_us))
+    signs = (it for name in _CONNECTION_NEWS for it in history.all(name, "", follows.at_us, end_us))
     own = (it for it in signs if {it.node, it.peer} == {follows.node, follows.peer})
     last = max(own, key=lambda it: it.position, default=None)
     return last is not None and last.name != "connected"
@@ -227,8 +228,11 @@ def _unreached(history: ClusterHistory, voters: set[str]) -> list[str]:
     return sorted(it for it in voters.difference(history.files) if last.get(it) == "unreachable")
 
 
-def _supporters(history: ClusterHistory, leader: Sign) -> set[str]:
-    """Return the leader and the nodes that follow it in its term, unless they later started or looked for a leader."""
+def _supporters(history: ClusterHistory, leader: Sign, end_us: int) -> set[str]:
+    """Return the leader and the nodes that follow it in its term, unless they later started or looked for a leader.
+
+    Leave out a node whose connection to the leader is broken at `end_us`.
+    """
     found = set()
     for node in history.files:
         sign = history.last("leads" if node == leader.node else "follows", node)
@@ -236,7 +240,7 @@ def _supporters(history: ClusterHistory, leader: Sign) -> set[str]:
             later = (
                 history.last(it, node) for it in ("started", "restarted", "election", "lost-leader", "lost-majority")
             )
-            if all(not it or it.position < sign.position for it in later) and not _is_cut(history, sign):
+            if all(not it or it.position < sign.position for it in later) and not _is_cut(history, sign, end_us):
                 found.add(node)
     return found if leader.node in found else set()
 
@@ -253,6 +257,7 @@ def state_at_the_end(history: ClusterHistory) -> dict[str, Any]:
     `down` has all nodes that are down, and `searching` has the running nodes that find no leader.
     `asking` has the nodes that ask for votes in the last second, even if they have only just begun.
     `too_few` says that the other voters are no majority. `too_many_down` says that `down` alone causes this.
+    `just_cut` has the followers that the leader loses in the last moment, if this costs the majority.
     """
     leader = history.last("new-leader")
     voters = set(history.voters(leader.node if leader else ""))
@@ -277,14 +282,22 @@ def state_at_the_end(history: ClusterHistory) -> dict[str, Any]:
     is_split = len(history.lone_leaders()) > 1 or (leader is not None and _has_rival(history, leader.node))
     too_few = bool(voters) and not is_majority(voters.difference(down, searching), voters)
     name = leader.node if leader and (leader.node in history.files or not searching) else ""
-    supporters = voters & _supporters(history, leader) - {*down, *searching} if leader and not is_split else set()
+    up = voters.difference(down, searching)
+    supporters, earlier = (
+        up & _supporters(history, leader, at_us) if leader and not is_split else set[str]()
+        for at_us in (history.end_us, history.end_us - SECOND // 2)
+    )
     borrowed = _borrowed_ids(history)
     copy = next((it for it in sorted(supporters) if borrowed.get(it) in voters - supporters), "")
     supporters = {borrowed.get(it, it) for it in supporters}  # The leader counts IDs, not processes.
+    has_majority, had_majority = (
+        len(it) > 1 and is_majority(it, voters) and not history.shutdown for it in (supporters, earlier)
+    )
     return {
+        "just_cut": sorted(earlier - supporters) if had_majority and not (has_majority or borrowed) else [],
         "copy": copy,
         "owner": borrowed.get(copy, ""),
-        "has_majority": len(supporters) > 1 and is_majority(supporters, voters) and not history.shutdown,
+        "has_majority": has_majority,
         "all_follow": len(supporters) > 1 and supporters == voters and not (down or searching),
         "all_restored": bool(voters) and voters <= {*_restored(history)},
         "is_split": is_split,

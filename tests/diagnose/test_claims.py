@@ -274,7 +274,7 @@ def test_a_slow_request_is_logged_after_the_election_but_began_before_it(tmp_pat
 
     steps = diagnosed(tmp_path / "logs").findings[0].steps
 
-    assert steps[0].text.startswith("b begins to apply an entry or to read keys, and needs 2 s. raftlab calculated")
+    assert steps[0].text.startswith("b is slow: one request takes 2 s, and ends at 02:00:21.")
     assert steps[0].at_us < steps[1].at_us
 
 
@@ -471,8 +471,24 @@ def test_a_lost_majority_shows_the_last_stop_and_does_not_ask_about_a_logged_err
     assert [it.text for it in lost.do_first] == ["Find out why b and c stopped."]
 
 
-def test_the_ending_says_when_a_lost_majority_was_back() -> None:
-    assert "The majority was back at 07:23:12, when n1 won an election." in diagnosed(OUTAGES / "majority-35").ending
+@pytest.mark.parametrize(
+    ("name", "words"),
+    [
+        ("majority-35", "n1 seems to be the leader and to have a majority. n3 is down."),
+        ("tls-35", "n3 knows no leader. If one more node fails, nobody can write."),
+        ("removed-35", "Only 2 voters remain."),
+        ("nodial-35", "no proof that a majority still follows n3."),
+    ],
+)
+def test_the_ending_says_whether_the_majority_is_back_and_how_safe_it_is(name: str, words: str) -> None:
+    assert words in diagnosed(OUTAGES / name).ending
+
+
+def test_the_answer_says_in_which_order_the_nodes_were_restored() -> None:
+    main = diagnosed(OUTAGES / "restore-35").findings[0]
+
+    assert main.headline.startswith("At first, only n3 was restored")
+    assert "By 07:24:33, n1 and n2 were restored, too." in main.effect
 
 
 def test_a_node_that_asks_for_votes_in_the_last_line_knows_no_leader(tmp_path: Path) -> None:

@@ -240,12 +240,12 @@ def test_the_remarks_explain_a_surprising_leader(name: str, words: str) -> None:
         ("switch-35", "seems to be the leader and to have a majority. The trouble seems to be over.", False),
         ("slowfollowers-35", "seems to be the leader and to have a majority. raftlab can't tell whether writes", False),
         ("latency-35", "a majority. raftlab can't tell whether writes succeed.", False),
-        ("dead-35", "a majority. n3 is down. raftlab can't tell whether writes succeed.", False),
+        ("dead-35", "n3 is down. If one more node fails, nobody can write. raftlab can't tell whether writes", False),
         ("full-35", "Nobody can write, because an alarm is on.", True),
         ("fullfixed-35", "The trouble seems to be over.", False),
         ("torn-35", "nobody can write: n1 and n2 are down.", True),
         ("cid-35", "separate clusters, each with its own leader.", False),
-        ("tls-35", "The last known leader is n1.", False),  # n1's connections break in the last lines.
+        ("tls-35", "In the last second, n1 loses its connection to n2.", False),
     ],
 )
 def test_the_ending_says_only_what_the_files_show(name: str, words: str, cannot_write: bool) -> None:

@@ -64,7 +64,7 @@ def test_a_log_without_a_line_of_rafts(tmp_path: Path) -> None:
     message = message_of(path)
 
     assert "this file has no lines about Raft" in message
-    assert "skipped: 2 lines (not about raft); 1 line (not a line of an etcd log)" in message
+    assert "skipped: 2 lines (not about raft); 1 line (not a line of an etcd log). " in message
     assert "became follower at term 2" in message
 
 

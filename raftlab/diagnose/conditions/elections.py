@@ -150,8 +150,6 @@ def note_earlier_trouble(case: Case) -> bool:
         case.mark("slow", next((it for it in slow if it.start_us < min(asks.at_us, it.at_us - SECOND)), None))
     if request := case.marks.get("slow"):
         case.values["request_us"] = request.at_us - request.start_us
-        # etcd logs a slow read of keys with the same words as a slow entry.
-        case.values["is_applying"] = request.values.get("text", "").startswith("apply")
     return True
 
 

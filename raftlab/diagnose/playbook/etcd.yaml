@@ -742,9 +742,9 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: "Check that {unreached} <unreached:is|are> running, and that {callers} can reach <unreached:it|them>. If a node is down, start it with its old data."
       reason: &only-copy "Don't delete the data of {others}. Perhaps this data contains the only copy of some entries."
     - {text: "{?all_reached}If there is no leader, check that all nodes are running. If a node is down, start it.", reason: *only-copy}
-    - {<<: *pre-vote, text: "{?moved}Turn on PreVote on all nodes."}
     - text: "Find out why {node}'s log was behind."
       reason: A node misses entries while it is down or cut off. So check the node's log file and its network.
+    - {<<: *pre-vote, text: "{?moved}Plan a time to turn on PreVote on all nodes."}
   rolling-restart:
     - text: "If you want etcd {version}, install it on {unchanged}, too."
       reason: The cluster uses only the features of the oldest etcd version among its nodes.

@@ -119,7 +119,6 @@ empty-disk:
   together: "{nodes} found no data and could not start."
   effect: &start-fails
     - "{node} logs the error at {first.time}. At {back.time}, it starts without this error."
-    - "{?no_reserve}{node} logs the error at {first.time}. If one more node fails, nobody can write."
     - "{node} logs the error at {first.time}."
   steps:
     first: ["{node} had confirmed {had} entries. Now these entries are missing, so {node} stops.", "{node} finds no data."]
@@ -225,7 +224,6 @@ disk-error:
   together: "{nodes} could not write to their disks."
   effect: &can-be-fatal
     - "{node} stops at {ends.time}, and restarts at {back.time}."
-    - "{?no_reserve}{node} stops at {ends.time}. If one more node fails, nobody can write."
     - "{?ends_at_once}{node} stops at {ends.time}."
     - "{?ends}The files show this at {time}. {node} stops at {ends.time}."
   steps: {first: &logs-or-stops ["{?retry}{first} stops with this message: `{text}`.", *logs], last: &again-or-stops ["After a restart at {retry.time}, {last} stops again: `{last.text}`.", "{?last.fatal}{last} stops with this message: `{last.text}`.", &again "{last} logs this problem again. The files show it at least {count} times."], new_leader: &leads ["{new_leader} leads term {new_leader.term}.", "{new_leader} leads."]}
@@ -257,8 +255,9 @@ restore-mistake:
   when: [was_restored, find_later_repair]
   headline:
     - "{?unsure}{node} was restored from a snapshot. The other nodes ignored it. They were not restored, or they were restored with different settings."
+    - "{?also_restored}At first, only {node} was restored from a snapshot. So the other nodes ignored {node}."
     - "{node} was restored from a snapshot, but the other nodes were not. So they ignored {node}."
-  effect: &mismatch ["{?one_moment}At {time}, the cluster IDs differ.", "From {time} until at least {end}, the cluster IDs are different."]
+  effect: &mismatch ["At {time}, the cluster IDs were different. By {restored_too.time}, {also_restored} <also_restored:was|were> restored, too.", "{?one_moment}At {time}, the cluster IDs differ.", "From {time} until at least {end}, the cluster IDs are different."]
   steps: &mismatch-steps
     first:
       - "{first} has the cluster ID {own_cluster}. The node at {peer}'s address has {other_cluster}, so it ignores {first}."
@@ -330,7 +329,7 @@ certificate-expired:
   headline: ["{node}'s certificate expired on {date} at {expiry} UTC.", "{node}'s certificate expired on {date}."]
   together: "{nodes} had certificates that expired on {date}."
   effect: &refuse
-    - "{?is_shut_out}{node} is cut off from the other nodes. If one more node fails, nobody can write."
+    - "{?is_shut_out}{node} is cut off from the other nodes."
     - "{?start}The files show this at {time}."
     - "This problem affects new connections."
   steps: &tls-steps
@@ -853,7 +852,6 @@ killed:
     - "{?unseen}{node} ended at {time} or earlier."
     - "At {time}, {node} went down for {length}.{?back}"
     - "{node} restarts at {back.time}."
-    - "{?no_reserve}{node} is down from {time} on. If one more node fails, nobody can write."
     - "The files don't show that {node} restarted after {time}."
   steps:
     first: ["{?unseen}{witness} can't connect to {node}.", *seen-to-end, "{node}'s log file shows no shutdown before this line."]
@@ -882,7 +880,6 @@ stopped:
   effect:  # A shutdown can take many seconds, and the node still votes in this time.
     - "{node} got the signal at {time}, and restarted {length} later.{?back}"
     - "{node} restarts at {back.time}."
-    - "{?no_reserve}{node} starts to shut down at {time}. If one more node fails, nobody can write."
     - "The files don't show that {node} restarted after {time}."
   steps:
     first: "{node} gets a signal and begins to shut down."
@@ -990,9 +987,7 @@ returning-node:
     first: ["{first} sees {node}'s higher term ({term}) and steps down.", "{first} sees {node}'s higher term and steps down."]
     asks: ["{?asks.real}{node} raises its term and asks for votes.", "{node} asks for votes."]
     heard: "{heard} ignores {node}'s request, because the cluster has a leader. But {node} keeps its higher term."
-    slow_begins:
-      - "{?is_applying}{node} begins to apply an entry or to read keys, and needs {request}. raftlab calculated this start from a later log line, at {slow.time}. Perhaps {node} was too busy, or its messages were late or lost. That can start an election."
-      - "{node} begins to handle a client's request, and needs {request}. raftlab calculated this start from a later log line, at {slow.time}. Perhaps {node} was too busy, or its messages were late or lost. That can start an election."
+    slow_begins: "{node} is slow: one request takes {request}, and ends at {slow.time}. Perhaps this delay is also the reason for {node}'s election."
     gave_up: *gives-up
     new_leader: *leads
     restarted: "{restarted} restarts."

@@ -102,7 +102,7 @@ def build_trace(streams: Sequence[Stream], names: Names, reports: list[FileRepor
         reports,
         _known(builder, logged, has_clock, any(wals)),
         tr(
-            "this file has no lines about Raft (skipped: {reasons}). An etcd log file has lines such as "
+            "this file has no lines about Raft. raftlab skipped: {reasons}. An etcd log file has lines such as "
             '"cfef663973881f92 became follower at term 2". etcd writes these lines at the log level `info`',
             reasons=reports[0].reasons(),
         ),

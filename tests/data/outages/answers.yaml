@@ -130,7 +130,7 @@ removed-35:
 - n1 was removed from the cluster, but somebody started it again.
 - n2 was removed from the cluster, but somebody started it again.
 restore-35:
-- n3 was restored from a snapshot, but the other nodes were not. So they ignored n3.
+- At first, only n3 was restored from a snapshot. So the other nodes ignored n3.
 - n1, n2 and n3 started from a restored snapshot.
 - All 3 nodes ended suddenly. raftlab can't tell why.
 rolling-34:
