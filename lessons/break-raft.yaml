@@ -5,12 +5,12 @@ tour:
   - A **node** is one computer, such as n1. The number beside its name is its **term**, the number of an election. Each term has a colour.
   - In an **election**, a **candidate** adds 1 to its term, and votes for itself. It asks each node for a **vote**. A node that sees a higher term takes this term.
   - A **majority** is more than half of the nodes. A candidate with a majority becomes the **leader**, and gets a crown. The others are its **followers**.
-  - A **client** sends **commands**, such as `x=1`, to the leader. Each node stores a command as an **entry** in its **log**, a numbered list.
+  - A **client** sends **commands**, such as `x=1`, to the leader. Each node stores a command as an **entry** in its **log**, a numbered list. Dots join a leader to its log.
   - When a majority has a new entry, the leader **commits** it. Now it must never get lost. The leader's dashed entry becomes filled. Its next message will tell the followers.
 words:
   - "Followers **confirm** an entry: “I have it”. To **apply** it means to run its command."
   - Nodes identify an entry only by its term and its **index** (its number). A log is **behind** if its last entry has a lower term. In a tie, the shorter log is behind.
-  - A **heartbeat** is a leader's message without entries. If a follower hears no leader, its **timer** runs out, and it starts an election. The game has no timers.
+  - A **heartbeat** is a leader's message without entries. If a follower hears no leader, its **timer** runs out, and it starts an election.
   - An **old leader** has missed a new leader's election. Its crown is grey. A ring alone marks a candidate.
   - All nodes together are the **cluster**. A **run** is one order of events. A **guarantee** must hold in every run.
 
@@ -244,7 +244,7 @@ definitions:
   majority: A **majority** is at least 2 of 3 nodes.
   higher_term: A node that sees a higher term takes this term.
   client: A **client** is a program that uses the nodes.
-  entry: A node stores each command as an **entry** in its **log**, a numbered list.
+  entry: A node stores each command as an **entry** in its **log**, a numbered list. Dots join a leader to its log.
   follower: The leader sends copies to the other nodes, its **followers**.
   commit: When a majority has a new entry, the leader **commits** it. From then on, the entry must never get lost.
   dashed: An entry is dashed until its node knows of the commit.
