@@ -370,13 +370,13 @@ class Player:
         beats = with_open_election(lane.timeline, self.show.beats, position, self._seen())
         if is_lecture:
             beats = with_late_entries(lane.timeline, beats)
-            if isinstance(command, Propose) and f"`{command.text}`" not in beats[0].sentence:
-                # Something else happens first. Without a beat for the request, an entry would appear without a word.
-                given = next(at for at in lane.timeline.postings("CommandGiven") if at > position)
-                asked = next(at for at in lane.timeline.postings("ClientAsked") if at > given)
-                if node := lane.timeline.event(asked).node:
-                    say = tr("You send `{command}` to {node}.", command=command.text, node=node)
-                    beats = [Beat("own", given, at_us, {}, sentence=say), *beats]
+        if isinstance(command, Propose) and f"`{command.text}`" not in beats[0].sentence:
+            # Something else happens first. Without a beat for the request, an entry would appear without a word.
+            given = next(at for at in lane.timeline.postings("CommandGiven") if at > position)
+            asked = next((at for at in lane.timeline.postings("ClientAsked") if at > given), None)
+            if asked and (node := lane.timeline.event(asked).node):
+                say = tr("You send `{command}` to {node}.", command=command.text, node=node)
+                beats = [Beat("own", given, at_us, {}, sentence=say), *beats]
         if len(beats) > len(self.show.beats):
             self.show = Show(lane.timeline, beats=beats, start=position + 1, stop=stop, is_lecture=is_lecture)
         if is_lecture:

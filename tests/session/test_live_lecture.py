@@ -1177,3 +1177,11 @@ def test_the_reason_of_a_crash_gets_no_third_sentence() -> None:
     it = at_step(scenario_part("symmetric-partition"), 9)
     press(it, "1", "w", "4", "c")
     assert it.player.show.beats[0].reason == "4 of 5 nodes still run. But no part of the network has a majority."
+
+
+def test_a_scenario_names_a_live_write_before_the_election_that_comes_first() -> None:
+    it = at_step(scenario_part("symmetric-partition"), 5)
+
+    press(it, "x", "2", "c", "w")
+
+    assert scene_of(it).sentence == "You send `z=6` to n1."

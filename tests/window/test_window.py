@@ -99,3 +99,12 @@ def test_without_a_display_the_way_to_a_file_is_named(monkeypatch: pytest.Monkey
 
     with pytest.raises(RaftlabError, match="--export"):
         check_display()
+
+
+def test_the_shift_key_alone_does_not_close_a_prompt(window: Window) -> None:
+    window.presenter.press("/")
+    prompt = window.presenter.view().keys
+
+    press(window, pygame.K_LSHIFT, mod=pygame.KMOD_LSHIFT)
+
+    assert window.presenter.view().keys == prompt
