@@ -796,6 +796,8 @@ class _Writer:
         length = self._span(sum(it.to_us - it.from_us for it in gaps))
         time, last, end = map(self._time, (gaps[0].from_us, gaps[-1].from_us, gaps[-1].to_us))
         one = tr("The files show no leader for {length}, from {time} to {end}.")
+        if gaps[0].to_us + SECOND < findings[0].from_us:
+            one = tr("Before this trouble began, the files show no leader for {length}, from {time} to {end}.")
         if not has_known_start(self.history, times, gaps[0]):
             one = tr("The files show no leader for at least {length}, from {time} or earlier to {end}.")
         if gaps[-1].to_us >= self.history.end_us:

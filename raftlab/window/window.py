@@ -158,6 +158,6 @@ class Window:
                 self._windowed = self._surface.get_size()
             self._full = not self._full
             self._open_display()
-        elif not name.endswith(("shift", "alt", "ctrl", "caps lock", "alt gr")):  # These keys only change another key.
+        elif not name.endswith(("shift", "alt", "ctrl", "lock")):  # These keys only change the next key.
             typed = event.unicode.casefold()
             self.presenter.press(typed if typed.isprintable() and typed.strip() else _NAMES.get(name, name))
