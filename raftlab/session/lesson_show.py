@@ -31,6 +31,7 @@ from raftlab.scene.reach import longer_logs, runs
 from raftlab.scene.scene import Flying, Show
 from raftlab.scene.sheet import Box
 from raftlab.scene.story import status
+from raftlab.scene.story.gaps import explain_late_votes
 from raftlab.scene.story.words import RING
 from raftlab.session.board_show import BoardShow
 from raftlab.session.lane import Lane
@@ -229,6 +230,8 @@ class LessonShow:
     def _add_detail(self, show: Show) -> None:
         if self.play.lesson.hides_terms:
             show.hide_terms(explains_ring=not self._has_explained_ring)
+        elif self.play.lesson.has_simple_commits:  # Such a lesson is for beginners.
+            explain_late_votes(show.timeline, show.beats)
         if self.play.lesson.shows_own_commits:
             show.add_detail(with_own_commits)
         if any(it.kind == "hears" for it in self.play.step.tables):

@@ -1167,3 +1167,12 @@ def test_the_first_captions_do_not_use_the_word_log() -> None:
     show = at("why-logs", 1)
     show.solve()
     assert not any("log" in it.sentence for it in show.players[0].show.beats)
+
+
+def test_an_early_lesson_says_why_a_voter_has_no_arrow() -> None:
+    show = at("split-votes", 3)
+    show.solve()
+
+    (win,) = (it for it in show.players[0].show.beats if it.kind == "elect.win")
+
+    assert win.reason.endswith("n2 has voted for n3, too, but n3 doesn't wait for this vote.")

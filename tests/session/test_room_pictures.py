@@ -8,9 +8,8 @@ from raftlab.tui.help import KeyHelp
 from raftlab.tui.room import RoomScreen
 from raftlab.web.page import Browser
 from raftlab.web.pages.room import RoomPage
-from tests.session.test_room import game_with, go_on, press
+from tests.session.test_room import after_experiment, game_with, go_on, press
 from tests.tui.screens import SMALL, showing, words_on
-from tests.web.reader import Reader
 
 
 def watched(room: Room, last_words: str) -> list[tuple[str, str]]:
@@ -79,12 +78,10 @@ def test_the_questions_about_a_vote_have_the_same_form_and_other_answers_differ(
     assert sum(it.is_yes for it in content().experiments[3:]) == 2
 
 
-def test_the_site_says_how_many_steps_an_experiment_has() -> None:
-    reader = Reader("#/break/game")
-    reader.use("Two candidates")
+def test_a_bar_of_the_game_says_how_many_votes_a_candidate_needs() -> None:
+    show = after_experiment("vote-twice", "1").game.run.player.show
 
-    reader.use("Cut off only")
-    assert "Step 1 of 4" in reader.view.text
+    assert [it.title for it in show.act(1).end.bars] == ["needs 2"]
 
 
 def test_the_site_marks_the_button_that_leaves_a_result() -> None:

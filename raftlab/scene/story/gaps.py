@@ -176,6 +176,20 @@ def _nodes_before(timeline: Timeline, beat: Beat) -> dict[str, Node]:
     return timeline.state(max(0, timeline.step_start(beat.position) - 1)).nodes
 
 
+def explain_late_votes(timeline: Timeline, beats: list[Beat]) -> None:
+    """If a winner hasn't counted a vote yet, say so. Otherwise the missing arrow would look like a refusal."""
+    for win in (it for it in beats if it.kind == "elect.win" and sentence_count(it.reason) < 2):
+        name, nodes = win.facts["node"], timeline.state(win.position).nodes
+        voters = (it for it in nodes.values() if it.voted_for == name and it.current_term == nodes[name].current_term)
+        if late := [it.name for it in voters if it.name not in (name, *win.facts["voters"])]:
+            text = tr_count(
+                "{late} has voted for {node}, too, but {node} doesn't wait for this vote.",
+                "{late} have voted for {node}, too, but {node} doesn't wait for these votes.",
+                len(late), late=listed(late), node=name,
+            )  # fmt: skip
+            win.reason = sentences(win.reason, text)
+
+
 def _explain_shorter_log(timeline: Timeline, win: Beat) -> None:
     """If a node with more entries has voted for the winner, say why, and mark the last entries of both nodes."""
     nodes = _nodes_before(timeline, win)

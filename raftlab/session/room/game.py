@@ -376,13 +376,7 @@ class Game:
         buttons += [self._hint_button(), back]
         note = (experiment is _OWN and self._new_words()) or panel.note
         note = "" if panel.news or self._news else self._with_definitions(note, experiment)
-        count = len(experiment.moves)
-        step = (
-            tr("Step {number} of {count}", number=count - len(left), count=count)
-            if left is not None and len(left) < count
-            else ""
-        )
-        return replace(panel, buttons=buttons, hint=self._news, note=note, player=player, step=step)
+        return replace(panel, buttons=buttons, hint=self._news, note=note, player=player)
 
     def _new_words(self) -> str:
         """Return a note that defines up to two new words of the caption. A definition has its word in bold."""

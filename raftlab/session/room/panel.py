@@ -54,7 +54,6 @@ class Panel(Struct, frozen=True):
     note: str = ""
     hint: str = ""
     harm: str = ""
-    step: str = ""  # This text says how far an experiment has come. Each step adds pictures.
     look: Literal["plain", "good", "bad", "verdict"] = "plain"
 
     @property

@@ -59,6 +59,7 @@ _PIPELINING: Final = replace(_TIMERS, max_inflight=MOST_COMMANDS)
 _CLUSTER: Final = Scenario("game", nodes=NODES, link=LinkModel(10_000, 0))
 _LOGS_MUST_MATCH: Final = tr("In a correct Raft, logs that share an entry also share all earlier entries.")
 _CONFIRMS: Final = tr_as("flight", "I have it")
+_NEEDS: Final = tr("needs 2")
 _NO_PREPARATION: Final = Stage(tr("No node is the leader yet."), tr("All nodes start in term 0."))
 
 
@@ -279,6 +280,9 @@ def _for_players(act: Act, beat: Beat, timeline: Timeline) -> Act:
         flights = (replace(flights[0], stays=True),)  # No log shows that this message has arrived.
     start = replace(act.start, check=end.check)  # The prediction about a check appears before the picture moves.
     start, end = (_with_remarks(it.without_pale_nodes(), timeline) for it in (start, end))
+    start, end = (
+        replace(it, bars=tuple(replace(bar, title=bar.title and _NEEDS) for bar in it.bars)) for it in (start, end)
+    )
     return Act(start, end, flights)
 
 

@@ -146,7 +146,7 @@ class RoomPage(Page):
         # The other buttons move when the text changes. This one must stay under the mouse for a second click.
         previous = (self._button(it, panel) for it in panel.buttons if it.look == "previous")
         label = tag("span.muted", self._picture_number(scene.beat, scene)) if scene.marks else None
-        bar = tag("div.beat-bar", previous, label, tag("div.beat-marks", marks), tag("span.muted", panel.step))
+        bar = tag("div.beat-bar", previous, label, tag("div.beat-marks", marks))
         return tag("div.card.playing", caption(scene), tag("div.floor", picture), bar)
 
     def _picture_number(self, place: int, scene: Scene) -> str:
