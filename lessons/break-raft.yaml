@@ -91,7 +91,7 @@ rules:
     sentence: A node still knows its vote after a restart.
     protects: Election Safety
     also_breaks: [Leader Completeness, Log Matching, State Machine Safety, Linearizable Read]
-    why: If a restart deletes a vote, the node can vote twice in a term. Then this term can get two leaders, and they can give the nodes different data.
+    why: A node saves its vote on disk. Otherwise it could vote again after a restart. Then a term can get two leaders, and they can give the nodes different data.
     with_rule: After its restart, n2 still knows its vote for n1. So it refuses to vote for n3, and term 1 has only one leader.
   count-vote-twice:
     title: Count each voter once
@@ -377,7 +377,7 @@ experiments:
       after: 6
       sentence: Soon all nodes have `x=1`, and n3 commits it.
       why: n1 and n2 both follow n3 now.
-    answer: n1 must take the higher term 2, and it steps down. If n1 kept its crown, term 2 would have two leaders. They could give the nodes different data.
+    answer: In term 1, n1 would be useless, because the others refuse it. So n1 takes term 2, and steps down. If n1 took term 2 but kept its crown, this term would have two leaders.
     finds: lead-on-in-higher-term
     danger: These leaders can give the nodes different data.
     symptom: A node leads a term that it has never won. A term is the number of an election.

@@ -71,4 +71,4 @@ def _why_waiting(nodes: dict[str, Node], name: str, context: str, events: list[e
 def _why_leader_waits(leader: Node) -> str:
     if leader.log.term_at(leader.commit_index) != leader.current_term:
         return tr("{leader} must first commit an entry of its own term.", leader=leader.name)
-    return tr("{leader} first asks whether a majority still follows it.", leader=leader.name)
+    return tr("{leader} doesn't know yet whether a majority still follows it.", leader=leader.name)
