@@ -61,7 +61,6 @@ _PLACEHOLDERS: Final = {
     "NEW_ID": tr("NEW_ID is the ID of the added node in `etcdctl member list`."),
     "NEXT_NAME": tr("NEXT_NAME is the `--name` of the node that you add."),
     "NEXT_URL": tr("NEXT_URL is the URL at which other nodes reach the node that you add."),
-    "ONE_NODE": tr("ONE_NODE is the client URL of one node."),
     "OTHER_NODE": tr("OTHER_NODE is the address of another node."),
     "PEER": tr("PEER.crt is the file that `--peer-cert-file` names."),
     "PEER_URL": tr("PEER_URL is the URL at which other nodes reach this node."),
@@ -106,6 +105,9 @@ class Adviser:
         actions = [
             replace(it, command=_NO_ENDPOINTS.sub(r"\g<0> --endpoints=RUNNING_NODE", it.command)) for it in actions
         ]
+        if use := next((it for it in actions if "RUNNING_NODE" in it.command), None):
+            reason = sentences(tr("RUNNING_NODE is the client URL of any running node."), use.reason)
+            actions[actions.index(use)] = replace(use, reason=reason)
         note = tr(
             "Each `etcdctl` command needs the client URL of a running node, as in `--endpoints=http://HOST:2379`."
         )

@@ -74,7 +74,7 @@ _TEST_REQUEST: Final = tr("For example, run `etcdctl endpoint health --cluster`.
 _NO_END: Final = tr("raftlab found no sign that this trouble has ended.")
 _END_UNKNOWN: Final = tr("raftlab can't tell whether that ended the trouble.")
 _WRITES_UNKNOWN: Final = tr("raftlab can't tell whether writes succeed.")
-WRITE_COMMAND: Final = "etcdctl lease grant 10 --endpoints=CLIENT_URL"  # not for people
+WRITE_COMMAND: Final = "etcdctl lease grant 10 --endpoints=RUNNING_NODE"  # not for people
 _WRITE_TEST: Final = tr(
     "To test this now, run `{command}` with the URL of a running node. It writes a lease that expires by itself."
 ).format(command=WRITE_COMMAND)
@@ -211,9 +211,11 @@ def diagnose(
         endangers_data = writer.ending["is_split"] or writer.lacks_old_data() or writer.lacks_old_majority(findings)
         can_run = bool(writer.missing) or not {*history.files} <= {*writer.ending["down"]}
         can_test = history.is_etcd and can_run and writes == _WRITES_UNKNOWN and not endangers_data
+        ending = sentences(state, writer.new_id_notes(state), writer.other_trouble(findings))
+        is_worst = writer.has_alarm() or writer.lacks_old_data()
         return Diagnosis(
             False, findings[0].headline, findings, sentences(*remarks, cut), writer.surely_missing(),
-            ending=sentences(state, writer.new_id_notes(state), writer.other_trouble(findings), writes),
+            ending=sentences(writes, ending) if is_worst else sentences(ending, writes),
             cannot_write=writer.ending["too_few"] or writer.has_alarm(), endangers_data=endangers_data,
             write_test=_WRITE_TEST if can_test else "",
         )  # fmt: skip

@@ -35,6 +35,7 @@ SENTENCES: Final = (
         "{?shutdown}The files end with a shutdown. Just before the shutdown, "
         "{searching} <searching:knows|know> no leader."
     ),
+    tr("{?no_leader}{?!shutdown}At the end of these files, none of the nodes {all_lost} knows a leader."),
     tr("At the end of these files, {searching} <searching:knows|know> no leader."),
     tr("At the end of these files, a node of another cluster answers at {replaced}'s address."),
     tr("{?shutdown}The files end with a shutdown. Just before the shutdown, {down} <down:is|are> down."),
@@ -248,6 +249,13 @@ def _supporters(history: ClusterHistory, leader: Sign, end_us: int) -> set[str]:
     return found if leader.node in found else set()
 
 
+def _has_lost_its_leader(history: ClusterHistory, node: str) -> bool:
+    """Return whether the node's last news about a leader is that it has lost this leader."""
+    news = (history.last(it, node) for it in ("follows", "leads", "lost-leader", "leaderless", "election"))
+    last = max(filter(None, news), key=lambda it: it.position, default=None)
+    return last is not None and (_has_lost_its_role(history, last) if last.name == "leads" else last.name != "follows")
+
+
 def _borrowed_ids(history: ClusterHistory) -> dict[str, str]:
     """Return each node whose last process has the ID of another node, and the owner of this ID."""
     own = (it for it in history.all("wrong-id") if it.node == it.peer != it.values["owner"])
@@ -259,6 +267,7 @@ def state_at_the_end(history: ClusterHistory) -> dict[str, Any]:
 
     `down` has all nodes that are down, and `searching` has the running nodes that find no leader.
     `asking` has the nodes that ask for votes in the last second, even if they have only just begun.
+    `all_lost` has all nodes in the files, if there are several, and each one runs and has lost its leader.
     `too_few` says that the other voters are no majority. `too_many_down` says that `down` alone causes this.
     `just_cut` has the followers that the leader loses in the last moment, if this costs the majority.
     """
@@ -296,7 +305,9 @@ def state_at_the_end(history: ClusterHistory) -> dict[str, Any]:
     has_majority, had_majority = (
         len(it) > 1 and is_majority(it, voters) and not history.shutdown for it in (supporters, earlier)
     )
+    all_lost = history.is_etcd and len(nodes) > 1 and all(_has_lost_its_leader(history, it) for it in nodes)
     return {
+        "all_lost": nodes if all_lost and not (down or is_split) else [],
         "just_cut": sorted(earlier - supporters) if had_majority and not (has_majority or borrowed) else [],
         "copy": copy,
         "owner": borrowed.get(copy, ""),

@@ -502,3 +502,38 @@ def test_a_node_that_asks_for_votes_in_the_last_line_knows_no_leader(tmp_path: P
     )
 
     assert diagnosed(tmp_path).ending == "At the end of these files, 10.1.0.5:8300 knows no leader."
+
+
+@pytest.mark.parametrize(
+    ("name", "words"),
+    [("corrupt-35", "Nobody can write"), ("emptymajority-35", "The cluster still seems to lack its old data.")],
+)
+def test_the_ending_begins_with_the_worst_fact(name: str, words: str) -> None:
+    assert diagnosed(OUTAGES / name).ending.startswith(words)
+
+
+@pytest.mark.parametrize(
+    ("b_says", "words"), [("lost", "none of the nodes a, b and c knows"), ("elected", ", c knows")]
+)
+def test_the_ending_says_if_all_nodes_have_lost_their_leader(tmp_path: Path, b_says: str, words: str) -> None:
+    lines = {
+        "a": [
+            "a became leader at term 2",
+            "raft.node: a elected leader a at term 2",
+            "a [term: 2] received a MsgAppResp message with higher term from c [term: 3]",
+            "a became follower at term 3",
+            "raft.node: a lost leader a at term 3",
+        ],
+        "b": [f"raft.node: b {it} leader a at term 2" for it in ("elected", b_says)],
+        "c": [
+            "raft.node: c elected leader a at term 2",
+            "c became candidate at term 3",
+            "raft.node: c lost leader a at term 3",
+            "c became candidate at term 4",
+        ],
+    }
+    for node, texts in lines.items():
+        text = "".join(f"2026-03-09 02:14:0{second}.000000 I | raft: {it}\n" for second, it in enumerate(texts))
+        (tmp_path / f"{node}.log").write_text(text, encoding="utf-8")
+
+    assert f"{words} {'a' if b_says == 'lost' else 'no'} leader." in diagnosed(tmp_path).ending

@@ -71,6 +71,7 @@ def test_each_action_that_can_destroy_data_depends_on_the_end_of_the_files() -> 
         ),
         ("torn-35", "(?s)etcd FLAGS --force-new-cluster", "already repaired"),
         ("wipe-34", "needs the client URL", "already repaired"),
+        ("wipe-34", "RUNNING_NODE is the client URL", "ONE_NODE"),
         (
             "copyvote-34",
             "main finding.\n  (1. )?Turn on PreVote.*\n.*all nodes are running",

@@ -144,6 +144,8 @@ def has_another_id(case: Case) -> bool:
         case.values["owner_can_be_down"] = owner not in history.files or bool(down and "back" not in down.marks)
     if (stop := case.marks.get("stop")) and (start := history.last("started", writer, stop.at_us, case.first.at_us)):
         case.mark("start", start if history.is_one_process(start, case.first) else None)
+    if "owner_panic" not in case.marks:  # A finding has room for only a few steps.
+        case.mark("gave_up", history.first("lost-majority", "", case.first.at_us, case.end_us))
     # A wrong address can't explain that the node's own process starts with old data and with another ID.
     case.values["loaded_id"] = writer == case.node and "start" in case.marks and case.marks["start"].values.get("term")
     ending = state_at_the_end(history)

@@ -290,7 +290,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       - text: "{?is_needed}Don't remove {node} yet: without it, too few voters would be running. First start the nodes that are down."
         wipes: true
       - text: "{?enough}{?several}Check that all other nodes are healthy, and save a snapshot."
-        command: etcdctl endpoint health --cluster; etcdctl --endpoints=ONE_NODE snapshot save FILE
+        command: etcdctl endpoint health --cluster; etcdctl snapshot save FILE
       - text: "{?enough}{?not_needed}{?several}Remove {node} from the cluster, and add it again."
         wipes: true
         command: *add-again
@@ -365,7 +365,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       reason: "The flag `--initial-cluster-state=existing` is not enough: without its data, the node crashes."
     - *repair
   corrupt-alarm:
-    - {text: Save a snapshot of each node. Use a different file for each node., command: etcdctl --endpoints=ONE_NODE snapshot save FILE}
+    - {text: Save a snapshot of each node. Use a different file for each node., command: etcdctl --endpoints=CLIENT_URL snapshot save FILE}
     - text: Find the node whose hash differs from the other hashes.
       command: etcdctl endpoint hashkv --cluster -w table
       reason: The alarm doesn't prove which node is wrong. The node with bad data can give clients wrong values.
@@ -396,7 +396,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       command: etcdctl endpoint status --cluster -w table
       reason: The column `ENDPOINT` shows the URLs. The leader has `true` in the column `IS LEADER`.
     - text: "{?not_back}Shrink the database file on one node at a time. Do this on the leader last."
-      command: etcdctl defrag --endpoints=ONE_NODE
+      command: etcdctl defrag --endpoints=CLIENT_URL
       risk: "Risk: a node doesn't answer during its `defrag`."
     - {text: "{?not_back}Remove the alarm.", command: etcdctl alarm disarm}
     - text: Turn on `--auto-compaction-retention`, or raise `--quota-backend-bytes`.
@@ -423,7 +423,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       risk: "Risk: you lose all changes that are newer than the snapshot. Keep the old data directories."
     - *watchers
   different-snapshots:
-    - &save-each {text: "Stop the clients, and save a snapshot of each node.", command: etcdctl --endpoints=ONE_NODE snapshot save FILE}
+    - &save-each {text: "Stop the clients, and save a snapshot of each node.", command: etcdctl --endpoints=CLIENT_URL snapshot save FILE}
     - &restore-again
       text: Stop all nodes. Restore the same snapshot on each node, with a new `--initial-cluster-token`.
       wipes: true

@@ -82,6 +82,7 @@ wrong-id:
     owner_panic:
       - "{?owner_worked}{owner_panic} stops: the leader expects entries that {owner_panic} doesn't have. Probably the process at {node}'s address confirmed them with {owner_panic}'s ID."
       - "{owner_panic} stops: the leader expects entries that {owner_panic} doesn't have."
+    gave_up: "{gave_up} steps down, because no majority answers."
     start: "The process at {node}'s address starts."
 empty-majority:
   until: unknown
@@ -1147,7 +1148,7 @@ snapshot-fails:
 learner-not-ready:
   about: peer
   when: [note_a_promotion]
-  headline: ["Somebody tried to promote learner {node} while its log was too far behind.", "etcd refused a request about a learner."]
+  headline: ["Somebody tried to promote learner {node} before it had caught up with the leader.", "etcd refused a request about a learner."]
   effect: "etcd refused the request at {time}. This does no harm to the cluster."
   steps: *error-steps
 mute-leader:

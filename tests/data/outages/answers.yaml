@@ -82,7 +82,7 @@ latency-34:
 latency-35:
 - "n1, n2 and n3 asked for votes, but answers came too late: the election was already over."
 learner-35:
-- Somebody tried to promote learner n4 while its log was too far behind.
+- Somebody tried to promote learner n4 before it had caught up with the leader.
 longfreeze-35:
 - n1 was paused for about 16.9 s, so n3 replaced it as the leader.
 - 'n2 was probably paused: it didn''t answer, and it started no election.'
