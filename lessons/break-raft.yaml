@@ -377,13 +377,13 @@ experiments:
       after: 6
       sentence: Soon all nodes have `x=1`, and n3 commits it.
       why: n1 and n2 both follow n3 now.
-    answer: In term 1, n1 would be useless, because the others refuse it. So n1 takes term 2, and steps down. If n1 took term 2 but kept its crown, this term would have two leaders.
+    answer: If n1 stayed in term 1, n2 and n3 would refuse its messages. So n1 takes term 2, and steps down. If n1 took term 2 but kept its crown, this term would have two leaders.
     finds: lead-on-in-higher-term
     danger: These leaders can give the nodes different data.
     symptom: A node leads a term that it has never won. A term is the number of an election.
     damage: [cut n3, write n1]
     damage_notes:
-      - n1 still leads, so it has ignored `x=1`. But n2 follows n3, so it stores the entry.
+      - n1 still leads, so it has ignored `x=1`. But n2 is a follower, so it stores the entry.
       - A majority has `x=1`, so n3 commits it. Now this entry must never get lost.
       - n1 is a leader, too, and knows nothing about `x=1`. n2 checks only a sender's term, so it listens to both leaders.
       - n1's log was empty, so `x=2` becomes its entry 1.
