@@ -337,6 +337,7 @@ experiments:
     hint: n2 votes twice. Does n2 also vote twice in experiment 2, without a restart?
   - title: A leader that is cut off
     question: n1 misses a new value of `x`. What does n1 tell a client that reads `x`?
+    has_pipelining: true  # So all nodes know of the commit of `x=1` at the start.
     preparation:
       - moves: [elect n1, write n1]
         sentence: n1 is already the leader of term 1.
@@ -351,7 +352,7 @@ experiments:
       2: &second-election "{candidate} {higher_term}"
       4: "{entry} {commit} {dashed}"
     predict: "n2 has told a client that `x=2` is done. But n1 still has `x=1`. A client must never get an old value. Now a client will ask n1 for `x`. With all rules on, does n1 answer?"
-    answer: n1 can't know whether it still leads, because no node replies. So the client gets no answer. That is better than an old value.
+    answer: n1 can't know whether a newer leader exists, because no node replies. So the client gets no answer. That is better than an old value.
     finds: read-at-once
     danger: Without the rule, a client can get an old value.
     hint: n1 reaches no other node. Should n1 answer the client?
@@ -377,7 +378,7 @@ experiments:
       after: 6
       sentence: Soon all nodes have `x=1`, and n3 commits it.
       why: n1 and n2 both follow n3 now.
-    answer: If n1 stayed in term 1, n2 and n3 would refuse its messages. So n1 takes term 2, and steps down. If n1 took term 2 but kept its crown, this term would have two leaders.
+    answer: Term 2 tells n1 that there was a newer election. n1 didn't win it, so n1 takes term 2 as a follower. If n1 took term 2 but kept its crown, this term would have two leaders.
     finds: lead-on-in-higher-term
     danger: These leaders can give the nodes different data.
     symptom: A node leads a term that it has never won. A term is the number of an election.

@@ -102,3 +102,9 @@ async def test_the_help_of_the_game_has_its_keys_and_no_signs_of_other_screens()
 
     assert all(it in text for it in ("Name the rule", "Hint", "old leader"))
     assert not any(it in text for it in ("breakpoint", "paused", "n4"))
+
+
+def test_experiment_4_begins_with_an_entry_that_all_nodes_know_as_committed() -> None:
+    first = after_experiment("vote-twice", "4").game.run.player.show.act(0).end
+
+    assert {it.state for row in first.rows for it in row.log} == {"committed"}
