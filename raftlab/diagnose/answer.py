@@ -476,12 +476,10 @@ class _Writer:
         return fill(text, {"node": start.node, "removed": case.node, "time": self._time(removal.at_us)})
 
     def _when_shown(self, times_us: list[int]) -> str:
-        """Return a sentence with the earliest time. It says "first" if the trouble begins at different times."""
+        """Return a sentence with the earliest time."""
         if self.timeline.header.unit == "step":
             return ""
-        first, last = self._time(min(times_us)), self._time(max(times_us))
-        text = tr("The files show this at {time}.") if first == last else tr("The files first show this at {time}.")
-        return fill(text, {"time": first})
+        return fill(tr("The files first show this at {time}."), {"time": self._time(min(times_us))})
 
     def with_changes(self, finding: Finding, last: Case) -> Finding:
         """Add recent changes, such as a new flag, to the steps of a finding. Then sort the steps by time.
@@ -815,7 +813,7 @@ class _Writer:
         losses = [it for it in findings if it.kind == "majority-lost" and it.leaderless_us]
         losses = losses if gaps[0].to_us < self.history.end_us else []
         is_said = is_said or any(it.from_us <= gaps[0].from_us and gaps[0].to_us <= it.to_us + SECOND for it in losses)
-        if len(gaps) == 1 and (is_said or length in map(self._span, main.leaderless_us)):
+        if (len(gaps) == 1 and is_said) or length in map(self._span, main.leaderless_us):
             return ""  # A finding already says it.
         values = {"count": len(gaps), "length": length, "time": time, "last": last, "end": end}
         return sentences(fill(several if len(gaps) > 1 else one, values), self._other_stop(main, gaps))

@@ -244,7 +244,8 @@ class AllRuns(SearchedRuns):
         yield from self._untested()
         if self.done:
             yield from self._never_happened()
-            yield tr("With larger limits, the result can be different.")
+            if not self._cannot_test(self.guarantee):
+                yield tr("With larger limits, the result can be different.")
         for variant in () if self.reach else filterfalse(needs_clocks, self.off):
             if self.guarantee not in (None, AIMS.get((variant,))):
                 yield (
@@ -306,7 +307,12 @@ class AllRuns(SearchedRuns):
         """Yield warnings about the guarantees that the limits are too small to test, with the limits that they need."""
         groups: dict[tuple[tuple[str, str], ...], list[str]] = {}
         for name in self.checked:
-            if missing := tuple(self._missing(name)):
+            if self._cannot_test(name):
+                yield tr(
+                    "This search can't test Leader Completeness, even with larger limits. This guarantee is about the "
+                    "leader of a higher term, but with this variant no node raises its term."
+                )
+            elif missing := tuple(self._missing(name)):
                 groups.setdefault(missing, []).append(shown(name))
         for missing, names in groups.items():
             yield joined(
@@ -314,6 +320,10 @@ class AllRuns(SearchedRuns):
                 *(reason for reason, _ in missing),
                 tr("Add `{options}`.", options=" ".join(f"--limit {limit}" for _, limit in missing)),  # not for people
             )
+
+    def _cannot_test(self, guarantee: str | None) -> bool:
+        """Return whether no limits let this search test `guarantee`."""
+        return guarantee == "Leader Completeness" and "stand-without-raising-term" in self.off
 
     def _missing(self, guarantee: str) -> Iterator[tuple[str, str]]:
         """Yield a reason and a larger limit for each thing that a test of `guarantee` needs, but no run can have."""

@@ -774,3 +774,14 @@ def test_a_partial_answer_and_a_complete_answer_have_the_same_warnings(
 
 def test_the_answer_says_that_a_torn_disk_includes_a_restart() -> None:
     assert "don't count toward `restarts`" in " ".join(finished(explore(("start-from-torn-disk",))).sentences)
+
+
+@pytest.mark.parametrize("terms", [1, 2])
+def test_no_limit_is_advised_for_a_guarantee_that_needs_a_term_that_no_node_starts(terms: int) -> None:
+    search = explore(("stand-without-raising-term",), Limits(terms=terms, commands=1), "leader-completeness")
+
+    answer = " ".join(finished(search).sentences)
+
+    assert "can't test Leader Completeness" in answer
+    assert "too small" not in answer
+    assert "can be different" not in answer
