@@ -273,7 +273,7 @@ experiments:
     surprises:
       7: "**This vote breaks a rule.** n3's log is behind, but n2 votes for n3."
     predict: n3 will now start an election. A node can refuse to vote, and `x=1` must never get lost. With all rules on, does n2 vote for n3?
-    answer: n3's log is behind, because it lacks `x=1`. So n2 doesn't vote for n3. It only takes n3's higher term. If n3 had won, the committed `x=1` could get lost. Later, n2 can win an election, and send `x=1` to n3.
+    answer: n3's log is behind, because it lacks `x=1`. So n2 doesn't vote for n3. If n3 had won, the committed `x=1` could get lost. n1 still has its crown, but can't commit anything. The others are in term 2 now, so they refuse it.
     finds: vote-without-comparing
     danger: Without the rule, a committed command can get lost.
     symptom: A node misses a command, but still becomes the leader.

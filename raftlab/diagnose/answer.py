@@ -29,7 +29,6 @@ from raftlab.diagnose.changes import Change, changes_before, has_returned, is_ad
 from raftlab.diagnose.ending import (
     ALL_RESTORED,
     COPY_COUNTS,
-    JUST_CUT,
     LAST_LEADER,
     LEADS,
     NO_PROOF,
@@ -712,7 +711,7 @@ class _Writer:
             writes = _WRITES_UNKNOWN
         if (ending["has_majority"] or ending["just_cut"]) and not ending["replaced"]:
             leads, *rest = (fill(it, ending) for it in (LEADS, *OUTSIDE, COPY_COUNTS, ALL_RESTORED))
-            rest += self._reserve_warning(), fill(JUST_CUT, ending)
+            rest.append(self._reserve_warning())
             return sentences(leads, self._later_win(findings[0]), *rest), writes
         # Always mention separate clusters, even if the first sentence is about something else.
         state = sentences(*dict.fromkeys((fill(SENTENCES, ending), fill(SPLIT, ending))))

@@ -56,14 +56,10 @@ LAST_LEADER: Final = (
     tr("{?enough}The last known leader is {leader}."),
 )
 LEADS: Final = (
-    tr("{?just_cut}Until the last second of these files, {leader} seems to be the leader and to have a majority."),
+    tr("{?just_cut}Shortly before these files end, {leader} seems to be the leader and to have a majority."),
     tr("At the end of these files, {leader} seems to be the leader and to have a majority."),
 )
 NO_PROOF: Final = tr("raftlab found no proof that a majority still follows {leader}.")
-JUST_CUT: Final = tr(
-    "In the last second, {leader} loses its connection to {just_cut}. "
-    "The files end there, so perhaps somebody has stopped all nodes."
-)
 OUTSIDE: Final = tr("{down} <down:is|are> down."), tr("{searching} <searching:knows|know> no leader.")
 """These sentences follow `LEADS`. They name the nodes that don't belong to the majority."""
 COPY_COUNTS: Final = tr(

@@ -759,6 +759,7 @@ def test_the_advice_names_all_limits_that_are_too_small(guarantee: str, more: st
     [
         ((), "", None, "too small to test Linearizable Read. In these runs, no client reads."),
         ((), "", None, "too small to test At Most Once."),
+        ((), "nodes=1", "election-safety", "too small to test Election Safety. The cluster has only one node."),
         ((), "", None, "too small to test Log Matching and State Machine Safety."),
         (("commit-past-message",), "reads=1", "linearizable-read", "can miss an old answer"),
     ],
