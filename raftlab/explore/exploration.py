@@ -322,7 +322,7 @@ class AllRuns(SearchedRuns):
             )
 
     def _cannot_test(self, guarantee: str | None) -> bool:
-        """Return whether no limits let this search test `guarantee`."""
+        """Return whether this search can't test `guarantee`, even with larger limits."""
         return guarantee == "Leader Completeness" and "stand-without-raising-term" in self.off
 
     def _missing(self, guarantee: str) -> Iterator[tuple[str, str]]:

@@ -74,7 +74,7 @@ def with_commit_indices(act: Act, beat: Beat, timeline: Timeline) -> Act:
 
 
 def with_own_commits(act: Act, beat: Beat, timeline: Timeline) -> Act:
-    """Fill only the entries that their own node counts as committed. So a log changes only when a message arrives.
+    """Fill only the entries that their own node counts as committed.
 
     Label each node that has a committed entry, but doesn't know of the commit.
     """

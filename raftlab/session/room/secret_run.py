@@ -293,7 +293,9 @@ def _with_values(act: Act, beat: Beat, timeline: Timeline) -> Act:
 
     def value(name: str) -> str:
         data = dict(timeline.state(act.end.position).nodes[name].machine.items())
-        return tr("x is {value}", value=data["x"]) if "x" in data else tr("has no x") if data else ""
+        if "x" in data:
+            return tr("x is {value}", value=data["x"])
+        return tr("has no x") if data else ""
 
     rows = (replace(it, remark=value(it.name)) for it in act.end.rows)
     return replace(act, end=replace(act.end, rows=tuple(rows)))
@@ -346,10 +348,10 @@ def _quiet_reason(command: AnyCommand, before: Cluster) -> str:
     """Return the second line for a command that causes no beat, or ""."""
     if isinstance(command, Heal):  # A heartbeat here would end experiments 5 and 6 before their last move.
         return tr("In this game, the nodes send nothing until you act.")
-    if isinstance(command, Partition) and (node := min(command.groups, key=len)[0]) in (
-        it.name for it in before.leaders()
-    ):
-        return tr("{node} doesn't notice this, so it keeps its crown.", node=node)
+    if isinstance(command, Partition):
+        node = min(command.groups, key=len)[0]
+        if any(it.name == node for it in before.leaders()):
+            return tr("{node} doesn't notice this, so it keeps its crown.", node=node)
     return ""
 
 
