@@ -127,11 +127,15 @@ class Adviser:
         return {"to_start": [it for it in to_start if it not in failed], "to_repair": sorted(failed)}
 
     def _other_faults(self, case: Case) -> dict[str, Any]:
-        """Return the other voters that only need a start (`also_down`), and one that seems to hang (`hanging`)."""
+        """Return the other voters that only need a start (`also_down`), and one that seems to hang (`hanging`).
+
+        `same_trouble` has all nodes with this kind of trouble, also the case's own node.
+        """
         down = (it for it in self._down_without_trouble(self.outcomes) if it in self.ending["down"])
         quiet = (it.marks["quiet"].node for it in self.outcomes if "quiet" in it.marks)
         return {
             "also_down": [it for it in down if it not in case.nodes],
+            "same_trouble": sorted({it.node for it in self.outcomes if it.kind == case.kind}),
             "hanging": next((it for it in quiet if it not in case.nodes), ""),
         }
 

@@ -74,9 +74,9 @@ _NO_END: Final = tr("raftlab found no sign that this trouble has ended.")
 _END_UNKNOWN: Final = tr("raftlab can't tell whether that ended the trouble.")
 _WRITES_UNKNOWN: Final = tr("raftlab can't tell whether writes succeed.")
 WRITE_COMMAND: Final = "etcdctl lease grant 10 --endpoints=RUNNING_NODE"  # not for people
-_WRITE_TEST: Final = tr(
-    "To test this now, run `{command}` with the URL of a running node. It writes a lease that expires by itself."
-).format(command=WRITE_COMMAND)
+_WRITE_TEST: Final = tr("For a harmless test, run `{command}` with the URL of a running node.").format(
+    command=WRITE_COMMAND
+)
 _WRITES_ALONE: Final = tr(
     "{leader} is the only voter in its cluster, and can accept writes that {gone} <gone:doesn't|don't> have."
 )

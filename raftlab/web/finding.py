@@ -15,6 +15,7 @@ from raftlab.diagnose.rendering import AFTER_MAIN, numbered
 from raftlab.language import tr
 from raftlab.web.elements import Child, Element, marked, tag
 
+_SENTENCE_END: Final = re.compile(r"(?<=\.) |(?<=。)")
 _MOST_OTHERS: Final = 2
 """A long list of other findings shows this many headlines. A click shows the rest."""
 
@@ -37,14 +38,15 @@ class Findings:
         """Return the state of the cluster at the end of the files. It is the same for all findings."""
         look = "p.ending.urgent" if self.diagnosis.is_urgent else "p.ending"
         copy = tag("button", tr("Copy"), data_copy=WRITE_COMMAND)
-        test = bool(self.diagnosis.write_test) and (" ", tag("small", _words(self.diagnosis.write_test), " ", copy))
-        return bool(self.diagnosis.ending) and tag(look, _words(self.diagnosis.ending), test)
+        test = bool(self.diagnosis.write_test) and (" ", _words(self.diagnosis.write_test), " ", copy)
+        first, *rest = _SENTENCE_END.split(self.diagnosis.ending, maxsplit=1)
+        return bool(first) and tag(look, tag("b", _words(first)), ((" ", _words(it)) for it in rest if it), test)
 
     def view(self, position: int = -1) -> Element:
         """Return the chosen finding. Highlight the step whose event is at `position`."""
         finding, diagnosis = self.chosen, self.diagnosis
         if finding is None:
-            first, *rest = re.split(r"(?<=\.) |(?<=。)", diagnosis.headline, maxsplit=1)
+            first, *rest = _SENTENCE_END.split(diagnosis.headline, maxsplit=1)
             return tag("section.finding", tag("div", headline(first), tag("p.effect", map(_words, rest))))
         steps = (tag("li", self._step(number, it, position)) for number, it in enumerate(finding.steps, 1))
         main, *less_important = diagnosis.findings

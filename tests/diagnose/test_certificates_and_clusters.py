@@ -86,3 +86,12 @@ def test_only_an_empty_node_that_leads_alone_starts_as_a_cluster(start: str, is_
 
     assert "c talked to nodes that had a different cluster ID" in found
     assert ("c starts without data, as a cluster of one node." in found) == is_named
+
+
+def test_each_way_to_join_two_clusters_has_its_commands() -> None:
+    *_, add, restore = diagnosed(*sorted((OUTAGES / "cid-35").glob("n*"))).findings[0].do_first
+
+    assert "member remove" in add.command
+    assert "member add" in add.command
+    assert "snapshot restore" in restore.command
+    assert restore.is_fallback

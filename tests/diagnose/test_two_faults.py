@@ -58,3 +58,10 @@ def test_the_advice_says_which_port_is_busy(outage: str, flag: str) -> None:
     (busy,) = (it for it in diagnosed(OUTAGES / outage).findings if it.kind == "already-running")
 
     assert any(f"`--listen-{flag}-urls`" in it.reason for it in busy.do_first)
+
+
+def test_the_first_advice_names_each_node_with_a_slow_disk() -> None:
+    first = diagnosed(*sorted((OUTAGES / "disk-35").glob("n*"))).findings[0].do_first[0]
+
+    assert "n1 and n2" in first.text
+    assert "twice" in first.reason, "etcd counts all writes since its start"

@@ -1813,3 +1813,28 @@ def test_the_table_of_nodes_has_no_empty_cell_and_does_not_break_the_name_of_a_v
     voters = [it for it in reader.view.walk() if it.tag == "td" and it.text.startswith("voters")]
     assert voters
     assert not any(it.tag == "wbr" for cell in voters for it in cell.walk())
+
+
+def test_only_the_panel_that_explains_the_chain_of_causes_marks_it():
+    reader = dropped(*LOGS)
+    assert texts(reader, "cause")
+
+    reader.use("All events")
+
+    assert not texts(reader, "cause")
+
+
+def test_the_card_quotes_both_cluster_ids_of_its_step():
+    (quote,) = texts(dropped(*sorted((OUTAGES / "cid-35").glob("n*"))), "blockquote")
+
+    assert "3a420fc70fcf010a" in quote[:130]
+    assert "61bd3c2bc6926891" in quote[:130]
+    assert "cluster ID mismatch" in quote
+
+
+@pytest.mark.parametrize("ending", [("n1 leads.", " n2 is down."), ("n1 是领导者。", "n2 已停机。")])
+def test_only_the_first_sentence_of_the_banner_is_bold(ending):
+    banner = Findings(Diagnosis(False, "", ending="".join(ending)), str, None).ending()
+
+    assert [it.text for it in banner.walk() if it.tag == "b"] == [ending[0]]
+    assert ending[1] in banner.text

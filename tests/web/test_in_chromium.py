@@ -370,10 +370,13 @@ def test_the_tabs_of_the_debugger_are_in_view_and_a_click_shows_the_whole_panel(
     page = visit("#/debug/example", 1440, 600)
     assert page.locator(".panel-names").bounding_box()["y"] < 570
     assert page.locator(".panel-names").bounding_box()["width"] > 1300, "the tabs are no part of the advice"
+    underline = "getComputedStyle(document.querySelector('.panel-names [aria-current]')).boxShadow"
+    page.wait_for_function(f"() => !{underline}.includes('3px')")  # The panel is below the window.
 
     page.click("text=All events")
 
     page.wait_for_function("() => window['panel-events']?.getBoundingClientRect().bottom <= innerHeight")
+    page.wait_for_function(f"() => {underline}.includes('3px')")
 
 
 def test_long_advice_hides_no_step_and_leaves_room_for_the_picture(visit):

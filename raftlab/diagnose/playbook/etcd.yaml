@@ -273,7 +273,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       - text: "{?too_few}{?several}{?has_survivor}If you used `--force-new-cluster`, add the other nodes again, one by one."
         wipes: true
         command: &add-one etcdctl member add NAME --peer-urls=PEER_URL
-        reason: &start-one "Start the added node with an empty directory and `--initial-cluster-state=existing`. Set `--initial-cluster` to the value that the command printed. If etcd answers `unhealthy cluster`, wait 10 s and repeat the command. Wait until the node runs before you add the next one."
+        reason: &start-one "Start the added node with an empty directory and `--initial-cluster-state=existing`. Set `--initial-cluster` to the value that `etcdctl member add` printed. If etcd answers `unhealthy cluster`, wait 10 s and repeat the command. Wait until the node runs before you add the next one."
         risk: &start-one-risk "Risk: if the cluster has only one node, nobody can write until the added node runs. So check the command for typing mistakes before you run it."
       - &from-backup
         text: "{?no_survivor}{?no_other_way}If too few nodes have good data, restore the cluster from a backup."
@@ -456,15 +456,27 @@ advice:  # A list inside a list is a group of actions that several kinds share.
   cluster-id-mismatch: &two-clusters
     - text: Compare the data of the two clusters before you delete anything.
       command: etcdctl --endpoints=EACH_NODE endpoint status -w json
-      reason: Look at `cluster_id` and `revision`. Perhaps only the smaller cluster has the data that you need. To find the cause, compare `--initial-cluster` and `--initial-cluster-token` on all nodes. etcd calculates the ID of a new cluster from these flags. A different token or different URLs give a different cluster ID.
+      reason: Look at `cluster_id` and `revision`. Perhaps only the smaller cluster has the data that you need. To find the cause, compare `--initial-cluster` and `--initial-cluster-token` on all nodes. A different token or different URLs give a different cluster ID.
     - text: "{?no_leader_yet}If the cluster is new and has no data, give all nodes the same `--initial-cluster` and `--initial-cluster-token`."
       wipes: true
       reason: Then start all nodes with empty data directories.
-    - text: "{?defaults}If {node} has lost only its settings, stop the node `{defaults}`. Start {node} with its old settings and data, and skip the next step."
+    - text: "{?defaults}If {node} has lost only its settings, stop the node `{defaults}`. Start {node} with its old settings and data, and skip the next steps."
       reason: One possible cause is `--config-file`. With this flag, etcd ignores all other flags and all `ETCD_` variables.
     - text: Choose the cluster whose data you need. Stop each node of the other cluster, and keep a copy of its data.
       wipes: true
-      reason: If the chosen cluster has a leader, remove each stopped node from it. Add each of these nodes again, and start it with an empty directory and `--initial-cluster-state=existing`. If the chosen cluster has no majority, restore all nodes from this cluster's data.
+    - text: If the chosen cluster has a leader, remove all stopped nodes that are in its member list. Then add the stopped nodes one by one.
+      wipes: true
+      command: |-
+        etcdctl member remove ID
+        etcdctl member add NAME --peer-urls=PEER_URL
+      reason: *start-one
+      risk: *start-one-risk
+    - text: If the chosen cluster can't get a majority, stop all nodes. Restore each node from the same snapshot of this cluster.
+      is_fallback: true
+      wipes: true
+      command: *restore
+      reason: *from-copy
+      risk: *from-copy-risk
   stranger: *two-clusters
   forced-new-cluster:
     - text: "{?several_forced}Stop the clients, and keep the data of all nodes. Remove `--force-new-cluster` on all nodes."
@@ -706,9 +718,9 @@ advice:  # A list inside a list is a group of actions that several kinds share.
   revision-back: [*watchers]
   slow-disk:
     - &fsync
-      text: "Measure the speed of {node}'s disk."
-      command: curl -s CLIENT_URL/metrics | grep wal_fsync_duration
-      reason: Divide the number in the line with `le="0.008"` (writes within 8 ms) by the number in the line with `_count` (all writes). If the result is below 0.99, the disk is probably too slow for etcd.
+      text: "Measure the speed of the <same_trouble:disk|disks> on {same_trouble}."
+      command: curl -s CLIENT_URL/metrics | grep -E 'wal_fsync.*(0.008"|count)'
+      reason: Run this command twice, one minute apart. It counts the writes within 8 ms (`le="0.008"`) and all writes (`_count`). If more than 1% of the new writes took longer, the disk is probably too slow for etcd.
     - text: Move other programs to another disk, or give etcd its own SSD.
   slow-disks:
     - text: "Check what these nodes share: a disk, a storage system, or a job such as a backup."
@@ -716,13 +728,13 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: Check whether clients wrote much more than usual at this time.
   overloaded: &load
     - {text: "Check whether {node} gets enough CPU time.", command: vmstat 1 5; cat /sys/fs/cgroup/cpu.stat, reason: "Run this command twice. If `st` is above 0 or `nr_throttled` grows, programs must wait for the CPU."}
-    - *fsync
+    - &own-fsync {<<: *fsync, text: "Measure the speed of {node}'s disk."}
   heartbeat-late: *load
   too-many-requests: *load
   slow-requests:
     - {text: "{?reads_wait}Measure the network delay between the nodes.", command: ping ADDRESS, reason: &ping "Run this command on one node. ADDRESS is the address of another node."}
     - text: "Compare the keys of the slow requests in the log file. If the keys are always the same, one client asks for too much data."
-    - *fsync
+    - *own-fsync
     - text: If the disks are fast, measure the bandwidth between the nodes.
   slow-writes:
     - {text: "Measure the network delay between the nodes.", command: ping ADDRESS, reason: *ping}

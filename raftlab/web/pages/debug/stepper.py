@@ -472,7 +472,7 @@ class Stepper:
         event, unit = timeline.event(position), timeline.header.unit
         time = row_time((step or event).at_us, unit)
         looks = {
-            "cause": position in self._explained.causes, "routine": event.importance() < TURN,
+            "cause": self.front == "why" and position in self._explained.causes, "routine": event.importance() < TURN,
             "alarm": event.importance() >= ALARM, "hit": self._workbench.breakpoints.at(position),
         }  # fmt: skip
         return tag(
@@ -721,8 +721,12 @@ def _from_deciding_field(line: str, step: str) -> str:
     """Shorten a line of JSON that begins with its message, if the card has no room for the deciding field.
 
     This field is a flag that the step names, the error, a timeout or an address. The fields before it are left out.
+    If the step compares two cluster IDs, these IDs also replace the message.
     """
     message, *fields = _JSON_TEXT.finditer(line)
+    ids = [it for it in fields if it[1].endswith("cluster-id") and it[2] and it[2].strip(':"') in step]
+    if len(ids) == 2:
+        return f"{ids[0][0]}, … {line[ids[1].start() :]}"
     names = [*re.findall(r"`--([\w-]+)", step), "error", "updated-remote-peer-urls"]
     if re.search(r"(?a)\d m?s\b", step):  # The election timeout is the next field.
         names.append("heartbeat-interval")
