@@ -122,7 +122,7 @@ rules:
     sentence: A node doesn't vote for a candidate whose log is behind.
     protects: Leader Completeness
     also_breaks: [Linearizable Read]
-    why: A committed entry is on at least 2 of 3 nodes. They refuse a candidate that lacks the entry, so it can't get 2 votes.
+    why: A committed entry is on at least 2 of 3 nodes. These nodes don't vote for a candidate that lacks the entry. So this candidate can't win.
     with_rule: n2 doesn't have `x=1`, so n3 refuses to vote for n2. n2 doesn't become the leader.
   append-without-comparing:
     title: Check the previous entry
@@ -239,7 +239,7 @@ definitions:
   empty_entry: An **empty entry** has no command. A new leader doesn't always know which old entries are committed. When it commits the empty entry, all earlier entries are committed, too. Then its data is up to date.
   term: A **term** is the number of an election. Each node shows its term, and each term has its own colour.
   crown: A crown marks a leader.
-  old_leader: An old leader's crown is grey. Two leaders are allowed if their terms differ. Nodes in the higher term refuse the old leader.
+  old_leader: An old leader's crown is grey. Two leaders are allowed if their terms differ. Nodes in the higher term refuse the old leader's messages.
   candidate: A **candidate** adds 1 to its term, votes for itself, and asks the other nodes for their votes. To win, it needs 2 votes. Each vote fills a box.
   majority: A **majority** is at least 2 of 3 nodes.
   higher_term: A node that sees a higher term takes this term.
@@ -273,7 +273,12 @@ experiments:
     surprises:
       7: "**This vote breaks a rule.** n3's log is behind, but n2 votes for n3."
     predict: n3 will now start an election. A node can refuse to vote, and `x=1` must never get lost. With all rules on, does n2 vote for n3?
-    answer: n3's log is behind, because it lacks `x=1`. So n2 doesn't vote for n3. If n3 had won, the committed `x=1` could get lost. n1 still has its crown, but can't commit anything. The others are in term 2 now, so they refuse it.
+    ending:
+      after: 7
+      moves: [elect n2]
+      sentence: Later, n2 wins the next election, and copies `x=1` to n3.
+      why: n1's crown is grey now, because a newer leader exists.
+    answer: n3's log was behind, so n3 couldn't win. Only a node with `x=1` could win. So `x=1` isn't lost.
     finds: vote-without-comparing
     danger: Without the rule, a committed command can get lost.
     symptom: A node misses a command, but still becomes the leader.
@@ -350,7 +355,8 @@ experiments:
       read n1: "With all rules on, n1 first asks the other nodes: “Do you still follow me?” Then n1 doesn't answer the client, because nobody replies."
     asides:
       2: &second-election "{candidate} {higher_term}"
-      4: "{entry} {commit} {dashed}"
+      4: "{entry}"
+      5: *commit
     predict: "n2 has told a client that `x=2` is done. But n1 still has `x=1`. A client must never get an old value. Now a client will ask n1 for `x`. With all rules on, does n1 answer?"
     answer: n1 can't know whether a newer leader exists, because no node replies. So the client gets no answer. That is better than an old value.
     finds: read-at-once
@@ -370,14 +376,13 @@ experiments:
       write n3: With all rules on, n1 steps down when n3's copy arrives, because n3's term is higher. n1 becomes a **follower** of n3.
     asides:
       2: *second-election
-      5: "{client} {entry} {commit} {dashed}"
-      6: n3 sends one copy of `x=1` to n1, and one to n2. The copy for n2 is still on its way.
+      5: "{client} {entry}"
     predict: n3 will get the command `x=1`, and send n1 a copy. So n1 will see term 2. With all rules on, does n1 **step down** (stop being a leader)?
     is_yes: true
     ending:
       after: 6
-      sentence: Soon all nodes have `x=1`, and n3 commits it.
-      why: n1 and n2 both follow n3 now.
+      sentence: Soon all nodes have `x=1`.
+      why: So n3 commits this entry. Now it must never get lost.
     answer: Term 2 tells n1 that there was a newer election. n1 didn't win it, so n1 takes term 2 as a follower. If n1 took term 2 but kept its crown, this term would have two leaders.
     finds: lead-on-in-higher-term
     danger: These leaders can give the nodes different data.
@@ -416,13 +421,12 @@ experiments:
       0: "{term} {entry}"
       3: "{follower} Each entry keeps the term in which a leader created it."
       4: "{majority} {commit} {dashed}"
-      7: n2 sends a copy of `y=3` to n1, and another copy to n3.
-      8: n2 doesn't know that its message with `x=2` was lost. To save time, it sends the next entry without waiting for n3's answer.
+      8: n2 doesn't know that n3 has missed `x=2`. So n2 sends only `y=3`.
     surprises:
       10: "The message also says: “Entry 1 is committed”. n2 means its `x=2`. But n3 wrongly marks its own `x=1` as committed."
     predict: n3's entry 1 is from term 1. With all rules on, does n3 notice the difference now?
     is_yes: true
-    verdict: With all rules on, n3 notices it, because the two entries have different terms. So n3 refuses the message.
+    verdict: With all rules on, n3 notices the difference, because the two entries have different terms. So n3 refuses the message.
     ending:
       after: 10
       sentence: n2 tries again, and now sends `x=2` and `y=3` to n3.
@@ -434,5 +438,5 @@ experiments:
     own_hint: In your own experiment, give two nodes different first entries. Then elect one of them.
     harm: n3 answers “OK”, so n2 will believe that their logs match. n3 keeps the wrong `x=1`.
     damage_notes:
-      - "{apply} n2's message also said: “Entry 1 is committed”. n2 committed `x=2`, but n3's entry 1 is `x=1`. So `x` is now 2 on n1 and n2, but 1 on n3."
+      - "{apply} n2 committed `x=2`, but n3's entry 1 is `x=1`. So `x` is now 2 on n1 and n2, but 1 on n3."
     hint: Compare entry 1 on n3 and on n2. Should n3 accept entry 2?

@@ -632,8 +632,12 @@ class Painting:
         """Write the row's remark after its last entry."""
         if not row.remark:
             return []
-        x = self.places.log_x + sum(cell.index in self.columns for cell in row.log) * self.places.column + 8
-        room = self.places.right - x
+        place = sum(cell.index in self.columns for cell in row.log)
+        x = self.places.log_x + place * self.places.column + 8
+        room, inside = self.places.right - x, self.places.column - 16
+        is_lit = self.picture.lit in self.columns[place : place + 1]
+        if is_lit and all(size_to_fit(it, 30, inside) >= 24 for it in two_lines(row.remark)):
+            room = inside  # A short remark must not stick out of the highlighted column.
         lines = [row.remark] if size_to_fit(row.remark, 36, room) >= 30 else two_lines(row.remark)
         size = min(size_to_fit(it, 36 if len(lines) == 1 else 30, room) for it in lines)
         if size < 20:  # A long log leaves no room.

@@ -446,7 +446,7 @@ def test_a_caption_says_that_the_votes_have_not_arrived_yet() -> None:
 
     assert beats[0][1].reason == "n2 votes for n1. n3 votes for n1. The votes haven't arrived yet."
     assert "'s vote hasn't arrived yet." in beats[1][2].reason
-    assert beats[0][-1].reason == "n2 refuses to vote: n3's log is behind. n3's message to n1 is lost."
+    assert beats[0][7].reason == "n2 refuses to vote: n3's log is behind. n3's message to n1 is lost."
 
 
 def test_the_list_of_rules_names_no_guarantee() -> None:
@@ -718,8 +718,8 @@ def test_a_leader_gets_a_higher_term_in_the_picture_whose_caption_says_so(moves:
 
     beat = next(it for it in show.beats if show.timeline.state(it.position).nodes[name].current_term == last)
 
-    assert beat.sentence.startswith((f"{name} gets a message", f"{name} gets a vote request"))
-    assert f"{name} moves to term {last}" in beat.reason
+    assert beat.facts["arrivals"]
+    assert f"{name} moves to term {last}" in beat.sentence + beat.reason
 
 
 def test_the_site_keeps_the_button_for_the_previous_picture_in_the_card() -> None:
@@ -1271,7 +1271,7 @@ def test_the_game_has_no_pale_nodes() -> None:
 @pytest.mark.parametrize("key", "123")
 def test_the_headline_tells_a_lost_election_after_the_messages_have_arrived(key: str) -> None:
     room = after_experiment("read-at-once", key)
-    press(room, "left", "enter")
+    press(room, *["left"] * (2 if key == "1" else 1), "enter")  # Experiment 1 has one more picture.
     player = room.game.run.player
     assert "win" not in player.scene().sentence
 
@@ -1824,12 +1824,13 @@ def test_each_experiment_explains_a_word_on_the_first_screen_that_has_it(key: st
 def test_the_damage_goes_on_from_the_problem_and_explains_each_picture(secret: str) -> None:
     room = after_experiment(secret, key_of(secret))
     problem, notes = room.game.run.player.beat, []
+    sentence = room.game.run.player.scene().sentence
 
     press(room, "n", str(suspects().index(secret) + 1), "enter")
 
     player = room.game.run.player
-    assert player.beat == problem
-    for beat in range(problem, len(player.show.beats)):
+    assert (player.beat, player.show.beats[problem].sentence) == (problem + 1, sentence)
+    for beat in range(problem + 1, len(player.show.beats)):
         player.go(beat)
         notes.append(room.panel().note)
     written = content().experiments[int(key_of(secret)) - 1].damage_notes
@@ -2050,9 +2051,9 @@ def test_an_own_experiment_says_when_the_player_cannot_act_and_that_leaving_dele
     assert room.panel().text == 'To act again, use "Undo my last action".'
 
 
-@pytest.mark.parametrize(("key", "reason"), [("1", "no: my log is newer"), ("3", "no: already voted")])
-def test_a_refusal_stays_in_the_last_picture(key: str, reason: str) -> None:
-    picture = after_experiment("read-at-once", key).game.run.player.scene().after
+@pytest.mark.parametrize(("key", "beat", "reason"), [("1", 7, "no: my log is newer"), ("3", 4, "no: already voted")])
+def test_a_refusal_stays_in_the_picture_of_the_election(key: str, beat: int, reason: str) -> None:
+    picture = after_experiment("read-at-once", key).game.run.player.show.act(beat).end
 
     assert [(it.voter, it.text) for it in picture.arrows()] == [("n2", "no")]
     assert picture.reasons == (("n2", reason),)

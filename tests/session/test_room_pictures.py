@@ -2,8 +2,14 @@
 
 import pytest
 
+from raftlab.core.commands import Heal
+from raftlab.scene.colours import DARK
+from raftlab.scene.drawing import Drawing
+from raftlab.scene.measure import width_of
+from raftlab.scene.places import fitted
 from raftlab.session.room import Room
 from raftlab.session.room.content import content
+from raftlab.session.room.game import suspects
 from raftlab.tui.help import KeyHelp
 from raftlab.tui.room import RoomScreen
 from raftlab.web.page import Browser
@@ -108,3 +114,49 @@ def test_experiment_4_begins_with_an_entry_that_all_nodes_know_as_committed() ->
     first = after_experiment("vote-twice", "4").game.run.player.show.act(0).end
 
     assert {it.state for row in first.rows for it in row.log} == {"committed"}
+
+
+@pytest.mark.parametrize("secret", [it for it in suspects() if it != "vote-without-comparing"])
+def test_experiment_1_ends_with_a_new_leader_that_copies_the_entry_to_n3(secret: str) -> None:
+    room = after_experiment(secret, "1")
+    end = room.game.run.player.scene().after
+
+    assert (end.row("n2").role, [it.text for it in end.row("n3").log]) == ("leader", ["x=1"])
+    room.game.give(Heal())
+    assert room.game.cluster().leader().name == "n2"
+    press(room, "u")
+    assert room.game.run.player.scene().after == end
+
+
+def test_experiment_5_shows_the_mistake_and_both_copies_in_one_picture() -> None:
+    show = after_experiment("lead-on-in-higher-term", "5").game.run.player.show
+
+    assert [it.sentence for it in show.beats[6:]] == [
+        "n1 moves to term 2, but stays the leader.",
+        "One term gets two leaders.",
+    ]
+    assert [(it.text, it.target) for it in show.act(6).flights] == [("x=1", "n1"), ("x=1", "n2")]
+
+
+@pytest.mark.parametrize(("keys", "look"), [("2", "right"), ("1", "wrong"), ("2n1", "right"), ("2n2", "wrong")])
+def test_a_right_and_a_wrong_guess_get_different_frames(keys: str, look: str) -> None:
+    room = game_with("vote-twice")
+    press(room, "2")
+    watched(room, "Predict")
+    press(room, *keys[0])
+    if keys[1:]:
+        watched(room, "two leaders")
+        press(room, *keys[1:])
+
+    assert f"news {look}" in [it.attributes.get("class") for it in RoomPage(Browser(), room).view().walk()]
+
+
+def test_a_label_does_not_stick_out_of_the_highlighted_column() -> None:
+    player = after_experiment("vote-without-comparing", "1").game.run.player
+    player.finish()
+    places = fitted(player.scene().after, is_narrow=False, is_still=False, is_tall=False, has_message=False)
+
+    shapes = {it.key: it for it in Drawing(DARK, lambda _: places).nodes(player.scene()).still}
+
+    label, column = shapes["n3 remark"], shapes["lit 1"]
+    assert label.x + width_of(label.text, label.size) <= column.x + column.width

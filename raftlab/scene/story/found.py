@@ -323,6 +323,9 @@ def _tell(step: NodeStep, beats: list[Beat], style: _Style) -> None:
             if len(list(step.new_entries())) > 1:
                 why = sentences(why, tr("It sends several entries at once."))
             beats.append(step.beat(sentence, why, *notes[1:], arrivals=[step.start]))  # Note 0 is the step-down.
+        elif style.stresses_step_down and step.leads_on() and isinstance(first.message, m.AppendEntries):
+            beats += (step.beat(it.sentence, *it.facts["notes"], arrivals=[step.start]) for it in _results(step))
+            return
         elif style.stresses_retry and (again := _sent_again(step, first)):
             text = tr("{sender} tries again, and now sends {entries} to {name}.")
             sentence = text.format(sender=first.sender, name=step.name, entries=_named(again))

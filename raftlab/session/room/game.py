@@ -143,7 +143,7 @@ class Game:
         cluster = timeline.state(len(timeline) - 1)
         if isinstance(command, Heal) and not any(cluster.is_cut(one, other) for one in NODES for other in NODES):
             raise CommandError(tr("No link is cut, so there is nothing to repair."))
-        commands = [*self.run.commands, command]
+        commands = [*self.run.commands, *self.run.ending_commands, command]
         self._play(commands, is_paused=bool(self._experiment.verdict) and commands == _commands(self._experiment))
 
     def _deliver(self) -> None:
@@ -170,7 +170,7 @@ class Game:
     def _try(self, experiment: Experiment) -> None:
         preparation = _commands(experiment)[: len(experiment.prepared_moves)]
         self._experiment, self.run = experiment, SecretRun(self._secret, preparation, experiment)
-        self._verdict = ""  # This text says whether the player's prediction was right.
+        self._is_right: bool | None = None  # This is None until the player has made a prediction.
         self._open_hint = ""  # A hint stays on all panels until the player goes on with an experiment.
         self._show(self._running)
 
@@ -182,8 +182,7 @@ class Game:
             self._try(experiment)
 
     def _predict(self, *, is_yes: bool) -> None:
-        is_right = is_yes == self._experiment.is_yes
-        self._verdict = tr("**You are right.**") if is_right else tr("**Not quite.**")
+        self._is_right = is_yes == self._experiment.is_yes
         self._news = self._open_hint = ""
 
     def _undo(self) -> None:
@@ -403,13 +402,14 @@ class Game:
 
     def _with_prediction(self, panel: Panel, reason: str, go_on: Button) -> Panel:
         """Ask for a prediction. After the answer, give the `reason` for the right answer, and offer `go_on`."""
-        if not self._verdict:
+        if self._is_right is None:
             yes, no = (partial(self._predict, is_yes=it) for it in (True, False))
             buttons = [Button(tr("Yes"), yes, "1", look="answer"), Button(tr("No"), no, "2", look="answer")]
             text = tr("**Predict:** {question}", question=self._experiment.predict)
             return replace(panel, text=text, buttons=buttons)
-        note = sentences(self._verdict, reason, tr("Now watch whether this really happens."))
-        return replace(panel, note=note, look="verdict", buttons=[go_on])
+        verdict = tr("**You are right.**") if self._is_right else tr("**Not quite.**")
+        note = sentences(verdict, reason, tr("Now watch whether this really happens."))
+        return replace(panel, note=note, look="verdict", is_right=self._is_right, buttons=[go_on])
 
     def _with_result(self, panel: Panel, experiment: Experiment) -> Panel:
         """Add how the experiment has ended, and the button for what the player should do next."""
@@ -455,7 +455,8 @@ class Game:
             text = paragraphs(text, went_well)
         back = Button(tr("Back"), partial(self._show, before), "escape")
         buttons, heading = [self._hint_button(), back], tr("Which rule do the nodes ignore?")
-        return Panel("guessing", tr("Name the rule"), text, self._news, buttons, heading=heading, options=options)
+        panel = Panel("guessing", tr("Name the rule"), text, self._news, buttons, heading=heading, options=options)
+        return panel if self._news == self._open_hint else replace(panel, is_right=False)
 
     def _proof(self) -> Panel:
         player, (number, experiment) = self.run.player, _experiment_for(self._secret)
@@ -502,7 +503,7 @@ class Game:
             picture = tr("The picture shows the last run in which something went wrong.")
         text = tr("The rule **{title}** was off. It says: {sentence}", title=rule.title, sentence=rule.sentence)
         news = tr("**Why the rule exists:** {why}", why=sentences(rule.why, experiment.danger))
-        return replace(panel, text=text, note=picture, news=news)
+        return replace(panel, text=text, note=picture, news=news, is_right=True)
 
     def _with_rule(self) -> Panel:
         player, experiment = self.run.player, _experiment_for(self._secret)[1]
@@ -541,8 +542,10 @@ def _whole_run(variant: str, experiment: Experiment, *, is_solved: bool = False)
 
 def _run(variant: str, commands: list[AnyCommand], experiment: Experiment, **options: bool) -> SecretRun:
     """Return the run of the commands. If the player adds an action to the experiment, the run has all its pictures."""
-    ending = experiment.ending if commands == _commands(experiment) else None
-    return SecretRun(variant, commands, experiment, only="", ending=ending, **options)
+    ending, own = experiment.ending, _commands(experiment)
+    if ending and commands in (own, whole := _commands(experiment, *ending.moves)):
+        return SecretRun(variant, own, experiment, only="", ending=(ending, whole[len(own) :]), **options)
+    return SecretRun(variant, commands, experiment, only="", ending=None, **options)
 
 
 def _experiment_for(variant: str) -> tuple[int, Experiment]:

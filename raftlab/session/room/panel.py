@@ -37,6 +37,7 @@ class Panel(Struct, frozen=True):
     During an experiment, the hint is in `hint` instead, so that it doesn't look like a part of the result.
     `harm` follows `news`. A narrow terminal shows `harm` below the buttons, so that they stay visible.
     `switch` has a rule's sentence, and says whether the rule is on. `heading` is above the options.
+    `is_right` says whether the player's guess was right, if the box is about a guess.
     With `can_act`, the user can give commands to the cluster.
     """
 
@@ -55,6 +56,7 @@ class Panel(Struct, frozen=True):
     hint: str = ""
     harm: str = ""
     look: Literal["plain", "good", "bad", "verdict"] = "plain"
+    is_right: bool | None = None
 
     @property
     def goes_on(self) -> bool:

@@ -20,6 +20,7 @@ from raftlab.core.events import (
     Event,
     InvariantBroken,
     MessageReceived,
+    MessageSent,
     NodeCrashed,
     VoteGranted,
     VoteRefused,
@@ -30,7 +31,7 @@ from raftlab.core.scenario import Scenario
 from raftlab.core.settings import LinkModel, Parameters
 from raftlab.explore import GUARANTEES
 from raftlab.language import listed, tr, tr_as
-from raftlab.scene.acts import Act, look_of, refusal_words
+from raftlab.scene.acts import Act, Flight, look_of, refusal_words
 from raftlab.scene.evidence import double_vote_bars
 from raftlab.scene.log_details import check_in, with_own_commits
 from raftlab.scene.picture import Picture, Row
@@ -49,6 +50,7 @@ NOT_ELECTED: Final = "Election Quorum"  # not for people
 """This invariant is no guarantee of Raft. But a player can see that it breaks, so the game reports it, too."""
 DIFFERENT_DATA: Final = "State Machine Safety"  # not for people
 MOST_COMMANDS: Final = 40
+_CHECKED: Final = (*GUARANTEES, NOT_ELECTED)
 _MOST_EVENTS: Final = 10_000
 _TURN_US: Final = 1_000_000
 _NEVER_US: Final = 100 * _TURN_US
@@ -72,7 +74,7 @@ class SecretRun:
     The run stops at the first broken guarantee. If `only` names a guarantee, the run ignores all others.
     With `is_solved`, the player knows the secret. So a restart can say what happens to the node's vote.
     With `is_paused`, the run ends while a message is on its way to a follower with a different log.
-    If nothing goes wrong, `ending` shortens the run.
+    If nothing goes wrong, the run has the `ending`. Then `ending_commands` has the commands of its moves.
 
     Raises:
         CommandError: the last command isn't possible.
@@ -87,7 +89,7 @@ class SecretRun:
         *,
         is_solved: bool = False,
         is_paused: bool = False,
-        ending: Ending | None = None,
+        ending: tuple[Ending, list[AnyCommand]] | None = None,
     ) -> None:
         if len(commands) > MOST_COMMANDS:
             raise CommandError(
@@ -100,7 +102,7 @@ class SecretRun:
         parameters = _PIPELINING if experiment and experiment.has_pipelining else _TIMERS
         self.is_paused, self.shows_damage = is_paused, only == DIFFERENT_DATA
         lane = Lane.begin(replace(_CLUSTER, parameters=parameters, off=(variant,) if variant else ()))
-        timeline, start, checked = lane.timeline, 0, [only] if only else [*GUARANTEES, NOT_ELECTED]
+        timeline, start, checked = lane.timeline, 0, (only,) if only else _CHECKED
         beats, numbered = [], enumerate(commands, 1)
         for stage in (experiment and experiment.preparation) or [_NO_PREPARATION]:
             for number, command in islice(numbered, len(stage.moves)):
@@ -109,8 +111,7 @@ class SecretRun:
         for number, command in numbered:
             start = len(timeline)
             _give(lane, command, number * _TURN_US)
-            events = enumerate(timeline.events(start), start)
-            broken = [(at, it) for at, it in events if isinstance(it, InvariantBroken) and it.invariant in checked]
+            broken = _problems(timeline, start, checked)
             stop = broken[0][0] + 1 if broken else len(timeline)
             told = step_beats(timeline, start, stop)
             if told and not broken:  # A broken run stops before the election has a result.
@@ -131,15 +132,23 @@ class SecretRun:
                 self.broken, self.stop_note = it.invariant, _stop_note(command, timeline, start, stop)
                 beats.append(_problem_beat(timeline, at, it))
                 break
+        self.ending_commands: list[AnyCommand] = []
         if ending and not (self.broken or is_paused):
-            beats[ending.after + 1 :] = [replace(beats[-1], sentence=ending.sentence, reason=ending.why)]
+            words, self.ending_commands = ending
+            for number, command in enumerate(self.ending_commands, len(commands) + 1):
+                first = len(timeline)
+                _give(lane, command, number * _TURN_US)
+                beats += step_beats(timeline, first, len(timeline))
+            beats[words.after + 1 :] = [replace(beats[-1], sentence=words.sentence, reason=words.why)]
+        if experiment and self.shows_damage:  # The first problem keeps its picture, so the numbers continue.
+            beats.insert(-len(experiment.damage_notes), _problem_beat(timeline, *_problems(timeline, 0, _CHECKED)[0]))
         for beat in beats:  # The reason says what the receivers do, so it must not appear before the messages arrive.
             beat.facts["reason_waits"] = bool(beat.facts.get("arrivals"))
         show = Show(timeline, beats=beats)
         show.add_detail(_for_players)
         show.add_detail(with_own_commits)
         if self.shows_damage:
-            show.add_detail(_with_values)
+            show.add_detail(partial(_with_values, beats[-1]))
         self.player = Player(lane, show)
         self.player.go(max(0, sum(it.position < start for it in beats) - 1))
         if start:
@@ -160,6 +169,12 @@ def _give(lane: Lane, command: AnyCommand, at_us: int) -> None:
     except (AssertionError, ScenarioError):
         raise CommandError(tr("A rule is off, so a node reaches an impossible state. Try another action.")) from None
     lane.position = len(lane.timeline) - 1
+
+
+def _problems(timeline: Timeline, start: int, checked: tuple[str, ...]) -> list[tuple[int, InvariantBroken]]:
+    """Return the position and the event each time that a `checked` invariant breaks, from `start` on."""
+    events = enumerate(timeline.events(start), start)
+    return [(at, it) for at, it in events if isinstance(it, InvariantBroken) and it.invariant in checked]
 
 
 def _problem_beat(timeline: Timeline, position: int, event: InvariantBroken) -> Beat:
@@ -206,7 +221,7 @@ def _on_its_way(timeline: Timeline, beat: Beat) -> Iterator[Beat]:
     beat.facts["compared"] = check.index
     own = partial(Beat, "own", start - 1, beat.at_us)
     yield own(
-        {"sent": flight},
+        {"on_its_way": flight},
         sentence=tr("{leader}'s message is on its way to {name}.", leader=event.sender, name=name),
         reason=tr("The message says: “Store {entry} as entry {index}.”", entry=entry_name(entry), index=entry.index),
     )
@@ -273,11 +288,13 @@ def _for_players(act: Act, beat: Beat, timeline: Timeline) -> Act:
     end = replace(end, lit=beat.facts.get("compared", end.lit))
     if reasons := dict(_refusals(timeline, beat)):  # In the game, each answer arrives, but a "no" gets no beat.
         end = replace(end, refused=tuple(reasons), reasons=tuple(reasons.items()))
-    flights = (beat.facts["sent"],) if "sent" in beat.facts else act.flights
+    flights = act.flights
     if not end.bars:  # A confirmation has its sender's name only so that it can land in a bar.
         flights = tuple(replace(it, kind="value", text=_CONFIRMS) if it.kind == "vote" else it for it in flights)
     if [it.kind for it in flights] == ["entry"] and [it.log for it in act.start.rows] == [it.log for it in end.rows]:
         flights = (replace(flights[0], stays=True),)  # No log shows that this message has arrived.
+    if beat.kind == "found" and [it.kind for it in flights] == ["entry"]:
+        flights += tuple(_other_copies(timeline, beat, flights[0]))
     start = replace(act.start, check=end.check)  # The prediction about a check appears before the picture moves.
     start, end = (_with_remarks(it.without_pale_nodes(), timeline) for it in (start, end))
     start, end = (
@@ -286,9 +303,18 @@ def _for_players(act: Act, beat: Beat, timeline: Timeline) -> Act:
     return Act(start, end, flights)
 
 
-def _with_values(act: Act, beat: Beat, timeline: Timeline) -> Act:
+def _other_copies(timeline: Timeline, beat: Beat, flight: Flight) -> Iterator[Flight]:
+    """Yield the copies of a leader's message that are still on their way to other nodes after the beat."""
+    for it in timeline.state(beat.position).flights.values():
+        if isinstance(it, MessageSent) and it.fate == "deliver" and it.node == flight.source and it.to != flight.target:
+            copy = look_of(it.message, flight.source, it.to).flight
+            if (copy.kind, copy.text) == (flight.kind, flight.text):
+                yield replace(copy, stays=True, is_late=True)
+
+
+def _with_values(last: Beat, act: Act, beat: Beat, timeline: Timeline) -> Act:
     """In the last picture of the damage, label each node with its value of `x`."""
-    if not beat.marked:
+    if beat is not last:
         return act
 
     def value(name: str) -> str:

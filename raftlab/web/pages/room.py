@@ -83,7 +83,8 @@ class RoomPage(Page):
         if panel.id != "entrance":
             note, verdict = (panel.note, "") if panel.look == "plain" else ("", panel.note)
             result = paragraphs(self._reminder if self.keys() else "", verdict, panel.news, panel.harm)
-            news = tag("div.news", prose(result), role="status", data_reveal=result or None, data_look=panel.look)
+            box = {None: "div.news", True: "div.news.right", False: "div.news.wrong"}[panel.is_right]
+            news = tag(box, prose(result), role="status", data_reveal=result or None, data_look=panel.look)
             hint = tag("div.news", prose(panel.hint), role="status", data_reveal=panel.hint or None, data_look="plain")
             own = panel.can_act and (tag("h2", tr("Try it yourself")), self._acting.view())
             told = tag("div.told", tag("div.note", prose(note)), news)
