@@ -275,9 +275,9 @@ experiments:
     predict: n3 will now start an election. A node can refuse to vote, and `x=1` must never get lost. With all rules on, does n2 vote for n3?
     ending:
       after: 7
-      moves: [elect n2]
-      sentence: Later, n2 wins the next election, and copies `x=1` to n3.
-      why: n1's crown is grey now, because a newer leader exists.
+      moves: [elect n2, write n2 y=2]
+      sentence: Later, n2 wins an election. It copies `x=1` to n3, and commits a new command.
+      why: n1 hasn't heard of this, and keeps a grey crown. That does no harm, because n1 can't commit anything alone.
     answer: n3's log was behind, so n3 couldn't win. Only a node with `x=1` could win. So `x=1` isn't lost.
     finds: vote-without-comparing
     danger: Without the rule, a committed command can get lost.

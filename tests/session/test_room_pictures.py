@@ -121,7 +121,8 @@ def test_experiment_1_ends_with_a_new_leader_that_copies_the_entry_to_n3(secret:
     room = after_experiment(secret, "1")
     end = room.game.run.player.scene().after
 
-    assert (end.row("n2").role, [it.text for it in end.row("n3").log]) == ("leader", ["x=1"])
+    assert (end.row("n2").role, [it.text for it in end.row("n3").log]) == ("leader", ["x=1", "y=2"])
+    assert {it.state for it in end.row("n2").log} == {"committed"}
     room.game.give(Heal())
     assert room.game.cluster().leader().name == "n2"
     press(room, "u")
