@@ -29,6 +29,7 @@ from raftlab.diagnose.changes import Change, changes_before, has_returned, is_ad
 from raftlab.diagnose.ending import (
     ALL_RESTORED,
     COPY_COUNTS,
+    ENDS_EARLY,
     LAST_LEADER,
     LEADS,
     NO_PROOF,
@@ -210,6 +211,7 @@ def diagnose(
         endangers_data = writer.ending["is_split"] or writer.lacks_old_data() or writer.lacks_old_majority(findings)
         can_run = bool(writer.missing) or not {*history.files} <= {*writer.ending["down"]}
         can_test = history.is_etcd and can_run and writes == _WRITES_UNKNOWN and not endangers_data
+        can_test = can_test and not writer.restored_alone()  # The test could write to the wrong cluster.
         ending = sentences(state, writer.new_id_notes(state), writer.other_trouble(findings))
         is_worst = writer.has_alarm() or writer.lacks_old_data()
         return Diagnosis(
@@ -716,11 +718,14 @@ class _Writer:
         # Always mention separate clusters, even if the first sentence is about something else.
         state = sentences(*dict.fromkeys((fill(SENTENCES, ending), fill(SPLIT, ending))))
         changes = leader_changes_in_shutdown(self.history)
-        if alone := self._restored_alone():
+        if alone := self.restored_alone():
             return sentences(state, alone, self._later_win(findings[0])), writes
         leader = fill(LAST_LEADER, ending | {"is_first": not state, "changes": changes})
         is_open = writes == _WRITES_UNKNOWN and not ending["has_majority"] and len(self.voters) != 1
         doubt = fill(NO_PROOF, ending) if is_open else ""
+        if doubt and (early := ending["early"]):
+            time = self._time(max(self.history.last_us[it] for it in early))
+            doubt = sentences(doubt, fill(ENDS_EARLY, {"early": early, "time": time}))
         return sentences(state, leader, leader and self._later_win(findings[0]), doubt), writes
 
     def _reserve_warning(self) -> str:
@@ -738,7 +743,7 @@ class _Writer:
         goes_on = self.outcomes[case].state is State.NO_SIGN_OF_AN_END
         return by_all and goes_on and case.node in self.ending["searching"]
 
-    def _restored_alone(self) -> str:
+    def restored_alone(self) -> str:
         """Return sentences about both clusters, if a restore has made the last leader a cluster of its own."""
         history, leader = self.history, self.ending["leader"]
         start = history.last("started", leader) if leader and not history.shutdown else None
@@ -940,6 +945,7 @@ class _Writer:
         rest = {*voters} - {case.node}
         values["is_needed"] = bool(rest) and not too_few and not is_majority(running, rest)
         values["is_shut_out"] = self.ending["has_majority"] and self._is_shut_out(case)
+        values["rest_is_down"] = {*values.get("rest", ())} <= {*self.ending["down"]}
         values["not_needed"] = not values["is_needed"]
         if back := case.marks.get("back"):
             values["added_again"] = is_added_again(history, case.node, case.first.at_us, back.at_us)
@@ -1009,8 +1015,11 @@ class _Writer:
 
     def _time(self, at_us: int) -> str:
         unit, day_us = self.timeline.header.unit, 86_400 * SECOND
-        if unit != "clock":
-            return format_us(at_us) if unit == "us" else tr("step {number}", number=at_us)
+        if unit == "step":  # The files have no times, so name the log line.
+            origin = self.timeline.origin(max(0, self.timeline.index_at(at_us)))
+            return f"{PurePath(origin.file).name}:{origin.line}" if origin else tr("step {number}", number=at_us)
+        if unit == "us":
+            return format_us(at_us)
         moment = datetime(1970, 1, 1, tzinfo=UTC) + timedelta(microseconds=max(0, at_us))
         is_one_day = self.timeline.time_of(0) // day_us == self.timeline.end_us // day_us
         return f"{moment:%H:%M:%S}" if is_one_day else f"{moment:%Y-%m-%d %H:%M:%S}"

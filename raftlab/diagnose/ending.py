@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Any, Final
 
-from raftlab.diagnose.history import ClusterHistory, is_majority
+from raftlab.diagnose.history import MOMENT, OLD_NEWS, ClusterHistory, is_majority
 from raftlab.diagnose.signs import SECOND, Sign
 from raftlab.language import tr
 
@@ -60,6 +60,7 @@ LEADS: Final = (
     tr("At the end of these files, {leader} seems to be the leader and to have a majority."),
 )
 NO_PROOF: Final = tr("raftlab found no proof that a majority still follows {leader}.")
+ENDS_EARLY: Final = tr("The log files of {early} have no important line after {time}.")
 OUTSIDE: Final = tr("{down} <down:is|are> down."), tr("{searching} <searching:knows|know> no leader.")
 """These sentences follow `LEADS`. They name the nodes that don't belong to the majority."""
 COPY_COUNTS: Final = tr(
@@ -245,6 +246,19 @@ def _supporters(history: ClusterHistory, leader: Sign, end_us: int) -> set[str]:
     return found if leader.node in found else set()
 
 
+def _misses_trouble(history: ClusterHistory, nodes: set[str], failed: str) -> bool:
+    """Return whether the files of all `nodes` end before the voter `failed` stops or begins to look for a leader.
+
+    A healthy node can log nothing for hours. But if another voter fails, some node of a working majority notices it.
+    """
+    worked_us = max((it.at_us for name in ("follows", "leads") for it in history.all(name, failed)), default=0)
+    signs = [it for name in ("down", "search") for it in history.all(name, failed)]
+    start_us = min((it.at_us for it in signs if it.at_us >= worked_us), default=worked_us)
+    # The other nodes can notice a broken connection before the failed node does.
+    lines = (it for node in nodes for it in history.all("line", node, start_us - OLD_NEWS))
+    return not any(it.at_us >= start_us - MOMENT or (it.peer == failed and "error" in it.values) for it in lines)
+
+
 def _has_lost_its_leader(history: ClusterHistory, node: str) -> bool:
     """Return whether the node's last news about a leader is that it has lost this leader."""
     news = (history.last(it, node) for it in ("follows", "leads", "lost-leader", "leaderless", "election"))
@@ -266,6 +280,7 @@ def state_at_the_end(history: ClusterHistory) -> dict[str, Any]:
     `all_lost` has all nodes in the files, if there are several, and each one runs and has lost its leader.
     `too_few` says that the other voters are no majority. `too_many_down` says that `down` alone causes this.
     `just_cut` has the followers that the leader loses in the last moment, if this costs the majority.
+    `early` has the nodes of the last known majority, if all their files end before the trouble of another voter.
     """
     leader = history.last("new-leader")
     voters = set(history.voters(leader.node if leader else ""))
@@ -295,6 +310,10 @@ def state_at_the_end(history: ClusterHistory) -> dict[str, Any]:
         up & _supporters(history, leader, at_us) if leader and not is_split else set[str]()
         for at_us in (history.end_us, history.end_us - SECOND // 2)
     )
+    is_old = any(_misses_trouble(history, supporters | earlier, it) for it in voters - up)
+    early = sorted(supporters) if is_old and len(supporters) > 1 and is_majority(supporters, voters) else []
+    if early:
+        supporters = earlier = set()
     borrowed = _borrowed_ids(history)
     copy = next((it for it in sorted(supporters) if borrowed.get(it) in voters - supporters), "")
     supporters = {borrowed.get(it, it) for it in supporters}  # The leader counts IDs, not processes.
@@ -305,6 +324,7 @@ def state_at_the_end(history: ClusterHistory) -> dict[str, Any]:
     return {
         "all_lost": nodes if all_lost and not (down or is_split) else [],
         "just_cut": sorted(earlier - supporters) if had_majority and not (has_majority or borrowed) else [],
+        "early": early,
         "copy": copy,
         "owner": borrowed.get(copy, ""),
         "has_majority": has_majority,

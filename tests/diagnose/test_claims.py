@@ -537,3 +537,19 @@ def test_the_ending_says_if_all_nodes_have_lost_their_leader(tmp_path: Path, b_s
         (tmp_path / f"{node}.log").write_text(text, encoding="utf-8")
 
     assert f"{words} {'a' if b_says == 'lost' else 'no'} leader." in diagnosed(tmp_path).ending
+
+
+def test_files_that_end_before_the_trouble_prove_no_majority(tmp_path: Path) -> None:
+    write_logs("healthy; 10 c asks 3; 12 c asks 4; 14 c asks 5; 16 c asks 6", tmp_path / "x")
+
+    ending = diagnosed(tmp_path / "x").ending
+
+    assert "to have a majority" not in ending
+    assert "The log files of a and b have no important line after 02:00:01." in ending
+
+
+def test_two_clusters_get_no_write_test_on_any_node() -> None:
+    found = diagnosed(OUTAGES / "emptyrepair-35")
+
+    assert "separate cluster" in found.ending
+    assert not found.write_test

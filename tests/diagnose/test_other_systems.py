@@ -189,3 +189,17 @@ def test_a_step_names_the_nodes_that_did_not_answer_the_leader(tmp_path: Path) -
     step = of_lines(tmp_path, STEP_DOWN).findings[0].steps[0]
 
     assert step.text.endswith("gets no answer from b:1 and c:1.")
+
+
+@pytest.mark.parametrize(("last", "words"), [("b", "voted for rabbit@b in each"), ("c", "voted in each")])
+def test_the_votes_in_many_groups_name_their_candidate(last: str, words: str, tmp_path: Path) -> None:
+    line = (
+        "2026-03-09 02:14:0{0}.120 [info] <0.2.2> queue 'q{0}' in vhost '/': granting vote for "
+        "{{'%2F_q{0}','rabbit@{1}'}} with last indexterm {{27,2}} for term 13 previous term was 12\n"
+    )
+    (tmp_path / "a.log").write_text("".join(line.format(*it) for it in enumerate(f"bb{last}")), "utf-8")
+
+    main = diagnosed(tmp_path).findings[0]
+
+    assert words in main.headline
+    assert main.steps[-1].text.endswith(f"votes for rabbit@{last}.")

@@ -45,6 +45,7 @@ def test_a_source_says_what_it_does_not_know() -> None:
     said = at(e.NodeObserved, unknown=("vote", "leader"))
     assert said == "raftlab doesn't know n1's vote and leader now: the files don't record every change."
     assert at(e.SourceNoted, text="lost leader n1") == "n1 notes that it is no longer the leader."
+    assert at(e.SourceNoted, text="process raft request (duration: 1.450015825s)") == "n1 spends 1.45 s on a request."
     assert at(e.NodeObserved, term=2, unknown=("vote",)) == "Recorded state of n1: term 2. Unknown: vote."
 
 

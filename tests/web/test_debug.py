@@ -338,13 +338,13 @@ def test_the_search_goes_on_at_the_start_and_a_stopped_node_has_not_crashed():
 @pytest.mark.parametrize(
     ("outage", "step", "rows"),
     [
-        ("killl-34", "n2 leads term 3.", {"statusdownupup", "role–candidate leaderfollower"}),
-        ("killall-34", "n1 restarts.", {"statusdown updowndown"}),
-        ("removed-35", "n1 stops itself.", {"statusup downupup"}),
+        ("killl-34", "n2 leads term 3.", {"statusdownupup", "role–candidate → leaderfollower"}),
+        ("killall-34", "n1 restarts.", {"statusdown → updowndown"}),
+        ("removed-35", "n1 stops itself.", {"statusup → downupup"}),
         ("twice-34", "n2 logs", {"statusupupup"}),
-        ("frozen-35", "n2 is paused.", {"statusupup pausedup"}),
-        ("pause-34", "n3 sees a higher term", {"statusupupup", "roleleaderfollowerleader follower"}),
-        ("oneway-35", "n3 ignores one more", {"log ends atunknown8, term 2 8, term 2"}),
+        ("frozen-35", "n2 is paused.", {"statusupup → pausedup"}),
+        ("pause-34", "n3 sees a higher term", {"statusupupup", "roleleaderfollowerleader → follower"}),
+        ("oneway-35", "n3 ignores one more", {"log ends atunknown8, term 28, term 2"}),
     ],
 )
 def test_the_table_of_nodes_shows_no_old_state(outage, step, rows):
@@ -1838,3 +1838,23 @@ def test_only_the_first_sentence_of_the_banner_is_bold(ending):
 
     assert [it.text for it in banner.walk() if it.tag == "b"] == [ending[0]]
     assert ending[1] in banner.text
+
+
+def test_a_changed_cell_has_an_arrow_between_its_values():
+    reader = dropped(*sorted((OUTAGES / "addstop-35").glob("*.gz")))
+
+    reader.use("Nodes")
+    reader.use(texts(reader, "proof")[-1])
+
+    assert "leader → follower" in texts(reader, "td")
+
+
+def test_without_times_only_the_diagnosis_has_numbered_steps(tmp_path):
+    line = "[ERR] raft: Failed to send snapshot to localhost:5003: write: broken pipe\n"
+    (tmp_path / "leader.txt").write_text(line * 4, "utf-8")
+
+    reader = dropped(tmp_path / "leader.txt")
+
+    assert not re.search(r"step \d", reader.view.text)
+    assert not any(texts(reader, "time"))
+    assert texts(reader, "tick")[0].startswith("event ")

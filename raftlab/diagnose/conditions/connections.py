@@ -256,6 +256,8 @@ def in_many_groups(case: Case) -> bool:
         case.marks["own"], case.values["own_vote"] = own[-1], own[-1].name == "voted"
         case.start_us, case.end_us = min(case.start_us, own[0].at_us), max(case.end_us, own[-1].at_us)
     case.values["groups"] = groups + bool(own)
-    voted_in = {it.values["group"] for it in case.signs if it.values.get("is_vote")}
+    voted_in = {it.values["group"] for it in case.signs if it.values.get("voted_for")}
+    candidates = {it.values.get("voted_for") for it in case.signs} | {it.peer for it in own}
+    case.values["only_candidate"] = candidates.pop() if len(candidates) == 1 else ""
     case.values["only_votes"] = len(voted_in) == groups and (not own or case.values["own_vote"])
     return groups > 1

@@ -5,7 +5,7 @@ signs:
     - '^(fatal error|fatal|panic):? {error…}'
     - '^\[FATAL\] \S+ \["(?P<error>.+?)("\]|$)'
     - '(Encountered fatal fault:|thread \S+ panicked) {error…}'
-  many-groups: ['^in another group \((?P<group>.+?)(?:; raftlab shows (?P<chosen>.+?))?\): (?!.*term:? 1\b)(?=(?P<is_vote>granting vote)?)(?P<news>.*(vote|leader).*)']
+  many-groups: ['^in another group \((?P<group>.+?)(?:; raftlab shows (?P<chosen>.+?))?\): (?!.*term:? 1\b)(?=(?:granting vote for \{[^{}]*, ?''?(?P<voted_for>[^''{}]+))?)(?P<news>.*(vote|leader).*)']
   error: ['(?P<start>error|fail|DATA RACE)']
 
 advice:
@@ -118,7 +118,7 @@ advice:
     - text: "{?has_recovered}{?none_is_new}Find out why {silent} didn't answer at {time}. Read <silent:its|their> log <silent:file|files>."
       reason: &leader-again "At {back.time}, the cluster had a leader again. If a node is still down, start it with its old data."
     - {text: "{?has_recovered}{?none_is_new}{?!silent}Find out why {node} found no majority at {time}. Read the log files of the other nodes.", reason: *leader-again}
-    - text: "{?!has_recovered}{?none_is_new}Check that {silent} <silent:is|are> running. If a node has stopped, start it with its old data."
+    - text: "{?!has_recovered}{?none_is_new}Check that {silent} <silent:is|are> running and not paused. If a node has stopped, start it with its old data."
       reason: &others-can-lead "{?others_can_lead}If the other nodes are a majority without {node}, they can still have a leader."
     - {text: "{?!has_recovered}{?none_is_new}{?!silent}Check that the other nodes are running. If a node has stopped, start it with its old data.", reason: *others-can-lead}
     - {text: "Check that {old} <old:is|are> running. If a node has stopped, start it with its old data.", reason: *others-can-lead, starts: [voters]}

@@ -1339,13 +1339,14 @@ leader-lost:
 many-groups:
   when: [in_many_groups]
   headline:
+    - "{?only_votes}At least {groups} Raft groups had an election, and {node} voted for {only_candidate} in each of them."
     - "{?only_votes}At least {groups} Raft groups had an election, and {node} voted in each of them."
     - "{node} saw an election or found a leader in each of at least {groups} Raft groups."
   effect: "This happens from {time} to {end}. Each Raft group, such as a queue, elects its own leader. If one node fails or is cut off, all groups that it leads need a new leader. raftlab can't tell whether this happened here."
   steps:
-    own: ["{?own_vote}In {chosen}, {node} votes in an election.", "In {chosen}, {node} sees an election or finds a leader."]
-    first: ["{?is_vote}In {group}, {node} votes in an election.", "In {group}, {node} logs this message: `{news}`."]
-    last: ["{?last.is_vote}In {last.group}, {node} votes in an election.", "In {last.group}, {node} logs this message: `{last.news}`."]
+    own: ["{?own_vote}In {chosen}, {node} votes for {own.peer}.", "In {chosen}, {node} sees an election or finds a leader."]
+    first: ["In {group}, {node} votes for {first.voted_for}.", "In {group}, {node} logs this message: `{news}`."]
+    last: ["In {last.group}, {node} votes for {last.voted_for}.", "In {last.group}, {node} logs this message: `{last.news}`."]
 leader-missing:
   symptom: true
   unless: [any]

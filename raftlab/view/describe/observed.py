@@ -5,15 +5,18 @@ from __future__ import annotations
 from raftlab.core import events as e
 from raftlab.core.etcd_flags import FORCED_START
 from raftlab.core.log import UNKNOWN
+from raftlab.core.times import logged_duration
 from raftlab.language import listed, shown, tr, tr_as
 from raftlab.view.clauses import (
     followed_by,
     with_commas,
 )
+from raftlab.view.clock_words import span
 from raftlab.view.describe.phrases import Words
 from raftlab.view.looks import state_word
 from raftlab.view.message_words import config_text
 
+_SLOW_REQUESTS = ("process raft request (duration: ", "request stats (time spent: ")  # not for people
 _NAMES = {
     "status": tr_as("field", "status"), "role": tr_as("field", "role"), "term": tr_as("field", "term"),
     "vote": tr_as("field", "vote"), "leader": tr_as("field", "leader"), "commit": tr_as("field", "commit index"),
@@ -69,6 +72,8 @@ def _noted(event: e.SourceNoted) -> str:
     if event.text.startswith("ignored a late vote answer from "):  # not for people
         voter = event.text.partition(" from ")[2].partition(" for term ")[0]  # not for people
         return tr("{node} ignores {voter}'s answer: {node} is already in a later term", node=event.node, voter=voter)
+    if event.text.startswith(_SLOW_REQUESTS) and (took_us := logged_duration(event.text)):
+        return tr("{node} spends {duration} on a request", node=event.node, duration=span(took_us))
     if event.node and event.text:
         return tr("{node}: {quotation}", node=event.node, quotation=shown(event.text))
     return event.node or shown(event.text) or tr("The recording has an empty note")

@@ -181,6 +181,8 @@ class Stepper:
         self._now = replace(self._now, cluster=self._with_missing(self._with_whole_line(self._now.cluster)))
         when = self._in_seconds_if_needed(short_time(self._now.now_us, timeline.header.unit), position)
         reason = tr("{when} · event {position:,} of {count:,}", when=when, position=position, count=len(timeline))
+        if timeline.header.unit == "step":
+            reason = tr("event {position:,} of {count:,}", position=position, count=len(timeline))
         title, self._quote = self._quoted(position, reads_line=True) or (self._caption(), "")
         scene = self._moments.scene(position, screen_text(title), reason, self._now.cluster)
         # No node is pale, because the sentence can be about any node. A pale node also looks crashed.
@@ -470,7 +472,8 @@ class Stepper:
             words = screen_text(quoted[0]), " ", tag("samp", screen_text(quoted[1]))
         timeline, is_here = self.lane.timeline, position == self._marked
         event, unit = timeline.event(position), timeline.header.unit
-        time = row_time((step or event).at_us, unit)
+        # Without times, the row shows no number: it would look like a step of the diagnosis, or like a line.
+        time = "" if unit == "step" else row_time((step or event).at_us, unit)
         looks = {
             "cause": self.front == "why" and position in self._explained.causes, "routine": event.importance() < TURN,
             "alarm": event.importance() >= ALARM, "hit": self._workbench.breakpoints.at(position),
@@ -584,7 +587,7 @@ class Stepper:
             # If nothing replaces an old value, such as the role of a node that is down, it would look current.
             if value == was or not (value or is_unknown):
                 return words
-            return (tag("del", shown(was)), " ", tag("ins", words))
+            return (tag("del", shown(was)), " → " if was else "", tag("ins", words))
 
         fullest_first = sorted(facts.values(), key=len, reverse=True)
         fields = sorted(dict.fromkeys(field for it in fullest_first for field in it), key=lambda it: it == "id")

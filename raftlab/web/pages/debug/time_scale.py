@@ -208,6 +208,8 @@ class TimeScale:
         times = round_times(self._start_us, self._start_us + self._length_us, least_us, unit)
         for time_us in times:
             words = scale_time(time_us, unit, times.step)
+            if unit == "step":  # On this page, only the diagnosis has steps.
+                words = tr("event {position:,}", position=max(0, self._timeline.index_at(time_us)))
             if self._x(time_us) + cells(words) * _LETTER / 2 < self._width + 14:
                 yield tag("text.tick", words, x=self._x(time_us), y=self._bottom + 14)
 
