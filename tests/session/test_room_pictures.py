@@ -161,3 +161,14 @@ def test_a_label_does_not_stick_out_of_the_highlighted_column() -> None:
 
     label, column = shapes["n3 remark"], shapes["lit 1"]
     assert label.x + width_of(label.text, label.size) <= column.x + column.width
+
+
+def test_the_wrong_vote_and_the_deleted_command_have_labels() -> None:
+    room = after_experiment("vote-without-comparing", "1")
+    assert room.game.run.player.show.act(7).end.row("n2").remark == "voted for n3"
+
+    press(room, "enter", str(suspects().index("vote-without-comparing") + 1), "enter")
+    show = room.game.run.player.show
+
+    remarks = [show.act(it).end.row("n2").remark for it in range(len(show.beats))]
+    assert remarks.count("has deleted x=1") == 1

@@ -300,7 +300,7 @@ def _for_players(act: Act, beat: Beat, timeline: Timeline) -> Act:
     start, end = (
         replace(it, bars=tuple(replace(bar, title=bar.title and _NEEDS) for bar in it.bars)) for it in (start, end)
     )
-    return Act(start, end, flights)
+    return Act(start, _with_deletions(start, end), flights)
 
 
 def _other_copies(timeline: Timeline, beat: Beat, flight: Flight) -> Iterator[Flight]:
@@ -328,12 +328,23 @@ def _with_values(last: Beat, act: Act, beat: Beat, timeline: Timeline) -> Act:
 
 
 def _with_remarks(picture: Picture, timeline: Timeline) -> Picture:
-    """Label each node with the committed entries that it lacks. While all logs are empty, show the votes instead."""
+    """Label each node with the committed entry that it lacks. During an election, or without logs, prefer its vote."""
+    has_votes = not picture.has_logs or any(it.role == "candidate" for it in picture.rows)
     rows = (
-        replace(it, remark=_lacks(it, picture) if picture.has_logs else _votes(it, timeline, picture.position))
+        replace(it, remark=(has_votes and _votes(it, timeline, picture.position)) or _lacks(it, picture))
         for it in picture.rows
     )
     return replace(picture, rows=tuple(rows))
+
+
+def _with_deletions(start: Picture, end: Picture) -> Picture:
+    """Label each node that has deleted a command. A new entry hides the place of the old one."""
+    before = {row.name: {it.text for it in row.log if it.index in end.columns} for row in start.rows}
+    rows = []
+    for row in end.rows:
+        gone = before[row.name] - {it.text for it in row.log}
+        rows.append(replace(row, remark=tr("has deleted {command}", command=listed(sorted(gone)))) if gone else row)
+    return replace(end, rows=tuple(rows))
 
 
 def _lacks(row: Row, picture: Picture) -> str:
