@@ -40,7 +40,6 @@ from raftlab.diagnose.ending import (
     down_when_forced_out,
     has_left,
     leader_changes_in_shutdown,
-    leader_left_behind,
     leaders_of_one_term,
     state_at_the_end,
     stopped_by_removal,
@@ -638,7 +637,9 @@ class _Writer:
         restarted = sorted({it.node for it in history.all("started") if it.values.get("term")})
         said.append(fill(tr("raftlab can't tell why {nodes} restarted."), {"nodes": restarted}))
         if broke := history.last("connection-broke"):
-            said.append(self._lost_connections(broke))
+            check = tr("If you didn't stop {node}, check whether it still runs.")
+            is_explained = history.shutdown or broke.peer in removed
+            said += [self._lost_connections(broke), "" if is_explained else fill(check, {"node": broke.peer})]
         said += [self._last_stop() or self._last_line(), self.remarks()]
         if healthy and not history.simulated:
             said += [_UNSEEN_TROUBLE, _TEST_REQUEST if history.is_etcd else ""]
@@ -744,18 +745,15 @@ class _Writer:
         return by_all and goes_on and case.node in self.ending["searching"]
 
     def restored_alone(self) -> str:
-        """Return sentences about both clusters, if a restore has made the last leader a cluster of its own."""
+        """Return a sentence if a restore has made the last leader a cluster of its own."""
         history, leader = self.history, self.ending["leader"]
         start = history.last("started", leader) if leader and not history.shutdown else None
         if not (start and start.values.get("restored")) or history.voters(leader) != [leader]:
             return ""
         if len(history.voters(leader, start.at_us - SECOND // 10)) < 2:
             return ""
-        values = {"leader": leader, "time": self._time(start.at_us), "other": leader_left_behind(history, start)}
         alone = tr("{leader} started from a restored snapshot at {time}, and leads a separate cluster with one voter.")
-        return sentences(
-            fill(alone, values), fill(tr("The last known leader of the other cluster is {other}."), values)
-        )
+        return fill(alone, {"leader": leader, "time": self._time(start.at_us)})
 
     def _later_win(self, main: Finding) -> str:
         """Return when the last leader won, if the main finding says that another node replaced this leader."""

@@ -172,12 +172,6 @@ def _has_lost_its_role(history: ClusterHistory, leader: Sign) -> bool:
     return any(it and it.position > leader.position for it in reasons)
 
 
-def leader_left_behind(history: ClusterHistory, start: Sign) -> str:
-    """Return the node that led when another node started alone, if it doesn't lose its role later. Else return ""."""
-    before = history.last("new-leader", end_us=start.at_us)
-    return before.node if before and before.node != start.node and not _has_lost_its_role(history, before) else ""
-
-
 def _has_left_its_term(history: ClusterHistory, leader: Sign) -> bool:
     """Return whether the leader later sends a message with a higher term, as when it asks for votes again."""
     terms = (it.values.get("term", 0) for it in history.all("higher-term", "", leader.at_us) if it.peer == leader.node)

@@ -142,7 +142,7 @@ def test_no_text_of_the_diagnosis_says_that_the_files_lack_an_answer() -> None:
         ("slowbeat-35", "When all nodes are running, restart n2", "If another node"),
         ("away-35/n1.log.gz", "n1 could not hear leader n3", "other nodes continued"),
         ("restore-35/n3.log.gz", "can't tell whether the cluster has a leader", "last known leader is n2"),
-        ("wipenew-35/n2.log.gz", "At 07:24:14, it starts without this error", "was removed from"),
+        ("wipenew-35/n2.log.gz", "At 07:24:14, it starts without these errors", "was removed from"),
         ("frozen-35", "n2 was paused for about 5.8 s", "paused for 5"),
     ],
 )

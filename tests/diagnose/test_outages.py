@@ -72,7 +72,7 @@ def test_the_headlines_say_what_was_done(name: str) -> None:
         ("wrongrm-35", "Somebody removed n2 while n3 was down."),
         (
             "disk-35",
-            "1  07:24:42  n1 begins a slow write to disk. The log file shows this write when it ends, at 07:24:44.",
+            "2  07:24:42  n1 begins a slow write to disk. The log file shows this write when it ends, at 07:24:44.",
         ),
         ("away-35", "asks for votes at least 5 times, and gets no answer from n2 and n3."),
         ("db-34", "etcdctl member remove 53f9d3e74379ecad"),

@@ -14,7 +14,7 @@ def test_a_restore_after_the_loss_of_data_is_checked_before_another_restore() ->
     found = diagnosed(OUTAGES / "emptyrepair-35")
 
     assert "n1 started from a restored snapshot at 07:31:04, and leads a separate cluster" in found.ending
-    assert "The last known leader of the other cluster is n3." in found.ending
+    assert "other cluster" not in found.ending
     assert "no sign" not in found.findings[0].effect
     assert "has the old keys before you restore again" in found.findings[0].do_first[0].text
 
@@ -44,3 +44,15 @@ def test_after_a_recovery_the_advice_looks_for_the_cause(tmp_path: Path, outage:
     write_logs(outage, tmp_path / "logs")
 
     assert diagnosed(tmp_path / "logs").findings[0].do_first[0].text.startswith(advice)
+
+
+@pytest.mark.parametrize(("outage", "line"), [("disk-35", 84), ("wipenew-35", 81)])
+def test_the_first_warning_or_failed_start_is_a_step(outage: str, line: int) -> None:
+    found = diagnosed(OUTAGES / outage).findings[0]
+
+    step = next(it for it in found.steps if it.line == line)
+    assert step.when in found.effect
+
+
+def test_connections_that_break_at_the_end_of_healthy_files_get_advice() -> None:
+    assert "to n1. If you didn't stop n1, check whether it still runs." in diagnosed(OUTAGES / "toolarge-35").headline

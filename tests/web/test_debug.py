@@ -85,7 +85,7 @@ def test_the_list_of_all_events_marks_the_line_of_the_step_on_the_card(tmp_path)
     reader.use("All events")
 
     rows = [it.text for it in reader.view.walk() if it.attributes.get("data-centre")]
-    assert "received signal" in texts(reader, "sentence")[0]
+    assert "gets a signal to stop" in texts(reader, "sentence")[0]
     assert "signal" in rows[-1]
     assert "signal" in texts(reader, "raw")[0]
 
@@ -1764,7 +1764,20 @@ def test_the_card_has_room_for_the_error_of_a_long_line():
 
 
 def test_the_chain_of_causes_in_why_has_a_heading():
-    assert "This is the chain of causes" in outage("oneway-35").view.text
+    assert "The events below led to this: n2 becomes the leader" in outage("toolarge-35").view.text
+
+
+def test_the_words_in_a_leaders_bar_end_before_its_pause():
+    text = outage("frozen-35").view.text
+
+    assert "n2 leads term 2" not in text
+    assert "n3 leads term 3" in text
+
+
+def test_if_nobody_can_write_the_second_failure_comes_before_a_restart_that_is_over():
+    also = texts(outage("torn-35"), "also")[0]
+
+    assert also.index("n1 could not start") < also.index("n1 ended suddenly")
 
 
 def test_a_node_without_a_log_file_says_so_in_its_own_row():

@@ -248,6 +248,7 @@ def log_is_empty(case: Case) -> bool:
     """Check that the node's log is empty, or that the node started without data in the last minute."""
     wiped = case.history.last("started", case.node, case.start_us - 60 * SECOND, case.first.at_us)
     case.start_us = case.marks.get("stop", case.first).at_us
+    case.mark("as_new", case.history.first("already-bootstrapped", case.node, case.start_us, case.first.at_us))
     return case.values.get("has") == "0" or bool(wiped and wiped.values.get("term") == 0)
 
 

@@ -27,6 +27,17 @@ def delay_matters(case: Case) -> bool:
     return goes_on or not is_small or "new_leader" in case.marks
 
 
+def find_earlier_delay(case: Case) -> bool:
+    """Record the first of the late heartbeats that lead up to a slow write. etcd logs a write only if it takes 1 s."""
+    next_us = case.start_us
+    for late in reversed(case.history.all("heartbeat-late", case.node, end_us=case.start_us)):
+        if late.at_us < next_us - OLD_NEWS:
+            break
+        next_us = late.at_us
+        case.mark("late", late if late.at_us < case.start_us - MOMENT else None)
+    return True
+
+
 def old_leader_sleeps(case: Case) -> bool:
     """Check that the old leader logs nothing for 1.5 s after the election, and then steps down.
 

@@ -119,11 +119,17 @@ empty-disk:
     - "{node} lost its data and could not start."
   together: "{nodes} found no data and could not start."
   effect: &start-fails
+    - "{node} fails to start at {as_new.time}, and again at {first.time}. At {back.time}, it starts without these errors."
+    - "{node} fails to start at {as_new.time}, and again at {first.time}."
     - "{node} logs the error at {first.time}. At {back.time}, it starts without this error."
     - "{node} logs the error at {first.time}."
   steps:
-    first: ["{node} had confirmed {had} entries. Now these entries are missing, so {node} stops.", "{node} finds no data."]
-    start: ["{?directory_flag}{node} restarts with an empty log.", "{node} restarts, but its disk is empty."]
+    first:
+      - "{?as_new}{node} tries again. It had confirmed {had} entries, but they are missing. So {node} stops."
+      - "{node} had confirmed {had} entries. Now these entries are missing, so {node} stops."
+      - "{node} finds no data."
+    as_new: &starts-as-new "{node} starts as a new node, with an empty log. But {node} has run in this cluster before, so etcd stops."
+    start: ["{?!as_new}{?directory_flag}{node} restarts with an empty log.", "{?!as_new}{node} restarts, but its disk is empty."]
     stop: *stops
     back: &works
       - "{?added_again}Somebody has removed {node} and added it again. Now {node} starts without the error."
@@ -195,7 +201,7 @@ already-bootstrapped:
   effect: *start-fails
   steps:
     <<: *fatal-steps
-    first: "{node} starts as a new node, with an empty log. But {node} has run in this cluster before, so etcd stops."
+    first: *starts-as-new
 corrupt-alarm:
   until: unknown
   about: cluster
@@ -746,14 +752,19 @@ needed-voter-removed:
     gave_up: "{gave_up} can't reach a majority, and steps down."
     back: "{back} restarts."
 slow-disk:
+  when: [find_earlier_delay]
   headline: ["{node}'s disk was too slow, so {new_leader} replaced it as the leader.", "{node}'s disk was slow."]
-  effect: ["From {time} on, at least {count} writes to disk were slow. One of them took {took}.{?last}", "A write to disk began at {time} and took {took}."]
+  effect:
+    - "{node} already sent a heartbeat too late at {late.time}. Later, a write to disk took {took}."
+    - "From {time} on, at least {count} writes to disk were slow. One of them took {took}.{?last}"
+    - "A write to disk began at {time} and took {took}."
   steps:
     first_begins: "{node} begins a slow write to disk. The log file shows this write when it ends, at {first.time}."
     <<: &takeover
       new_leader: *leads
       election: "{election} hears nothing from a leader, and starts an election."
-      step_down: "{node} sees a higher term and steps down."
+      step_down: "{?!late}{node} sees a higher term and steps down."  # The late heartbeat needs the room.
+    late: "{node} sends a heartbeat too late."
     last: "Another slow write ends."
 slow-disks:  # chains.py makes this kind from several cases of `slow-disk`.
   headline: "The disks of {nodes} became slow at the same time."
@@ -1228,7 +1239,7 @@ overloaded:
   when: [delay_matters]
   unless: [node, slow-disk]
   headline: "{node} sent heartbeats too late. Perhaps its CPU or its disk was overloaded."
-  effect: "From {time} to {end}, {node} sent at least {count} heartbeats too late."
+  effect: "The files show late heartbeats from {time} to {end}."  # etcd logs each delay once for each follower, so a count would mislead.
   steps: &late-steps {worst: ["{node} sends a heartbeat with a delay of {took}.", *logs], first: "{node} sends the first late heartbeat.", new_leader: *leads}
 heartbeat-late:
   minor: true

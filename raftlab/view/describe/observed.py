@@ -67,6 +67,8 @@ def _noted(event: e.SourceNoted) -> str:
         )
     if event.text == f"lost leader {event.node}":  # not for people
         return tr("{node} notes that it is no longer the leader", node=event.node)
+    if event.node and event.text.startswith("received signal; shutting down"):  # not for people
+        return tr("{node} gets a signal to stop", node=event.node)
     if event.text == FORCED_START:
         return tr("{node} starts with `--force-new-cluster`", node=event.node)
     if event.text.startswith("ignored a late vote answer from "):  # not for people

@@ -517,7 +517,8 @@ class Stepper:
         elif remark and isinstance(self.lane.timeline.event(next(iter(causes))), CommandGiven):
             remark = False
         if len(causes) > 1:
-            remark = tr("This is the chain of causes, with the oldest event first:")
+            result = screen_text(self._now.words_at(max(causes)))
+            remark = tr("The events below led to this: {quotation}", quotation=result)
         rows = self._list(
             remark and tag("p.muted", marked(remark)),
             (self._row(position, self._visit, words) for position, words in causes.items()),

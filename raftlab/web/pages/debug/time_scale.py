@@ -254,6 +254,13 @@ class TimeScale:
                     else (tr("leader"),)
                 )
                 room = width - 12 - min(10, width // 3)  # The circle of a crash can cover the end of the bar.
+                for it in self._periods:  # The stripes of a pause must not cross the words.
+                    if (
+                        it.kind == "paused"
+                        and it.node == period.node
+                        and it.to_us > max(period.from_us, self._start_us)
+                    ):
+                        room = min(room, self._x(it.from_us) - x - 8)
                 words = next((it for it in texts if cells(it) * _LETTER < room), "")
                 shapes = bar, tag("text", words, x=x + 8, y=y)
             case "cut":  # Draw the line below the middle of the row, so it doesn't cross the text in a leader's bar.
