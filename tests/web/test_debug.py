@@ -1774,6 +1774,16 @@ def test_the_words_in_a_leaders_bar_end_before_its_pause():
     assert "n3 leads term 3" in text
 
 
+def test_the_card_has_a_sentence_for_the_signal_in_a_json_line():
+    reader = outage("dead-35")
+
+    reader.use("All events")
+    reader.use("Find a text or a time", "enter", "received signal")
+    reader.wait()
+
+    assert texts(reader, "sentence") == ["n3 gets a signal to stop."]
+
+
 def test_if_nobody_can_write_the_second_failure_comes_before_a_restart_that_is_over():
     also = texts(outage("torn-35"), "also")[0]
 

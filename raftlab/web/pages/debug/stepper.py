@@ -227,7 +227,8 @@ class Stepper:
         if level in _LEVELS:
             return _LEVELS[level].format(node=event.node), text
         start = event.text[:10]
-        if reads_line and start[:1].isalpha() and start in line_of(origin.file, origin.line, is_trusted=True):
+        is_raw = reads_line and start in self._now.words_at(position)  # Some notes have a sentence of their own.
+        if is_raw and start[:1].isalpha() and start in line_of(origin.file, origin.line, is_trusted=True):
             words = shorten(re.split(r" \(|; ", event.text)[0], 60, placeholder=" …")
             return tr("{node} logs a message: {words}.", node=event.node, words=words), event.text
         return None
