@@ -277,7 +277,7 @@ experiments:
       after: 7
       moves: [elect n2, write n2 y=2]
       sentence: Later, n2 wins an election. It copies `x=1` to n3, and commits a new command.
-      why: n1 hasn't heard of this, and keeps a grey crown. That does no harm, because n1 can't commit anything alone.
+      why: n1's crown is grey now. Two leaders are allowed if their terms differ. n2 and n3 would refuse n1's messages.
     answer: n3's log was behind, so n3 couldn't win. Only a node with `x=1` could win. So `x=1` isn't lost.
     finds: vote-without-comparing
     danger: Without the rule, a committed command can get lost.

@@ -466,7 +466,7 @@ class Painting:
         for cell in row.log:
             if cell.index in self.columns:
                 found += self._cell(row, cell, y)
-                if cell.command in self.picture.marked:
+                if cell.command in self.picture.marked or f"{row.name}:{cell.index}" in self.picture.marked:
                     found += self._mark(row, cell, y)
         if row.snapshot and self.columns and row.snapshot >= self.columns[0]:
             found += self._snapshot(row, y)

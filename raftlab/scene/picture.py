@@ -226,6 +226,7 @@ class Picture(Struct, frozen=True):
         refused: These nodes have refused to vote for the candidate.
         reasons: Each pair is one of these nodes and its answer, such as `HAS_VOTED`.
         marked: The entries with these commands get a red frame. A client with such a name gets red words.
+            "n2:3" marks only entry 3 of n2.
             A node with such a name gets a plain frame around its last entry, because an election compares it.
         frames: Each pair is a label and the nodes that its frame encloses.
         deleted: Each pair is a node and an entry that this node has just deleted.

@@ -1374,7 +1374,7 @@ def test_a_winner_can_watch_how_two_leaders_commit_different_commands(secret: st
     assert story_of(room)[-1].startswith(content().symptoms["State Machine Safety"])
     assert "confuses `x=2` with `x=1`: both are entry 1 of term" in room.game.run.player.show.beats[-3].sentence
     assert room.game.run.player.show.beats[-3].reason.endswith("keeps `x=1`.")
-    assert last_picture(room).marked == ("n1", "n3")
+    assert last_picture(room).marked == ("n1:1", "n3:1")
 
 
 def test_a_winner_can_watch_how_a_leader_without_a_committed_entry_overwrites_it() -> None:

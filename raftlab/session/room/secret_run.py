@@ -188,9 +188,7 @@ def _problem_beat(timeline: Timeline, position: int, event: InvariantBroken) -> 
         beat.marked = tuple(it for it in _commands_at(cluster, beat.facts["lit"]) if it not in right)
     elif event.invariant == DIFFERENT_DATA:
         index = beat.facts["lit"]
-        applied = [it for it in cluster.nodes.values() if it.commit_index >= index]
-        is_last = all(it.log.last_index == index for it in applied)  # A node's name can mark only its last entry.
-        beat.marked = tuple(it.name for it in applied) if is_last else _commands_at(cluster, index)
+        beat.marked = tuple(f"{it.name}:{index}" for it in cluster.nodes.values() if it.commit_index >= index)
     elif event.invariant == "Election Safety":  # not for people
         beat.facts["bars"] = double_vote_bars(timeline, position, cluster.nodes[str(event.node)].current_term)
     return beat
