@@ -269,16 +269,12 @@ experiments:
       1: &election "{candidate} {majority}"
       4: &copies "{entry} {follower}"
       5: &commit "{commit} {dashed}"
+      7: An empty log is behind every other log. Otherwise, a log is behind if its last entry has a lower term. In a tie, the shorter log is behind.
       8: &old-leader n1 doesn't know about this election. {old_leader}
     surprises:
       7: "**This vote breaks a rule.** n3's log is behind, but n2 votes for n3."
     predict: n3 will now start an election. A node can refuse to vote, and `x=1` must never get lost. With all rules on, does n2 vote for n3?
-    ending:
-      after: 7
-      moves: [elect n2, write n2 y=2]
-      sentence: Later, n2 wins an election. It copies `x=1` to n3, and commits a new command.
-      why: n1's crown is grey now. Two leaders are allowed if their terms differ. n2 and n3 would refuse n1's messages.
-    answer: n3's log was behind, so n3 couldn't win. Only a node with `x=1` could win. So `x=1` isn't lost.
+    answer: n3 couldn't win without `x=1`, so this entry isn't lost. To go on, the cluster needs another election. n2 can win it, and then copy `x=1` to n3.
     finds: vote-without-comparing
     danger: Without the rule, a committed command can get lost.
     symptom: A node misses a command, but still becomes the leader.
@@ -357,6 +353,8 @@ experiments:
       2: &second-election "{candidate} {higher_term}"
       4: "{entry}"
       5: *commit
+    surprises:
+      8: "**This answer breaks a rule.** n1 hasn't asked the other nodes."
     predict: "n2 has told a client that `x=2` is done. But n1 still has `x=1`. A client must never get an old value. Now a client will ask n1 for `x`. With all rules on, does n1 answer?"
     answer: n1 can't know whether a newer leader exists, because no node replies. So the client gets no answer. That is better than an old value.
     finds: read-at-once
@@ -377,6 +375,8 @@ experiments:
     asides:
       2: *second-election
       5: "{client} {entry}"
+    surprises:
+      6: "**This breaks a rule.** n1 hasn't won term 2, but it keeps its crown."
     predict: n3 will get the command `x=1`, and send n1 a copy. So n1 will see term 2. With all rules on, does n1 **step down** (stop being a leader)?
     is_yes: true
     ending:

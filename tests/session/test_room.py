@@ -1271,7 +1271,7 @@ def test_the_game_has_no_pale_nodes() -> None:
 @pytest.mark.parametrize("key", "123")
 def test_the_headline_tells_a_lost_election_after_the_messages_have_arrived(key: str) -> None:
     room = after_experiment("read-at-once", key)
-    press(room, *["left"] * (2 if key == "1" else 1), "enter")  # Experiment 1 has one more picture.
+    press(room, "left", "enter")
     player = room.game.run.player
     assert "win" not in player.scene().sentence
 

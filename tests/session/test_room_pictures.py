@@ -2,7 +2,6 @@
 
 import pytest
 
-from raftlab.core.commands import Heal
 from raftlab.scene.colours import DARK
 from raftlab.scene.drawing import Drawing
 from raftlab.scene.measure import width_of
@@ -114,19 +113,6 @@ def test_experiment_4_begins_with_an_entry_that_all_nodes_know_as_committed() ->
     first = after_experiment("vote-twice", "4").game.run.player.show.act(0).end
 
     assert {it.state for row in first.rows for it in row.log} == {"committed"}
-
-
-@pytest.mark.parametrize("secret", [it for it in suspects() if it != "vote-without-comparing"])
-def test_experiment_1_ends_with_a_new_leader_that_copies_the_entry_to_n3(secret: str) -> None:
-    room = after_experiment(secret, "1")
-    end = room.game.run.player.scene().after
-
-    assert (end.row("n2").role, [it.text for it in end.row("n3").log]) == ("leader", ["x=1", "y=2"])
-    assert {it.state for it in end.row("n2").log} == {"committed"}
-    room.game.give(Heal())
-    assert room.game.cluster().leader().name == "n2"
-    press(room, "u")
-    assert room.game.run.player.scene().after == end
 
 
 def test_experiment_5_shows_the_mistake_and_both_copies_in_one_picture() -> None:

@@ -64,15 +64,11 @@ class Stage(Struct, frozen=True):
 
 
 class Ending(Struct, frozen=True):
-    """An ending leaves out the pictures between picture `after` and the last picture, which gets the two texts.
-
-    The game does the `moves` itself, after the player's last move.
-    """
+    """An ending leaves out the pictures between picture `after` and the last picture, which gets the two texts."""
 
     after: int
     sentence: str
     why: str
-    moves: tuple[str, ...] = ()
 
 
 class Experiment(Struct, frozen=True, eq=False):
@@ -88,7 +84,7 @@ class Experiment(Struct, frozen=True, eq=False):
     The purpose of the last move then explains this answer. But if the experiment has a `verdict`, the question comes
     after the last move, while its message is on its way to a follower. Then the `verdict` explains the answer.
     After a win, `danger` follows the rule's `why`, and says what can happen to the data.
-    If nothing goes wrong, an `ending` can shorten or continue the experiment after it has answered its question.
+    If nothing goes wrong, an `ending` can shorten the experiment after it has answered its question.
     If a node restarts in the experiment, `compare_with` can number the same experiment without the restart.
     If the broken guarantee hasn't harmed the data yet, `damage_notes` has a text for each picture of this harm.
     If the harm needs more moves, `damage` has them.

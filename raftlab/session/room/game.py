@@ -143,7 +143,7 @@ class Game:
         cluster = timeline.state(len(timeline) - 1)
         if isinstance(command, Heal) and not any(cluster.is_cut(one, other) for one in NODES for other in NODES):
             raise CommandError(tr("No link is cut, so there is nothing to repair."))
-        commands = [*self.run.commands, *self.run.ending_commands, command]
+        commands = [*self.run.commands, command]
         self._play(commands, is_paused=bool(self._experiment.verdict) and commands == _commands(self._experiment))
 
     def _deliver(self) -> None:
@@ -542,10 +542,8 @@ def _whole_run(variant: str, experiment: Experiment, *, is_solved: bool = False)
 
 def _run(variant: str, commands: list[AnyCommand], experiment: Experiment, **options: bool) -> SecretRun:
     """Return the run of the commands. If the player adds an action to the experiment, the run has all its pictures."""
-    ending, own = experiment.ending, _commands(experiment)
-    if ending and commands in (own, whole := _commands(experiment, *ending.moves)):
-        return SecretRun(variant, own, experiment, only="", ending=(ending, whole[len(own) :]), **options)
-    return SecretRun(variant, commands, experiment, only="", ending=None, **options)
+    ending = experiment.ending if commands == _commands(experiment) else None
+    return SecretRun(variant, commands, experiment, only="", ending=ending, **options)
 
 
 def _experiment_for(variant: str) -> tuple[int, Experiment]:

@@ -74,7 +74,7 @@ class SecretRun:
     The run stops at the first broken guarantee. If `only` names a guarantee, the run ignores all others.
     With `is_solved`, the player knows the secret. So a restart can say what happens to the node's vote.
     With `is_paused`, the run ends while a message is on its way to a follower with a different log.
-    If nothing goes wrong, the run has the `ending`. Then `ending_commands` has the commands of its moves.
+    If nothing goes wrong, `ending` shortens the run.
 
     Raises:
         CommandError: the last command isn't possible.
@@ -89,7 +89,7 @@ class SecretRun:
         *,
         is_solved: bool = False,
         is_paused: bool = False,
-        ending: tuple[Ending, list[AnyCommand]] | None = None,
+        ending: Ending | None = None,
     ) -> None:
         if len(commands) > MOST_COMMANDS:
             raise CommandError(
@@ -132,14 +132,8 @@ class SecretRun:
                 self.broken, self.stop_note = it.invariant, _stop_note(command, timeline, start, stop)
                 beats.append(_problem_beat(timeline, at, it))
                 break
-        self.ending_commands: list[AnyCommand] = []
         if ending and not (self.broken or is_paused):
-            words, self.ending_commands = ending
-            for number, command in enumerate(self.ending_commands, len(commands) + 1):
-                first = len(timeline)
-                _give(lane, command, number * _TURN_US)
-                beats += step_beats(timeline, first, len(timeline))
-            beats[words.after + 1 :] = [replace(beats[-1], sentence=words.sentence, reason=words.why)]
+            beats[ending.after + 1 :] = [replace(beats[-1], sentence=ending.sentence, reason=ending.why)]
         if experiment and self.shows_damage:  # The first problem keeps its picture, so the numbers continue.
             beats.insert(-len(experiment.damage_notes), _problem_beat(timeline, *_problems(timeline, 0, _CHECKED)[0]))
         for beat in beats:  # The reason says what the receivers do, so it must not appear before the messages arrive.
