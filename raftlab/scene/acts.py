@@ -958,7 +958,7 @@ _CLIENT_WORDS: Final = {
     "client.hint": (tr("must ask {leader}"), "{leader}", True),
     "client.wrong": (tr("must ask {leader}"), "{leader}", True),
     "client.down": (tr("gets no answer"), "", False),
-    "client.lost": (tr("must ask again"), "", False),
+    "client.lost": (tr("is refused"), "", False),
     "watch": (tr("watches {key}"), "{key}", True),
 }
 """Each value has three parts: the client's text, the message's label, and whether the message goes to the client."""
