@@ -354,6 +354,11 @@ def for_all_nodes(first: Finding, nodes: list[str], node: str) -> tuple[Action, 
     return (*first.do_first, repeat) if own else first.do_first
 
 
+def with_v3_api(text: str) -> str:
+    """Return the text with the variable that each `etcdctl` command needs before etcd 3.4."""
+    return re.sub(r"\betcdctl ", r"ETCDCTL_API=3 \g<0>", text)
+
+
 def _nodes_in(values: dict[str, Any], keys: Iterable[str]) -> tuple[str, ...]:
     """Return the nodes in the values with these names. Each value is one node or a list of nodes."""
     found = (values.get(key) or () for key in keys)

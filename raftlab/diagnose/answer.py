@@ -22,6 +22,7 @@ from raftlab.diagnose.advice import (
     nodes_with_data,
     place_of,
     raft_address,
+    with_v3_api,
 )
 from raftlab.diagnose.case import Case, is_handover
 from raftlab.diagnose.chains import find_cases
@@ -73,10 +74,8 @@ _TEST_REQUEST: Final = tr("For example, run `etcdctl endpoint health --cluster`.
 _NO_END: Final = tr("raftlab found no sign that this trouble has ended.")
 _END_UNKNOWN: Final = tr("raftlab can't tell whether that ended the trouble.")
 _WRITES_UNKNOWN: Final = tr("raftlab can't tell whether writes succeed.")
-WRITE_COMMAND: Final = "etcdctl lease grant 10 --endpoints=RUNNING_NODE"  # not for people
-_WRITE_TEST: Final = tr("For a harmless test, run `{command}` with the URL of a running node.").format(
-    command=WRITE_COMMAND
-)
+_WRITE_COMMAND: Final = "etcdctl lease grant 10 --endpoints=RUNNING_NODE"  # not for people
+_WRITE_TEST: Final = tr("For a harmless test, run `{command}` with the URL of a running node.")
 _WRITES_ALONE: Final = tr(
     "{leader} is the only voter in its cluster, and can accept writes that {gone} <gone:doesn't|don't> have."
 )
@@ -111,6 +110,8 @@ _ABOUT_NO_LEADER: Final = ("new-voter-missing", "no-majority")
 """The effect of these kinds says since when there is no leader."""
 _ALARMS: Final = ("no-space", "corrupt-alarm")
 _COMMAND_SIGNS: Final = ("voters", "removed", "address-updated")
+_OLD_RAFT_STAMP: Final = re.compile(r"\d{4}-\d\d-\d\d \d\d:\d\d:\d\d\.\d{6}")
+"""Since etcd 3.4, the lines of the Raft library have other time stamps."""
 _TIME_ZONE: Final = re.compile(r"[+-](?!00:?00)\d\d:?\d\d$")
 
 
@@ -134,6 +135,11 @@ class Diagnosis(Struct, frozen=True):
     """At the end, the cluster seems to lack its old data or its old majority, or there seem to be separate clusters."""
     write_test: str = ""
     """If `ending` can't tell whether writes succeed, this text names a command that tests it."""
+
+    @property
+    def write_command(self) -> str:
+        """Return the command in `write_test`, or ""."""
+        return self.write_test.partition("`")[2].partition("`")[0]
 
     @property
     def is_urgent(self) -> bool:
@@ -213,14 +219,21 @@ def diagnose(
         can_test = can_test and not writer.restored_alone()  # The test could write to the wrong cluster.
         ending = sentences(state, writer.new_id_notes(state), writer.other_trouble(findings))
         is_worst = writer.has_alarm() or writer.lacks_old_data()
+        command = _WRITE_COMMAND
+        if writer.is_before_3_4():
+            command, findings = with_v3_api(command), tuple(map(_for_old_etcd, findings))
         return Diagnosis(
             False, findings[0].headline, findings, sentences(*remarks, cut), writer.surely_missing(),
             ending=sentences(writes, ending) if is_worst else sentences(ending, writes),
             cannot_write=writer.ending["too_few"] or writer.has_alarm(), endangers_data=endangers_data,
-            write_test=_WRITE_TEST if can_test else "",
+            write_test=_WRITE_TEST.format(command=command) if can_test else "",
         )  # fmt: skip
     found = writer.without_findings()
     return replace(found, headline=sentences(found.headline, group))
+
+
+def _for_old_etcd(finding: Finding) -> Finding:
+    return replace(finding, do_first=tuple(replace(it, command=with_v3_api(it.command)) for it in finding.do_first))
 
 
 def _group_note(group: str, findings: Sequence[Finding]) -> str:
@@ -652,6 +665,15 @@ class _Writer:
         stamp = next((it.stamp for it in origins if it and it.stamp), "") if is_from_files else ""
         text = tr("The last log line that raftlab uses has the time `{stamp}`. raftlab can't tell what happened later.")
         return fill(text, {"stamp": stamp})
+
+    def is_before_3_4(self) -> bool:
+        """Return whether the files come from an etcd before 3.4. Without a logged version, the time stamps decide."""
+        history = self.history
+        if versions := [it.values["value"] for it in history.all("setting") if it.values["flag"] == "etcd-version"]:
+            return bool(re.match(r"3\.[0-3]\.", versions[-1]))
+        sign = history.last("follower") or history.last("election") or history.last("follows")
+        origin = self.timeline.origin(sign.position) if sign and history.is_etcd else None
+        return bool(origin and _OLD_RAFT_STAMP.fullmatch(origin.stamp))
 
     def has_alarm(self) -> bool:
         """Return whether an alarm of etcd stops all writes at the end of the files."""

@@ -57,23 +57,26 @@ class Case:
         """Return how many nodes a majority needs. If the voters are unknown, no number is enough."""
         return majority(len(self.voters)) if self.voters else inf
 
-    def mark_new_leader(self, old: str) -> None:
-        """If another node replaced the leader `old` during this case, add the events of this change to `marks`."""
-        history = self.history
-        leaders = history.all("new-leader", "", self.start_us - MOMENT, self.end_us + 3 * SECOND)
+    def mark_new_leader(self, old: str, early_us: int = 0) -> None:
+        """If another node replaced the leader `old` during this case, add the events of this change to `marks`.
+
+        The trouble began `early_us` before the start of the case.
+        """
+        history, start_us = self.history, self.start_us - early_us
+        leaders = history.all("new-leader", "", start_us - MOMENT, self.end_us + 3 * SECOND)
         new = next((it for it in leaders if it.peer == old and not is_handover(history, it)), None)
         # Slow writes can go on for hours. A slow write explains an election only if both happen at the same time.
         slow = [it for it in self.signs if "took" in it.values]
         near = [it for it in slow if new and it.start_us - SECOND <= new.at_us <= it.end_us + 3 * SECOND]
         if not new or (slow and not near):
             return
-        at_us = near[0].start_us if near else self.start_us
+        at_us = near[0].start_us if near else start_us
         # A node that ends must lead at that moment. In other trouble, it can also become the leader later.
         if self.first.name != "down" and (won := history.last("leads", old, at_us, new.at_us)):
             at_us = won.at_us + 1
         if new.node != old and not history.has_stepped_down(old, at_us):
             self.mark("new_leader", new)
-            self.mark("election", election_before(history, new, self.start_us))
+            self.mark("election", election_before(history, new, start_us))
             self.mark("step_down", history.first("higher-term", old, new.at_us - SECOND, self.end_us + 3 * SECOND))
 
     def warning(self) -> Sign | None:

@@ -368,7 +368,7 @@ def _explains(cause: Case, kind: Kind, node: str, sign: Sign) -> bool:
         return False
     if sign.name == "down" and cause.kind not in kind.unless and "stop" not in kinds()[cause.kind].steps:
         return False  # Some causes, such as a slow disk, can't end a process.
-    if sign is cause.marks.get("stop"):
+    if sign is cause.marks.get("stop") or (cause.kind == "unreachable" and sign is cause.marks.get("new_leader")):
         return True
     after_us = _AFTER_EFFECTS.get(sign.name, 3 * SECOND)
     # Trouble that began long before this cause must have another reason.

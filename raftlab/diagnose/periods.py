@@ -24,7 +24,7 @@ from raftlab.core.events import (
 )
 from raftlab.diagnose.changes import added_nodes
 from raftlab.diagnose.finding import UNSEEN_PAUSES, Finding, ProofStep
-from raftlab.diagnose.history import EVER, LOCK_WARNING, MOMENT, ClusterHistory
+from raftlab.diagnose.history import EVER, LOCK_WARNING, MOMENT, ClusterHistory, is_majority
 from raftlab.diagnose.signs import SECOND, Sign
 from raftlab.trace import Timeline
 
@@ -56,10 +56,13 @@ class Period(Struct):
 def periods(history: ClusterHistory, findings: Sequence[Finding], end_us: int) -> list[Period]:
     """Return all periods of a trace that ends at `end_us`."""
     leads = _leads(history, findings, end_us)
-    if leads:
-        leads[0].from_us = _followed_since(history, leads[0])
-    cuts = _cut_links(history) if history.simulated else _cut_off(history, findings)
     unsure, stops_us = [], []
+    if leads and (since_us := _followed_since(history, leads[0])) < leads[0].from_us:
+        leads[0].from_us = since_us
+        # The files don't show this win. A bar that begins after a step would look like a win.
+        if (step_us := min((step.at_us for it in findings for step in it.steps), default=since_us)) < since_us:
+            unsure.append(replace(leads[0], kind="unsure", from_us=step_us, to_us=since_us))
+    cuts = _cut_links(history) if history.simulated else _cut_off(history, findings)
     for lead in leads:
         if end := _end_of_support(history, lead):
             if end.name in _STOPS:
@@ -87,6 +90,10 @@ def periods(history: ClusterHistory, findings: Sequence[Finding], end_us: int) -
                 gaps.append(Period("gap", "", silence.from_us, to_us))
             if silence.to_us == lead.to_us:
                 lead.to_us = silence.from_us
+    for lead in leads:
+        if lead.to_us == end_us and _ends_alone(history, lead):
+            unsure.append(replace(lead, kind="unsure", from_us=history.last_us[lead.node]))
+            lead.to_us = history.last_us[lead.node]
     old = [it for it in _between(leads, history.end_us) if it.kind == "old"]
     # The "old" periods use the shortened "leads" periods. The gaps don't, because the node may still have led.
     between = sorted([*old, *gaps], key=lambda it: it.from_us)
@@ -174,6 +181,16 @@ def _silences(history: ClusterHistory, pauses: list[Period], lead: Period) -> It
         if (is_alone and line.at_us > search.end_us - SECOND) if line else not (back and back.peer == lead.node):
             to_us = min(lead.to_us, line.at_us if line else lead.to_us)
             yield Period("unsure", lead.node, search.at_us, to_us, lead.term), is_alone
+
+
+def _ends_alone(history: ClusterHistory, lead: Period) -> bool:
+    """Return whether a leader's log file ends, and then another node wins while too few voters are left for it."""
+    last_us = history.last_us.get(lead.node, EVER)
+    if history.simulated or last_us < lead.from_us or not (won := history.last("leads", start_us=last_us + 1)):
+        return False
+    voters = history.voters(lead.node)
+    rest = [it for it in voters if it != won.node and not history.period("down", it, history.end_us)]
+    return bool(voters) and not is_majority(rest, voters)
 
 
 def has_known_start(history: ClusterHistory, times: Sequence[Period], gap: Period) -> bool:

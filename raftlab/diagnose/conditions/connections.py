@@ -3,11 +3,15 @@
 from __future__ import annotations
 
 import re
+from typing import Final
 
 from raftlab.diagnose.case import Case
 from raftlab.diagnose.ending import state_at_the_end
 from raftlab.diagnose.history import EVER, MOMENT, OLD_NEWS
 from raftlab.diagnose.signs import SECOND, Sign
+
+_READ_TIMEOUT: Final = 5 * SECOND
+"""etcd logs a timeout after it has got no data for this time."""
 
 
 def should_answer(case: Case) -> bool:
@@ -50,6 +54,18 @@ def find_lost_connection(case: Case) -> bool:
         again = history.all("connected", first.node, sign.at_us, first.at_us)
         if sign.peer == case.node and "broke" not in case.marks and all(it.peer != case.node for it in again):
             case.marks["broke"], case.start_us = sign, sign.at_us
+    return True
+
+
+def since_the_error(case: Case) -> bool:
+    """Begin the case at the error that its step quotes.
+
+    If the node has no log file, also record a leader that replaced it while a read was waiting for its timeout.
+    """
+    if "broke" not in case.marks:
+        case.start_us = case.marks["first"].at_us
+        if case.values["was_open"] and "new_leader" not in case.marks and case.node not in case.history.files:
+            case.mark_new_leader(case.node, _READ_TIMEOUT)
     return True
 
 

@@ -377,7 +377,7 @@ trusts-nobody:
   when: [is_the_writer, since_the_restart]
   headline: "{node} refused the certificates of {others}."
   together: "{nodes} refused the certificates of other nodes: `{error}`."
-  effect: "The files show this at {time}. Perhaps the cause is {node}'s own CA file or its clock."
+  effect: "The files show this at {first.time}. Perhaps the cause is {node}'s own CA file or its clock."
   steps: *tls-steps
 tls-rejected:
   until: works-again
@@ -559,7 +559,14 @@ already-running:
     - "{?first.fatal}An attempt to start {node} failed: another process had locked a file that {node} needed."
     - "{node} waited for its database file. Perhaps another process had locked this file."
   together: "{nodes} could not start: another process was using {address}."
-  steps: {<<: *line-steps, last: *again, stop: *stops}
+  steps:
+    first:
+      - "{?stop.seen}{?attempt}{?!start}{?!retry}During this new start, {first} logs this message: `{text}`."
+      - "{?retry}{first} stops with this message: `{text}`."
+      - *logs
+    attempt: "{?stop.seen}{?!start}{node} tries to restart."
+    stop: *stops
+    last: *again
 version-skew:
   until: works-again
   when: [find_unused_id]
@@ -1213,7 +1220,7 @@ all-time-out:
 unreachable:
   symptom: true
   about: peer
-  when: [should_answer, find_lost_connection, find_other_id]
+  when: [should_answer, find_lost_connection, find_other_id, since_the_error]
   unless: [node]
   headline: ["{others} could not reach leader {node}, and {new_leader} replaced it.", "{others} could not reach {node}."]
   effect:
@@ -1239,7 +1246,7 @@ overloaded:
   when: [delay_matters]
   unless: [node, slow-disk]
   headline: "{node} sent heartbeats too late. Perhaps its CPU or its disk was overloaded."
-  effect: "The files show late heartbeats from {time} to {end}."  # etcd logs each delay once for each follower, so a count would mislead.
+  effect: "The files show late heartbeats from {first.time} to {end}."  # etcd logs each delay once for each follower, so a count would mislead.
   steps: &late-steps {worst: ["{node} sends a heartbeat with a delay of {took}.", *logs], first: "{node} sends the first late heartbeat.", new_leader: *leads}
 heartbeat-late:
   minor: true
