@@ -382,7 +382,7 @@ experiments:
     ending:
       after: 6
       sentence: Soon all nodes have `x=1`.
-      why: So n3 commits this entry. Now it must never get lost.
+      why: A majority is enough, so n3 commits this entry. Now it must never get lost.
     answer: Term 2 tells n1 that there was a newer election. n1 didn't win it, so n1 takes term 2 as a follower. If n1 took term 2 but kept its crown, this term would have two leaders.
     finds: lead-on-in-higher-term
     danger: These leaders can give the nodes different data.

@@ -77,13 +77,16 @@ def with_own_commits(act: Act, beat: Beat, timeline: Timeline) -> Act:
     """Fill only the entries that their own node counts as committed.
 
     Label each node that has a committed entry, but doesn't know of the commit.
+    If two leaders have committed different entries at one index, this label would be unclear, so no node gets it.
     """
 
     def own(picture: Picture) -> Picture:
         nodes, rows = timeline.state(picture.position).nodes, []
-        for row in picture.rows:
-            log = tuple(_as_known(it, nodes[row.name]) for it in row.log)
-            remark = tr("doesn't know of the commit") if any(it.state == "untold" for it in log) else ""
+        logs = [tuple(_as_known(it, nodes[row.name]) for it in row.log) for row in picture.rows]
+        committed = {(it.index, it.text) for log in logs for it in log if it.state == "committed"}
+        label = tr("doesn't know of the commit") if len(committed) == len(dict(committed)) else ""
+        for row, log in zip(picture.rows, logs, strict=True):
+            remark = label if any(it.state == "untold" for it in log) else ""
             rows.append(replace(row, log=log, remark=row.remark or remark))
         return replace(picture, rows=tuple(rows))
 

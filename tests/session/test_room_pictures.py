@@ -158,3 +158,14 @@ def test_the_wrong_vote_and_the_deleted_command_have_labels() -> None:
 
     remarks = [show.act(it).end.row("n2").remark for it in range(len(show.beats))]
     assert remarks.count("has deleted x=1") == 1
+
+
+def test_no_label_speaks_of_the_commit_when_one_index_has_two_commits() -> None:
+    room = after_experiment("vote-twice", "2")
+    press(room, "enter", str(suspects().index("vote-twice") + 1), "enter")
+    show = room.game.run.player.show
+
+    second = next(at for at, it in enumerate(show.beats) if it.sentence == "n1 commits `x=2`.")
+
+    assert show.act(second - 1).end.row("n2").remark == "doesn't know of the commit"
+    assert show.act(second).end.row("n2").remark == ""
