@@ -48,6 +48,7 @@ def test_the_story_follows_the_list_of_each_node(actions: str, expected: str) ->
         ("stories/joint-on-apply", "From now on, a commit needs", "must confirm it"),
         ("stories/crash-with-learners", "2 of 3 voters still run", "nodes still run"),
         ("stories/cut-with-learners", "1 of 3 voters on its side", "nodes on its side"),
+        ("stories/cut-with-old-leader", "n3, n4 and n5 has 3 of 5 nodes", "Leader n1 has 2 of 5"),
         ("stories/third-candidate-wins", "n2 becomes the leader of term 2", "nobody wins"),
         ("stories/snapshot-after-slow-answers", "n3 hasn't confirmed", "n3 needs entries"),
         ("stories/read-during-transfer", "during a leadership transfer", "can't prove"),

@@ -240,7 +240,7 @@ class Faults:
                 nodes=list_or_count(whole_side),
                 others=list_or_count(rest),
             )
-        leaders = [name for name in away if cluster.nodes[name].role is LEADER]
+        leaders = [it.name for it in cluster.leaders()[:1] if it.name in away]  # An old leader's side doesn't matter.
         if leaders:
             config, near = config_of(cluster, leaders[0]), reached(cluster, leaders[0])
             end = _is_enough(is_quorum(config, near))

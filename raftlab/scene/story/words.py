@@ -255,7 +255,7 @@ ABOUT: Final = {  # not for people
 WITHOUT_TERM: Final = {
     "elect.win": tr("{node} becomes the leader."),
     "elect.two": tr("Several nodes ask for votes."),
-    "down.term": tr("{node} hears of a new election. It no longer leads."),
+    "down.term": tr("{by} tells {node} about a new election, so {node} no longer leads."),
     "down.follow": tr("{node} now follows {leader}."),
 }
 """These sentences are for people who don't know terms yet."""
