@@ -155,6 +155,8 @@ class Adviser:
         if _TLS_FLAG.search(first.values.get("flag", "")):
             place = self._first_place_for_a_restart(finding)
             text = sentences(text, _how_to_undo(first.node, changes))
+        if finding.kind == "certificate-early":  # A wrong clock can make a good new certificate fail.
+            place = 1
         more = (tr("Also ask about this change: {change}", change=fill(it.text, it.values)) for it in rest)
         reason = sentences(*more, tr("The files don't prove that a change caused the trouble."))
         # Without a majority, nobody can undo a membership change. So the start of the missing nodes comes first.

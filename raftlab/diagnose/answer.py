@@ -52,7 +52,7 @@ from raftlab.diagnose.outcome import CaseOutcome, State, later_restore, later_st
 from raftlab.diagnose.periods import Period, has_known_start, periods
 from raftlab.diagnose.playbook import Action, System, kinds, system_of
 from raftlab.diagnose.signs import SECOND, Sign, read_signs
-from raftlab.language import sentences, tr, tr_count
+from raftlab.language import sentences, shown, tr, tr_count
 from raftlab.view.clock_words import clock_sentences, span
 
 if TYPE_CHECKING:
@@ -187,6 +187,33 @@ def diagnose(
 
         return diagnose_recording(timeline, name)
     history = history or history_of(timeline, broken)
+    found = _diagnosis(timeline, name, history, has_picture=has_picture)
+    return _with_picture_names(found, history.picture_names()) if has_picture else found
+
+
+def _with_picture_names(found: Diagnosis, names: dict[str, str]) -> Diagnosis:
+    """Write "unnamed-1" instead of "the node in a.log" in all sentences, so that they fit the picture."""
+
+    def renamed(text: str) -> str:
+        for node in sorted(names, key=len, reverse=True):  # One file name can be the start of another.
+            text = re.sub(f"(?i:{re.escape(shown(node)[0])}){re.escape(shown(node)[1:])}", names[node], text)
+        return re.sub(r"(unnamed-\d+)(?=[\u4e00-\u9fff])", r"\1 ", text)
+
+    def changed(it: Any, *fields: str) -> Any:
+        return replace(it, **{field: renamed(getattr(it, field)) for field in fields})
+
+    findings = tuple(
+        replace(
+            changed(it, "headline", "effect"),
+            steps=tuple(changed(step, "text") for step in it.steps),
+            do_first=tuple(changed(action, "text", "reason", "risk") for action in it.do_first),
+        )
+        for it in found.findings
+    )
+    return replace(changed(found, "headline", "remarks", "ending"), findings=findings) if names else found
+
+
+def _diagnosis(timeline: Timeline, name: str, history: ClusterHistory, *, has_picture: bool) -> Diagnosis:
     system = system_of("simulator" if history.simulated else timeline.header.source)
     outcomes = {case: outcome_of(case, system) for case in find_cases(history)}
     writer = _Writer(timeline, name, history, system, outcomes)
@@ -263,12 +290,12 @@ def _with_time_warning(findings: tuple[Finding, ...], writer: _Writer, *, has_pi
 def _with_name_notes(findings: tuple[Finding, ...], writer: _Writer, *, has_picture: bool) -> tuple[Finding, ...]:
     """Explain each name such as "n1+" or "unnamed-1" in the first finding that uses it, or whose picture uses it."""
     found = list(findings)
+    names = writer.history.picture_names()
     for node in writer.history.files:
-        line = writer.history.first("line", node) if node.startswith(UNNAMED) else None
-        if line and (name := writer.timeline.event(line.position).node):
+        if name := names.get(node):
             file = node.removeprefix(UNNAMED)
             word = file if has_picture else name
-            note = tr("{name} is raftlab's name for the node in {file}.", name=name, file=file)
+            note = tr("{name} is the node that wrote {file}.", name=name, file=file)
         elif node.endswith("+"):
             text = tr("raftlab writes {node} for another node that has the same name as {name}, but a different ID.")
             word, note = node, text.format(node=node, name=original_name(node))

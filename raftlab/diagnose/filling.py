@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from typing import TYPE_CHECKING, Any, Final
 
-from raftlab.diagnose.history import UNNAMED
+from raftlab.diagnose.history import UNNAMED, UUID
 from raftlab.language import listed, shown, tr, tr_as
 
 if TYPE_CHECKING:
@@ -70,7 +70,7 @@ def _tidy(text: str) -> str:
     for time in re.findall(r"\d\d:\d\d:\d\d", text):
         for period, moment in _NO_PERIODS.items():
             text = text.replace(period.format(time=time), moment.format(time=time))
-    return _SPACE_IN_CHINESE.sub("", re.sub(rf"(^|\. ){UNNAMED}", rf"\1{UNNAMED.capitalize()}", text))
+    return _SPACE_IN_CHINESE.sub("", re.sub(r"(^|\. )the(?= node (in|with ID) )", r"\1The", text))
 
 
 def _only_logged_words(text: str, renamed: Iterable[str]) -> str:
@@ -92,9 +92,17 @@ def _quoted(piece: str) -> str:
     return f"`{words}`{')' * (words != piece)}" if re.search(r"\w", words) else piece
 
 
+def node_words(name: str) -> str:
+    """Return what a sentence calls a node. Any other text stays as it is."""
+    if re.fullmatch(UUID, name):
+        return tr("the node with ID {id}", id=name[:8])
+    return shown(name) if name.startswith(UNNAMED) else name
+
+
 def _words(value: object) -> str:
     items = value if isinstance(value, list) else [str(value)]
-    text = listed(shown(it) if it.startswith(UNNAMED) else it for it in items)
+    # Before another name, "the node with ID" could seem to have two IDs.
+    text = listed(map(node_words, sorted(items, key=lambda it: bool(re.fullmatch(UUID, it)))))
     text = _without_extra_brackets(text)
     if len(text) <= _LONGEST_VALUE:
         return text

@@ -44,6 +44,11 @@ class Finding(Struct, frozen=True):
     named_times: tuple[str, ...] = ()
     """The effect names these times."""
 
+    def repeats_advice(self, main: Finding) -> bool:
+        """Return whether this is another finding with the same advice as the main finding."""
+        return self is not main and bool(self.do_first) and self.do_first == main.do_first
+
     def waits_for(self, main: Finding) -> bool:
         """Return whether the main finding's advice comes first. It doesn't if it sends the user to this finding."""
-        return self is not main and all(set(it.repair_first).isdisjoint(self.nodes) for it in main.do_first)
+        is_urgent = any(node in self.nodes for it in main.do_first for node in it.repair_first)
+        return self.do_first != main.do_first and not is_urgent

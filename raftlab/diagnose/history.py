@@ -30,6 +30,9 @@ if TYPE_CHECKING:
 
 UNNAMED: Final = stored("the node in {file}", file="")
 """A node without a name is called "the node in FILE". This prefix stays English until `shown` translates it."""
+UUID: Final = r"[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}"
+"""Consul, Nomad and Vault use node IDs of this form."""
+_ID_AND_ADDRESS: Final = re.compile(rf"({UUID}) (?:Address:)?([^\s}}]+)\}}")
 EVER: Final = 1 << 62
 MOMENT: Final = 300_000
 """Two threads or nodes can log the same incident up to this many microseconds apart."""
@@ -73,6 +76,7 @@ class ClusterHistory:
         # The effect of a command is the event right after it.
         self.commanded = {at + 1 for at in timeline.postings("CommandGiven")}
         self.is_etcd = "etcd" in timeline.header.source
+        self.listen_urls = timeline.header.listen_urls
         self._is_recording = timeline.header.source == OWN_RAFT
         self._lists: dict[tuple[str, str], list[Sign]] = defaultdict(list)
         wiped = _wiped(signs)
@@ -114,6 +118,11 @@ class ClusterHistory:
         signs = self._lists[name, node]
         place = bisect_right(signs, end_us, key=_TIME)
         return signs[place - 1] if place and signs[place - 1].at_us >= start_us else None
+
+    def picture_names(self) -> dict[str, str]:
+        """Return the name in the trace, such as "unnamed-1", for each node such as "the node in a.log"."""
+        lines = (self.first("line", it) for it in self.files if it.startswith(UNNAMED))
+        return {it.node: name for it in lines if it and (name := self._timeline.event(it.position).node)}
 
     def end_of_pause(self, pause: Sign) -> Sign | None:
         """Return the event in which a paused node continues or crashes, or None."""
@@ -456,6 +465,9 @@ def _renamed(timeline: Timeline, signs: list[Sign]) -> list[Sign]:
         node = timeline.state(sign.position).nodes.get(sign.node)
         if node and isinstance(node.id, str) and ":" in node.id:  # The lines of other nodes use this address.
             names.setdefault(node.id, name)
+    for sign in signs if "etcd" not in timeline.header.source else ():
+        for node_id, address in _ID_AND_ADDRESS.findall(sign.values.get("text", "")):
+            names.setdefault(node_id, names.get(address, address))
     for sign in signs:
         sign.node = names.get(sign.node, sign.node)
         if sign.peer:

@@ -19,8 +19,9 @@ if TYPE_CHECKING:
     from raftlab.diagnose.finding import Finding
     from raftlab.diagnose.playbook import Action
 
-AFTER_MAIN: Final = tr("Begin with the advice for the main finding.")
+AFTER_MAIN: Final = tr("First follow the advice for the main finding.")
 """The advice for another finding begins with these words, because it can do harm while the main trouble goes on."""
+THEN: Final = tr("Then do this:")
 _IN_FULL: Final = 3
 """The terminal shows the steps and the advice for at most this many findings."""
 
@@ -49,8 +50,9 @@ def as_text(diagnosis: Diagnosis, width: int = 100) -> str:
         for count, (step, place) in enumerate(zip(finding.steps, _places(finding), strict=True), 1):
             add(f"{step.text}  ({place})", f"  {count}  {step.when}".rstrip() + "  ")
         lines.append("")
-        add(AFTER_MAIN if finding.do_first and finding.waits_for(diagnosis.findings[0]) else "", "  ")
-        for count, (action, mark) in enumerate(numbered(finding.do_first)):
+        order, actions = _advice(finding, diagnosis.findings[0])
+        add(order, "  ")
+        for count, (action, mark) in enumerate(numbered(actions)):
             head = f"  {mark}"
             below = " " * max(4, len(head))
             add(labelled(action, count, is_main=not number), head)
@@ -72,13 +74,21 @@ def as_markdown(diagnosis: Diagnosis) -> str:
         places = [it.replace("`", "'") for it in _places(finding)]
         steps = enumerate(zip(finding.steps, places, strict=True), 1)
         parts.append("\n".join(f"{count}. {it.when} {_escaped(it.text)} (`{place}`)" for count, (it, place) in steps))
-        parts.append(AFTER_MAIN if finding.do_first and finding.waits_for(diagnosis.findings[0]) else "")
-        for count, (action, head) in enumerate(numbered(finding.do_first)):
+        order, actions = _advice(finding, diagnosis.findings[0])
+        parts.append(order)
+        for count, (action, head) in enumerate(numbered(actions)):
             words = (head + _label(count, is_main=not number)).rstrip()
             parts.append((f"**{words}** " if words else "") + _escaped(action.text))
             risk, reason = _escaped(action.risk), _escaped(action.reason)
             parts += [_once(action.note, noted), risk, indent(action.command, " " * 4), reason]
     return "\n\n".join(filter(None, parts)) or _escaped(diagnosis.headline)
+
+
+def _advice(finding: Finding, main: Finding) -> tuple[str, Sequence[Action]]:
+    """Return the words that say which advice comes first, and the actions to show below these words."""
+    if finding.repeats_advice(main):
+        return tr("Follow the advice for the main finding."), ()
+    return sentences(AFTER_MAIN, THEN) if finding.do_first and finding.waits_for(main) else "", finding.do_first
 
 
 def numbered(actions: Sequence[Action]) -> list[tuple[Action, str]]:

@@ -96,6 +96,7 @@ class Imported(Struct):
     unclear_gaps: dict[str, int] = {}
     peer_urls: dict[str, str] = {}
     plain_clients: bool = False
+    listen_urls: dict[str, str] = {}
 
 
 UNSEEN_AFTER_US: Final = 1_000_000

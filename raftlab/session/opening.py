@@ -183,6 +183,7 @@ def _open(
         clock_jumps=imported.clock_jumps,
         unclear_gaps=imported.unclear_gaps,
         peer_urls=imported.peer_urls,
+        listen_urls=imported.listen_urls,
         plain_clients=imported.plain_clients,
         times_contradict=imported.times_contradict,
         group=imported.group,

@@ -75,6 +75,8 @@ class TraceHeader(Struct, frozen=True, omit_defaults=True):
     """This field has the first known peer URLs of each node of etcd, with commas between them."""
     plain_clients: bool = False
     """This is True if the log files show client URLs of etcd, and none of these URLs uses TLS."""
+    listen_urls: dict[str, str] = {}
+    """This field has a node's `--listen-peer-urls`, if they never change in the files and are not its peer URLs."""
 
     @property
     def is_simulation(self) -> bool:

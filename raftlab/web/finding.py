@@ -11,7 +11,7 @@ from raftlab.core.screen_text import screen_text
 from raftlab.diagnose.answer import Diagnosis
 from raftlab.diagnose.finding import Finding, ProofStep
 from raftlab.diagnose.playbook import Action
-from raftlab.diagnose.rendering import AFTER_MAIN, numbered
+from raftlab.diagnose.rendering import AFTER_MAIN, THEN, numbered
 from raftlab.language import tr
 from raftlab.web.elements import Child, Element, marked, tag
 
@@ -59,7 +59,8 @@ class Findings:
             finding is not main and tag("div.also", tag("b", tr("Main finding")), tag("ul", self._link(main))),
             bool(others) and tag("div.also", tag("b", tr("Also found")), tag("ul", others)),
         )
-        to_main = finding.waits_for(main) and tag("p", tag("button", AFTER_MAIN, on_click=partial(self._choose, main)))
+        link = tag("button", AFTER_MAIN, on_click=partial(self._choose, main))
+        to_main = finding.waits_for(main) and tag("p", link, " ", THEN)
         advice = bool(finding.do_first) and _advice(*finding.do_first, to_main=to_main)
         return tag("section.finding", tag("div", story), advice)
 

@@ -329,7 +329,7 @@ def test_a_repair_that_must_come_first_does_not_point_back_to_the_main_finding()
 
     for text in as_text(diagnosis, 500), as_markdown(diagnosis):
         assert "So repair n3 first" in text
-        assert "Begin with the advice for the main finding" not in text
+        assert "the advice for the main finding" not in text
 
 
 @pytest.mark.parametrize("term", [3, 4])

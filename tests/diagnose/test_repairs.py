@@ -74,7 +74,7 @@ def test_each_action_that_can_destroy_data_depends_on_the_end_of_the_files() -> 
         ("wipe-34", "RUNNING_NODE is the client URL", "ONE_NODE"),
         (
             "copyvote-34",
-            "main finding.\n  (1. )?Turn on PreVote.*\n.*all nodes are running",
+            "main finding. Then do this:\n  (1. )?Turn on PreVote.*\n.*all nodes are running",
             "(?s)Also found.*this first",
         ),
         ("copyvote-34", "If n2 answers with n3's ID, it has n3's data or a copy", "Find out why n3 started elections"),

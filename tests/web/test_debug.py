@@ -885,7 +885,7 @@ def test_the_legend_explains_white_circles_beside_coloured_ones():
 def test_a_step_that_explains_a_warning_is_the_title_of_the_picture():
     reader = dropped(*sorted((OUTAGES / "exp-35").iterdir()))
 
-    assert texts(reader, "sentence")[0].startswith("n1 refuses n3's certificate")
+    assert texts(reader, "sentence")[0].startswith("n2 refuses n3's certificate")
 
 
 def test_the_line_of_a_node_with_a_new_id_begins_when_it_is_added():
@@ -930,7 +930,9 @@ def test_a_node_without_a_name_has_one_name_in_both_pictures(tmp_path):
 
     assert "unnamed-1" in texts(reader, "time-scale")[0]
     assert "unnamed-1 is the node that wrote a.log." in texts(reader, "stepper")[0]
-    assert "unnamed-1 is raftlab's name for the node in a.log." in reader.view.text
+    assert "unnamed-1 is the node that wrote a.log." in texts(reader, "effect")[0]
+    assert "unnamed-1 steps down" in texts(reader, "finding")[0]
+    assert "node in a.log" not in reader.view.text
 
 
 def test_the_caption_says_why_the_picture_does_not_show_a_leader_without_a_log_file(tmp_path):
@@ -1245,7 +1247,7 @@ def test_the_advice_for_another_finding_points_to_the_main_finding():
 
     assert "Do this first" not in reader.view.text
     assert texts(reader, "also")[0].startswith("Main finding")
-    reader.use("Begin with the advice for the main finding.")
+    reader.use("First follow the advice for the main finding.")
     assert "Do this first" in reader.view.text
 
 
@@ -1254,7 +1256,7 @@ def test_a_repair_that_must_come_first_does_not_point_back_to_the_main_finding()
 
     reader.use("An attempt to start n3 failed: another process was using 127.0.0.1:27343.")
 
-    assert "Begin with the advice" not in reader.view.text
+    assert "First follow the advice" not in reader.view.text
 
 
 def test_another_finding_has_no_number_without_its_text():

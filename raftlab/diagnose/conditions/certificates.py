@@ -2,14 +2,45 @@
 
 from __future__ import annotations
 
+from msgspec.structs import replace
+
 from raftlab.diagnose.case import Case
-from raftlab.diagnose.history import OLD_NEWS
+from raftlab.diagnose.history import EVER, OLD_NEWS
 from raftlab.diagnose.signs import SECOND
 
 
 def find_jwt_error(case: Case) -> bool:
     """Add to the case the line that says what is wrong with `--auth-token`. The fatal error gives no reason."""
     case.mark("jwt", case.history.first("jwt-options", case.node, case.first.at_us - SECOND, case.first.at_us))
+    return True
+
+
+def add_rejected_connections(case: Case) -> bool:
+    """Add the log lines with the same certificate error that name only the node's host, and not the node."""
+    history, first = case.history, case.first
+    flags = history.last("flags", case.node, end_us=first.at_us)
+    url = flags.values["url"] if flags else ""
+    other_urls = [it.values["url"] for it in history.all("flags") if it.node != case.node]
+
+    def is_from_the_node(address: str) -> bool:
+        host = f"//{address}:"
+        return host in url and not address.startswith("127.") and not any(host in it for it in other_urls)
+
+    name, word = (
+        ("client-expired", "after") if case.kind == "certificate-expired" else ("connection-rejected", "before")
+    )
+    date = f"is {word} {first.values['date']}"  # not for people
+    start_us = max(case.start_us - OLD_NEWS, case.marks["start"].at_us if "start" in case.marks else -EVER)
+    rejected = [
+        replace(it, name=first.name, values=first.values | {"text": it.values["text"]})
+        for it in history.all(name, "", start_us, case.end_us)
+        if it.node != case.node and date in it.values["text"] and is_from_the_node(it.values["address"])
+    ]
+    if rejected:
+        case.signs = sorted(case.signs + rejected, key=lambda it: it.position)
+        case.first = case.marks["first"] = case.marks["worst"] = case.signs[0]
+        case.last = case.marks["last"] = case.signs[-1]
+        case.start_us = min(case.start_us, case.first.at_us)
     return True
 
 

@@ -190,13 +190,17 @@ def peer_runs(case: Case) -> bool:
 
 
 def find_new_listen_address(case: Case) -> bool:
-    """Add the node's new listen address to the case, if other nodes still try its old address."""
+    """Add the node's listen address to the case, if other nodes try its old address or another port of this host."""
     settings = case.history.all("setting", case.node, end_us=case.marks["first"].at_us)
     addresses = [it.values["value"] for it in settings if it.values["flag"] == "listen-peer-urls"]
-    tried = re.search(r"dial tcp ([\d.]+:\d+)", case.values["error"])
-    if tried and addresses and not re.search(rf"0\.0\.0\.0|::|{re.escape(tried[1])}", addresses[-1]):
-        case.values["new_address"] = addresses[-1] if any(tried[1] in it for it in addresses) else ""
-        case.values["old_address"] = tried[1]
+    addresses = addresses or [case.history.listen_urls.get(case.node, "")]
+    tried = re.search(r"dial tcp (([\d.]+):\d+)", case.values["error"])
+    if tried and not re.search(rf"0\.0\.0\.0|::|{re.escape(tried[1])}", addresses[-1]):
+        has_moved = any(tried[1] in it for it in addresses)
+        case.values["other_port"] = not has_moved and f"{tried[2]}:" in re.findall(r"[\d.]+:", addresses[-1])
+        case.values["new_address"] = addresses[-1] if has_moved or case.values["other_port"] else ""
+        scheme = re.match(r"https?://", addresses[-1]) if case.values["other_port"] else None
+        case.values["old_address"] = (scheme[0] if scheme else "") + tried[1]
     return True
 
 

@@ -537,7 +537,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: If a certificate is wrong or has expired, replace it and restart its node.
       reason: If you use kubeadm, run `kubeadm certs renew all`.
   certificate-early:
-    - text: "Check the clock of {first}. If this clock is right, give {node} a certificate that is valid now."
+    - text: "Check the dates of {node}'s certificate, and the clock of {first}. If this clock is right, give {node} a certificate that is valid now."
       command: date -u; openssl x509 -noout -dates -in PEER.crt
       reason: Also check the dates in the CA file. Then check the clock of the machine that made the certificate.
   certificate-reload: &key-pair
@@ -765,7 +765,8 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: Check whether your team planned these restarts. Planned restarts need no repair.
       reason: "If nobody planned them, find out who sent the signals: a person, an automatic update, or a liveness probe."
   not-listening:
-    - text: "{?new_address}If you didn't want to change {node}'s address, put {old_address} back into its `--listen-peer-urls`. Then restart {node}."
+    - text: "{?other_port}Put {old_address} into {node}'s `--listen-peer-urls`. Then restart {node}."
+    - text: "{?new_address}{?!other_port}If you didn't want to change {node}'s address, put {old_address} back into its `--listen-peer-urls`. Then restart {node}."
     - text: "{?too_few}{?new_address}The cluster needs a leader. Start the nodes that are down. Each node must listen at the peer URL that the cluster has stored for it."
       starts: [voters]
     - text: "{?new_address}If {node} must keep listening at {new_address}, give the cluster {node}'s new peer URL."

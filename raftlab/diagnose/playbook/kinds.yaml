@@ -333,6 +333,7 @@ forced-new-cluster:
 certificate-expired:
   until: works-again
   about: peer
+  when: [add_rejected_connections]
   headline: ["{node}'s certificate expired on {date} at {expiry} UTC.", "{node}'s certificate expired on {date}."]
   together: "{nodes} had certificates that expired on {date}."
   effect: &refuse
@@ -347,6 +348,7 @@ certificate-expired:
 certificate-early:
   until: works-again
   about: peer
+  when: [add_rejected_connections]
   headline: "{node}'s certificate was not yet valid (start date: {date})."
   together: "{nodes} had certificates that were not yet valid (start date: {date})."
   effect: *refuse
@@ -842,7 +844,7 @@ not-listening:
   when: [should_answer, peer_runs, find_new_listen_address]
   unless: [node]
   headline: ["{node} listened at {new_address}, but other nodes looked for it at {old_address}.", "{node} was running, but its address refused connections."]
-  together: ["{?new_address}{nodes} changed their `--listen-peer-urls`, but other nodes looked for them at the earlier addresses.", "{nodes} were running, but their addresses refused connections."]
+  together: ["{?new_address}{?!other_port}{nodes} changed their `--listen-peer-urls`, but other nodes looked for them at the earlier addresses.", "{nodes} were running, but their addresses refused connections."]
   effect:
     - "{?connected}{others} could not open a connection to {node}. But {node} opened a connection itself, so some messages could still pass."
     - "{others} could not connect to {node}."

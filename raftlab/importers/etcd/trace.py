@@ -112,6 +112,9 @@ def build_trace(streams: Sequence[Stream], names: Names, reports: list[FileRepor
     imported.clock_jumps = {names.key(clock): jump_us for clock, jump_us in corrections.jumps.items()}
     imported.unclear_gaps = {names.key(clock): gap_us for clock, gap_us in corrections.unclear_gaps.items()}
     imported.peer_urls = {names.key(it): urls for it in names.identifiers() if (urls := names.urls(it))}
+    for (flag, node), values in names.settings.items():
+        if flag == "listen-peer-urls" and node and len(values) == 1 and names.urls(node) not in values:
+            imported.listen_urls[names.key(node)] = min(values)
     clients = [it for (flag, _), values in names.settings.items() if flag.endswith("-client-urls") for it in values]
     imported.plain_clients = any("http://" in it for it in clients) and not any("s://" in it for it in clients)
     imported.times_contradict = corrections.times_contradict

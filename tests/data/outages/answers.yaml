@@ -95,7 +95,7 @@ newips-35:
 - n1, n2 and n3 started with addresses that the cluster didn't know.
 - All 3 nodes ended suddenly. raftlab can't tell why.
 nodial-35:
-- n3 was running, but its address refused connections.
+- n3 listened at http://10.99.0.3:2390, but other nodes looked for it at http://10.99.0.3:2380.
 - n1 ended suddenly. raftlab can't tell why.
 nofile-34:
 - Leader n1 ran out of open files, and n3 replaced it.

@@ -15,6 +15,7 @@ from raftlab.core.commands import AnyCommand
 from raftlab.core.model import is_etcd_id, original_name
 from raftlab.diagnose.answer import Diagnosis, diagnose, history_of
 from raftlab.diagnose.ending import state_at_the_end
+from raftlab.diagnose.filling import node_words
 from raftlab.diagnose.finding import Finding, ProofStep
 from raftlab.diagnose.history import UNNAMED, ClusterHistory
 from raftlab.diagnose.periods import Period, down_ranges, hidden_losses, lifetimes, periods, shown_at
@@ -89,7 +90,7 @@ class RunView:
             found = replace(found, findings=tuple(map(_simulated, found.findings)))
         self.stepper.proofs, self.stepper.missing = {}, missing
         peers = {it.peer for it in history.signs if it.peer} if has_names else set()
-        in_headline = {it for it in peers if it in found.headline} - set(history.files)
+        in_headline = {it for it in peers if node_words(it) in found.headline} - set(history.files)
         self.stepper.without_lines = sorted(in_headline.union(it for it, has_lines in lanes.items() if not has_lines))
         found = replace(found, findings=tuple(self._as_shown(it, history) for it in found.findings))
         ending = state_at_the_end(history)
@@ -107,8 +108,7 @@ class RunView:
         if not history.simulated:
             self.stepper.ends = [it for it in times if it.kind in ("stopped", "down", "crashed")]
             self.stepper.breakpoints.set_losses(hidden_losses(times, timeline))
-        lines = (history.first("line", it) for it in history.files if it.startswith(UNNAMED))
-        labels = {it.node: name for it in lines if it and (name := timeline.event(it.position).node)}
+        labels = history.picture_names()
         self.stepper.unnamed = {name: node.removeprefix(UNNAMED) for node, name in labels.items()}
         steps = [step for it in found.findings for step in it.steps]
         begins_us, unknown = lifetimes(history, timeline)
