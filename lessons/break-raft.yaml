@@ -356,7 +356,7 @@ experiments:
     surprises:
       8: "**This answer breaks a rule.** n1 hasn't asked the other nodes."
     predict: "n2 has told a client that `x=2` is done. But n1 still has `x=1`. A client must never get an old value. Now a client will ask n1 for `x`. With all rules on, does n1 answer?"
-    answer: n1 can't know whether a newer leader exists, because no node replies. So the client gets no answer. That is better than an old value.
+    answer: n1 can't know whether a newer leader exists, because no node replies. So n1 doesn't answer. That is better than an old value. The client can give up, and ask n2 instead.
     finds: read-at-once
     danger: Without the rule, a client can get an old value.
     hint: n1 reaches no other node. Should n1 answer the client?
@@ -410,17 +410,17 @@ experiments:
         why: Then n3 crashed. No other node got this entry.
       - moves: [restart n3, elect n2]
         sentence: n3 restarts, and n2 becomes the leader of term 2.
-        why: "n2 doesn't need n3's vote: 2 of 3 votes are enough. Only n3 has `x=1`."
+        why: n1's vote is enough for n2. Only n3 has `x=1`, so this entry isn't committed, and a leader may lack it.
     moves: [cut n3, write n2, heal all, write n2 y=3]
     purposes:
-      cut n3: "{crown} The next step cuts off n3, so that n3 misses the next command."
+      cut n3: "{crown} {majority} {commit} The next step cuts off n3, so that n3 misses the next command."
       write n2: "{client} A client will now send `x=2`. This command will be n2's entry 1."
       heal all: The next step lets n2 reach n3.
       write n2 y=3: "Compare entry 1: n2 has `x=2`, but n3 still has `x=1`. No node has noticed this difference yet."
     asides:
       0: "{term} {entry}"
       3: "{follower} Each entry keeps the term in which a leader created it."
-      4: "{majority} {commit} {dashed}"
+      4: "{commit} {dashed}"
       8: n2 doesn't know that n3 has missed `x=2`. So n2 sends only `y=3`.
     surprises:
       10: "The message also says: “Entry 1 is committed”. n2 means its `x=2`. But n3 wrongly marks its own `x=1` as committed."
