@@ -421,7 +421,7 @@ experiments:
       0: "{term} {entry}"
       3: "{follower} Each entry keeps the term in which a leader created it."
       4: "{commit} {dashed}"
-      8: n2 doesn't know that n3 has missed `x=2`. So n2 sends only `y=3`.
+      8: n3 hasn't confirmed `x=2`. But to save time, n2 assumes that this entry has arrived. So n2 sends only `y=3`.
     surprises:
       10: "The message also says: “Entry 1 is committed”. n2 means its `x=2`. But n3 wrongly marks its own `x=1` as committed."
     predict: n3's entry 1 is from term 1. With all rules on, does n3 notice the difference now?

@@ -59,7 +59,7 @@ _TIMERS: Final = Parameters(
 )
 _PIPELINING: Final = replace(_TIMERS, max_inflight=MOST_COMMANDS)
 _CLUSTER: Final = Scenario("game", nodes=NODES, link=LinkModel(10_000, 0))
-_LOGS_MUST_MATCH: Final = tr("In a correct Raft, logs that share an entry also share all earlier entries.")
+_LOGS_MUST_MATCH: Final = tr("With all rules on, this never happens.")
 _CONFIRMS: Final = tr_as("flight", "I have it")
 _NEEDS: Final = tr("needs 2")
 _NO_PREPARATION: Final = Stage(tr("No node is the leader yet."), tr("All nodes start in term 0."))
