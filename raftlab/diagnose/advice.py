@@ -39,6 +39,16 @@ _NEW_CLUSTER: Final = re.compile("--force-new-cluster|snapshot restore")
 _RIGHT_AFTER: Final = 60 * SECOND
 _NO_ENDPOINTS: Final = re.compile(r"\betcdctl(?: (?!--endpoints)[^\s;&|>]+)+(?= [&|>]|;|$)", re.MULTILINE)
 """Matches a whole `etcdctl` command without `--endpoints`."""
+_START: Final = tr(
+    "If {also_down} <also_down:is|are> still down, start <also_down:it|them> with <also_down:its|their> old data."
+)
+_STOPS_WRITES: Final = (
+    tr(
+        "Risk: until {away} <away:works|work> again, the majority needs {working}. "
+        "While one of these nodes is down, nobody can write."
+    ),
+    tr("Risk: the majority needs every voter. While a voter is down, nobody can write."),
+)
 _PLACEHOLDERS: Final = {
     "ALL": tr("ALL lists the name and peer URL of each node, as in `n1=http://10.0.0.1:2380,n2=…`."),
     "BACKUP_DIR": tr("BACKUP_DIR is a new directory for the copy."),
@@ -97,7 +107,10 @@ class Adviser:
         values = values | self._other_repairs(values["to_start"]) | self._other_faults(case)
         advice = _advice_for(case, self.outcomes[case], self.system, lambda it: fill(it.text, values))
         values["voters"] = sorted(self.voters)
-        actions = [replace(filled(it, values), starts=_nodes_in(values, it.starts)) for it in advice]
+        actions = [
+            replace(filled(it, values), starts=_nodes_in(values, it.starts), stops=_nodes_in(values, it.stops))
+            for it in advice
+        ]
         return self._with_endpoints_note(actions)
 
     def _with_endpoints_note(self, actions: list[Action]) -> tuple[Action, ...]:
@@ -152,7 +165,8 @@ class Adviser:
             change=fill(first.text, first.values),
         )
         place = 0
-        if _TLS_FLAG.search(first.values.get("flag", "")):
+        stops = (first.node,) if _TLS_FLAG.search(first.values.get("flag", "")) else ()
+        if stops:
             place = self._first_place_for_a_restart(finding)
             text = sentences(text, _how_to_undo(first.node, changes))
         if finding.kind == "certificate-early":  # A wrong clock can make a good new certificate fail.
@@ -162,7 +176,7 @@ class Adviser:
         # Without a majority, nobody can undo a membership change. So the start of the missing nodes comes first.
         if finding.kind == "no-majority" and first.sign.name == "voters":
             place = len(finding.do_first)
-        return _with_action(finding, place, Action(text, "", reason))
+        return _with_action(finding, place, Action(text, "", reason, stops=stops))
 
     def _suspects(self, finding: Finding, changes: list[Change], main_us: int) -> list[Change]:
         """Return the changes that could have caused the trouble, usually flags that a node got just before.
@@ -198,17 +212,36 @@ class Adviser:
         return max((count for count, it in enumerate(finding.do_first, 1) if it.text in warnings), default=0)
 
     def completed(
-        self, findings: tuple[Finding, ...], missing: list[str], unused: dict[str, str]
+        self, findings: tuple[Finding, ...], missing: list[str], unused: dict[str, str], unreached: list[str]
     ) -> tuple[Finding, ...]:
         """Add the advice that depends on the whole cluster at the end.
 
         `missing` has the voters without log lines. `unused` has each added voter that has never answered, with its URL.
+        `unreached` has the other voters without log lines to which connections fail.
         """
         if self.ending["too_few"] and not self.history.shutdown:
             findings = self._with_starts(findings, missing)
         main = self._with_removals(findings[0], unused)
         findings = (self._with_leader_check(main), *findings[1:])
-        return tuple(self._with_order(it, findings) for it in findings)
+        return tuple(self._with_safe_stops(self._with_order(it, findings, unreached), findings) for it in findings)
+
+    def _with_safe_stops(self, finding: Finding, findings: tuple[Finding, ...]) -> Finding:
+        """If an action stops a node that the majority needs, name this risk. First start the nodes that are down."""
+        working = self.voters.difference(*(self.ending[it] for it in ("down", "searching", "unreached")))
+        has_reserve = is_majority(sorted(working)[1:], self.voters)
+        risky = [it for it in finding.do_first if working.intersection(it.stops)]
+        if not risky or has_reserve or not is_majority(working, self.voters):
+            return finding
+        risk = fill(_STOPS_WRITES, {"away": sorted(self.voters - working), "working": sorted(working)})
+        actions = [replace(it, risk=it.risk or risk) if it in risky else it for it in finding.do_first]
+        place = finding.do_first.index(risky[0])
+        while place and actions[place].is_fallback:
+            place -= 1
+        down = set(self._down_without_trouble(findings)).intersection(self.ending["down"])
+        if nodes := sorted(down.difference(*(it.starts for it in actions[:place]))):
+            start = Action(fill(_START, {"also_down": nodes}), starts=tuple(nodes))
+            actions[place:] = start, *(it for it in actions[place:] if it.text != start.text)
+        return replace(finding, do_first=tuple(actions))
 
     def still_troubled(self, finding: Finding) -> set[str]:
         """Return the voters of a finding whose trouble needs a repair, if the files show no such repair."""
@@ -220,7 +253,7 @@ class Adviser:
                 nodes.update([case.node] if case.node else case.nodes)
         return nodes.intersection(finding.nodes, self.voters)
 
-    def _with_order(self, finding: Finding, findings: tuple[Finding, ...]) -> Finding:
+    def _with_order(self, finding: Finding, findings: tuple[Finding, ...], unreached: list[str]) -> Finding:
         """If the advice adds a node while other voters still have trouble, say what must happen to them first.
 
         A repair that adds no node comes first. So two findings never send the user to each other.
@@ -236,6 +269,10 @@ class Adviser:
         working = self.voters.difference(remove, finding.nodes, self.ending["down"])
         remove = remove.intersection(self.ending["down"]) if is_majority(working, self.voters) else set()
         why = tr("By default, etcd refuses to add a voter while it can't reach another voter.")
+        unseen = sorted(set(unreached).difference(finding.nodes, repair, remove))
+        if unseen and self.ending["has_majority"]:
+            text = tr("Check that {nodes} <nodes:is|are> running, and that the other nodes can reach <nodes:it|them>.")
+            finding = _with_action(finding, place, Action(fill(text, {"nodes": unseen}), "", why))
         if remove:
             text = tr(
                 "If you must replace {nodes}, too, remove {nodes} before you add any node. "
@@ -288,12 +325,8 @@ class Adviser:
 
     def _with_early_start(self, main: Finding, nodes: list[str]) -> Finding:
         """Advise to start `nodes` first, unless one of the first two actions already starts them."""
-        text = tr(
-            "If {also_down} <also_down:is|are> still down, "
-            "start <also_down:it|them> with <also_down:its|their> old data."
-        )
         reason = tr("With {nodes}, a majority is running again.")
-        start = replace(filled(Action(text, "", reason), {"also_down": nodes, "nodes": nodes}), starts=tuple(nodes))
+        start = replace(filled(Action(_START, "", reason), {"also_down": nodes, "nodes": nodes}), starts=tuple(nodes))
         own = main.nodes if main.kind in ("majority-lost", "stopped", "killed") else ()
         if not set(nodes).difference(own, *(it.starts for it in main.do_first[:2])):
             return main

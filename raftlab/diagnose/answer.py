@@ -38,6 +38,7 @@ from raftlab.diagnose.ending import (
     SAME_TERM,
     SENTENCES,
     SPLIT,
+    UNREACHED,
     down_when_forced_out,
     has_left,
     leader_changes_in_shutdown,
@@ -234,7 +235,7 @@ def _diagnosis(timeline: Timeline, name: str, history: ClusterHistory, *, has_pi
     findings = _with_name_notes(findings, writer, has_picture=has_picture)
     group = _group_note(timeline.header.group, findings)
     if findings:
-        findings = writer.adviser.completed(findings, writer.missing, writer.unused_voters())
+        findings = writer.adviser.completed(findings, writer.missing, writer.unused_voters(), writer.unreached())
         findings = writer.with_other_stop(findings[0]), *findings[1:]
         facts = writer.unused_voter_warning(), writer.time_without_leader(findings), writer.side_facts(findings)
         remarks = group, *facts, writer.remarks(), writer.owners(), writer.zone(findings)
@@ -628,6 +629,11 @@ class _Writer:
         missing = (it for it in self.surely_missing() if it in self.ending["unreached"] and is_etcd_id(it))
         return {it: self.timeline.header.peer_urls.get(it, "") for it in missing if never_answered(self.history, it)}
 
+    def unreached(self) -> list[str]:
+        """Return the voters without log lines to which connections fail. Leave out those of `unused_voters`."""
+        unused = self.unused_voters()
+        return [it for it in self.surely_missing() if it in self.ending["unreached"] and it not in unused]
+
     def unused_voter_warning(self) -> str:
         """Return a warning if an added voter has never answered, and so the cluster needs every other node."""
         ending, unused = self.ending, list(self.unused_voters())
@@ -763,7 +769,7 @@ class _Writer:
             writes = _WRITES_UNKNOWN
         if (ending["has_majority"] or ending["just_cut"]) and not ending["replaced"]:
             leads, *rest = (fill(it, ending) for it in (LEADS, *OUTSIDE, COPY_COUNTS, ALL_RESTORED))
-            rest.append(self._reserve_warning())
+            rest += fill(UNREACHED, {"unreached": self.unreached()}), self._reserve_warning()
             return sentences(leads, self._later_win(findings[0]), *rest), writes
         # Always mention separate clusters, even if the first sentence is about something else.
         state = sentences(*dict.fromkeys((fill(SENTENCES, ending), fill(SPLIT, ending))))

@@ -63,6 +63,7 @@ NO_PROOF: Final = tr("raftlab found no proof that a majority still follows {lead
 ENDS_EARLY: Final = tr("The log files of {early} have no important line after {time}.")
 OUTSIDE: Final = tr("{down} <down:is|are> down."), tr("{searching} <searching:knows|know> no leader.")
 """These sentences follow `LEADS`. They name the nodes that don't belong to the majority."""
+UNREACHED: Final = tr("Connections to <unreached:voter|voters> {unreached} fail.")
 COPY_COUNTS: Final = tr(
     "The majority includes {copy}. {copy} answers with {owner}'s ID, so {leader} counts it as {owner}."
 )

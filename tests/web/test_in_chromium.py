@@ -353,6 +353,9 @@ def test_the_debug_page_has_room_for_events_and_their_log_line_and_shows_code_in
     assert page.locator(".stepper .picture").bounding_box()["y"] >= 0
     assert page.locator("#panel-events .scrolls").bounding_box()["height"] > 280
 
+    page.click(".panel-names >> text=Nodes")
+    assert "The table shows this moment: " in page.inner_text("#panel-nodes")
+
     page.click(".panel-names >> text=Breakpoints")
     page.fill("#panel-breaks input", "new leader")
     page.keyboard.press("Enter")

@@ -201,7 +201,17 @@ def find_new_listen_address(case: Case) -> bool:
         case.values["new_address"] = addresses[-1] if has_moved or case.values["other_port"] else ""
         scheme = re.match(r"https?://", addresses[-1]) if case.values["other_port"] else None
         case.values["old_address"] = (scheme[0] if scheme else "") + tried[1]
+    case.values["opens"] = "connected" in case.marks or _connects_from_new_address(case)
     return True
+
+
+def _connects_from_new_address(case: Case) -> bool:
+    """Return whether the node gets a connection although the others try a wrong address. So it has opened this one."""
+    start = case.history.last("started", case.node, end_us=case.marks["first"].at_us)
+    if not (start and case.values.get("new_address")):
+        return False
+    signs = case.history.all("connected", case.node, start.at_us, case.last.at_us)
+    return any(it.peer in case.others for it in signs)
 
 
 def _stays_connected(case: Case) -> bool:

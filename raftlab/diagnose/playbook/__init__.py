@@ -29,6 +29,7 @@ class Action(Struct, frozen=True, forbid_unknown_fields=True):
     The user must read `note` and `risk` before the command.
     If the text sends the user to the advice for other nodes first, `repair_first` has these nodes.
     If the text tells the user to start other nodes, `starts` has these nodes.
+    If the text tells the user to stop or restart nodes one at a time, `stops` has these nodes.
     """
 
     text: str
@@ -39,6 +40,7 @@ class Action(Struct, frozen=True, forbid_unknown_fields=True):
     risk: str = ""
     repair_first: tuple[str, ...] = ()
     starts: tuple[str, ...] = ()
+    stops: tuple[str, ...] = ()
 
 
 class Advice(Action, frozen=True):
@@ -49,6 +51,7 @@ class Advice(Action, frozen=True):
     If raftlab can't tell the program, `hint` replaces `reason`.
     If an action has `forbids_restart`, no advice to restart a node comes before it.
     Here, `starts` has the names of the values with the nodes to start. `voters` stands for each node that is down.
+    `stops` also has names of values. There, `voters` stands for each node that is running.
     """
 
     wipes: bool = False

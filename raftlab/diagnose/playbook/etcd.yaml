@@ -179,7 +179,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
   swapped:
     - text: "Stop {nodes}. Start each one with its own data directory and its own address."
       reason: Check the mounts and `--data-dir`. Don't remove a node, and don't delete any data.
-      risk: "Risk: if writes still work, this step can stop them until a majority runs again."
+      risk: &stops-writes "Risk: if writes still work, this step can stop them until a majority runs again."
   second-process:
     - text: "Run only one process for {node}. Keep the process whose address is in the output of this command. Don't remove {node}."
       command: etcdctl member list -w table
@@ -292,7 +292,10 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       - text: "{?is_needed}Don't remove {node} yet: without it, too few voters would be running. First start the nodes that are down."
         wipes: true
       - text: "{?enough}{?several}Check that all other nodes are healthy, and save a snapshot."
-        command: etcdctl endpoint health --cluster; etcdctl snapshot save FILE
+        command: |-
+          etcdctl endpoint health --cluster
+          etcdctl snapshot save FILE
+        reason: "An error about {node} is normal here."
       - text: "{?enough}{?not_needed}{?several}Remove {node} from the cluster, and add it again."
         wipes: true
         command: *add-again
@@ -304,10 +307,12 @@ advice:  # A list inside a list is a group of actions that several kinds share.
   old-data: *lost-data
   wiped:
     - text: "Look for {node}'s old data. If you find it, correct `--data-dir` or the mount, restart {node}, and skip the next steps."
+      stops: [node]
     - *repair
   damaged-files:
     - &copy {text: "Copy the data directory of {node} to a safe place.", command: "cp -a {directory} BACKUP_DIR"}
     - text: "{?behind}If somebody only moved {node}'s file `member/snap/db`, stop {node}, put the file back, and start {node}. Skip the next steps for each node that runs again."
+      stops: [node]
       reason: If the file was moved, etcd has made an empty one at its start. Replace the empty file with the moved file.
     - *repair
     - text: "Run `journalctl -k` on {node}'s machine, and look for disk errors."
@@ -453,6 +458,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       risk: "Risk: you lose all changes that are newer than the snapshot. Keep the old data directories."
   new-instead-of-join:
     - text: "Stop {node}, and move `{directory}` to another place. Start {node} with `--initial-cluster-state=existing`."
+      stops: [node]
       wipes: true
       reason: "Set `--initial-cluster` to the value that `etcdctl member add` printed. Don't change {added}'s data."
   cluster-id-mismatch: &two-clusters
@@ -488,6 +494,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: "{?only_one}{?all_gone}Remove `--force-new-cluster` from {node}'s flags."
       reason: With this flag, the node removes all other nodes from its cluster at each restart.
     - text: "{?only_one}{?some_left}Remove `--force-new-cluster`. If other nodes still run with their old data, stop {node} at once."
+      risk: *stops-writes
       reason: While both clusters accept requests, their data becomes more and more different.
     - text: "{?only_one}{?no_side_chosen}If {node} is still running, save its keys in a file."
       command: etcdctl --endpoints=CLIENT_URL get "" --prefix -w json > keys.json
@@ -503,6 +510,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       reason: *start-one
       risk: *start-one-risk
     - text: "{?only_one}{?no_side_chosen}Or, if you choose the old cluster, stop {node}, and keep a copy of its data. Don't start {node} with this data: the other nodes would stop. Start the other nodes with their old data. When the old cluster has a leader, remove {node} from it. Then add {node} again."
+      risk: *stops-writes
       is_fallback: true
       wipes: true
       command: *add-again
@@ -528,6 +536,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: "{?can_be_down}Start each node that is still down."
       starts: [voters]
     - text: If the errors continue, restart the nodes one by one. Wait until each node is healthy before you restart the next node.
+      stops: [voters]
   trusts-nobody: &certificates
     - text: Check the certificate, the CA file and the clock of every node.
       command: openssl x509 -noout -dates -issuer -ext subjectAltName,extendedKeyUsage -in PEER.crt
@@ -535,6 +544,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: "{?unknown_ca}If an intermediate CA signed the certificate, add that CA's certificate to the end of the certificate file."
     - text: If you are changing the CA, put the old CA and the new CA into the CA file of every node. When all nodes are running, restart them one by one. Wait until each node is healthy before you restart the next node.
     - text: If a certificate is wrong or has expired, replace it and restart its node.
+      stops: [voters]
       reason: If you use kubeadm, run `kubeadm certs renew all`.
   certificate-early:
     - text: "Check the dates of {node}'s certificate, and the clock of {first}. If this clock is right, give {node} a certificate that is valid now."
@@ -575,12 +585,15 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: "Run this command, and check that {node}'s peer URL begins with `https`."
       command: etcdctl member list -w table
     - text: "If the URL begins with `http://`, start {node} with `http://` addresses again. Or give all nodes certificates, and then change the URL with the command below."
+      stops: [node]
       command: "etcdctl member update {id} --peer-urls={url}"
   plain-http:
     - text: "Start {node} with `https` addresses, and with the same peer TLS flags as the other nodes."
+      stops: [node]
       reason: "These flags are usually `--peer-cert-file`, `--peer-key-file`, `--peer-trusted-ca-file` and `--peer-client-cert-auth`. Use {node}'s own certificate and key."
   old-id:
     - text: "{?not_back}Stop {node}, and move its data directory to another place. Then start {node} with `--initial-cluster-state=existing`."
+      stops: [node]
       wipes: true
       reason: Even a failed start keeps the old ID in this directory. You don't need to run `etcdctl member add` again.
     - text: "Check that {node} has the status `started`."
@@ -619,6 +632,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: "{?not_corrected}{?too_few}If this command fails because there is no majority, restart {node} at {tried}. Repeat the command. Then restart {node} at {address}."
       is_fallback: true
     - text: "{?not_corrected}If {address} is a mistake, restart {node} at {tried}."
+      stops: [node]
       is_fallback: true
       reason: &address-flags A node gets its address from `--listen-peer-urls` and `--initial-advertise-peer-urls`.
     - text: "{?enough}If {also_down} <also_down:is|are> still down, start <also_down:it|them> with <also_down:its|their> old data."
@@ -629,6 +643,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: "If the cluster has no leader, restart {nodes} at the addresses that the cluster has stored. Don't delete any data."
       reason: *address-flags
     - text: If the cluster has a leader and the addresses in the flags are right, correct one node at a time. Store the node's address with this command. Then restart the node at this address, and wait until it is healthy.
+      stops: [nodes]
       command: etcdctl member update ID --peer-urls=PEER_URL
     - text: If there is no leader after 5 minutes, stop all nodes. Restore each node from the same snapshot, with the addresses that you want to use.
       is_fallback: true
@@ -766,7 +781,9 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       reason: "If nobody planned them, find out who sent the signals: a person, an automatic update, or a liveness probe."
   not-listening:
     - text: "{?other_port}Put {old_address} into {node}'s `--listen-peer-urls`. Then restart {node}."
+      stops: [node]
     - text: "{?new_address}{?!other_port}If you didn't want to change {node}'s address, put {old_address} back into its `--listen-peer-urls`. Then restart {node}."
+      stops: [node]
     - text: "{?too_few}{?new_address}The cluster needs a leader. Start the nodes that are down. Each node must listen at the peer URL that the cluster has stored for it."
       starts: [voters]
     - text: "{?new_address}If {node} must keep listening at {new_address}, give the cluster {node}'s new peer URL."

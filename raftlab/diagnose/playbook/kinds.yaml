@@ -846,7 +846,7 @@ not-listening:
   headline: ["{node} listened at {new_address}, but other nodes looked for it at {old_address}.", "{node} was running, but its address refused connections."]
   together: ["{?new_address}{?!other_port}{nodes} changed their `--listen-peer-urls`, but other nodes looked for them at the earlier addresses.", "{nodes} were running, but their addresses refused connections."]
   effect:
-    - "{?connected}{others} could not open a connection to {node}. But {node} opened a connection itself, so some messages could still pass."
+    - "{?opens}{others} could not open a connection to {node}. But {node} opened a connection itself, so some messages could still pass."
     - "{others} could not connect to {node}."
   steps: {first: *no-connection, runs: "{node} writes to its log file, so it is running.", connected: "{connected} has a connection with {node}, so {node} is running.", stop: *stops}
 crashed:
@@ -1128,11 +1128,10 @@ log-behind:
   unless: [any]
   headline:
     - "{node} forced {moved} to move to term {term}. But {node} could not win the election: its log was behind."
-    - "{callers} could not reach {unreached}, and {node}'s log was behind."
+    - "The files show no winner of the last election: {callers} could not reach {unreached}, and {node}'s log was behind."
     - "{node} could not become the leader: its log was behind."
   effect:
     - "After that, the cluster had no leader for {leaderless}. It had a leader again at {new_leader.time}."
-    - "{?callers}{?unreached}A candidate gets no vote from a node that it can't reach, or from a node with a newer log. If nobody gets a majority, the cluster has no leader, and can't write."
     - "{others} refused to vote for {node}, for example at {time}."
   steps:
     first: "{first} refuses to vote for {node}, whose log is behind."

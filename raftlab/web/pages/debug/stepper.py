@@ -90,6 +90,7 @@ class Stepper:
         self._files = [it.file for it in opened.files]
         self._scene: Scene
         self._now: View
+        self._when: str  # This text has the time and the number of the current event.
         self._step_line: Child  # After a click on a step, the card shows this log line.
         self._quote = ""  # The current event repeats these words from a log file.
         self._reveals = 0  # When this number grows, the page scrolls to the picture.
@@ -183,6 +184,7 @@ class Stepper:
         reason = tr("{when} · event {position:,} of {count:,}", when=when, position=position, count=len(timeline))
         if timeline.header.unit == "step":
             reason = tr("event {position:,} of {count:,}", position=position, count=len(timeline))
+        self._when = reason
         title, self._quote = self._quoted(position, reads_line=True) or (self._caption(), "")
         scene = self._moments.scene(position, screen_text(title), reason, self._now.cluster)
         # No node is pale, because the sentence can be about any node. A pale node also looks crashed.
@@ -600,7 +602,8 @@ class Stepper:
             rows.append(
                 [tr("log, newest first"), *([tag("p", line) for line in log_words(it)] for it in nodes.values())]
             )
-        return tag("div.scrolls", table([["", *nodes], *rows]), tabindex=0)
+        when = tag("p.muted", tr("The table shows this moment: {when}", when=self._when))
+        return when, tag("div.scrolls", table([["", *nodes], *rows]), tabindex=0)
 
     def _breakpoints(self) -> Child:
         breakpoints = self._workbench.breakpoints
