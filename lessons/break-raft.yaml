@@ -269,7 +269,7 @@ experiments:
       1: &election "{candidate} {majority}"
       4: &copies "{entry} {follower}"
       5: &commit "{commit} {dashed}"
-      7: An empty log is behind every other log. Otherwise, a log is behind if its last entry has a lower term. In a tie, the shorter log is behind.
+      7: An empty log is behind every other log. Lesson 10 is about logs that are harder to compare.
       8: &old-leader n1 doesn't know about this election. {old_leader}
     surprises:
       7: "**This vote breaks a rule.** n3's log is behind, but n2 votes for n3."
@@ -421,7 +421,7 @@ experiments:
       0: "{term} {entry}"
       3: "{follower} Each entry keeps the term in which a leader created it."
       4: "{commit} {dashed}"
-      8: n3 hasn't confirmed `x=2`. But to save time, n2 assumes that this entry has arrived. So n2 sends only `y=3`.
+      8: n2 doesn't know that `x=2` was lost on its way to n3. It sends `y=3` without waiting for n3's answer. That is allowed, and saves time.
     surprises:
       10: "The message also says: “Entry 1 is committed”. n2 means its `x=2`. But n3 wrongly marks its own `x=1` as committed."
     predict: n3's entry 1 is from term 1. With all rules on, does n3 notice the difference now?
