@@ -298,7 +298,7 @@ experiments:
     surprises:
       5: &second-vote "**This vote breaks a rule.** n2 has already voted in term 1."
     predict: n3 is still in term 0. So its own election will have term 1, too. With all rules on, does n2 vote for n3?
-    answer: n2 has already voted in term 1, so only n1 wins. If n2 had voted again, n3 would have a majority, too. Then term 1 would have two leaders.
+    answer: n2 has already voted in term 1, so only n1 wins. If n2 had voted again, n3 would have a majority, too. Then term 1 would have two leaders, and they could give the nodes different data.
     finds: vote-twice
     danger: Without the rule, two leaders of a term can give the nodes different data.
     symptom: One term gets two leaders. A term is the number of an election.
@@ -329,7 +329,7 @@ experiments:
     surprises:
       4: *second-vote
     predict: n3 has missed n1's election, and is still in term 0. So its own election will have term 1, too. With all rules on, does n2 vote for n3?
-    answer: n2 still knows its vote for n1, so it refuses to vote for n3. If n2 forgot this vote, it would vote for n3, too. Then term 1 would have two leaders.
+    answer: n2 still knows its vote for n1, so it refuses to vote for n3. If n2 forgot this vote, it would vote for n3, too. Then term 1 would have two leaders, and they could give the nodes different data.
     finds: forget-vote-at-restart
     symptom: One term gets two leaders. A term is the number of an election.
     compare_with: 2
@@ -383,7 +383,7 @@ experiments:
       after: 6
       sentence: Soon all nodes have `x=1`.
       why: A majority is enough, so n3 commits this entry. Now it must never get lost.
-    answer: Term 2 tells n1 that there was a newer election. n1 didn't win it, so n1 takes term 2 as a follower. If n1 took term 2 but kept its crown, this term would have two leaders.
+    answer: Term 2 tells n1 that there was a newer election. n1 didn't win it, so n1 takes term 2 as a follower. If n1 took term 2 but kept its crown, this term would have two leaders. They could give the nodes different data.
     finds: lead-on-in-higher-term
     danger: These leaders can give the nodes different data.
     symptom: A node leads a term that it has never won. A term is the number of an election.
