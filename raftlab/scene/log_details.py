@@ -84,7 +84,8 @@ def with_own_commits(act: Act, beat: Beat, timeline: Timeline) -> Act:
         nodes, rows = timeline.state(picture.position).nodes, []
         logs = [tuple(_as_known(it, nodes[row.name]) for it in row.log) for row in picture.rows]
         committed = {(it.index, it.text) for log in logs for it in log if it.state == "committed"}
-        label = tr("doesn't know of the commit") if len(committed) == len(dict(committed)) else ""
+        has_conflict = len(committed) > len({index for index, _ in committed})
+        label = "" if has_conflict else tr("doesn't know of the commit")
         for row, log in zip(picture.rows, logs, strict=True):
             remark = label if any(it.state == "untold" for it in log) else ""
             rows.append(replace(row, log=log, remark=row.remark or remark))

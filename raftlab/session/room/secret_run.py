@@ -59,7 +59,7 @@ _TIMERS: Final = Parameters(
 )
 _PIPELINING: Final = replace(_TIMERS, max_inflight=MOST_COMMANDS)
 _CLUSTER: Final = Scenario("game", nodes=NODES, link=LinkModel(10_000, 0))
-_LOGS_MUST_MATCH: Final = tr("With all rules on, this never happens.")
+_NEVER_HAPPENS: Final = tr("With all rules on, this never happens.")
 _CONFIRMS: Final = tr_as("flight", "I have it")
 _NEEDS: Final = tr("needs 2")
 _NO_PREPARATION: Final = Stage(tr("No node is the leader yet."), tr("All nodes start in term 0."))
@@ -176,7 +176,7 @@ def _problem_beat(timeline: Timeline, position: int, event: InvariantBroken) -> 
     beat, cluster = broken_beat(timeline, position, event), timeline.state(position)
     beat.sentence = symptom_of(event.invariant)
     if event.invariant == "Log Matching":  # not for people
-        beat.sentence, beat.reason = beat.reason, _LOGS_MUST_MATCH
+        beat.sentence, beat.reason = beat.reason, _NEVER_HAPPENS
         leader = cluster.leader()
         right = {it.text for it in leader.log.between(1, leader.log.last_index)} if leader else set()
         beat.marked = tuple(it for it in _commands_at(cluster, beat.facts["lit"]) if it not in right)
