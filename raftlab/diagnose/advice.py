@@ -119,7 +119,8 @@ class Adviser:
             replace(it, command=_NO_ENDPOINTS.sub(r"\g<0> --endpoints=RUNNING_NODE", it.command)) for it in actions
         ]
         if use := next((it for it in actions if "RUNNING_NODE" in it.command), None):
-            reason = sentences(tr("RUNNING_NODE is the client URL of any running node."), use.reason)
+            meaning = tr("RUNNING_NODE is the client URL of any running node.")
+            reason = use.reason if meaning in use.reason else sentences(meaning, use.reason)
             actions[actions.index(use)] = replace(use, reason=reason)
         note = tr(
             "Each `etcdctl` command needs the client URL of a running node, as in `--endpoints=http://HOST:2379`."
@@ -358,6 +359,15 @@ class Adviser:
         if not new or (finding.kind == "new-voter-missing" and self.ending["no_leader"]):
             return finding
         return replace(finding, do_first=self._with_endpoints_note([*finding.do_first, *new]))
+
+    def with_third_voter(self, finding: Finding) -> Finding:
+        """Add the advice to add a voter, unless the finding already has such advice. Both voters must be running."""
+        if any(_ADDS in it.command for it in finding.do_first):
+            return finding
+        new = [filled(it, {}) for it in self.system.advice.get("two-voters", ())]
+        # The majority is back, so the advice for its loss only looks for the cause. Other advice can be a repair.
+        actions = [*new, *finding.do_first] if finding.kind == "majority-lost" else [*finding.do_first, *new]
+        return replace(finding, do_first=self._with_endpoints_note(actions))
 
     def _with_leader_check(self, finding: Finding) -> Finding:
         """If the files don't show whether the cluster has a leader at the end, add the advice to check this."""

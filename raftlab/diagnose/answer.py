@@ -75,6 +75,7 @@ _TEST_REQUEST: Final = tr("For example, run `etcdctl endpoint health --cluster`.
 _NO_END: Final = tr("raftlab found no sign that this trouble has ended.")
 _END_UNKNOWN: Final = tr("raftlab can't tell whether that ended the trouble.")
 _WRITES_UNKNOWN: Final = tr("raftlab can't tell whether writes succeed.")
+_TWO_REMAIN: Final = tr("Only 2 voters remain. If one of them fails, nobody can write.")
 _WRITE_COMMAND: Final = "etcdctl lease grant 10 --endpoints=RUNNING_NODE"  # not for people
 _WRITE_TEST: Final = tr("For a harmless test, run `{command}` with the URL of a running node.")
 _WRITES_ALONE: Final = tr(
@@ -136,6 +137,8 @@ class Diagnosis(Struct, frozen=True):
     """At the end, the cluster seems to lack its old data or its old majority, or there seem to be separate clusters."""
     write_test: str = ""
     """If `ending` can't tell whether writes succeed, this text names a command that tests it."""
+    lacks_leader: bool = False
+    """At the end, nodes find no leader, and no file shows that a majority still works."""
 
     @property
     def write_command(self) -> str:
@@ -145,7 +148,7 @@ class Diagnosis(Struct, frozen=True):
     @property
     def is_urgent(self) -> bool:
         """Return whether the state at the end of the files needs action at once."""
-        return self.cannot_write or self.endangers_data
+        return self.cannot_write or self.endangers_data or self.lacks_leader
 
     @property
     def is_broken(self) -> bool:
@@ -235,6 +238,7 @@ def _diagnosis(timeline: Timeline, name: str, history: ClusterHistory, *, has_pi
     findings = _with_name_notes(findings, writer, has_picture=has_picture)
     group = _group_note(timeline.header.group, findings)
     if findings:
+        findings = writer.with_third_voter(findings[0]), *findings[1:]
         findings = writer.adviser.completed(findings, writer.missing, writer.unused_voters(), writer.unreached())
         findings = writer.with_other_stop(findings[0]), *findings[1:]
         facts = writer.unused_voter_warning(), writer.time_without_leader(findings), writer.side_facts(findings)
@@ -254,7 +258,7 @@ def _diagnosis(timeline: Timeline, name: str, history: ClusterHistory, *, has_pi
             False, findings[0].headline, findings, sentences(*remarks, cut), writer.surely_missing(),
             ending=sentences(writes, ending) if is_worst else sentences(ending, writes),
             cannot_write=writer.ending["too_few"] or writer.has_alarm(), endangers_data=endangers_data,
-            write_test=_WRITE_TEST.format(command=command) if can_test else "",
+            write_test=_WRITE_TEST.format(command=command) if can_test else "", lacks_leader=writer.lacks_leader(),
         )  # fmt: skip
     found = writer.without_findings()
     return replace(found, headline=sentences(found.headline, group))
@@ -708,6 +712,11 @@ class _Writer:
         origin = self.timeline.origin(sign.position) if sign and history.is_etcd else None
         return bool(origin and _OLD_RAFT_STAMP.fullmatch(origin.stamp))
 
+    def lacks_leader(self) -> bool:
+        """Return whether nodes find no leader at the end, while the files show no leader or only a silent one."""
+        is_lost = self.ending["searching"] or self.ending["all_lost"]
+        return bool(is_lost and (self.ending["no_leader"] or self.ending["early"])) and not self.history.shutdown
+
     def has_alarm(self) -> bool:
         """Return whether an alarm of etcd stops all writes at the end of the files."""
         lasts = {it.kind: it for it in self.outcomes if it.kind in _ALARMS}
@@ -791,7 +800,12 @@ class _Writer:
             return ""
         if up != self.voters:
             return tr("If one more node fails, nobody can write.")
-        return tr("Only 2 voters remain. If one of them fails, nobody can write.") if self.history.gone() else ""
+        return _TWO_REMAIN if self.history.gone() else ""
+
+    def with_third_voter(self, main: Finding) -> Finding:
+        """If the ending warns that only 2 voters remain, add the advice to add a voter."""
+        is_needed = _TWO_REMAIN in self.last_state([main])[0]
+        return self.adviser.with_third_voter(main) if is_needed else main
 
     def _is_shut_out(self, case: Case) -> bool:
         """Return whether the node still has no leader, and no other voter accepts its connections."""

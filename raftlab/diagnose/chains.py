@@ -111,13 +111,15 @@ def _answers_soon(case: Case, answers: list[Case]) -> bool:
 
 
 def _ends_for_a_restore(case: Case) -> bool:
-    """Return whether a node was killed for a restore: it starts from a restored snapshot within a minute."""
-    if case.kind != "killed":
+    """Return whether the nodes were killed for a restore: each one starts from a restored snapshot within a minute."""
+    if case.kind not in ("killed", "all-ended"):
         return False
+    nodes = case.nodes if case.kind == "all-ended" else [case.node]
     # A restore can change the ID. If the node has no name, its next start seems to belong to another node.
-    node = "" if re.fullmatch("[0-9a-f]{8,}", case.node) and "back" not in case.marks else case.node
-    start = case.history.first("started", node, case.start_us, case.start_us + _MINUTE)
-    return bool(start and start.values.get("restored"))
+    if re.fullmatch("[0-9a-f]{8,}", case.node) and "back" not in case.marks:
+        nodes = [""]
+    starts = (case.history.first("started", it, case.start_us, case.start_us + _MINUTE) for it in nodes)
+    return all(it and it.values.get("restored") for it in starts)
 
 
 def _add_to_stalls(search: Case, stalls: list[Case]) -> bool:

@@ -18,19 +18,19 @@ _HAS_ZONE = re.compile(r"(Z|[+-]\d\d:?\d\d|^\d{9}[\d.]*)$")
 
 
 def date_and_zone(timeline: Timeline) -> str:
-    """Return the times of the first and the last event, and the time zone. Without a year, leave out the date."""
+    """Return the date of the events and the time zone. Without a year, leave out the date."""
     last = len(timeline) - 1
     origins = (timeline.origin(last * it // _SAMPLES) for it in range(_SAMPLES + 1))
     stamps = [it.stamp for it in origins if it and it.stamp] if timeline.header.unit == "clock" else []
     if not stamps:
         return ""
     start = datetime(1970, 1, 1, tzinfo=UTC)
-    first, end = (start + timedelta(microseconds=max(0, it)) for it in (timeline.time_of(0), timeline.end_us))
-    date = "%Y-%m-%d " if all(map(_HAS_YEAR.match, stamps)) else ""
-    times = {"first": f"{first:{date}%H:%M:%S}", "last": f"{end:{date * (end.date() != first.date())}%H:%M:%S}"}
-    if all(map(_HAS_ZONE.search, stamps)):
-        return tr("events from {first} to {last} UTC", **times)
-    return tr("events from {first} to {last} (time zone unknown)", **times)
+    zone = tr("times in UTC") if all(map(_HAS_ZONE.search, stamps)) else tr("time zone unknown")
+    if not all(map(_HAS_YEAR.match, stamps)):
+        return zone
+    first, end = ((start + timedelta(microseconds=max(0, it))).date() for it in (timeline.time_of(0), timeline.end_us))
+    date = first if first == end else tr("{first} to {last}", first=first, last=end)
+    return f"{date} · {zone}"
 
 
 def clock_sentences(header: TraceHeader) -> list[str]:

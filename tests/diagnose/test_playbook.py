@@ -43,6 +43,7 @@ def test_all_names_in_the_playbook_exist(source: str) -> None:
         "removed-later",
         "leader-unknown",
         "unused-voter",
+        "two-voters",
     }
     earlier = {"any", "node"}
     for name, kind in kinds().items():

@@ -5,7 +5,7 @@ from pathlib import Path
 import pytest
 
 from raftlab.diagnose import as_text
-from tests.diagnose.test_outages import diagnosed
+from tests.diagnose.test_outages import OUTAGES, diagnosed
 from tests.diagnose.test_short_outages import write_logs
 
 FULL = "healthy; 20 c fails write wal: no space left on device"
@@ -73,3 +73,7 @@ def test_the_effect_names_the_time_of_a_fatal_error_only_once(tmp_path: Path) ->
     write_logs(f"{FULL}; 40 ab has-learner 13", tmp_path / "logs")
 
     assert diagnosed(tmp_path / "logs").findings[0].effect == "c stops at 02:00:20."
+
+
+def test_if_only_two_voters_remain_the_advice_adds_a_third_one() -> None:
+    assert diagnosed(OUTAGES / "removed-35").findings[0].do_first[0].text.startswith("Add a new node as the third")

@@ -1298,12 +1298,12 @@ def test_a_line_of_a_log_file_is_a_quotation_under_a_plain_title():
         (
             "2024-05-01T01:59:00+02:00",
             "2024-05-01T02:01:00+02:00",
-            "events from 2024-04-30 23:59:00 to 2024-05-01 00:01:00 UTC",
+            "2024-04-30 to 2024-05-01 · times in UTC",
         ),
         (
             "2024-05-01T10:00:00",
             "2024-05-01T10:00:09",
-            "events from 2024-05-01 10:00:00 to 10:00:09 (time zone unknown)",
+            "2024-05-01 · time zone unknown",
         ),
     ],
 )
@@ -1311,7 +1311,7 @@ def test_the_header_has_the_date_and_the_time_zone(tmp_path, first, last, words)
     line = '{"level":"info","ts":"%s","msg":"a1 became leader at term %d"}\n'
     (tmp_path / "a.log").write_text(line % (first, 2) + line % (last, 3))
 
-    assert words in texts(dropped(tmp_path / "a.log"), "header")[0]
+    assert f"a.log{words}Add a log file" in texts(dropped(tmp_path / "a.log"), "header")[0]
 
 
 def test_a_search_skips_a_hidden_note_that_has_the_same_line():
@@ -1671,15 +1671,6 @@ def test_the_other_findings_are_in_time_order_and_an_unknown_time_is_marked(tmp_
     assert "02:03:20 or earlier b ended suddenly" in texts(reader, "also")[0]
 
 
-@pytest.mark.parametrize(("later_s", "goes_on"), [((), False), ((0,), False), ((2,), False), ((1, 30), True)])
-def test_the_header_says_that_a_file_goes_on_long_after_the_last_event(tmp_path, later_s, goes_on):
-    line = '{"level":"info","ts":"2024-05-01T10:00:%02dZ","msg":"%s"}\n'
-    later = "".join(line % (second, "compacted") for second in later_s)
-    (tmp_path / "a.log").write_text(line % (0, "a1 became leader at term 2") + later)
-
-    assert ("no Raft events" in texts(dropped(tmp_path / "a.log"), "header")[0]) is goes_on
-
-
 def test_a_step_down_shows_the_message_of_its_line_and_no_bar_has_a_bare_number():
     reader = dropped(OUTAGES / "slowvotes-35" / "n1.log.gz")
 
@@ -1766,7 +1757,28 @@ def test_the_card_has_room_for_the_error_of_a_long_line():
 
 
 def test_the_chain_of_causes_in_why_has_a_heading():
-    assert "The events below led to this: n2 becomes the leader" in outage("toolarge-35").view.text
+    reader = outage("away-35")
+
+    assert "Step 1 of the diagnosis is part of this chain of events:" in reader.view.text
+    assert "led to this" not in reader.view.text
+
+    reader.use("Previous event")
+
+    assert "The events below led to this: n1 " in reader.view.text
+
+
+@pytest.mark.parametrize(
+    ("lines", "is_red"),
+    [
+        ("20 c asks 3; 22 c asks 4; 24 c asks 5; 26 c asks 6", True),
+        ("20 a gives-up 2; 21 bc asks 3", True),
+        ("20 c asks 3; 22 c asks 4; 24 c asks 5; 25 ab is-refused c; 26 c asks 6", False),
+    ],
+)
+def test_the_banner_is_red_if_nodes_find_no_leader_and_no_majority_seems_to_work(tmp_path, lines, is_red):
+    write_logs(f"healthy; {lines}", tmp_path / "logs")
+
+    assert bool(texts(dropped(*sorted((tmp_path / "logs").iterdir())), "urgent")) is is_red
 
 
 def test_the_words_in_a_leaders_bar_end_before_its_pause():

@@ -162,6 +162,10 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: "{?!url}Somebody added voter {new}, but no connection to it works. If you don't need {new}, remove it when the cluster has a leader."
       command: "etcdctl member remove {new}"
       reason: The cluster counts this voter when it calculates the majority.
+  two-voters:
+    - text: Add a new node as the third voter. Start it with `--initial-cluster-state=existing`.
+      command: etcdctl member add NAME --peer-urls=PEER_URL
+      reason: Set `--initial-cluster` to the value that `etcdctl member add` printed.
   works-again:
     - text: "If {still_stopped} is still down, start it with its old data."
     - text: Check that all nodes are healthy.

@@ -132,7 +132,6 @@ removed-35:
 restore-35:
 - At first, only n3 was restored from a snapshot. So the other nodes ignored n3.
 - n1, n2 and n3 started from a restored snapshot.
-- All 3 nodes ended suddenly. raftlab can't tell why.
 rolling-34:
 - n1, n2 and n3 were restarted, one after the other.
 snapdefrag-35:

@@ -23,7 +23,7 @@ from raftlab.language import sentences, shown, tr
 from raftlab.scene.picture import short_name
 from raftlab.session import Lane, Opened
 from raftlab.session.clock import short_time
-from raftlab.session.debug_view import line_of, words_of
+from raftlab.session.debug_view import words_of
 from raftlab.session.what_if import compared, course, instead, without
 from raftlab.view.clock_words import clock_note, date_and_zone, span
 from raftlab.view.modified import modified_label, variants_of
@@ -35,7 +35,6 @@ from raftlab.web.pages.debug.stepper import Stepper, table
 from raftlab.web.pages.debug.time_scale import TimeScale
 
 _MOST_COMMANDS: Final = 40
-_CLEARLY_LONGER_US: Final = 5_000_000
 
 
 class RunView:
@@ -55,18 +54,15 @@ class RunView:
             self.stepper.panels["what-if"] = tr("What if?"), self._what_if
         timeline = opened.timeline
         duration = span(timeline.end_us - timeline.time_of(0))
-        when = date_and_zone(timeline)
-        # A log file can go on after its last event. So for log files, this time isn't the length of the recording.
-        length = duration if when else tr("{duration} recorded", duration=duration)
-        if when and _goes_on_without_events(opened):
-            length = tr("the log lines after that have no Raft events")
+        # A quiet cluster logs no events. So for log files, this time isn't the length of the recording.
+        when = date_and_zone(timeline) or tr("{duration} recorded", duration=duration)
         if timeline.header.has_unreliable_times or timeline.header.unit == "step":
-            when = length = ""
+            when = ""
         modified = modified_label(variants_of(timeline, timeline.state(0)))
         cut_short = shown(timeline.cut_short)
         for report in opened.files:
             cut_short = cut_short.replace(report.file, PurePath(report.file).name)
-        self.about = " · ".join(filter(None, (title, when, length, clock_note(timeline.header), modified, cut_short)))
+        self.about = " · ".join(filter(None, (title, when, clock_note(timeline.header), modified, cut_short)))
         self._diagnose()
         leaders = timeline.postings("BecameLeader")
         self._go(self._findings.chosen.main if self._findings.chosen else leaders[0] if leaders else 0, scrolls=False)
@@ -198,19 +194,6 @@ class RunView:
         lane.move_to(self.stepper.lane.now_us)
         self.stepper.turn_to(lane)
         self._diagnose()
-
-
-def _goes_on_without_events(opened: Opened) -> bool:
-    """Return whether the file with the last event goes on for several seconds after this event."""
-    from raftlab.importers.stamps import STAMP, micros_without_date  # A raftlab trace needs no importer.
-
-    last = opened.timeline.origin(len(opened.timeline) - 1)
-    report = next((it for it in opened.files if last and it.file == last.file), None)
-    if not (last and report):
-        return False
-    stamps = (STAMP.search(line_of(last.file, number, is_trusted=True)) for number in (last.line, report.lines))
-    event_us, end_us = (micros_without_date(it[0]) if it else None for it in stamps)
-    return event_us is not None and end_us is not None and end_us - event_us >= _CLEARLY_LONGER_US
 
 
 def _short_id(node: str) -> str:

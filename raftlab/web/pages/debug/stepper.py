@@ -519,7 +519,10 @@ class Stepper:
             remark = tr("The diagnosis for this time: {headline}", headline=screen_text(ongoing.headline))
         elif remark and isinstance(self.lane.timeline.event(next(iter(causes))), CommandGiven):
             remark = False
-        if len(causes) > 1:
+        numbers = [at for it in self.findings()[:1] for at, step in enumerate(it.steps, 1) if step.event == self._asked]
+        if len(causes) > 1 and numbers:  # The last event of the chain can differ from the step's text.
+            remark = tr("Step {number} of the diagnosis is part of this chain of events:", number=numbers[0])
+        elif len(causes) > 1:
             result = screen_text(self._now.words_at(max(causes)))
             remark = tr("The events below led to this: {quotation}", quotation=result)
         rows = self._list(
