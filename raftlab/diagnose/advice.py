@@ -13,7 +13,7 @@ from raftlab.core.etcd_flags import DEFAULT_PEER_URL
 from raftlab.core.model import is_etcd_id
 from raftlab.diagnose.case import Case
 from raftlab.diagnose.changes import Change
-from raftlab.diagnose.filling import fill
+from raftlab.diagnose.filling import fill, node_words
 from raftlab.diagnose.finding import Finding
 from raftlab.diagnose.history import MOMENT, UNNAMED, ClusterHistory, is_majority
 from raftlab.diagnose.outcome import CaseOutcome, State, comeback
@@ -98,8 +98,10 @@ class Adviser:
         outcomes: dict[Case, CaseOutcome],
         *,
         plain_clients: bool,
+        old_etcd: str,
     ) -> None:
-        self.plain_clients = plain_clients
+        self.plain_clients, self.old_etcd = plain_clients, old_etcd
+        self.working = voters.difference(ending["down"], ending["searching"], ending["unreached"])
         self.history, self.system, self.voters, self.ending, self.outcomes = history, system, voters, ending, outcomes
 
     def actions(self, case: Case, values: dict[str, Any]) -> tuple[Action, ...]:
@@ -128,7 +130,8 @@ class Adviser:
         if not self.plain_clients:
             note = sentences(note, tr("Add your TLS flags if this URL begins with `https://`."))
         first = next((it for it in actions if "etcdctl" in it.command), None)
-        return tuple(replace(it, note=note if it is first else "") for it in actions)
+        named = next((it for it in actions if "etcdctl" in it.text + it.command + it.reason), None)
+        return tuple(replace(it, note=sentences(self.old_etcd * (it is named), note * (it is first))) for it in actions)
 
     def _other_repairs(self, to_start: list[str]) -> dict[str, Any]:
         """Return the values that separate the nodes which need a repair from the nodes which only need a start."""
@@ -224,18 +227,26 @@ class Adviser:
             findings = self._with_starts(findings, missing)
         main = self._with_removals(findings[0], unused)
         findings = (self._with_leader_check(main), *findings[1:])
-        return tuple(self._with_safe_stops(self._with_order(it, findings, unreached), findings) for it in findings)
+        ordered = (self._with_order(it, findings, unreached) for it in findings)
+        if self.has_reserve(self.working) or not is_majority(self.working, self.voters):
+            return tuple(ordered)
+        return tuple(self._with_starts_before_stops(self._with_stop_risk(it), findings) for it in ordered)
 
-    def _with_safe_stops(self, finding: Finding, findings: tuple[Finding, ...]) -> Finding:
-        """If an action stops a node that the majority needs, name this risk. First start the nodes that are down."""
-        working = self.voters.difference(*(self.ending[it] for it in ("down", "searching", "unreached")))
-        has_reserve = is_majority(sorted(working)[1:], self.voters)
-        risky = [it for it in finding.do_first if working.intersection(it.stops)]
-        if not risky or has_reserve or not is_majority(working, self.voters):
+    def has_reserve(self, nodes: set[str]) -> bool:
+        """Return whether these voters are still a majority if one of them fails."""
+        return is_majority(sorted(nodes)[1:], self.voters)
+
+    def _with_stop_risk(self, finding: Finding) -> Finding:
+        """Name the risk of each action that stops a working voter. The majority needs all of them."""
+        risk = fill(_STOPS_WRITES, {"away": sorted(self.voters - self.working), "working": sorted(self.working)})
+        actions = (replace(it, risk=it.risk or risk) if self.working & {*it.stops} else it for it in finding.do_first)
+        return replace(finding, do_first=tuple(actions))
+
+    def _with_starts_before_stops(self, finding: Finding, findings: tuple[Finding, ...]) -> Finding:
+        """Before the first action that stops a working voter, advise to start the nodes that are down."""
+        actions = list(finding.do_first)
+        if (place := next((at for at, it in enumerate(actions) if self.working & {*it.stops}), None)) is None:
             return finding
-        risk = fill(_STOPS_WRITES, {"away": sorted(self.voters - working), "working": sorted(working)})
-        actions = [replace(it, risk=it.risk or risk) if it in risky else it for it in finding.do_first]
-        place = finding.do_first.index(risky[0])
         while place and actions[place].is_fallback:
             place -= 1
         down = set(self._down_without_trouble(findings)).intersection(self.ending["down"])
@@ -267,7 +278,7 @@ class Adviser:
             adds = any(_ADDS in it.command for it in other.do_first)
             (remove if adds else repair).update(self.still_troubled(other).difference(finding.nodes))
         repair = repair.difference(remove, *(it.repair_first for it in finding.do_first))
-        working = self.voters.difference(remove, finding.nodes, self.ending["down"])
+        working = self.working.difference(remove, finding.nodes)
         remove = remove.intersection(self.ending["down"]) if is_majority(working, self.voters) else set()
         why = tr("By default, etcd refuses to add a voter while it can't reach another voter.")
         unseen = sorted(set(unreached).difference(finding.nodes, repair, remove))
@@ -386,7 +397,7 @@ class Adviser:
 
 def for_all_nodes(first: Finding, nodes: list[str], node: str) -> tuple[Action, ...]:
     """Return the actions of the finding about `node`. If they name this node, advise to repeat them for all `nodes`."""
-    names = [rf"(?a)(?<!\w){re.escape(it.removeprefix(UNNAMED))}(?!\w)" for it in first.nodes]
+    names = [rf"(?a)(?<!\w){re.escape(node_words(it).removeprefix(UNNAMED))}(?!\w)" for it in first.nodes]
     own = [it for it in first.do_first if any(re.search(name, it.text) for name in names)]
     once = [it for it in first.do_first if _NEW_CLUSTER.search(it.command)]
     values = {"node": node, "rest": [it for it in nodes if it not in first.nodes]}
@@ -397,11 +408,6 @@ def for_all_nodes(first: Finding, nodes: list[str], node: str) -> tuple[Action, 
         )
     repeat = Action(fill(tr("The steps above are for {node}. Repeat them for {rest}."), values))
     return (*first.do_first, repeat) if own else first.do_first
-
-
-def with_v3_api(text: str) -> str:
-    """Return the text with the variable that each `etcdctl` command needs before etcd 3.4."""
-    return re.sub(r"\betcdctl ", r"ETCDCTL_API=3 \g<0>", text)
 
 
 def _nodes_in(values: dict[str, Any], keys: Iterable[str]) -> tuple[str, ...]:

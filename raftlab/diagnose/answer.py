@@ -22,7 +22,6 @@ from raftlab.diagnose.advice import (
     nodes_with_data,
     place_of,
     raft_address,
-    with_v3_api,
 )
 from raftlab.diagnose.case import Case, is_handover
 from raftlab.diagnose.chains import find_cases
@@ -46,14 +45,14 @@ from raftlab.diagnose.ending import (
     state_at_the_end,
     stopped_by_removal,
 )
-from raftlab.diagnose.filling import fill, shown_keys
+from raftlab.diagnose.filling import PICTURE_NAMES, fill, node_words, shown_keys
 from raftlab.diagnose.finding import Finding, ProofStep
 from raftlab.diagnose.history import MOMENT, OLD_NEWS, UNNAMED, ClusterHistory, is_majority
 from raftlab.diagnose.outcome import CaseOutcome, State, later_restore, later_start, outcome_of
 from raftlab.diagnose.periods import Period, has_known_start, periods
 from raftlab.diagnose.playbook import Action, System, kinds, system_of
 from raftlab.diagnose.signs import SECOND, Sign, read_signs
-from raftlab.language import sentences, shown, tr, tr_count
+from raftlab.language import sentences, tr, tr_count
 from raftlab.view.clock_words import clock_sentences, span
 
 if TYPE_CHECKING:
@@ -72,12 +71,13 @@ _UNSEEN_TROUBLE: Final = tr(
     "If clients get errors, send a test request to each node."
 )
 _TEST_REQUEST: Final = tr("For example, run `etcdctl endpoint health --cluster`.")
+_OLD_ETCD: Final = tr("This etcd is older than 3.4, so first run `export ETCDCTL_API=3`.")
 _NO_END: Final = tr("raftlab found no sign that this trouble has ended.")
 _END_UNKNOWN: Final = tr("raftlab can't tell whether that ended the trouble.")
 _WRITES_UNKNOWN: Final = tr("raftlab can't tell whether writes succeed.")
 _TWO_REMAIN: Final = tr("Only 2 voters remain. If one of them fails, nobody can write.")
-_WRITE_COMMAND: Final = "etcdctl lease grant 10 --endpoints=RUNNING_NODE"  # not for people
-_WRITE_TEST: Final = tr("For a harmless test, run `{command}` with the URL of a running node.")
+WRITE_COMMAND: Final = "etcdctl lease grant 10 --endpoints=RUNNING_NODE"  # not for people
+_WRITE_TEST: Final = tr("For a harmless test, run `{command}` with the URL of a running node.", command=WRITE_COMMAND)
 _WRITES_ALONE: Final = tr(
     "{leader} is the only voter in its cluster, and can accept writes that {gone} <gone:doesn't|don't> have."
 )
@@ -136,14 +136,9 @@ class Diagnosis(Struct, frozen=True):
     endangers_data: bool = False
     """At the end, the cluster seems to lack its old data or its old majority, or there seem to be separate clusters."""
     write_test: str = ""
-    """If `ending` can't tell whether writes succeed, this text names a command that tests it."""
+    """If `ending` can't tell whether writes succeed, this text names `WRITE_COMMAND`, which tests it."""
     lacks_leader: bool = False
     """At the end, nodes find no leader, and no file shows that a majority still works."""
-
-    @property
-    def write_command(self) -> str:
-        """Return the command in `write_test`, or ""."""
-        return self.write_test.partition("`")[2].partition("`")[0]
 
     @property
     def is_urgent(self) -> bool:
@@ -191,33 +186,14 @@ def diagnose(
 
         return diagnose_recording(timeline, name)
     history = history or history_of(timeline, broken)
-    found = _diagnosis(timeline, name, history, has_picture=has_picture)
-    return _with_picture_names(found, history.picture_names()) if has_picture else found
+    token = PICTURE_NAMES.set(history.picture_names() if has_picture else {})
+    try:
+        return _diagnosis(timeline, name, history)
+    finally:
+        PICTURE_NAMES.reset(token)
 
 
-def _with_picture_names(found: Diagnosis, names: dict[str, str]) -> Diagnosis:
-    """Write "unnamed-1" instead of "the node in a.log" in all sentences, so that they fit the picture."""
-
-    def renamed(text: str) -> str:
-        for node in sorted(names, key=len, reverse=True):  # One file name can be the start of another.
-            text = re.sub(f"(?i:{re.escape(shown(node)[0])}){re.escape(shown(node)[1:])}", names[node], text)
-        return re.sub(r"(unnamed-\d+)(?=[\u4e00-\u9fff])", r"\1 ", text)
-
-    def changed(it: Any, *fields: str) -> Any:
-        return replace(it, **{field: renamed(getattr(it, field)) for field in fields})
-
-    findings = tuple(
-        replace(
-            changed(it, "headline", "effect"),
-            steps=tuple(changed(step, "text") for step in it.steps),
-            do_first=tuple(changed(action, "text", "reason", "risk") for action in it.do_first),
-        )
-        for it in found.findings
-    )
-    return replace(changed(found, "headline", "remarks", "ending"), findings=findings) if names else found
-
-
-def _diagnosis(timeline: Timeline, name: str, history: ClusterHistory, *, has_picture: bool) -> Diagnosis:
+def _diagnosis(timeline: Timeline, name: str, history: ClusterHistory) -> Diagnosis:
     system = system_of("simulator" if history.simulated else timeline.header.source)
     outcomes = {case: outcome_of(case, system) for case in find_cases(history)}
     writer = _Writer(timeline, name, history, system, outcomes)
@@ -234,8 +210,8 @@ def _diagnosis(timeline: Timeline, name: str, history: ClusterHistory, *, has_pi
     findings = tuple(writer.with_changes(writer.joined(groups), groups[0][-1]) for groups in alike.values())
     findings = tuple(map(writer.with_lost_majority, findings))
     if timeline.header.has_unreliable_times:
-        return _with_time_warning(findings, writer, has_picture=has_picture)
-    findings = _with_name_notes(findings, writer, has_picture=has_picture)
+        return _with_time_warning(findings, writer)
+    findings = _with_name_notes(findings, writer)
     group = _group_note(timeline.header.group, findings)
     if findings:
         findings = writer.with_third_voter(findings[0]), *findings[1:]
@@ -251,21 +227,14 @@ def _diagnosis(timeline: Timeline, name: str, history: ClusterHistory, *, has_pi
         can_test = can_test and not writer.restored_alone()  # The test could write to the wrong cluster.
         ending = sentences(state, writer.new_id_notes(state), writer.other_trouble(findings))
         is_worst = writer.has_alarm() or writer.lacks_old_data()
-        command = _WRITE_COMMAND
-        if writer.is_before_3_4():
-            command, findings = with_v3_api(command), tuple(map(_for_old_etcd, findings))
         return Diagnosis(
             False, findings[0].headline, findings, sentences(*remarks, cut), writer.surely_missing(),
             ending=sentences(writes, ending) if is_worst else sentences(ending, writes),
             cannot_write=writer.ending["too_few"] or writer.has_alarm(), endangers_data=endangers_data,
-            write_test=_WRITE_TEST.format(command=command) if can_test else "", lacks_leader=writer.lacks_leader(),
+            write_test=sentences(writer.old_etcd, _WRITE_TEST) if can_test else "", lacks_leader=writer.lacks_leader(),
         )  # fmt: skip
     found = writer.without_findings()
     return replace(found, headline=sentences(found.headline, group))
-
-
-def _for_old_etcd(finding: Finding) -> Finding:
-    return replace(finding, do_first=tuple(replace(it, command=with_v3_api(it.command)) for it in finding.do_first))
 
 
 def _group_note(group: str, findings: Sequence[Finding]) -> str:
@@ -275,7 +244,7 @@ def _group_note(group: str, findings: Sequence[Finding]) -> str:
     return fill(tr('In this answer, "the cluster" means only one Raft group: {group}.'), {"group": group})
 
 
-def _with_time_warning(findings: tuple[Finding, ...], writer: _Writer, *, has_picture: bool) -> Diagnosis:
+def _with_time_warning(findings: tuple[Finding, ...], writer: _Writer) -> Diagnosis:
     """Return a diagnosis that begins with a warning about the times. Leave out the effects: they have durations.
 
     The only advice is to check the clocks, because the advice for a wrong finding can destroy data.
@@ -287,20 +256,18 @@ def _with_time_warning(findings: tuple[Finding, ...], writer: _Writer, *, has_pi
     effect = tr("Some times in the files can be wrong, so this finding can be wrong, too.")
     advice = tuple(filled(it, {}) for it in system_of("etcd-log").advice["clock-difference"])
     findings = tuple(replace(it, effect=effect, do_first=advice) for it in findings)
-    first, *rest = _with_name_notes(findings, writer, has_picture=has_picture)
+    first, *rest = _with_name_notes(findings, writer)
     first = replace(first, headline=sentences(warning, first.headline))
     return Diagnosis(False, first.headline, (first, *rest), writer.remarks(), writer.surely_missing())
 
 
-def _with_name_notes(findings: tuple[Finding, ...], writer: _Writer, *, has_picture: bool) -> tuple[Finding, ...]:
-    """Explain each name such as "n1+" or "unnamed-1" in the first finding that uses it, or whose picture uses it."""
+def _with_name_notes(findings: tuple[Finding, ...], writer: _Writer) -> tuple[Finding, ...]:
+    """Explain each name such as "n1+" or "unnamed-1" in the first finding that uses it."""
     found = list(findings)
     names = writer.history.picture_names()
     for node in writer.history.files:
         if name := names.get(node):
-            file = node.removeprefix(UNNAMED)
-            word = file if has_picture else name
-            note = tr("{name} is the node that wrote {file}.", name=name, file=file)
+            word, note = name, tr("{name} is the node that wrote {file}.", name=name, file=node.removeprefix(UNNAMED))
         elif node.endswith("+"):
             text = tr("raftlab writes {node} for another node that has the same name as {name}, but a different ID.")
             word, note = node, text.format(node=node, name=original_name(node))
@@ -385,8 +352,11 @@ class _Writer:
         self.missing = [node for node in voters if node not in history.files and node not in unused]
         region = timeline.header.group if "raft-rs" in timeline.header.source else ""
         self.ending: dict[str, Any] = state_at_the_end(history) | {"region": region, "group": timeline.header.group}
-        is_plain = timeline.header.plain_clients
-        self.adviser = Adviser(history, system, self.voters, self.ending, outcomes, plain_clients=is_plain)
+        self.old_etcd = _OLD_ETCD if self._is_before_3_4() else ""
+        self.adviser = Adviser(
+            history, system, self.voters, self.ending, outcomes, plain_clients=timeline.header.plain_clients,
+            old_etcd=self.old_etcd,
+        )  # fmt: skip
         self.repeats: set[int] = set()  # The steps at these positions only say how often a fatal error was logged.
 
     def joined(self, groups: list[list[Case]]) -> Finding:
@@ -688,11 +658,13 @@ class _Writer:
         said.append(fill(tr("raftlab can't tell why {nodes} restarted."), {"nodes": restarted}))
         if broke := history.last("connection-broke"):
             check = tr("If you didn't stop {node}, check whether it still runs.")
-            is_explained = history.shutdown or broke.peer in removed
+            is_back = any(it.peer == broke.peer for it in history.all("connected", start_us=broke.at_us))
+            runs = is_back or history.first("line", broke.peer, broke.at_us + MOMENT)
+            is_explained = runs or history.shutdown or broke.peer in removed
             said += [self._lost_connections(broke), "" if is_explained else fill(check, {"node": broke.peer})]
         said += [self._last_stop() or self._last_line(), self.remarks()]
         if healthy and not history.simulated:
-            said += [_UNSEEN_TROUBLE, _TEST_REQUEST if history.is_etcd else ""]
+            said += [_UNSEEN_TROUBLE, self.old_etcd, _TEST_REQUEST if history.is_etcd else ""]
         return Diagnosis(healthy, sentences(*said), missing=self.surely_missing())
 
     def _last_line(self) -> str:
@@ -703,7 +675,7 @@ class _Writer:
         text = tr("The last log line that raftlab uses has the time `{stamp}`. raftlab can't tell what happened later.")
         return fill(text, {"stamp": stamp})
 
-    def is_before_3_4(self) -> bool:
+    def _is_before_3_4(self) -> bool:
         """Return whether the files come from an etcd before 3.4. Without a logged version, the time stamps decide."""
         history = self.history
         if versions := [it.values["value"] for it in history.all("setting") if it.values["flag"] == "etcd-version"]:
@@ -796,7 +768,7 @@ class _Writer:
     def _reserve_warning(self) -> str:
         """Return a warning if the cluster has lost voters, and now needs every voter that still works."""
         up = self.voters.difference(self.ending["down"], (it.node for it in self.outcomes if self._is_shut_out(it)))
-        if is_majority(sorted(up)[1:], self.voters) or self._has_learners() or self.has_alarm():
+        if self.adviser.has_reserve(up) or self._has_learners() or self.has_alarm():
             return ""
         if up != self.voters:
             return tr("If one more node fails, nobody can write.")
@@ -1024,7 +996,7 @@ class _Writer:
         values["no_group"] = not values["group"]
         values["sender"] = address = values.get("address", "")
         if owner := history.node_at(address):  # The sender can also be a client on the node's machine.
-            values["sender"] = tr("{node}'s address {address}", node=owner, address=address)
+            values["sender"] = tr("{node}'s address {address}", node=node_words(owner), address=address)
         values["setting"] = re.sub(r"^([\d.]+)(m?s)$", r"\1 \2", values.get("setting", ""))
         values["not_fatal"] = "ends" not in case.marks
         values["one_try"] = case.values.get("tries") == 1

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+from contextvars import ContextVar
 from typing import TYPE_CHECKING, Any, Final
 
 from raftlab.diagnose.history import UNNAMED, UUID
@@ -13,6 +14,8 @@ if TYPE_CHECKING:
 
     from raftlab.diagnose.playbook import Sentences
 
+PICTURE_NAMES: Final = ContextVar[dict[str, str]]("picture_names")
+"""While `diagnose` writes an answer for a picture, this maps "the node in a.log" to a name such as "unnamed-1"."""
 _LONGEST_VALUE: Final = 160
 _VALUE: Final = re.compile(r"\{(\?!?|)([a-z_.]+)\}")
 _NO_PERIODS: Final = {
@@ -96,7 +99,7 @@ def node_words(name: str) -> str:
     """Return what a sentence calls a node. Any other text stays as it is."""
     if re.fullmatch(UUID, name):
         return tr("the node with ID {id}", id=name[:8])
-    return shown(name) if name.startswith(UNNAMED) else name
+    return PICTURE_NAMES.get({}).get(name, shown(name)) if name.startswith(UNNAMED) else name
 
 
 def _words(value: object) -> str:

@@ -8,7 +8,7 @@ from functools import partial
 from typing import Final
 
 from raftlab.core.screen_text import screen_text
-from raftlab.diagnose.answer import Diagnosis
+from raftlab.diagnose.answer import WRITE_COMMAND, Diagnosis
 from raftlab.diagnose.finding import Finding, ProofStep
 from raftlab.diagnose.playbook import Action
 from raftlab.diagnose.rendering import AFTER_MAIN, THEN, numbered
@@ -37,7 +37,7 @@ class Findings:
     def ending(self) -> Child:
         """Return the state of the cluster at the end of the files. It is the same for all findings."""
         look = "p.ending.urgent" if self.diagnosis.is_urgent else "p.ending"
-        copy = tag("button", tr("Copy"), data_copy=self.diagnosis.write_command)
+        copy = tag("button", tr("Copy"), data_copy=WRITE_COMMAND)
         test = bool(self.diagnosis.write_test) and (" ", _words(self.diagnosis.write_test), " ", copy)
         first, *rest = _SENTENCE_END.split(self.diagnosis.ending, maxsplit=1)
         return bool(first) and tag(look, tag("b", _words(first)), ((" ", _words(it)) for it in rest if it), test)

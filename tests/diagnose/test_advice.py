@@ -483,7 +483,7 @@ def test_the_main_advice_removes_a_voter_that_never_answers(outage: str, is_advi
     main = diagnosed(tmp_path / "x").findings[0]
 
     assert "another process" in main.headline
-    command = "ETCDCTL_API=3 etcdctl member remove 1234567890abcdef --endpoints=RUNNING_NODE"
+    command = "etcdctl member remove 1234567890abcdef --endpoints=RUNNING_NODE"
     assert any(it.command == command for it in main.do_first) is is_advised
 
 

@@ -34,7 +34,8 @@ def test_a_node_that_has_always_listened_at_another_port_is_named_with_both_addr
     assert (
         main.headline == "n3 listened at http://10.99.0.3:2390, but other nodes looked for it at http://10.99.0.3:2380."
     )
-    assert main.do_first[1].text.startswith("Put http://10.99.0.3:2380 into n3's `--listen-peer-urls`.")
+    assert main.do_first[1].text.startswith("If n3 can listen at http://10.99.0.3:2380, put this URL into")
+    assert main.do_first[2].is_fallback
 
 
 def test_the_advice_of_another_finding_comes_later_and_does_not_repeat_the_main_advice() -> None:

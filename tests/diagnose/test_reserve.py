@@ -57,8 +57,9 @@ def test_a_voter_that_never_answered_gets_a_warning_and_a_command(tmp_path: Path
 
     assert found.findings[0].kind == "new-voter-missing"
     assert "If one more node fails" in found.remarks
-    command = "ETCDCTL_API=3 etcdctl member remove b16b205d5e54d7fe --endpoints=RUNNING_NODE"
+    command = "etcdctl member remove b16b205d5e54d7fe --endpoints=RUNNING_NODE"
     assert found.findings[0].do_first[-1].command == command
+    assert sum("`export ETCDCTL_API=3`" in it.note for it in found.findings[0].do_first) == 1
 
 
 def test_one_file_shows_that_a_new_voter_has_no_old_data(tmp_path: Path) -> None:

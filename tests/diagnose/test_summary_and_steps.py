@@ -5,7 +5,7 @@ from pathlib import Path
 
 import pytest
 
-from raftlab.diagnose import diagnose
+from raftlab.diagnose import as_text, diagnose
 from raftlab.diagnose.answer import history_of
 from raftlab.diagnose.periods import periods
 from raftlab.session import open_traces
@@ -53,8 +53,8 @@ def test_the_advice_says_how_to_find_a_paused_node(tmp_path: Path) -> None:
 def test_only_an_etcd_before_3_4_gets_the_variable_for_the_v3_commands(tmp_path: Path) -> None:
     write_logs("healthy; 10 a is-slow 3s; 10 a sees-term b 3; 10 a follows b 3", tmp_path / "logs")
 
-    assert "`ETCDCTL_API=3 etcdctl lease grant" in diagnosed(tmp_path / "logs" / "a.log").write_test
-    assert "`etcdctl lease grant" in diagnosed(OUTAGES / "bridge-34").write_test
+    assert "`export ETCDCTL_API=3`" in diagnosed(tmp_path / "logs" / "a.log").write_test
+    assert diagnosed(OUTAGES / "bridge-34").write_test.startswith("For a harmless test")
 
 
 def leaders(folder: Path) -> list[str]:
@@ -71,3 +71,18 @@ def test_a_bar_without_a_win_does_not_begin_after_a_step(tmp_path: Path) -> None
     write_logs("10 b asks 3; 10 b loses a 2; 11 b is-slow 3s; 12 a follows a 2; 13 a sees-term b 3", tmp_path / "logs")
 
     assert leaders(tmp_path / "logs")[:2] == ["a unsure", "a leads"]
+
+
+@pytest.mark.parametrize(
+    ("outage", "words", "is_said"),
+    [
+        ("20 a reads-eof b; 20.5 b stops", "`export ETCDCTL_API=3`. For example, run `etcdctl", True),
+        ("10 a is-late 20ms; 15.5 a is-slow 2s; 16 a is-slow 2s; 30 a is-slow 2s", "at least 3 writes", True),
+        ("20 a reads-eof b", "check whether it still runs", True),
+        ("20 a reads-eof b; 20.3 a connects b; 20.4 b connects a", "check whether it still runs", False),
+    ],
+)
+def test_the_answer_uses_all_lines(outage: str, words: str, is_said: bool, tmp_path: Path) -> None:
+    write_logs(f"healthy; {outage}", tmp_path / "logs")
+
+    assert (words in as_text(diagnosed(tmp_path / "logs"), 500)) is is_said

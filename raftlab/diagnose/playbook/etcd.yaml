@@ -784,15 +784,17 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: Check whether your team planned these restarts. Planned restarts need no repair.
       reason: "If nobody planned them, find out who sent the signals: a person, an automatic update, or a liveness probe."
   not-listening:
-    - text: "{?other_port}Put {old_address} into {node}'s `--listen-peer-urls`. Then restart {node}."
+    - text: "{?other_port}If {node} can listen at {old_address}, put this URL into its `--listen-peer-urls`. Then restart {node}."
       stops: [node]
     - text: "{?new_address}{?!other_port}If you didn't want to change {node}'s address, put {old_address} back into its `--listen-peer-urls`. Then restart {node}."
       stops: [node]
     - text: "{?too_few}{?new_address}The cluster needs a leader. Start the nodes that are down. Each node must listen at the peer URL that the cluster has stored for it."
       starts: [voters]
-    - text: "{?new_address}If {node} must keep listening at {new_address}, give the cluster {node}'s new peer URL."
+    - &keep-address  # Without a majority, this is no alternative: it needs the steps above.
+      text: "{?too_few}{?new_address}If {node} must keep listening at {new_address}, give the cluster {node}'s new peer URL."
       command: etcdctl member update {id} --peer-urls=URL
       reason: This command needs a majority. Also put this URL into the node's `--initial-advertise-peer-urls`.
+    - {<<: *keep-address, text: "{?enough}{?new_address}If {node} must keep listening at {new_address}, give the cluster {node}'s new peer URL.", is_fallback: true}
     - text: "{?!new_address}Compare {node}'s `--listen-peer-urls` with {node}'s peer URL in the output of this command."
       command: etcdctl member list -w table
       reason: If the node has moved, run `etcdctl member update`. If the addresses match, look for a firewall or a proxy.

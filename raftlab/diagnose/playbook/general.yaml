@@ -69,11 +69,11 @@ advice:
       reason: A leader can need more memory than a follower. In Kubernetes, also read `kubectl describe pod`.
   killed:
     - {text: "On {node}'s machine, find out what ended the process.", command: *killed, reason: "In Kubernetes, also read `kubectl describe pod`."}
-    - &start {text: "{?not_back}{?belongs}If {node} is still down, start it with its old data. Don't restart the other nodes."}
+    - &start {text: "{?not_back}{?belongs}If {node} is still down, start it with its old data. You don't need to restart other nodes for this."}
   stopped:  # If nobody can write, the start comes first.
-    - text: "{?too_few}{?not_back}{?belongs}If {node} is still down, start it with its old data. Don't restart the other nodes."
+    - text: "{?too_few}{?not_back}{?belongs}If {node} is still down, start it with its old data. You don't need to restart other nodes for this."
     - text: "If you didn't plan this stop, find out who stopped {node}: a person, systemd, or a liveness probe."
-    - text: "{?enough}{?not_back}{?belongs}If {node} is still down, start it with its old data. Don't restart the other nodes."
+    - text: "{?enough}{?not_back}{?belongs}If {node} is still down, start it with its old data. You don't need to restart other nodes for this."
   rolling-restart:
     - text: Check whether your team planned these restarts. Planned restarts need no repair.
       reason: "If nobody planned them, find out who sent the signals: a person, an automatic update, or a liveness probe."
@@ -118,9 +118,7 @@ advice:
     - text: "{?has_recovered}{?none_is_new}Find out why {silent} didn't answer at {time}. Read <silent:its|their> log <silent:file|files>."
       reason: &leader-again "At {back.time}, the cluster had a leader again. If a node is still down, start it with its old data."
     - {text: "{?has_recovered}{?none_is_new}{?!silent}Find out why {node} found no majority at {time}. Read the log files of the other nodes.", reason: *leader-again}
-    - text: "{?!has_recovered}{?none_is_new}Check that {silent} <silent:is|are> running and not paused. If a node has stopped, start it with its old data."
-      command: ps -eo pid,stat,comm
-      reason: "`T` in the column `STAT` means that a process is paused. To continue it, run `kill -CONT` with its process ID."
+    - {<<: *hangs, text: "{?!has_recovered}{?none_is_new}Check that {silent} <silent:is|are> running and not paused. If a node has stopped, start it with its old data."}
     - {text: "{?!has_recovered}{?none_is_new}{?!silent}Check that the other nodes are running. If a node has stopped, start it with its old data.", reason: &others-can-lead "{?others_can_lead}If the other nodes are a majority without {node}, they can still have a leader."}
     - {text: "Check that {old} <old:is|are> running. If a node has stopped, start it with its old data.", reason: *others-can-lead, starts: [voters]}
     - text: "If {new} has never run, start it with `--initial-cluster-state=existing`."

@@ -764,6 +764,7 @@ slow-disk:
   when: [find_earlier_delay]
   headline: ["{node}'s disk was too slow, so {new_leader} replaced it as the leader.", "{node}'s disk was slow."]
   effect:
+    - "{node} already sent a heartbeat too late at {late.time}. From {time} on, at least {count} writes to disk were slow. One of them took {took}.{?last}"
     - "{node} already sent a heartbeat too late at {late.time}. Later, a write to disk took {took}."
     - "From {time} on, at least {count} writes to disk were slow. One of them took {took}.{?last}"
     - "A write to disk began at {time} and took {took}."
@@ -772,7 +773,8 @@ slow-disk:
     <<: &takeover
       new_leader: *leads
       election: "{election} hears nothing from a leader, and starts an election."
-      step_down: "{?!late}{node} sees a higher term and steps down."  # The late heartbeat needs the room.
+      step_down: "{node} sees a higher term and steps down."
+    step_down: "{?!late}{node} sees a higher term and steps down."  # A finding has only 4 steps, and `late` matters more.
     late: "{node} sends a heartbeat too late."
     last: "Another slow write ends."
 slow-disks:  # chains.py makes this kind from several cases of `slow-disk`.
