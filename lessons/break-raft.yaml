@@ -264,7 +264,7 @@ experiments:
       cut n3: "{crown} {higher_term} The next step cuts off n3, so that n3 misses the command."
       write n1: "{client} A client will now send the command `x=1`. It means “set `x` to 1”."
       cut n1: "{commit} {dashed} The next step reconnects n3 and cuts off n1."
-      elect n3: n3's request will say that its log is empty. With all rules on, n2 refuses to vote, because n3's log is **behind** its own. For this, n2 doesn't need to know of the commit.
+      elect n3: n3's request will say that its log is empty. This log is **behind**, because n2 has a newer entry. With all rules on, n2 then refuses to vote. It doesn't need to know of the commit.
     asides:
       1: &election "{candidate} {majority}"
       4: &copies "{entry} {follower}"
