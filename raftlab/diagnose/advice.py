@@ -43,10 +43,7 @@ _START: Final = tr(
     "If {also_down} <also_down:is|are> still down, start <also_down:it|them> with <also_down:its|their> old data."
 )
 _STOPS_WRITES: Final = (
-    tr(
-        "Risk: until {away} <away:works|work> again, the majority needs {working}. "
-        "While one of these nodes is down, nobody can write."
-    ),
+    tr("Risk: if you do this before {away} <away:works|work> again, nobody can write during this step."),
     tr("Risk: the majority needs every voter. While a voter is down, nobody can write."),
 )
 _PLACEHOLDERS: Final = {
@@ -238,7 +235,7 @@ class Adviser:
 
     def _with_stop_risk(self, finding: Finding) -> Finding:
         """Name the risk of each action that stops a working voter. The majority needs all of them."""
-        risk = fill(_STOPS_WRITES, {"away": sorted(self.voters - self.working), "working": sorted(self.working)})
+        risk = fill(_STOPS_WRITES, {"away": sorted(self.voters - self.working)})
         actions = (replace(it, risk=it.risk or risk) if self.working & {*it.stops} else it for it in finding.do_first)
         return replace(finding, do_first=tuple(actions))
 

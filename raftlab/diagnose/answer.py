@@ -327,6 +327,14 @@ def _earlier_restarts(cases: list[Case]) -> str:
     return fill(tr("{nodes} restarted shortly before the files show <nodes:its|their> trouble."), {"nodes": nodes})
 
 
+def _peer_confirms_its_cluster(history: ClusterHistory, sign: Sign) -> bool:
+    """Return whether the peer itself logs the cluster ID that `sign` reports for its address, at about that time."""
+    if not (sign.peer and (cluster := sign.values.get("other_cluster"))):
+        return False
+    lines = history.all("line", sign.peer, sign.at_us - SECOND, sign.at_us + SECOND)
+    return any(it.values.get("own_cluster") == cluster for it in lines)
+
+
 def _headline(choices: Sentences, values: dict[str, Any]) -> str:
     """Return a headline without the backslashes that JSON puts before quotes. A step quotes the line exactly."""
     return fill(choices, values).replace('\\"', '"')
@@ -933,7 +941,16 @@ class _Writer:
     def remarks(self) -> str:
         """Return the sentences about missing files and corrected clocks."""
         missing = fill(tr("raftlab found no log lines from {nodes}."), {"nodes": list(self.surely_missing())})
-        return sentences(missing, *clock_sentences(self.timeline.header))
+        return sentences(missing, self._missing_start(), *clock_sentences(self.timeline.header))
+
+    def _missing_start(self) -> str:
+        """Return a warning if a node works after its end. The files then contradict each other, or lack a part."""
+        work = next((it.marks["work"] for it in self.history.all("down") if "work" in it.marks), None)
+        text = tr(
+            "{node} stops, but works again in {file}, and raftlab found no start between. "
+            "Check that these files are complete and come from one cluster."
+        )
+        return fill(text, {"node": work.node, "file": PurePath(self.history.file_of(work)).name}) if work else ""
 
     def owners(self) -> str:
         """Return sentences that say which file belongs to which node, for the nodes that have only an ID."""
@@ -989,6 +1006,7 @@ class _Writer:
         if back := case.marks.get("back"):
             values["added_again"] = is_added_again(history, case.node, case.first.at_us, back.at_us)
             values["leads_itself"] = back.peer == case.node
+        values["peer_confirms"] = _peer_confirms_its_cluster(history, case.first)
         values["never_a_leader"] = history.never_has_a_leader()
         values.setdefault("group", self.timeline.header.group)
         values["no_other_way"] = not (too_few and values["can_recover"])

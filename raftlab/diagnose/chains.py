@@ -211,8 +211,18 @@ def _last_failed_start_first(cases: list[Case]) -> list[Case]:
             later = (it for it in last.signs if it.at_us > case.last.at_us + MOMENT and it.values.get("fatal"))
             if case.mark("other_error", next(later, None)):
                 ordered.append(last)
+        elif (fatal := lasts.get(case.node)) and case not in failed and _warns_before(case, fatal):
+            ordered.append(fatal)
         ordered.append(case)
     return list(dict.fromkeys(ordered))
+
+
+def _warns_before(case: Case, fatal: Case) -> bool:
+    """Return whether the node logs this case during a start that never succeeds, well before a known fatal error."""
+    down = case.history.period("down", case.node, case.first.at_us)
+    if not down or "back" in down.marks or any(it.node != case.node for it in case.signs):
+        return False
+    return "attempt" in case.marks and fatal.first.name != "fatal" and case.last.at_us + SECOND < fatal.first.at_us
 
 
 def _last_certificate_error_first(cases: list[Case]) -> list[Case]:

@@ -57,6 +57,7 @@ _NO_PROOF_OF_LIFE: Final = (
     "rare-heartbeats",
 )
 _STARTS: Final = ("started", "restarted")
+_RAFT_WORK: Final = ("election", "voted", "refused-lease", "follows", "leads")
 
 
 def is_majority(nodes: Iterable[str], voters: Collection[str]) -> bool:
@@ -278,7 +279,9 @@ class ClusterHistory:
         later = self.all("connected", start_us=self.last_us[node] + MOMENT)
         # A later connection shows that the node still runs after its log file ends.
         again = next((it for it in later if it.peer == node), None)
-        if down and again and again.at_us > down.at_us:
+        if down and (work := self._work_after(down)):
+            down.end_us, down.marks["back"], down.marks["work"] = work.at_us, work, work
+        elif down and again and again.at_us > down.at_us:
             down.end_us, down.marks["back"] = again.at_us, replace(again, node=node)
         seen = None if down or again else self._seen_to_end(node, started_us, EVER)
         # At the very end of the files, lost connections only show that the recording stops.
@@ -287,6 +290,15 @@ class ClusterHistory:
         elif not (down or again) and (missed := self._missed_at_a_start(node)):
             downs.append(self._down(node, missed, "unknown", "unseen"))
         return downs
+
+    def _work_after(self, down: Sign) -> Sign | None:
+        """Return an event in which the node takes part in Raft after its end, although the files show no start."""
+        if self.first("wrong-id"):  # Two processes can log lines with the same ID.
+            return None
+        file = self.file_of(self.last("line", down.node, end_us=down.at_us))
+        lines = (it for it in self.all("line", down.node, down.at_us + SECOND) if it.name in _RAFT_WORK)
+        # After a signal, the same process can still work for a while.
+        return next((it for it in lines if down.values["how"] == "fatal" or self.file_of(it) != file), None)
 
     def _missed_at_a_start(self, node: str) -> Sign | None:
         """Return an event in which another node restarts and finds this node's port closed, or None.

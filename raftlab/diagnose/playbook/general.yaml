@@ -68,12 +68,11 @@ advice:
       command: journalctl -t kernel | grep -i -E 'oom|killed process'
       reason: A leader can need more memory than a follower. In Kubernetes, also read `kubectl describe pod`.
   killed:
-    - {text: "On {node}'s machine, find out what ended the process.", command: *killed, reason: "In Kubernetes, also read `kubectl describe pod`."}
     - &start {text: "{?not_back}{?belongs}If {node} is still down, start it with its old data. You don't need to restart other nodes for this."}
-  stopped:  # If nobody can write, the start comes first.
-    - text: "{?too_few}{?not_back}{?belongs}If {node} is still down, start it with its old data. You don't need to restart other nodes for this."
+    - {text: "On {node}'s machine, find out what ended the process.", command: *killed, reason: "In Kubernetes, also read `kubectl describe pod`."}
+  stopped:
+    - *start
     - text: "If you didn't plan this stop, find out who stopped {node}: a person, systemd, or a liveness probe."
-    - text: "{?enough}{?not_back}{?belongs}If {node} is still down, start it with its old data. You don't need to restart other nodes for this."
   rolling-restart:
     - text: Check whether your team planned these restarts. Planned restarts need no repair.
       reason: "If nobody planned them, find out who sent the signals: a person, an automatic update, or a liveness probe."

@@ -267,7 +267,8 @@ restore-mistake:
   effect: &mismatch ["At {time}, the cluster IDs were different. By {restored_too.time}, {also_restored} <also_restored:was|were> restored, too.", "{?one_moment}At {time}, the cluster IDs differ.", "From {time} until at least {end}, the cluster IDs are different."]
   steps: &mismatch-steps
     first:
-      - "{first} has the cluster ID {own_cluster}. The node at {peer}'s address has {other_cluster}, so it ignores {first}."
+      - "{?peer_confirms}{first} has the cluster ID {own_cluster}. {peer} has the cluster ID {other_cluster}, so it ignores {first}."
+      - "{first} has the cluster ID {own_cluster}. The node at {peer}'s address has {other_cluster}, so it ignores {first}. Perhaps the node at this address is not {peer}."
       - "{first} talks to a node with a different cluster ID. That node ignores {first}."
     starts_alone:
       - "{node} starts without data, as a cluster of one node. From now on, its cluster ID is {new_cluster}."

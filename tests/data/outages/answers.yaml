@@ -33,8 +33,8 @@ dead-35:
 - Leader n3 was stopped with a signal.
 - n1 ended suddenly. raftlab can't tell why.
 disc-35:
-- n1 could not use the discovery service.
 - n1 could not find `_etcd-server-ssl._tcp.example.invalid` in DNS.
+- n1 could not use the discovery service.
 - 'n1 could not start because of a setting: `multiple discovery or bootstrap flags are set. Choose one of "initial-cluster", "discovery" or "discovery-srv"`.'
 disk-35:
 - n1's disk was too slow, so n2 replaced it as the leader.

@@ -1,0 +1,50 @@
+"""The answer must follow the last facts in the files."""
+
+from pathlib import Path
+
+import pytest
+
+from raftlab.diagnose import as_text
+from tests.diagnose.test_outages import OUTAGES, diagnosed
+from tests.diagnose.test_short_outages import write_logs
+
+FULL = "healthy; 20 c fails write wal: no space left on device"
+
+
+def test_a_node_that_works_in_another_file_is_not_down_at_the_end(tmp_path: Path) -> None:
+    write_logs(FULL, tmp_path / "logs")
+    write_logs("25 c asks 3", tmp_path / "later")
+    (tmp_path / "later" / "c.log").rename(tmp_path / "logs" / "later.log")
+
+    found = diagnosed(tmp_path / "logs")
+
+    assert "is down" not in found.ending
+    assert "c stops, but works again in later.log" in found.remarks
+
+
+def test_a_node_that_works_long_after_a_fatal_error_is_not_down_at_the_end(tmp_path: Path) -> None:
+    write_logs(f"{FULL}; 25 c asks 3", tmp_path / "logs")
+
+    assert "is down" not in diagnosed(tmp_path / "logs").ending
+
+
+@pytest.mark.parametrize("stop", ["20 c stops", "20 ab reads-eof c; 25 ab is-refused c"])
+def test_the_start_of_a_node_comes_before_the_search_for_the_cause(stop: str, tmp_path: Path) -> None:
+    write_logs(f"healthy; {stop}; 40 a connects b", tmp_path / "logs")
+
+    assert diagnosed(tmp_path / "logs").findings[0].do_first[0].text.startswith("If c is still down, start it")
+
+
+def test_the_last_fatal_error_comes_before_the_warnings_of_an_earlier_start() -> None:
+    assert diagnosed(OUTAGES / "disc-35").findings[0].kind == "dns"
+
+
+@pytest.mark.parametrize(
+    ("pattern", "words"),
+    [
+        ("n3.*", "Perhaps the node at this address is not n2."),
+        ("*", "n2 has the cluster ID 61bd3c2bc6926891, so it ignores"),
+    ],
+)
+def test_only_its_own_log_file_proves_the_cluster_id_of_a_node(pattern: str, words: str) -> None:
+    assert words in as_text(diagnosed(*sorted((OUTAGES / "cid-35").glob(pattern))), 500)
