@@ -375,6 +375,7 @@ experiments:
     asides:
       2: *second-election
       5: "{client} {entry}"
+      6: n3 has also sent a copy to n2. This copy is still on its way.
     surprises:
       6: "**This breaks a rule.** n1 hasn't won term 2, but it keeps its crown."
     predict: n3 will get the command `x=1`, and send n1 a copy. So n1 will see term 2. With all rules on, does n1 **step down** (stop being a leader)?
