@@ -485,6 +485,8 @@ class _Writer:
 
     def _later_starts(self, last: Sign, nodes: Collection[str]) -> str:
         one = tr("Later, at {time}, {node} starts again.")
+        if last.values.get("restored"):
+            one = tr("Later, at {time}, {node} starts from a restored snapshot.")
         several = tr("Later, {nodes} start again. The last start is at {time}.")
         values = {"node": last.node, "nodes": sorted(nodes), "time": self._time(last.at_us)}
         return fill(several if len(nodes) > 1 else one, values)
@@ -756,6 +758,10 @@ class _Writer:
             writes = tr("The trouble seems to have ended before the shutdown.")
         elif ending["enough"] and not ending["shutdown"] and any(ending[it] for it in ("leader", "down")):
             writes = _WRITES_UNKNOWN
+        lists = (it.values for it in self.history.all("voters"))
+        listed = {original_name(node) for it in lists for node in (*it["voters"], *it.get("learners", ()))}
+        if ending["leader"] in listed:  # Leave out the nodes that have never joined.
+            ending = ending | {"down": [it for it in ending["down"] if original_name(it) in listed]}
         if (ending["has_majority"] or ending["just_cut"]) and not ending["replaced"]:
             leads, *rest = (fill(it, ending) for it in (LEADS, *OUTSIDE, COPY_COUNTS, ALL_RESTORED))
             rest += fill(UNREACHED, {"unreached": self.unreached()}), self._reserve_warning()

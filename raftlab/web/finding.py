@@ -107,9 +107,12 @@ def headline(text: str) -> Element:
 
 def command(text: str) -> Element:
     """Return a command for a shell, with a button that copies it."""
-    # Lines must not break at a hyphen.
-    words = (it if it.isspace() else tag("span", it) for it in re.split(r"(\s+)", text))
-    return tag("div.command", tag("pre", words), tag("button", tr("Copy"), data_copy=text))
+    # Lines must not break at a hyphen. Each line has its own element, so that its rest is indented when it wraps.
+    lines = (
+        tag("span", (it if it.isspace() else tag("span", it) for it in re.findall(r"\s+|\S+", line)))
+        for line in text.splitlines(keepends=True)
+    )
+    return tag("div.command", tag("pre", lines), tag("button", tr("Copy"), data_copy=text))
 
 
 def _advice(*actions: Action, to_main: Child = None) -> Element:

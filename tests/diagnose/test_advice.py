@@ -16,7 +16,7 @@ from raftlab.diagnose.playbook import kinds, system_of
 from tests.diagnose.test_outages import OUTAGES, diagnosed
 from tests.diagnose.test_short_outages import write_logs
 
-NO_PLACEHOLDERS = {"DEV"}  # `sar -n DEV` needs this word.
+NO_PLACEHOLDERS = {"SRV", "DEV"}  # `dig SRV` and `sar -n DEV` need these words.
 
 
 @pytest.mark.parametrize("source", ["etcd", "hashicorp", "raft-rs", "kafka", "rabbitmq", "dragonboat", "simulator"])
@@ -187,7 +187,7 @@ def text_of(outage: str, folder: Path) -> str:
         (f"{NEW_SIDE}; 70 b starts 0; 71 b follows c 3", ". Remove `--force-new-cluster`"),
         (f"healthy; 20 ab is-foreign-to c; {RESTARTS}", "c talked to nodes that had a different cluster ID"),
         (f"healthy; 20 b is-taken-for c; {RESTARTS}", "c's address had the ID of b"),
-        (f"healthy; 20 {NO_DNS}; {RESTARTS}", "c could not find"),
+        (f"healthy; 20 {NO_DNS}; {RESTARTS}", "c could not look up"),
         (f"healthy; 20 {REFUSED}; {RESTARTS}; 63 {REFUSED}; 90 a connects b", "a refused c's certificate"),
     ],
 )

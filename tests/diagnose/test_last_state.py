@@ -48,3 +48,20 @@ def test_the_last_fatal_error_comes_before_the_warnings_of_an_earlier_start() ->
 )
 def test_only_its_own_log_file_proves_the_cluster_id_of_a_node(pattern: str, words: str) -> None:
     assert words in as_text(diagnosed(*sorted((OUTAGES / "cid-35").glob(pattern))), 500)
+
+
+def test_srv_records_need_dig_and_an_unreachable_dns_server_is_no_missing_record() -> None:
+    main = diagnosed(OUTAGES / "disc-35").findings[0]
+
+    assert main.headline == "n1 could not reach the DNS server at 10.255.255.53:53."
+    assert [it.command for it in main.do_first] == [
+        "dig SRV _etcd-server._tcp.example.invalid\ndig SRV _etcd-server-ssl._tcp.example.invalid"
+    ]
+
+
+def test_the_ending_leaves_out_a_node_that_never_joined() -> None:
+    assert "n4" not in diagnosed(OUTAGES / "flags-35").ending
+
+
+def test_a_later_start_from_a_restored_snapshot_says_so() -> None:
+    assert "n1 starts from a restored snapshot." in diagnosed(OUTAGES / "emptyrepair-35").findings[0].effect

@@ -34,7 +34,7 @@ from raftlab.web.finding import Findings, _advice, command
 from raftlab.web.page import Browser
 from raftlab.web.pages.debug import files, run, stepper
 from raftlab.web.pages.debug.run import RunView
-from raftlab.web.pages.debug.stepper import Stepper
+from raftlab.web.pages.debug.stepper import Stepper, _message_note
 from raftlab.web.pages.debug.time_scale import TimeScale
 from tests.diagnose.test_other_systems import RABBIT, STEP_DOWN, of_lines
 from tests.diagnose.test_short_outages import HUNG, write_logs
@@ -1895,3 +1895,8 @@ def test_without_times_only_the_diagnosis_has_numbered_steps(tmp_path):
     assert not re.search(r"step \d", reader.view.text)
     assert not any(texts(reader, "time"))
     assert texts(reader, "tick")[0].startswith("event ")
+
+
+def test_the_name_of_a_stream_gets_no_note_about_messages():
+    assert not _message_note('lost TCP streaming connection {"stream-reader-type":"stream MsgApp v2"}')
+    assert _message_note("n1 received a MsgApp message with higher term")

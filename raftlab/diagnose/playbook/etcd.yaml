@@ -95,7 +95,7 @@ signs:
     - '^fatal: …(?P<error>(?P<unequal>member count is unequal)|(?P<unmatched>no match found for existing member|unmatched member)(?!.*failed to resolve))'
     - '^fatal: …(?P<error>--initial-cluster has \S+ but missing from \S+|error validating peerURLs)'
   already-running: ['listen tcp {address}: bind: address already in use', 'holds the file lock|db file is flocked|file already locked']
-  dns: ['lookup {host}( on \S+)?: ', '(failed resolving|could not resolve) host {host}', 'failed to resolve']
+  dns: ['lookup (?=_etcd-server(-ssl)?(?P<srv>[\w.-]+)|){host}( on \S+)?: (dial (udp|tcp) (?P<dns_server>\S+:53): connect: (network is unreachable|no route))?', '(failed resolving|could not resolve) host {host}', 'failed to resolve']
   discovery: ['discovery (server|service|token)(…error: {error…})?']
   version-skew: ['invalid downgrade|cannot be downgraded|is not compatible; too|version incompatib|disallowed custom content|illegal v2store|incompatible with current running']
   unknown-peer-removal: ['unexpected removal of unknown']
@@ -656,7 +656,11 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       reason: *from-copy
       risk: *from-copy-risk
   discovery: [{text: Check that the discovery service answers., command: curl -s DISCOVERY_URL, reason: A discovery token works for only one new cluster.}]
-  dns: [{text: "Look up the host name on {node}'s machine. If {node} runs in a container, do this in the container.", command: "getent hosts {host}"}]
+  dns:
+    - text: "{?!srv}Look up the host name on {node}'s machine. If {node} runs in a container, do this in the container."
+      command: "getent hosts {host}"
+    - text: "{?srv}Look up the SRV records on {node}'s machine. If {node} runs in a container, do this in the container."
+      command: "dig SRV _etcd-server{srv}\ndig SRV _etcd-server-ssl{srv}"
   wrong-flags:
     - {text: "{?back}Check whether {node} is healthy now. If it is, skip the next steps.", command: etcdctl endpoint health --cluster}
     - text: "The variable `{variable}` and a flag both give the same setting. Remove the variable or the flag."

@@ -498,8 +498,8 @@ discovery:
 dns:
   until: works-again
   symptom: true
-  headline: ["{node} could not find `{host}` in DNS.", "{node} could not find a name in DNS."]
-  together: "{nodes} could not find `{host}` in DNS."
+  headline: ["{node} could not reach the DNS server at {dns_server}.", "{node} could not look up `{host}` in DNS.", "{node} could not find a name in DNS."]
+  together: "{nodes} could not look up `{host}` in DNS."
   steps: *error-steps
 wrong-flags:
   until: works-again

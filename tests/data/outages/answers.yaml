@@ -33,7 +33,7 @@ dead-35:
 - Leader n3 was stopped with a signal.
 - n1 ended suddenly. raftlab can't tell why.
 disc-35:
-- n1 could not find `_etcd-server-ssl._tcp.example.invalid` in DNS.
+- n1 could not reach the DNS server at 10.255.255.53:53.
 - n1 could not use the discovery service.
 - 'n1 could not start because of a setting: `multiple discovery or bootstrap flags are set. Choose one of "initial-cluster", "discovery" or "discovery-srv"`.'
 disk-35:

@@ -658,7 +658,7 @@ def _snapshot_note(shown: Picture) -> Child:
 
 def _message_note(line: str) -> Child:
     """Return a note with Raft's name for the message in a log line. The events use Raft's name."""
-    found = re.search(rf"\b({'|'.join(_MESSAGE_NAMES)})(?:Resp)?\b", line)
+    found = re.search(rf"(?<!stream )\b({'|'.join(_MESSAGE_NAMES)})(?:Resp)?\b", line)
     if not found:
         return None
     text = tr("In log files, `{word}` means {name}, and `{word}Resp` means the answer.")
