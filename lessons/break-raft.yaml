@@ -427,7 +427,7 @@ experiments:
       10: "The message also says: “Entry 1 is committed”. n2 means its `x=2`. But n3 wrongly marks its own `x=1` as committed."
     predict: n3's entry 1 is from term 1. With all rules on, does n3 notice the difference now?
     is_yes: true
-    verdict: With all rules on, n3 notices the difference, because the two entries have different terms. So n3 refuses the message.
+    verdict: With all rules on, n3 notices the difference, because the two entries have different terms. So n3 refuses the message. Each entry gets this check, so older entries need no new one.
     ending:
       after: 10
       sentence: n2 tries again, and now sends `x=2` and `y=3` to n3.
