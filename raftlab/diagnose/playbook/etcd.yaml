@@ -255,7 +255,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       - text: "{?too_few}The cluster needs a majority, but {hanging} didn't answer. Check that its machine and its process are running."
         command: ps -eo pid,stat,comm
         reason: "`T` in the column `STAT` means that a process is paused. To continue it, run `kill -CONT` with its process ID."
-      - text: "{?too_few}{?can_recover}If the cluster has a majority, remove {node}. Add it again with an empty directory."
+      - text: "{?too_few}{?can_recover}If the cluster has a majority again, remove {node}. Add it again with an empty directory."
         wipes: true
         command: *add-again
         reason: *start-again

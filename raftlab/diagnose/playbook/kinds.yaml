@@ -98,7 +98,7 @@ empty-majority:
     last_start: "{seen} <seen:starts|start> without data."
     new_leader:
       - "{new_leader} leads the empty cluster in term {new_leader.term}. {without_file} took part in this election. But the old cluster had already reached this term, so {without_file} probably lost data, too."
-      - "{new_leader} leads the empty cluster in term {new_leader.term}."
+      - "{new_leader} leads the empty cluster in term {new_leader.term}. Term numbers restart in a new cluster."
     joins: "{joins} follows the new leader. New entries can now mix with {joins}'s old data."
     before: "{before} leads the old cluster in term {before.term}."
 unexpected-commit:
