@@ -274,7 +274,7 @@ experiments:
     surprises:
       7: "**This vote breaks a rule.** n3's log is behind, but n2 votes for n3."
     predict: n3 will now start an election. A node can refuse to vote, and `x=1` must never get lost. With all rules on, does n2 vote for n3?
-    answer: n3 couldn't win without `x=1`, so this entry isn't lost. n1 is cut off, so it can't commit new commands. But n2 can win the next election, and copy `x=1` to n3.
+    answer: n3 couldn't win without `x=1`, so this entry isn't lost. n1 is cut off, so it can't commit new commands. But n2 can win the next election, and copy `x=1` to n3. Two leaders are allowed if their terms differ.
     finds: vote-without-comparing
     danger: Without the rule, a committed command can get lost.
     symptom: A node misses a command, but still becomes the leader.
