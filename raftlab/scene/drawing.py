@@ -699,7 +699,7 @@ class Painting:
         return self.places.log_x + (index - self.columns[0]) * self.places.column
 
     def _check(self, check: Check) -> list[Shape]:
-        """Draw the leader's question above the entry that the follower compares. A missing entry gets an empty box."""
+        """Draw the leader's question at the entry that the follower compares. A missing entry gets an empty box."""
         theme, places, row = self.theme, self.places, self.rows[check.node]
         x, top, width = self._entry_x(check.index), self.y[row.name] - self.cell_height / 2, places.column - 8
         colour = theme.bad if check.matches is False else theme.ink
@@ -718,7 +718,10 @@ class Painting:
         tip = (middle - 14, bottom - 2, middle, top - 4, middle + 14, bottom - 2)
         end, y = self.x(row) - self._reach(row) - 26, self.y[row.name]
         is_free = row.role == "follower" and not (self.picture.bars or self.picture.deleted)
-        if check.matches is not None and self.gap < 58 and is_free and end - wide >= places.margin:
+        if self.gap < 58 and row is self.picture.rows[-1]:  # Below the last row, the question covers no entry.
+            edge, left = top + self.cell_height, min(left, x + width - wide) if self.picture.deleted else left
+            bottom, tip = edge + 20 + height, (middle - 14, edge + 22, middle, edge + 4, middle + 14, edge + 22)
+        elif check.matches is not None and self.gap < 58 and is_free and end - wide >= places.margin:
             # Between two close rows, the result would seem to belong to both. So it moves to where the message was.
             left, bottom, tip = end - wide, y + height / 2, (end - 2, y - 12, end + 16, y, end - 2, y + 12)
         return [
@@ -750,7 +753,8 @@ class Painting:
         if not cells:
             return []
         is_tight = self.gap < 58 or row is not self.picture.rows[-1]  # Between two rows, whose entry would it be?
-        if is_tight and (beside := self._deleted_beside(row, cells, y)):
+        has_check = self.picture.check is not None and row is self.picture.rows[-1]  # The columns matter.
+        if is_tight and not has_check and (beside := self._deleted_beside(row, cells, y)):
             return beside
         if self.gap < 40:
             return []

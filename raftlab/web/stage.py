@@ -132,7 +132,8 @@ class Stage:
             left, top = (0, 10) if is_narrow else (56, 190)
             top = int(places.top) - 70 if is_still or (is_narrow and self.has_rows_only) else top
             drawing = self._drawings.setdefault((is_dark, places), Drawing(theme, lambda _: places))
-            below = 56 if shown.deleted or any(it.commit_index for it in shown.rows) or not is_still else 12
+            has_label = shown.check or shown.deleted or any(it.commit_index for it in shown.rows)
+            below = 64 if has_label or not is_still else 12
             return drawing, (left, top, places.width - 2 * left, places.bottom + below - top)
         drawing = self._drawings.setdefault((is_dark, is_narrow), Drawing(theme, narrow if is_narrow else wide))
         is_zoomed = self.zooms and not any(it.log or it.last or it.snapshot for it in shown.rows)

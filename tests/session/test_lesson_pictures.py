@@ -282,6 +282,15 @@ def test_a_question_about_a_message_shows_its_check(step: int, label: str, check
     assert all(f"{check} {result}" in it for it in texts_in(show.players[0].scene()))
 
 
+@pytest.mark.parametrize("step", [4, 5, 6, 7])
+def test_the_check_covers_no_entry(step: int) -> None:
+    next(results(show := at("log-replication", step)))
+    boxes = {it.key: it for it in Drawing(DARK).nodes(show.players[0].scene()).still if isinstance(it, Box)}
+    check = boxes["check"]
+    assert check.y > boxes["check ring"].y + boxes["check ring"].height
+    assert all(it.x >= check.x + check.width for key, it in boxes.items() if "deleted" in key)
+
+
 def test_the_check_goes_back_until_an_entry_matches() -> None:
     show, checks = at("log-replication", 4), []
     for _ in range(4):
@@ -540,8 +549,8 @@ def test_the_timer_of_a_new_candidate_is_at_zero_when_the_sentence_says_that_it_
     assert "n4: 0 ms" in show.tables()[0][1].text
 
 
-@pytest.mark.parametrize(("step", "indices"), [(7, (3, 4)), (11, (3, 4))])
-def test_deleted_entries_stay_in_their_columns(step: int, indices: tuple[int, ...]) -> None:
+@pytest.mark.parametrize(("step", "node"), [(7, "n5"), (11, "n3")])
+def test_deleted_entries_stay_in_their_columns(step: int, node: str) -> None:
     show = at("log-replication", step)
     show.solve()
     show.finish()
@@ -550,7 +559,9 @@ def test_deleted_entries_stay_in_their_columns(step: int, indices: tuple[int, ..
     frame = Drawing(DARK, lambda _: fitted(scene.after, is_narrow=False, is_still=False)).nodes(scene)
     middles = {it.key: it.x + it.width / 2 for it in frame.still if isinstance(it, Box)}
     columns = {it.key: it.x for it in frame.still if isinstance(it, Text)}
-    assert [middles[f"n3 deleted {it}"] for it in indices] == pytest.approx([columns[f"column {it}"] for it in indices])
+    assert [middles[f"{node} deleted {it}"] for it in (3, 4)] == pytest.approx(
+        [columns["column 3"], columns["column 4"]]
+    )
     assert "× y=4" in texts_in(scene)[1]
 
 
@@ -685,8 +696,8 @@ def test_the_lonely_nodes_step_says_why_n3_asks() -> None:
         ("04-elections", "restarts its timer only when", "When does n2 start its own election?"),
         ("05-split-votes", "In a new term, every node can vote again", "## narrow-or-wide"),
         ("05-split-votes", "every timer takes exactly 300 ms", "choose a better range"),
-        ("06-log-replication", "still sends `y=3` and `y=4` to n3", "What does n3 do with this message?"),
-        ("06-log-replication", "n1 leads term 3", "What does n3 do with this message?"),
+        ("06-log-replication", "still sends `y=3` and `y=4` to n5", "What does n5 do with this message?"),
+        ("06-log-replication", "n4 leads term 3", "What does n5 do with this message?"),
     ],
 )
 def test_a_lesson_tells_a_fact_before_it_relies_on_it(lesson: str, fact: str, before: str) -> None:
@@ -1076,8 +1087,8 @@ def test_a_conflict_highlights_only_the_checked_entry_and_the_deleted_entries_ke
     show.finish()
     scene = show.players[0].scene()
     keys = {it.key for it in Drawing(DARK).nodes(scene).still}
-    assert {"n3 deleted 3 term", "n3 deleted 4 term"} <= keys
-    assert {it for it in keys if it.startswith(("lit", "n3 conflict"))} == {"lit 0"}
+    assert {"n5 deleted 3 term", "n5 deleted 4 term"} <= keys
+    assert {it for it in keys if it.startswith(("lit", "n5 conflict"))} == {"lit 0"}
 
 
 def test_a_leader_in_the_middle_does_not_hide_the_broken_link_between_its_followers() -> None:

@@ -577,7 +577,7 @@ def test_a_question_about_a_refusal_ends_with_the_refusal() -> None:
 
     picture = show.players[0].scene().after
     assert (picture.check.index, picture.check.matches) == (4, False)
-    assert picture.row("n3").log[-1].command == "y=4"
+    assert picture.row("n5").log[-1].command == "y=4"
 
 
 @pytest.mark.parametrize(("timeout", "is_right"), [("150ms-300ms", True), ("5000ms-9000ms", False)])

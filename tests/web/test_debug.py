@@ -1760,11 +1760,11 @@ def test_the_chain_of_causes_in_why_has_a_heading():
     reader = outage("away-35")
 
     assert "Step 1 of the diagnosis is part of this chain of events:" in reader.view.text
-    assert "led to this" not in reader.view.text
+    assert "ends here" not in reader.view.text
 
     reader.use("Previous event")
 
-    assert "The events below led to this: n1 " in reader.view.text
+    assert "The chain of events below ends here: n1 " in reader.view.text
 
 
 @pytest.mark.parametrize(

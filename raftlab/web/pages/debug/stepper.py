@@ -90,7 +90,6 @@ class Stepper:
         self._files = [it.file for it in opened.files]
         self._scene: Scene
         self._now: View
-        self._when: str  # This text has the time and the number of the current event.
         self._step_line: Child  # After a click on a step, the card shows this log line.
         self._quote = ""  # The current event repeats these words from a log file.
         self._reveals = 0  # When this number grows, the page scrolls to the picture.
@@ -180,17 +179,20 @@ class Stepper:
         self._found_line: Child = None
         self._now = look(self.lane, self._event_index, self._workbench, self.down, level=self._level)
         self._now = replace(self._now, cluster=self._with_missing(self._with_whole_line(self._now.cluster)))
-        when = self._in_seconds_if_needed(short_time(self._now.now_us, timeline.header.unit), position)
-        reason = tr("{when} · event {position:,} of {count:,}", when=when, position=position, count=len(timeline))
-        if timeline.header.unit == "step":
-            reason = tr("event {position:,} of {count:,}", position=position, count=len(timeline))
-        self._when = reason
         title, self._quote = self._quoted(position, reads_line=True) or (self._caption(), "")
-        scene = self._moments.scene(position, screen_text(title), reason, self._now.cluster)
+        scene = self._moments.scene(position, screen_text(title), self._when(), self._now.cluster)
         # No node is pale, because the sentence can be about any node. A pale node also looks crashed.
         picture = scene.after.without_pale_nodes()
         picture = replace(picture, rows=tuple(replace(it, is_stopped=self._is_stopped(it)) for it in picture.rows))
         self._scene = replace(scene, before=picture, after=picture)
+
+    def _when(self) -> str:
+        """Return the time and the number of the current event."""
+        position, count, unit = self.lane.position, len(self.lane.timeline), self.lane.timeline.header.unit
+        if unit == "step":
+            return tr("event {position:,} of {count:,}", position=position, count=count)
+        when = self._in_seconds_if_needed(short_time(self._now.now_us, unit), position)
+        return tr("{when} · event {position:,} of {count:,}", when=when, position=position, count=count)
 
     def _in_seconds_if_needed(self, time: str, position: int) -> str:
         """Return `time` without its milliseconds, if the event's log line has only whole seconds."""
@@ -524,7 +526,7 @@ class Stepper:
             remark = tr("Step {number} of the diagnosis is part of this chain of events:", number=numbers[0])
         elif len(causes) > 1:
             result = screen_text(self._now.words_at(max(causes)))
-            remark = tr("The events below led to this: {quotation}", quotation=result)
+            remark = tr("The chain of events below ends here: {quotation}", quotation=result)
         rows = self._list(
             remark and tag("p.muted", marked(remark)),
             (self._row(position, self._visit, words) for position, words in causes.items()),
@@ -605,7 +607,7 @@ class Stepper:
             rows.append(
                 [tr("log, newest first"), *([tag("p", line) for line in log_words(it)] for it in nodes.values())]
             )
-        when = tag("p.muted", tr("The table shows this moment: {when}", when=self._when))
+        when = tag("p.muted", tr("The table shows this moment: {when}", when=self._when()))
         return when, tag("div.scrolls", table([["", *nodes], *rows]), tabindex=0)
 
     def _breakpoints(self) -> Child:
