@@ -274,7 +274,7 @@ experiments:
     surprises:
       7: "**This vote breaks a rule.** n3's log is behind, but n2 votes for n3."
     predict: n3 will now start an election. A node can refuse to vote, and `x=1` must never get lost. With all rules on, does n2 vote for n3?
-    answer: n3 couldn't win without `x=1`, so this entry isn't lost. n1 is cut off, so it can't commit new commands. But n2 can win the next election, and copy `x=1` to n3. Two leaders are allowed if their terms differ.
+    answer: n3 couldn't win without `x=1`, so this entry isn't lost. n1 is cut off, so it can't commit new commands. But n2 can win the next election, and copy `x=1` to n3. Then nobody follows n1 any more.
     finds: vote-without-comparing
     danger: Without the rule, a committed command can get lost.
     symptom: A node misses a command, but still becomes the leader.
@@ -422,12 +422,12 @@ experiments:
       0: "{term} {entry}"
       3: "{follower} Each entry keeps the term in which a leader created it."
       4: "{commit} {dashed}"
-      8: n2 doesn't know that `x=2` was lost on its way to n3. It sends `y=3` without waiting for n3's answer. That is allowed, and saves time.
+      8: n2 doesn't know that `x=2` was lost on its way to n3. It sends `y=3` before n3 has confirmed `x=2`. That is allowed, and saves time.
     surprises:
       10: "The message also says: “Entry 1 is committed”. n2 means its `x=2`. But n3 wrongly marks its own `x=1` as committed."
     predict: n3's entry 1 is from term 1. With all rules on, does n3 notice the difference now?
     is_yes: true
-    verdict: With all rules on, n3 notices the difference, because the two entries have different terms. So n3 refuses the message. Each entry gets this check, so older entries need no new one.
+    verdict: With all rules on, n3 notices the difference, because the two entries have different terms. So n3 refuses the message. Lesson 6 shows why this check also works for long logs.
     ending:
       after: 10
       sentence: n2 tries again, and now sends `x=2` and `y=3` to n3.
@@ -437,7 +437,7 @@ experiments:
     danger: Without the rule, the nodes can keep different data.
     symptom: A node keeps a wrong entry that an old leader left. An entry is a stored command.
     own_hint: In your own experiment, give two nodes different first entries. Then elect one of them.
-    harm: n3 answers “OK”, so n2 will believe that their logs match. n3 keeps the wrong `x=1`.
+    harm: n3 will answer “OK”, so n2 will believe that their logs match. n3 keeps the wrong `x=1`.
     damage_notes:
       - "{apply} n2 committed `x=2`, but n3's entry 1 is `x=1`. So `x` is now 2 on n1 and n2, but 1 on n3."
     hint: Compare entry 1 on n3 and on n2. Should n3 accept entry 2?

@@ -74,24 +74,28 @@ def with_commit_indices(act: Act, beat: Beat, timeline: Timeline) -> Act:
 
 
 def with_own_commits(act: Act, beat: Beat, timeline: Timeline) -> Act:
-    """Fill only the entries that their own node counts as committed.
+    """Fill only the entries that their own node counts as committed. Also add the labels of `with_commit_news`."""
+    act = with_commit_news(act, beat, timeline)
+    return replace(act, start=_as_each_node_knows(act.start, timeline), end=_as_each_node_knows(act.end, timeline))
 
-    Label each node that has a committed entry, but doesn't know of the commit.
+
+def with_commit_news(act: Act, beat: Beat, timeline: Timeline) -> Act:
+    """Label each node that has a committed entry, but doesn't know of the commit.
+
     If two leaders have committed different entries at one index, this label would be unclear, so no node gets it.
     """
 
-    def own(picture: Picture) -> Picture:
-        nodes, rows = timeline.state(picture.position).nodes, []
-        logs = [tuple(_as_known(it, nodes[row.name]) for it in row.log) for row in picture.rows]
+    def labelled(picture: Picture) -> Picture:
+        logs, rows = [row.log for row in _as_each_node_knows(picture, timeline).rows], []
         committed = {(it.index, it.text) for log in logs for it in log if it.state == "committed"}
         has_conflict = len(committed) > len({index for index, _ in committed})
         label = "" if has_conflict else tr("doesn't know of the commit")
         for row, log in zip(picture.rows, logs, strict=True):
             remark = label if any(it.state == "untold" for it in log) else ""
-            rows.append(replace(row, log=log, remark=row.remark or remark))
+            rows.append(replace(row, remark=row.remark or remark))
         return replace(picture, rows=tuple(rows))
 
-    start, end = own(act.start), own(act.end)
+    start, end = labelled(act.start), labelled(act.end)
     if beat.kind == "message" and any(
         old.remark and not new.remark for old, new in zip(start.rows, end.rows, strict=False)
     ):
@@ -99,6 +103,12 @@ def with_own_commits(act: Act, beat: Beat, timeline: Timeline) -> Act:
         flights = tuple(replace(it, text=tr_as("flight", "committed"), stays=True) for it in act.flights)
         return Act(replace(start, check=None), replace(end, check=None), flights)
     return Act(start, end, act.flights)
+
+
+def _as_each_node_knows(picture: Picture, timeline: Timeline) -> Picture:
+    nodes = timeline.state(picture.position).nodes
+    rows = (replace(row, log=tuple(_as_known(it, nodes[row.name]) for it in row.log)) for row in picture.rows)
+    return replace(picture, rows=tuple(rows))
 
 
 def _as_known(cell: Cell, node: Node) -> Cell:

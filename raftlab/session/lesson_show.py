@@ -23,7 +23,7 @@ from raftlab.scene.log_details import (
     with_broken_links,
     with_check,
     with_commit_indices,
-    with_own_commits,
+    with_commit_news,
     with_request_numbers,
     with_short_commands,
 )
@@ -232,8 +232,8 @@ class LessonShow:
             show.hide_terms(explains_ring=not self._has_explained_ring)
         elif self.play.lesson.has_simple_commits:  # Such a lesson is for beginners.
             explain_late_votes(show.timeline, show.beats)
-        if self.play.lesson.shows_own_commits:
-            show.add_detail(with_own_commits)
+        if self.play.lesson.shows_commit_news:
+            show.add_detail(with_commit_news)
         if any(it.kind == "hears" for it in self.play.step.tables):
             show.add_detail(with_broken_links)
         if any(it.kind == "sessions" for it in self.play.step.tables):

@@ -101,7 +101,7 @@ class Lesson(Struct, frozen=True):
     skips_lost_elections: bool = False
     has_simple_commits: bool = False
     shows_checks: bool = False
-    shows_own_commits: bool = False
+    shows_commit_news: bool = False
     hides_terms: bool = False
     has_short_commits: bool = False
 

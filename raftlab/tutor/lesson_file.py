@@ -39,7 +39,7 @@ _SWITCHES = {
     "skip-lost-elections": "skips_lost_elections",
     "simple-commits": "has_simple_commits",
     "log-checks": "shows_checks",
-    "own-commits": "shows_own_commits",
+    "commit-news": "shows_commit_news",
     "hide-terms": "hides_terms",
     "short-commits": "has_short_commits",
 }
