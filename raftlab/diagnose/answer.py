@@ -847,7 +847,12 @@ class _Writer:
         gaps = [it for it in times if it.kind == "gap" and it.to_us - it.from_us >= SECOND]
         # A gap lies between two leaders. An older leader can still run, such as the leader of a separate cluster.
         leads = [it for it in times if it.kind == "leads"]
-        gaps = [gap for gap in gaps if not any(it.from_us < gap.to_us and gap.from_us < it.to_us for it in leads)]
+        stalls = [gap for gap in gaps if any(it.kind == "paused" and it.from_us == gap.from_us for it in findings)]
+        gaps = [
+            gap
+            for gap in gaps
+            if gap in stalls or not any(it.from_us < gap.to_us and gap.from_us < it.to_us for it in leads)
+        ]
         if not gaps:
             return ""
         length = self._span(sum(it.to_us - it.from_us for it in gaps))
@@ -857,7 +862,9 @@ class _Writer:
             one = tr("Before this trouble began, the files show no leader for {length}, from {time} to {end}.")
         if not has_known_start(self.history, times, gaps[0]):
             one = tr("The files show no leader for at least {length}, from {time} or earlier to {end}.")
-        if gaps[-1].to_us >= self.history.end_us:
+        if stalls:
+            one = tr("Nobody could write for about {length}, from {time} to {end}.")
+        if gaps[-1].to_us >= self.history.end_us and not (stalls and leads[-1].to_us >= gaps[-1].to_us):
             one = tr("From {time} on, the files show no leader for at least {length}.")
         several = tr(
             "The files show {count} periods without a leader. Together they last at least {length}. "
@@ -1040,6 +1047,7 @@ class _Writer:
         for mark, sign in marks.items():
             values |= {f"{mark}.{key}": value for key, value in sign.values.items()}
             values |= {mark: sign.node or True, f"{mark}.time": self._time(sign.at_us)}
+            values[f"{mark}.is_earliest"] = all(sign.at_us <= it.at_us for it in marks.values())
             values["renamed"] = values.get("renamed") or sign.values.get("renamed", ())
         values["ends_at_once"] = values.get("ends.time") == values["time"]
         return values

@@ -90,6 +90,8 @@ def periods(history: ClusterHistory, findings: Sequence[Finding], end_us: int) -
                 gaps.append(Period("gap", "", silence.from_us, to_us))
             if silence.to_us == lead.to_us:
                 lead.to_us = silence.from_us
+    for pause in (it for it in findings if it.kind == "paused"):
+        gaps = _with_stall(history, pause, leads, gaps)
     for lead in leads:
         if lead.to_us == end_us and _ends_alone(history, lead):
             unsure.append(replace(lead, kind="unsure", from_us=history.last_us[lead.node]))
@@ -181,6 +183,20 @@ def _silences(history: ClusterHistory, pauses: list[Period], lead: Period) -> It
         if (is_alone and line.at_us > search.end_us - SECOND) if line else not (back and back.peer == lead.node):
             to_us = min(lead.to_us, line.at_us if line else lead.to_us)
             yield Period("unsure", lead.node, search.at_us, to_us, lead.term), is_alone
+
+
+def _with_stall(history: ClusterHistory, pause: Finding, leads: list[Period], gaps: list[Period]) -> list[Period]:
+    """Return the gaps, and add a leader's pause in which other nodes try to replace this leader, but fail.
+
+    If the leader steps down when it wakes up, the pause and the next gap become one gap.
+    """
+    during = [it for it in leads if it.from_us < pause.to_us + MOMENT and pause.from_us < it.to_us]
+    searches = history.all("search", "", pause.from_us, pause.to_us - MOMENT)
+    if not searches or [(it.node, it.from_us <= pause.from_us) for it in during] != [(pause.nodes[0], True)]:
+        return gaps
+    near = [it for it in gaps if pause.from_us <= it.from_us <= pause.to_us + SECOND]
+    stall = Period("gap", "", pause.from_us, max([pause.to_us, *(it.to_us for it in near)]))
+    return [stall, *(it for it in gaps if it not in near)]
 
 
 def _ends_alone(history: ClusterHistory, lead: Period) -> bool:

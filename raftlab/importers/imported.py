@@ -97,6 +97,7 @@ class Imported(Struct):
     peer_urls: dict[str, str] = {}
     plain_clients: bool = False
     listen_urls: dict[str, str] = {}
+    cluster_tokens: dict[str, str] = {}
 
 
 UNSEEN_AFTER_US: Final = 1_000_000

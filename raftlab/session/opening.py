@@ -185,6 +185,7 @@ def _open(
         peer_urls=imported.peer_urls,
         listen_urls=imported.listen_urls,
         plain_clients=imported.plain_clients,
+        cluster_tokens=imported.cluster_tokens,
         times_contradict=imported.times_contradict,
         group=imported.group,
     )

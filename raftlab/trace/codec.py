@@ -77,6 +77,8 @@ class TraceHeader(Struct, frozen=True, omit_defaults=True):
     """This is True if the log files show client URLs of etcd, and none of these URLs uses TLS."""
     listen_urls: dict[str, str] = {}
     """This field has a node's `--listen-peer-urls`, if they never change in the files and are not its peer URLs."""
+    cluster_tokens: dict[str, str] = {}
+    """This field has the `--initial-cluster-token` with which a node of etcd started as part of a new cluster."""
 
     @property
     def is_simulation(self) -> bool:

@@ -1183,7 +1183,7 @@ def test_an_unreadable_drop_keeps_the_open_diagnosis(tmp_path, name, error):
 
     assert (texts(reader, "main"), texts(reader, "header")) == before
     assert error in texts(reader, "dropped")[0]
-    assert "no proof" not in reader.view.text
+    assert "closed the earlier files" not in reader.view.text
 
 
 def test_you_can_add_the_readable_files_of_a_drop(tmp_path):
@@ -1900,3 +1900,35 @@ def test_without_times_only_the_diagnosis_has_numbered_steps(tmp_path):
 def test_the_name_of_a_stream_gets_no_note_about_messages():
     assert not _message_note('lost TCP streaming connection {"stream-reader-type":"stream MsgApp v2"}')
     assert _message_note("n1 received a MsgApp message with higher term")
+
+
+def test_the_cursor_is_at_the_time_of_the_step_of_a_pause(tmp_path):
+    write_logs("healthy; 12 b asks 3; 12.1 b leads 3; 12.1 c follows b 3; 16 a is-late 6s", tmp_path / "logs")
+    reader = dropped(*sorted((tmp_path / "logs").iterdir()))
+
+    reader.use("a is paused.")
+
+    pin = next(it for it in reader.view.walk() if it.tag == "g" and it.attributes.get("aria-current"))
+    cursor = next(it for it in reader.view.walk() if it.attributes.get("class") == "now")
+    x = re.match(r"M(\d+)", cursor.attributes["d"])[1]
+    assert f"L{x} " in next(it for it in pin.walk() if it.tag == "path").attributes["d"]
+
+
+def test_the_card_quotes_how_late_a_heartbeat_is():
+    line = (
+        '"msg":"leader failed to send out heartbeat on time; took too long, leader is overloaded likely from slow disk"'
+        ',"to":"a43babaa1a1d5eef","heartbeat-interval":"100ms","expected-duration":"200ms","exceeded-duration":"4.81s"}'
+    )
+
+    assert '"4.81s"' in stepper._from_deciding_field(line, "A heartbeat is 4.8 s late.")[:120]
+
+
+def test_a_drop_does_not_add_another_file_of_an_open_node(tmp_path):
+    leader = "3c1f0a9be2d47715"
+    write_logs(f"1 a follows {leader} 2; 9 a stops", tmp_path / "old")
+    write_logs(f"5 a follows {leader} 2; 20 a follows {leader} 3", tmp_path / "new")
+    reader = dropped(tmp_path / "old" / "a.log")
+
+    reader.use(DROP, "files", [str(tmp_path / "new" / "a.log")])
+
+    assert "closed the earlier files" in texts(reader, "dropped")[0]

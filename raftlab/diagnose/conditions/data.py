@@ -398,6 +398,15 @@ def find_start_with_defaults(case: Case) -> bool:
     return True
 
 
+def compare_tokens(case: Case) -> bool:
+    """Record the cluster tokens of the two nodes in the first error, if these tokens differ."""
+    other = case.first.peer if case.first.node == case.node else case.first.node
+    token, other_token = map(case.history.cluster_tokens.get, (case.node, other))
+    if token and other_token and token != other_token:
+        case.values |= {"token": token, "other_token": other_token, "token_peer": other}
+    return True
+
+
 def find_start_alone(case: Case) -> bool:
     """Add to the case the node's last start without data after which it leads as the only voter."""
     history, node = case.history, case.node

@@ -98,6 +98,7 @@ def note_if_all_sleep(case: Case) -> bool:
         present = {it for it in case.voters if it in history.files and it != case.node}
         present -= {it for it in present if history.first("line", it, *period)}
         case.values["quiet"] = sorted(it for it in present if not history.period("down", it, case.end_us))
+        case.values["all_paused"] = case.values["quiet"] and sorted([case.node, *case.values["quiet"]])
     return True
 
 

@@ -302,7 +302,7 @@ cluster-id-mismatch:
   until: works-again
   sign: other-cluster
   about: odd-one
-  when: [count_both_sides, find_start_with_defaults, find_start_alone]
+  when: [count_both_sides, find_start_with_defaults, find_start_alone, compare_tokens]
   unless: [empty-majority, restored-differently, restore-mistake, new-instead-of-join]
   headline:
     - "After {node} stopped, etcd started with the name `{defaults}` and without `--data-dir`. This process formed its own cluster."
@@ -310,6 +310,8 @@ cluster-id-mismatch:
     - "{node} talked to nodes that had a different cluster ID."
   together: "{nodes} talked to nodes that had a different cluster ID."
   effect:
+    - "{node} was not in the same cluster as {strangers}. {node} started with `--initial-cluster-token={token}`, but {token_peer} started with `{other_token}`. Different tokens give different cluster IDs."
+    - "{node} started with `--initial-cluster-token={token}`, but {token_peer} started with `{other_token}`. Different tokens give different cluster IDs."
     - "{?one_moment}At {time}, the cluster IDs differ."
     - "{?defaults}From {time} until at least {end}, the cluster IDs are different."
     - "From {time} until at least {end}, the cluster IDs are different. {node} was not in the same cluster as {strangers}."
@@ -812,7 +814,7 @@ paused:
     - "{?unsure}{node} was probably paused for about {took}, so {new_leader} replaced it as the leader."
     - "{?unsure}{node} was probably paused for about {took}."
     - "{node} was paused for about {took}, so {new_leader} replaced it as the leader."
-    - "{node} was paused for about {took}. {quiet} logged no election, so perhaps {quiet} <quiet:was|were> paused, too."
+    - "{node} was paused for about {took}. Perhaps {quiet} <quiet:was|were> paused, too: a running follower would have started an election."
     - "{node} was paused for about {took}."
   effect: "From {time} to {end}, {node} sent no heartbeats. raftlab found no restart and no slow write to disk. etcd's warning can mention a slow disk, but that is only a guess."
   steps:
@@ -1232,7 +1234,7 @@ unreachable:
     - "{?other_id}The files show a connection problem at {time}. The process at {node}'s address had another ID."
     - "{?refused}The files show a connection problem at {time}. {node}'s address refused connections. This often means that the process isn't running."
     - "The files show a connection problem at {time}. raftlab can't tell whether the cause is {node} or the network."
-  steps: {first: *no-connection, mismatch: "{mismatch} finds a process with another ID at {node}'s address.", broke: "{broke} loses its connection to {node}.", new_leader: *leads, back: "{back} is connected to {node} again.", last: "{last} reports another failed connection to {node}."}
+  steps: {first: *no-connection, mismatch: "{mismatch} finds a process with another ID at {node}'s address.", broke: "{broke} loses its connection to {node}.", new_leader: ["{?new_leader.is_earliest}{new_leader} replaces {node} as the leader. Nodes often log a connection problem only later, after a timeout.", "{new_leader} leads term {new_leader.term}.", "{new_leader} leads."], back: "{back} is connected to {node} again.", last: "{last} reports another failed connection to {node}."}
 member-change-refused:
   about: cluster
   headline: "etcd refused a membership change, because the cluster could lose its majority."

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from typing import TYPE_CHECKING, Final
 
 from raftlab.importers.etcd import replication, roles, votes
@@ -115,6 +116,9 @@ def build_trace(streams: Sequence[Stream], names: Names, reports: list[FileRepor
     for (flag, node), values in names.settings.items():
         if flag == "listen-peer-urls" and node and len(values) == 1 and names.urls(node) not in values:
             imported.listen_urls[names.key(node)] = min(values)
+    for start in (it for facts in ordered for it in facts if it.form == "process_started" and it.node):
+        if token := re.search(r"initial-cluster-token: ([\w.-]+)\)", "".join(start.args[1:2])):
+            imported.cluster_tokens.setdefault(names.key(start.node), token[1])
     clients = [it for (flag, _), values in names.settings.items() if flag.endswith("-client-urls") for it in values]
     imported.plain_clients = any("http://" in it for it in clients) and not any("s://" in it for it in clients)
     imported.times_contradict = corrections.times_contradict

@@ -112,9 +112,9 @@ pause2-34:
 pause2-35:
 - n1 and n2 were probably paused at the same time.
 hostpause-34:
-- n1 was paused for about 11.9 s. n2 logged no election, so perhaps n2 was paused, too.
+- "n1 was paused for about 11.9 s. Perhaps n2 was paused, too: a running follower would have started an election."
 allpaused-34:
-- n2 was paused for about 7.8 s. n1 and n3 logged no election, so perhaps n1 and n3 were paused, too.
+- "n2 was paused for about 7.8 s. Perhaps n1 and n3 were paused, too: a running follower would have started an election."
 slowfollowers-35:
 - The disks of n2 and n3 became slow at the same time.
 switch-35:

@@ -90,6 +90,9 @@ def _server(say: _ZapLine, text: str) -> str | None:
         case "starting an etcd server":
             names.initial_cluster(say.text("initial-cluster"))
             flags = {key: say.text(key).strip("[']") for key in ("data-dir", "initial-advertise-peer-urls")}
+            token = say.text("initial-cluster-token")  # With discovery, this is a secret URL.
+            if say.text("initial-cluster-state") == "new" and re.fullmatch(r"[\w.-]+", token):
+                flags["initial-cluster-token"] = token
             timers = f"heartbeat = {say.text('heartbeat-interval')}", f"election = {say.text('election-timeout')}"
             risky = (it for it in timers if re.fullmatch(RISKY_TIMER, it))
             return say("process_started", (say.text("name"), _with_fields(text, flags), *risky, *settings(say.fields)))

@@ -17,6 +17,7 @@ from raftlab.content import data_path
 from raftlab.core.errors import RaftlabError, SeveralClustersError, TraceError, UnknownFormatError
 from raftlab.core.screen_text import screen_text
 from raftlab.diagnose import diagnose_clusters
+from raftlab.diagnose.answer import history_of
 from raftlab.files import is_notes
 from raftlab.language import tr, tr_as, tr_count
 from raftlab.session.opening import Opened, open_scenario, open_traces, scenario_names
@@ -148,7 +149,7 @@ class Debug(Page):
             self._notice = self._large(round(size / _BYTES_A_MINUTE))
 
     def _drop(self, paths: Sequence[str]) -> None:
-        """Add dropped files to the open files if they belong to the same cluster. Otherwise open only the new files."""
+        """Add dropped files to the open files if they fit together. Otherwise open only the new files."""
         if self._run is None or not self._names:
             self.take_files(paths)
         else:
@@ -173,9 +174,7 @@ class Debug(Page):
             )
             offer = tag("button", tr("Open only the new files"), on_click=lambda: self.take_files(drop.new))
         else:
-            said = tr(
-                "raftlab closed the earlier files. It found no proof that the new files are from the same cluster."
-            )
+            said = tr("raftlab closed the earlier files.")
             offer = tag(
                 "button", tr("Open all files together"), on_click=lambda: self.take_files(_joined(drop.old, drop.new))
             )
@@ -188,7 +187,7 @@ class Debug(Page):
         try:
             try:
                 opened = open_traces(logs or [*self._names], kind if logs else None, self._progress, skip=skip)
-                if (drop := self._dropped) and not drop.is_added and opened.is_same_cluster(drop.run.opened):
+                if (drop := self._dropped) and not drop.is_added and _completes(drop, opened):
                     self._take(_joined(drop.old, drop.new), drop._replace(is_added=True))
                 else:
                     self._show(opened)
@@ -335,6 +334,21 @@ def _bytes_to_read(paths: Sequence[str]) -> int:
     known = paths if _format_file(paths) else filter(can_open, paths)
     # Compression shrinks a log file to about a tenth of its size.
     return sum(on_disk(Path(it)).stat().st_size * (10 if it.endswith(_COMPRESSED) else 1) for it in known)
+
+
+def _completes(drop: _Drop, new: Opened) -> bool:
+    """Return whether the new files come from other nodes of the open cluster, or are longer copies of open files.
+
+    If a node has two different log files, the new file probably shows another outage.
+    """
+    old = drop.run.opened
+    if not new.is_same_cluster(old):
+        return False
+    if old.timeline.header.source != new.timeline.header.source:
+        return True
+    history, different = history_of(old.timeline), _joined(drop.old, drop.new)[: -len(drop.new)]
+    lines = (history.last("line", node) for node in history_of(new.timeline).files)
+    return not any(history.file_of(it).startswith(path) for it in lines if it for path in different)
 
 
 def _joined(old: Iterable[str], new: Sequence[str]) -> list[str]:

@@ -143,7 +143,7 @@ class RunView:
         """Return the diagnosis, the time scale and the events. After a "What if?", add buttons for the two runs."""
         stepper, finding = self.stepper, self._findings.chosen
         is_acting = stepper.front == "what-if"
-        scale = self._scale.view(finding.steps if finding else (), stepper.lane.position, stepper.seek)
+        scale = self._scale.view(finding.steps if finding else (), stepper.lane.position, stepper.seek, stepper.now_us)
         events = stepper.view(self._acting.picture if is_acting else None, scale)
         views = tag("div.run-views", self._findings.ending(), self._findings.view(stepper.lane.position), events)
         return self._runs(), abbreviated(views, self._short)

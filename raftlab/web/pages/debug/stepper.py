@@ -161,7 +161,7 @@ class Stepper:
             if isinstance(event, VoteCounted):  # The picture includes the node's own vote, which follows the step.
                 self._scene, self._marked = replace(self._scene, sentence=screen_text(step.text)), self.proofs[step]
             if event.node != proof.node or event.at_us < proof.at_us:
-                self._is_named_by_step, self._marked = True, self.proofs[step]
+                self._is_named_by_step, self._marked, self.now_us = True, self.proofs[step], step.at_us
                 self._scene = replace(self._scene, sentence=screen_text(step.text), reason=step.when)
             # The panel also shows the step's line, but the panel can be far below the advice.
             self._step_line = self._line(self.proofs[step], "blockquote.line", step.text)
@@ -174,6 +174,7 @@ class Stepper:
         # In one column, the list and the search field are below the picture. The page must not scroll away from them.
         self._reveals += self._browser.width >= _TWO_COLUMNS_PX
         self._is_named_by_step = False
+        self.now_us = timeline.time_of(position)  # The card shows this time. A step can be earlier than its event.
         self._step_line = None
         self._marked = position  # The lists highlight this event. It differs if the card shows a step's text.
         self._found_line: Child = None
@@ -733,14 +734,15 @@ def _narrow(text: str) -> Child:
 def _from_deciding_field(line: str, step: str) -> str:
     """Shorten a line of JSON that begins with its message, if the card has no room for the deciding field.
 
-    This field is a flag that the step names, the error, a timeout or an address. The fields before it are left out.
+    This field is a flag that the step names, the error, a delay, a timeout or an address.
+    The fields before it are left out.
     If the step compares two cluster IDs, these IDs also replace the message.
     """
     message, *fields = _JSON_TEXT.finditer(line)
     ids = [it for it in fields if it[1].endswith("cluster-id") and it[2] and it[2].strip(':"') in step]
     if len(ids) == 2:
         return f"{ids[0][0]}, … {line[ids[1].start() :]}"
-    names = [*re.findall(r"`--([\w-]+)", step), "error", "updated-remote-peer-urls"]
+    names = [*re.findall(r"`--([\w-]+)", step), "error", "updated-remote-peer-urls", "exceeded-duration"]
     if re.search(r"(?a)\d m?s\b", step):  # The election timeout is the next field.
         names.append("heartbeat-interval")
     if re.search(r"\w:\d{4,5}", step):
@@ -748,4 +750,5 @@ def _from_deciding_field(line: str, step: str) -> str:
     field = next((it for name in names for it in fields if it[1].lstrip("-").partition("=")[0] == name), None)
     if field is None or field is fields[0] or field.end() + _SHORT_VALUE * (not field[2]) <= _CARD_CHARACTERS:
         return line
-    return f"{message[0]}, … {line[field.start() :]}"
+    start, is_cut, _ = message[0].partition("; ")
+    return f"{start}{'' if is_cut else ','} … {line[field.start() :]}"

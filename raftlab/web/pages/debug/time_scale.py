@@ -118,9 +118,14 @@ class TimeScale:
             return self._x(period.to_us) - self._x(period.from_us) >= _SMALLEST_MARK
         return self._has(period.from_us, period.to_us)
 
-    def view(self, steps: Sequence[ProofStep], position: int, go: Callable[[int], None]) -> Element:
-        """Return the time scale, scrolled to the event at `position`. A click calls `go` with the nearest event."""
-        now_us = self._timeline.time_of(position)
+    def view(
+        self, steps: Sequence[ProofStep], position: int, go: Callable[[int], None], now_us: int | None = None
+    ) -> Element:
+        """Return the time scale. A click calls `go` with the nearest event.
+
+        The cursor is at `now_us`, or else at the event at `position`.
+        """
+        now_us = self._timeline.time_of(position) if now_us is None else now_us
         if not self._has(now_us, now_us):
             self._zoom(now_us, self._length_us)
 

@@ -1,0 +1,32 @@
+"""An answer gives the duration and the cause, so the reader doesn't have to work them out."""
+
+from pathlib import Path
+
+from tests.diagnose.test_outages import OUTAGES, diagnosed
+from tests.diagnose.test_short_outages import write_logs
+
+
+def test_two_paused_nodes_give_one_duration_and_advice_about_both(tmp_path: Path) -> None:
+    search = "11 c asks 3; 13 c asks 4; 15 c asks 5"
+    end = "16 a is-late 6s; 16.1 a sees-term c 5; 17 a asks 6; 17 a leads 6; 17 bc follows a 6"
+    write_logs(f"healthy; {search}; {end}", tmp_path / "logs")
+
+    found = diagnosed(tmp_path / "logs")
+
+    assert found.remarks == "Nobody could write for about 7 s, from 02:00:10 to 02:00:17."
+    assert "For 6 s" not in found.findings[0].effect
+    assert "would have started an election" in found.headline
+    assert "a and b share" in found.findings[0].do_first[0].text
+
+
+def test_different_tokens_explain_different_cluster_ids() -> None:
+    main = diagnosed(OUTAGES / "cid-35").findings[0]
+
+    assert "`--initial-cluster-token=other`, but n2 started with `t-cid-35`" in main.effect
+    assert "To find the cause" not in str(main.do_first)
+
+
+def test_a_new_leader_before_the_first_error_is_explained() -> None:
+    main = diagnosed(OUTAGES / "frozen-35" / "n1.log.gz").findings[0]
+
+    assert main.steps[0].text.startswith("n3 replaces n2 as the leader. ")
