@@ -24,7 +24,7 @@ symptoms:
 
 # Each harm must be possible in every run that breaks the guarantee. The symptom of Liveness is already its harm.
 harms:
-  Election Safety: Two leaders of a term can give the nodes different data.
+  Election Safety: Followers would refuse a leader of an older term. But they obey both of these leaders, so they can get different data.
   Leader Completeness: The leader can overwrite this entry, although it must never get lost.
   Log Matching: The nodes don't notice the difference, so they can get different data.
   State Machine Safety: The nodes can then have different data, and give different answers.
@@ -274,7 +274,7 @@ experiments:
     surprises:
       7: "**This vote breaks a rule.** n3's log is behind, but n2 votes for n3."
     predict: n3 will now start an election. A node can refuse to vote, and `x=1` must never get lost. With all rules on, does n2 vote for n3?
-    answer: n3 couldn't win without `x=1`, so this entry isn't lost. n1 is cut off, so it can't commit new commands. But n2 can win the next election, and copy `x=1` to n3. Then nobody follows n1 any more.
+    answer: n3 couldn't win without `x=1`, so this entry isn't lost. n2 has `x=1`, so n2 can win a later election.
     finds: vote-without-comparing
     danger: Without the rule, a committed command can get lost.
     symptom: A node misses a command, but still becomes the leader.
