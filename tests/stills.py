@@ -151,7 +151,7 @@ async def terminal_stills(names, size):
         if name not in names or (name.startswith("etcd") and not installed_etcds()):
             continue
         with CLUSTERS:
-            async with showing(first, size) as (app, pilot):
+            async with showing(first, size, with_frames=True) as (app, pilot):
                 for key in walk.split():
                     if key.startswith("="):
                         await pilot.pause(2 if name.startswith("etcd") else 0.1)

@@ -14,7 +14,6 @@ numbers. Log indices count from 1, and positions in a trace count from 0.
 from __future__ import annotations
 
 import re
-from copy import copy
 from enum import Enum
 from typing import TYPE_CHECKING, Any, Final
 
@@ -197,7 +196,7 @@ class Node(Struct):
 
     def copy(self) -> Node:
         """Return an independent copy of the node."""
-        twin = copy(self)
+        twin: Node = self.__copy__()  # type: ignore[attr-defined]  # This is faster than `copy.copy`.
         twin.log = self.log.copy()
         twin.votes = self.votes.copy()
         twin.progress = self.progress.copy()
@@ -333,7 +332,8 @@ class Cluster:
         return Link(self.link_model) if found is None else found
 
     def is_cut(self, source: str, target: str) -> bool:
-        return self.link(source, target).cut
+        found = self.links[source].get(target) if source in self.links else None
+        return found is not None and found.cut
 
     def leaders(self) -> list[Node]:
         """Return the running and paused leaders. The highest term comes first, and unknown terms come last."""

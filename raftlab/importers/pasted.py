@@ -50,7 +50,7 @@ def clean_lines(source: Source, report: FileReport, progress: Progress | None = 
     lines = source.lines(progress)
     if _needs_cleaning(source.head):
         lines = _clean_all(source, lines)
-    if _newest_first(clean_head(source.head).splitlines()[:_LINES_TO_LOOK_AT]):
+    if _newest_first(tuple(clean_head(source.head).splitlines()[:_LINES_TO_LOOK_AT])):
         lines = reversed(list(lines))
     return chain(_without_copies(islice(lines, _LINES_TO_COMPARE), report), lines)
 
@@ -86,6 +86,7 @@ def _prefix_places(shape: bytes) -> tuple[tuple[int, int], tuple[int, int]]:
     return found.span(1) if found else (0, 0), stamps[-1].span() if stamps else (0, 0)
 
 
+@lru_cache(maxsize=32)
 def _needs_cleaning(head: bytes) -> bool:
     has_odd_bytes = head.startswith(b"\0") or b"\x1b[" in head or _NO_BREAK_SPACE in head
     return has_odd_bytes or any(map(_MARGIN.match, head.splitlines()))
@@ -110,7 +111,8 @@ def _clean(line: bytes) -> bytes:
     return rest.rstrip(b"`\r\n") + b"\n" if b"`" in margin[0] else rest
 
 
-def _newest_first(lines: Iterable[bytes]) -> bool:
+@lru_cache(maxsize=32)  # raftlab reads a growing file again and again.
+def _newest_first(lines: tuple[bytes, ...]) -> bool:
     """Return whether the lines are in reverse order. One jump back isn't enough, because midnight also causes one."""
     stamps = (STAMP.search(line[:200].decode("latin-1")) for line in lines)
     times = [at_us for stamp in stamps if stamp and (at_us := micros_without_date(stamp[0])) is not None]

@@ -7,7 +7,7 @@ automatically.
 from __future__ import annotations
 
 import re
-from functools import cache
+from functools import cache, lru_cache
 from pathlib import Path
 from typing import TYPE_CHECKING, Final, Protocol, cast
 
@@ -128,6 +128,7 @@ def can_open(path: str) -> bool:
     return is_archive(head) or is_ours(path) or _reader_for(head) is not None
 
 
+@lru_cache(maxsize=32)  # raftlab reads a growing file again and again, but its beginning stays the same.
 def _reader_for(head: bytes) -> Importer | Part | None:
     found = next((each for each in _ALL if each.recognises(head)), None)
     if found is None and (cleaned := clean_head(head)) != head:

@@ -153,7 +153,7 @@ class Director:
         """
         cluster = self._timeline.state(position)
         columns = self.stage.columns(cluster, near or lit)
-        rows = self.stage.rows(cluster, position, columns)
+        rows = self.stage.rows_at(position, columns)
         if about and not self.stage.is_recording:
             rows = tuple(row if row.name in about else replace(row, is_dim=True) for row in rows)
         more["config"] = configuration(cluster)

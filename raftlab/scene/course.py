@@ -149,10 +149,7 @@ class Course:
     def _moved(self, picture: Picture, position: int) -> Picture:
         """Return the picture with the nodes as they are at `position`. Keep its bars and its highlights."""
         stage, cluster = self._stage, self._timeline.state(position)
-        rows = stage.rows(cluster, position, picture.columns)
-        drawn = rows
-        if position != picture.position:
-            drawn = stage.rows(self._timeline.state(picture.position), picture.position, picture.columns)
+        rows, drawn = (stage.rows_at(it, picture.columns) for it in (position, picture.position))
         roles = {row.name: row.role for row in drawn}
         rows = tuple(_styled(row, picture.row(row.name), roles.get(row.name)) for row in rows)
         return replace(picture, rows=rows, cuts=stage.cuts(cluster), config=configuration(cluster), position=position)

@@ -381,9 +381,19 @@ class Stage:
         self.order = order or side_by_side(list(self.end.nodes), list(partitions.values()))
         self._rows_return_after = max(partitions, default=0) if rows_return else inf
         self._short = ShortCommands(timeline)
+        self._rows: dict[tuple[int, tuple[int, ...]], tuple[Row, ...]] = {}
         self.longest = _longest(self.end, self._short)
         start = timeline.state(timeline.index_at(timeline.time_of(0)))
         self.width = _log_width(start, max(_last_index(self.end), _last_deleted(timeline)), self.longest)
+
+    def rows_at(self, position: int, columns: tuple[int, ...]) -> tuple[Row, ...]:
+        """Return `rows` for the state at `position`. Keep the last results, because a beat needs them several times."""
+        found = self._rows.get((position, columns))
+        if found is None:
+            if len(self._rows) > 64:
+                self._rows.clear()
+            found = self._rows[position, columns] = self.rows(self.timeline.state(position), position, columns)
+        return found
 
     def rows(self, cluster: Cluster, position: int, columns: tuple[int, ...]) -> tuple[Row, ...]:
         """Return a row for each node, as it is after the event at `position`."""

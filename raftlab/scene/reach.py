@@ -93,6 +93,9 @@ def is_voter(cluster: Cluster, node: Node) -> bool:
         is_later = UNKNOWN not in (node.config_index, other.config_index) and node.config_index > other.config_index
         return is_later or cluster.is_cut(other.name, node.name)
 
+    own = node.config
+    if own is not UNKNOWN and own.voters and all(it.config == own for it in cluster.nodes.values()):
+        return node.name in own.voters or node.name in own.outgoing  # Most pictures need only this quick answer.
     common = configuration(cluster)
     running = [it for it in cluster.nodes.values() if runs(cluster, it.name) and it.current_term is not UNKNOWN]
     newest = max((it.current_term for it in running), default=0)
@@ -200,6 +203,8 @@ def sides(cluster: Cluster, *, only_running: bool = False) -> list[list[str]]:
     This chain can include links that work in only one direction.
     """
     left = [name for name in members(cluster) if not only_running or runs(cluster, name)]
+    if left and not cluster.links:
+        return [left]
     found = []
     while left:
         side, todo = [], [left.pop(0)]

@@ -6,6 +6,7 @@ import errno
 import os
 import re
 from contextlib import contextmanager, suppress
+from functools import cache
 from pathlib import Path
 from typing import TYPE_CHECKING, Final
 
@@ -307,6 +308,14 @@ def shipped_scenarios() -> list[Scenario]:
     return sorted((open_scenario(name) for name in scenario_names()), key=order)
 
 
+@cache
+def _built_in_scenario(name: str) -> Scenario:
+    from raftlab.documents import read_scenario
+
+    path = data_path("lessons", "scenarios", f"{name}.yaml")
+    return read_scenario(path.read_text("utf-8"), name, path.name)
+
+
 def open_scenario(name: str) -> Scenario:
     """Load a scenario by its name, or from a file. For a file with a built-in scenario's name, write ./NAME.
 
@@ -320,8 +329,7 @@ def open_scenario(name: str) -> Scenario:
     path = Path(name)
     names = scenario_names()
     if name in names:
-        path = data_path("lessons", "scenarios", f"{name}.yaml")
-        return read_scenario(path.read_text("utf-8"), name, path.name)
+        return _built_in_scenario(name)
     if not path.suffix and not path.exists():
         close = get_close_matches(name, names, 1)
         hint = (

@@ -9,6 +9,7 @@ from collections.abc import Callable, Collection
 from dataclasses import dataclass
 from difflib import get_close_matches
 from functools import total_ordering
+from operator import attrgetter
 from typing import Any, Final
 
 from raftlab.core import events as e
@@ -226,27 +227,30 @@ class NodeView:
         """Return the other nodes to which this node has an uncut link."""
         return [it for it in self._cluster.nodes if it != self.name and not self._cluster.is_cut(self.name, it)]
 
-    def __getattr__(self, name: str) -> Any:
+    @property
+    def role(self) -> str | None:
+        """Return the node's role, or None if it doesn't run or its role is unknown."""
         node = self._node
-        if name == "role":
-            running = node.status not in (CRASHED, REMOVED) and node.role is not UNKNOWN
-            return node.role.value if running else None
+        return node.role.value if node.status not in (CRASHED, REMOVED) and node.role is not UNKNOWN else None
+
+    @property
+    def up(self) -> bool:
+        """Return whether the node runs."""
+        return self._node.status is UP
+
+    @property
+    def leads(self) -> bool:
+        """Return whether the node runs and is a leader."""
+        return self._node.role is LEADER and self._node.status is UP
+
+    def __getattr__(self, name: str) -> Any:
         if name == "status":
-            return node.status.value
-        if name == "up":
-            return node.status is UP
-        if name == "leads":
-            return node.role is LEADER and node.status is UP
+            return self._node.status.value
         if name in _COUNTED:
-            return _COUNTED[name](node)
-        attribute = _NODE_FIELDS.get(name)
-        if attribute is None:
-            raise QueryError(
-                tr("a node has no {name!r}. Its fields are {node_names}", name=name, node_names=", ".join(NODE_NAMES))
-            )
-        if attribute.startswith("log."):
-            return getattr(node.log, attribute[4:])
-        return getattr(node, attribute)
+            return _COUNTED[name](self._node)
+        raise QueryError(
+            tr("a node has no {name!r}. Its fields are {node_names}", name=name, node_names=", ".join(NODE_NAMES))
+        )
 
     def value(self, key: str) -> str | None:
         """Return the value of a key in the node's state machine, or None."""
@@ -330,6 +334,8 @@ _NODE_FIELDS = {
     "config_index": "config_index",
     "transfer_to": "transfer_to",
 }
+for _name, _field in _NODE_FIELDS.items():  # A property is much faster than `__getattr__`.
+    setattr(NodeView, _name, property(attrgetter(f"_node.{_field}")))
 NODE_NAMES: Final = sorted({*_NODE_FIELDS, *_COUNTED, "role", "status", "up", "leads", "hears", "reaches", *METHODS})
 _PAPER_NAMES: Final = {"commitindex": "commit", "currentterm": "term", "votedfor": "vote", "lastapplied": "applied"}
 

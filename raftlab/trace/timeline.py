@@ -41,6 +41,8 @@ if TYPE_CHECKING:
 
 _CLOCK_TIMES_US = range(-62_135_596_800_000_000, 253_402_300_800_000_000)
 """These are the years 1 to 9999. Python can't show other dates."""
+_RECENT_STATES = 16
+"""A picture needs several states near each other. Without them, each step back starts at the beginning of a block."""
 
 
 class Timeline:
@@ -61,8 +63,7 @@ class Timeline:
         self._live: Cluster | None = None
         self._starts: list[int] = []  # This list has the time of each block's first event.
         self._complete = not isinstance(self.store, FileStore)
-        # This is the last result of `state`, with its position.
-        self._near: tuple[int, Cluster] = (-1, Cluster.empty())
+        self._recent: dict[int, Cluster] = {}  # This dict has the last results of `state`, by position.
         self._postings = Postings()
         self._sentences: dict[Callable[[Event], str], Sentences] = {}
         self._lock = threading.Lock()
@@ -291,15 +292,19 @@ class Timeline:
             raise IndexError(f"there is no event {position}; there are {len(self)}")  # not for people
         number = (position + 1) // BLOCK
         with self._lock:
-            near_position, near = self._near
-            if number * BLOCK <= near_position + 1 <= position + 1:
-                cluster, start = near, near_position + 1
+            recent, first = self._recent, number * BLOCK
+            near = max((it for it in recent if first - 1 <= it <= position), default=None)
+            if near is None:
+                near, cluster = first - 1, self._keyframes[number].copy()
+            elif position - near <= 1:  # A walk from event to event needs no earlier states.
+                cluster = recent.pop(near)
             else:
-                cluster, start = self._keyframes[number].copy(), number * BLOCK
-            if start <= position:
-                first = start % BLOCK
-                cluster.fold(self.store.block(number)[first : first + position + 1 - start])
-            self._near = (position, cluster)
+                cluster = recent[near].copy()
+            if near < position:
+                cluster.fold(self.store.block(number)[near + 1 - first : position + 1 - first])
+            recent[position] = cluster
+            if len(recent) > _RECENT_STATES:
+                del recent[next(iter(recent))]
             return cluster.copy()
 
     def state_before_block(self, number: int) -> Cluster:

@@ -14,6 +14,7 @@ from textual.geometry import Region
 from textual.strip import Strip
 from textual.widget import Widget
 
+from raftlab.core.screen_text import screen_text
 from raftlab.scene.cells import BOLD, UNDERLINE, Canvas
 from raftlab.scene.cells.palette import palette
 from raftlab.scene.colours import DARK, THEMES
@@ -114,7 +115,13 @@ class Cells(Widget):
     def render_line(self, y: int) -> Strip:
         if self.canvas is None or y >= self.canvas.height:
             return Strip.blank(self.size.width)
-        return strip(self.canvas.rows[y])
+        return _kept_strip(tuple(self.canvas.rows[y]))
+
+    def render_lines(self, crop: Region) -> list[Strip]:
+        """Return the lines of a region. To save time, skip Textual's styling if there is true colour and no border."""
+        if self.canvas is None or self.outer_size != (self.canvas.width, self.canvas.height) or self.colours != "true":
+            return super().render_lines(crop)
+        return [_kept_strip(tuple(row)).crop(crop.x, crop.right) for row in self.canvas.rows[crop.y : crop.bottom]]
 
 
 def changes(old: Canvas, new: Canvas) -> list[Region]:
@@ -137,15 +144,21 @@ def changes(old: Canvas, new: Canvas) -> list[Region]:
 
 
 def strip(row: Sequence[Cell]) -> Strip:
-    """Convert a row of cells into a Textual strip. Neighbouring cells with the same style share one segment."""
+    """Convert a row of cells into a Textual strip. Neighbouring cells with the same style share one segment.
+
+    The strip has no control characters, so it is safe without the application's filter.
+    """
     segments, letters, current = [], list[str](), row[0][1:]
     for letter, ink, ground, attributes in row:
         if (ink, ground, attributes) != current and not (letter == " " and (ground, attributes) == current[1:]):
-            segments.append(Segment("".join(letters), style(*current)))
+            segments.append(Segment(screen_text("".join(letters)), style(*current)))
             letters, current = [], (ink, ground, attributes)
         letters.append(letter)
-    segments.append(Segment("".join(letters), style(*current)))
+    segments.append(Segment(screen_text("".join(letters)), style(*current)))
     return Strip(segments, len(row))
+
+
+_kept_strip = lru_cache(maxsize=512)(strip)  # Most rows stay the same, and a strip remembers its cropped parts.
 
 
 @lru_cache(maxsize=16384)

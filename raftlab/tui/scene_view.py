@@ -2,24 +2,19 @@
 
 from __future__ import annotations
 
-from functools import lru_cache
 from typing import TYPE_CHECKING, Final
 
 from raftlab.scene.cells import CellDrawing
-from raftlab.tui.cells import Cells, strip
+from raftlab.tui.cells import Cells
 from raftlab.tui.playing import Clock
 
 if TYPE_CHECKING:
-    from textual.geometry import Region
-    from textual.strip import Strip
-
     from raftlab.scene.cells import Canvas
     from raftlab.scene.scene import Scene
     from raftlab.session.player import Player
 
 LEAST: Final = (60, 13)
 """The smallest width and height for a picture. A smaller widget stays empty."""
-_strip = lru_cache(maxsize=256)(strip)
 
 
 class SceneView(Cells):
@@ -50,12 +45,6 @@ class SceneView(Cells):
         assert self.player is not None
         self.player.tick(elapsed_ms)
         self.redraw()
-
-    def render_lines(self, crop: Region) -> list[Strip]:
-        """Return the lines of a region. To save time, skip Textual's styling if there is true colour and no border."""
-        if self.canvas is None or self.outer_size != (self.canvas.width, self.canvas.height) or self.colours != "true":
-            return super().render_lines(crop)
-        return [_strip(tuple(row)).crop(crop.x, crop.right) for row in self.canvas.rows[crop.y : crop.bottom]]
 
     def draw(self) -> Canvas | None:
         scene = self._still if self.player is None else self.player.scene()

@@ -7,6 +7,8 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
+from raftlab.trace.scope import UNASKED_KINDS
+
 if TYPE_CHECKING:
     from collections.abc import Mapping
 
@@ -31,6 +33,7 @@ class WatchedGoal:
         self.met = False
         self._since_us: int | None = None
         self._holding = {name: query.holds(clusters[name]) for name, query in goal.queries}
+        self._seen: dict[str, tuple[int, int]] = {}  # the last position and number of nodes of each cluster
         self._board_holds = goal.on_board is None
         self._weigh(now_us)
 
@@ -42,8 +45,11 @@ class WatchedGoal:
     def see(self, name: str, event: Event, cluster: Cluster) -> None:
         """Check the goal after an event. `cluster` is the state after this event."""
         self.pass_time(event.at_us)
+        # Most events change only timers and messages. But after a rewind, the last answer is about another state.
+        is_quiet = type(event) in UNASKED_KINDS and self._seen.get(name) == (cluster.position - 1, len(cluster.nodes))
+        self._seen[name] = (cluster.position, len(cluster.nodes))
         for wanted, query in self.goal.queries:
-            if wanted == name:
+            if wanted == name and not (is_quiet and query.about_state_alone):
                 self._holding[name] = query.holds(cluster, event)
         self._weigh(event.at_us)
 

@@ -29,9 +29,15 @@ def recorded(*paths: Path) -> Opened:
 
 
 def diagnosed(*paths: Path) -> Diagnosis:
-    is_recorded = all(path.is_relative_to(OUTAGES.parent) for path in paths)
-    opened = recorded(*paths) if is_recorded else open_traces([str(path) for path in paths])
+    if all(path.is_relative_to(OUTAGES.parent) for path in paths):
+        return _shared_diagnosis(*paths)
+    opened = open_traces([str(path) for path in paths])
     return diagnose(opened.timeline, "trace", opened.broken)
+
+
+@cache
+def _shared_diagnosis(*paths: Path) -> Diagnosis:
+    return diagnose(recorded(*paths).timeline, "trace", recorded(*paths).broken)
 
 
 def facts(found: Diagnosis) -> str:

@@ -8,6 +8,7 @@ from __future__ import annotations
 import gc
 import sys
 import time
+from functools import cache
 
 from raftlab.core.rulebook import RULES
 from raftlab.explore import Exploration, Result, default_limits, explore, needs_clocks
@@ -25,8 +26,14 @@ def finished(exploration: Exploration) -> Result:
     return exploration.result()
 
 
+@cache
+def default_result(variant: str) -> Result:
+    """Return the result of the search in the variant's default limits. Tests share it, so they must not change it."""
+    return finished(explore((variant,)))
+
+
 def breaks(variant: str, result: Result | None = None) -> Result:
-    result = result or finished(explore((variant,)))
+    result = result or default_result(variant)
     assert result.timeline is not None, variant
     show = Show(result.timeline)
     for number in range(len(show.beats)):

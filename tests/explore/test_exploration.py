@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import json
 import re
+from functools import cache
 from pathlib import Path
 
 import pytest
@@ -25,7 +26,7 @@ from raftlab.scene.scene import Show
 from raftlab.scene.story import tell
 from raftlab.session.lane import Lane
 from raftlab.sim import Simulation
-from tests.explore.companions import breaks, finished, smaller_limits_are_clean, true_rules_are_clean
+from tests.explore.companions import breaks, default_result, finished, smaller_limits_are_clean, true_rules_are_clean
 from tests.explore.walks import visible, walk
 
 
@@ -233,7 +234,7 @@ def test_a_variant_about_time_is_not_blamed_in_a_search() -> None:
 
 
 def test_a_candidate_stays_a_candidate_while_another_node_makes_a_mistake() -> None:
-    timeline = finished(explore(("lead-on-in-higher-term",))).timeline
+    timeline = default_result("lead-on-in-higher-term").timeline
     assert timeline is not None
     show = Show(timeline)
 
@@ -335,7 +336,7 @@ def test_random_runs_advise_no_setting_that_a_variant_ignores() -> None:
     [("listen-to-anybody", "A node answers vote requests"), ("no-check-quorum", "A leader doesn't step down")],
 )
 def test_the_story_of_a_random_run_names_the_wrong_rule(variant: str, rule: str) -> None:
-    found = finished(explore((variant,))).timeline
+    found = default_result(variant).timeline
     assert found is not None
 
     assert any(beat.reason.startswith(f"A rule is off, so this happens: {rule}") for beat in tell(found).beats)
@@ -343,7 +344,7 @@ def test_the_story_of_a_random_run_names_the_wrong_rule(variant: str, rule: str)
 
 @pytest.mark.parametrize("variant", SETTINGS)
 def test_a_random_run_marks_its_mistake_and_says_each_thing_once(variant: str) -> None:
-    result = finished(explore((variant,)))
+    result = default_result(variant)
     assert result.timeline is not None
     beats = tell(result.timeline).beats
 
@@ -596,10 +597,16 @@ def test_a_found_run_can_go_on_from_each_event() -> None:
     ],
 )
 def test_the_command_answers(arguments: str, code: int, text: str) -> None:
-    result = CliRunner().invoke(main, ["explore", *arguments.split()], catch_exceptions=False)
+    exit_code, output = answer_to(arguments)
 
-    assert result.exit_code == code
-    assert text in result.output
+    assert exit_code == code
+    assert text in output
+
+
+@cache
+def answer_to(arguments: str) -> tuple[int, str]:
+    result = CliRunner().invoke(main, ["explore", *arguments.split()], catch_exceptions=False)
+    return result.exit_code, result.output
 
 
 @pytest.mark.parametrize("variant", ["vote-twice", "same-timeout"])
@@ -774,7 +781,7 @@ def test_a_partial_answer_and_a_complete_answer_have_the_same_warnings(
 
 
 def test_the_answer_says_that_a_torn_disk_includes_a_restart() -> None:
-    assert "don't count toward `restarts`" in " ".join(finished(explore(("start-from-torn-disk",))).sentences)
+    assert "don't count toward `restarts`" in " ".join(default_result("start-from-torn-disk").sentences)
 
 
 @pytest.mark.parametrize("terms", [1, 2])

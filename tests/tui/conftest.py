@@ -6,8 +6,6 @@ import asyncio
 from itertools import count
 
 import pytest
-from textual.css.model import RuleSet
-from textual.css.stylesheet import Stylesheet
 
 
 @pytest.fixture(autouse=True)
@@ -43,20 +41,3 @@ def patient_pilot(monkeypatch: pytest.MonkeyPatch) -> None:
 def learner_reads_each_result(monkeypatch: pytest.MonkeyPatch) -> None:
     """Let a minute pass between two keys in a lesson or a game. The screen ignores an `enter` that comes too early."""
     monkeypatch.setattr("raftlab.tui.reading_pause.monotonic", count(step=60).__next__)
-
-
-_parse_rules = Stylesheet._parse_rules
-_parsed: dict[object, list[RuleSet]] = {}
-
-
-@pytest.fixture(autouse=True)
-def shared_styles(monkeypatch: pytest.MonkeyPatch) -> None:
-    """Let all applications share the parsed styles. Otherwise parsing takes a tenth of the tests' time."""
-
-    def parse_once(sheet: Stylesheet, *arguments: object, **named: object) -> list[RuleSet]:
-        key = (*sheet._variables.items(), *arguments, *named.items())
-        if key not in _parsed:
-            _parsed[key] = _parse_rules(sheet, *arguments, **named)
-        return _parsed[key]
-
-    monkeypatch.setattr(Stylesheet, "_parse_rules", parse_once)

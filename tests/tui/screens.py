@@ -5,7 +5,11 @@ from __future__ import annotations
 from collections.abc import AsyncIterator, Callable
 from contextlib import asynccontextmanager
 from functools import lru_cache
+from unittest.mock import patch
 
+from textual._compositor import Compositor
+from textual.css.model import RuleSet
+from textual.css.stylesheet import Stylesheet
 from textual.events import Key
 from textual.pilot import Pilot
 from textual.screen import Screen
@@ -53,16 +57,48 @@ def given(app: RaftlabApp) -> list[object]:
     return [event.command for event in events if isinstance(event, CommandGiven) and not event.scripted]
 
 
+_parse_rules, _render_update = Stylesheet._parse_rules, Compositor.render_update
+_parsed: dict[object, list[RuleSet]] = {}
+
+
+def _parse_once(sheet: Stylesheet, *arguments: object, **named: object) -> list[RuleSet]:
+    """Let all applications share the parsed styles. Otherwise parsing takes a tenth of the tests' time."""
+    key = (*sheet._variables.items(), *arguments, *named.items())
+    if key not in _parsed:
+        _parsed[key] = _parse_rules(sheet, *arguments, **named)
+    return _parsed[key]
+
+
+Stylesheet._parse_rules = _parse_once
+
+
+def _render_only_widgets(compositor: Compositor, full: bool = False, **named: object) -> object:
+    """Render each changed widget, but don't join the widgets into a frame. A screenshot still gets a `full` frame."""
+    if full:
+        return _render_update(compositor, full, **named)
+    changed = compositor._dirty_regions
+    for widget, (region, _) in compositor.visible_widgets.items():
+        has_content = widget.border_title or not widget.is_container
+        if has_content and not isinstance(widget, Screen) and any(map(region.overlaps, changed)):
+            widget.render_lines(region.reset_offset)
+    changed.clear()
+    return None
+
+
 @asynccontextmanager
 async def showing(
-    first: Callable[[], Screen[None]], size: tuple[int, int] = WIDE
+    first: Callable[[], Screen[None]], size: tuple[int, int] = WIDE, *, with_frames: bool = False
 ) -> AsyncIterator[tuple[RaftlabApp, Pilot[None]]]:
-    """An application that shows a screen, and what presses its keys."""
+    """Yield an application that shows a screen, and the pilot that presses its keys.
+
+    Only `with_frames` makes the frames that a terminal would get. They take a fifth of a test's time.
+    """
     app = RaftlabApp(first)
-    async with app.run_test(size=size) as pilot:
-        await pilot.pause()
-        await pilot.pause()
-        yield app, pilot
+    with patch.object(Compositor, "render_update", _render_update if with_frames else _render_only_widgets):
+        async with app.run_test(size=size) as pilot:
+            await pilot.pause()
+            await pilot.pause()
+            yield app, pilot
 
 
 async def press_at_once(app: RaftlabApp, pilot: Pilot[None], *keys: str) -> None:

@@ -38,7 +38,7 @@ async def test_the_arrow_beside_a_full_line_covers_nothing_and_looks_like_no_lab
 async def test_a_dialog_that_shrinks_leaves_the_characters_beside_it_whole(
     indent: int, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    async with showing(Screen) as (app, pilot):
+    async with showing(Screen, with_frames=True) as (app, pilot):
         await app.screen.mount(Static((" " * indent + "连接中断\n") * 44))
         sent = []
         monkeypatch.setattr(app, "_display", lambda _, it: it and sent.append(it.render_segments(app.console)))

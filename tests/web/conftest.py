@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import fcntl
+import json
 import shutil
 
 import pytest
@@ -10,6 +11,12 @@ import pytest
 from raftlab.cli.bench.site import wait_until_kept
 from raftlab.web.build import build
 from raftlab.web.serve import CHROMIUM, serving
+
+_STILL_WHILE_WAITING = """
+.start-logo i:nth-child(n) { animation: none; }
+body[data-state="busy"]::after { animation: start-appear 0s 0.5s backwards; }
+"""
+"""Stops the two animations that run while Python is busy. Without a graphics card, they take a third of each visit."""
 
 
 @pytest.fixture(scope="session")
@@ -22,6 +29,8 @@ def site(tmp_path_factory, worker_id):
         fcntl.flock(lock, fcntl.LOCK_EX)
         if not root.exists():
             build(root / "course" / "raftlab")
+            with next(root.rglob("style.css")).open("a") as style:
+                style.write(_STILL_WHILE_WAITING)
     with serving(root) as address:
         yield f"{address}course/raftlab/"
 
@@ -51,11 +60,11 @@ def returning_reader(chromium, site):
 def visit(chromium, returning_reader, site):
     """Open an address, and wait until Python has answered. Any error in the page fails the test.
 
-    With `options`, the visit is the first one of a new browser. Each page begins without saved progress.
+    With `options`, the visit is the first one of a new browser. A page's only saved progress is `storage`.
     """
     pages, errors = [], []
 
-    def visit(address, width=1440, height=900, reduced_motion="no-preference", **options):
+    def visit(address, width=1440, height=900, reduced_motion="no-preference", storage=None, **options):
         page = chromium.new_page(**options) if options else returning_reader.new_page()
         page.set_viewport_size({"width": width, "height": height})
         page.emulate_media(reduced_motion=reduced_motion)
@@ -65,6 +74,8 @@ def visit(chromium, returning_reader, site):
         page.set_default_timeout(120_000)
         page.on("pageerror", lambda error: errors.append(str(error)))
         page.on("console", lambda line: line.type == "error" and errors.append(line.text))
+        if storage:
+            page.add_init_script(f"Object.assign(localStorage, {json.dumps(storage)})")
         page.goto(site + address)
         page.wait_for_selector("body[data-state=still], body[data-state=moving]")
         assert errors == []

@@ -590,11 +590,8 @@ def test_enter_confirms_a_dialog_after_a_click_but_presses_a_button_that_has_the
 
 
 def at_step(visit, lesson, step):
-    page = visit("", reduced_motion="reduce")
     progress = write_records({lesson: LessonRecord(at=step)}).decode()
-    page.evaluate(f"(it) => (localStorage['raftlab progress {lesson}'] = it)", progress)
-    page.goto(f"{page.url}?again#/learn/{lesson}")
-    return page
+    return visit(f"#/learn/{lesson}", reduced_motion="reduce", storage={f"raftlab progress {lesson}": progress})
 
 
 def test_after_the_key_that_adds_a_node_enter_sends_the_membership_change(visit):
@@ -743,9 +740,8 @@ def test_each_typed_digit_goes_into_the_next_field_of_the_lock(visit):
 
 @pytest.mark.parametrize("title", ["A leader that is cut off", "An entry that an old leader left"])
 def test_all_buttons_fit_a_laptop_at_the_end_of_an_experiment(visit, title):
-    page = visit("#/break/game", 1366, 768, reduced_motion="reduce")
-    page.evaluate("localStorage['raftlab game'] = 'vote-twice'")  # The run must go well, so that all buttons stay.
-    page.reload()
+    secret = {"raftlab game": "vote-twice"}  # The run must go well, so that all buttons stay.
+    page = visit("#/break/game", 1366, 768, reduced_motion="reduce", storage=secret)
     page.wait_for_selector("body[data-state=still]")
     page.get_by_text(title).click()
     page.wait_for_selector(".card.playing")

@@ -28,7 +28,7 @@ _SEPARATOR: Final = re.compile(rb"^----\r?$", re.MULTILINE)
 
 def recognises(head: bytes) -> bool:
     """Return whether the start of a file has a command and a line of four dashes."""
-    return _COMMAND.search(head) is not None and _SEPARATOR.search(head) is not None
+    return b"----" in head and _COMMAND.search(head) is not None and _SEPARATOR.search(head) is not None
 
 
 def read(sources: Sequence[Source], progress: Progress | None = None) -> Imported:

@@ -1,5 +1,5 @@
 # Many students log in this format: fmt.Sprintf("%06d %v ", time, topic), then "S3" and free text.
-detect: '\d{6} [A-Z0-9]{4} S\d+,? '
+detect: ' (?<=\d{6} )[A-Z0-9]{4} S\d+,? '
 line: '^(?<time>\d{6,}) [A-Z0-9]{4} (?<node>S\d+),? (?<text>.*)'
 time: 100us
 node_prefix: S

@@ -5,7 +5,8 @@ detect:
   - 'raft: (?:[Rr]ejecting (?:pre-)?vote|[Ff]ailed to (?:contact|make|heartbeat|[Aa]ppendEntries)|no known peers)'
   - '\[(?:WARN|ERR|ERROR)\] +(?:[\w.-]+\.)?raft: '
   - '"@module": ?"(?:[\w.-]+\.)?raft"'
-  - '==> (?:Starting (?:Consul|Nomad) agent|Vault server)|github\.com/hashicorp/raft\.NewRaft\('
+  - '==> (?:Starting (?:Consul|Nomad) agent|Vault server)'
+  - 'github\.com/hashicorp/raft\.NewRaft\('
 words: [raft, WARN, ERR, '"warn', '"error', panic, EventMemberJoin, Adding LAN]
 json: true
 line: 'raft: (?<text>(?:[^N\n]*+.*?Node at (?<node>\S+) \[)?.*)'

@@ -44,6 +44,14 @@ class Canvas:
         if not 0 <= y < self.height:
             return
         row = self.rows[y]
+        end = x + len(text)
+        if 0 <= x < end <= self.width and text.isascii() and text.isprintable():  # Most texts can take this quick way.
+            if not row[x][0]:
+                row[x - 1] = (" ", *row[x - 1][1:])
+            if end < self.width and not row[end][0]:
+                row[end] = (" ", *row[end][1:])
+            row[x:end] = [(letter, ink, ground or old[2], style) for letter, old in zip(text, row[x:end], strict=True)]
+            return
         for letter in screen_text(text):
             if letter >= "\u0300" and combining(letter):
                 continue  # A combining character has no cell of its own.
