@@ -52,6 +52,14 @@ class SeveralClustersError(TraceError):
         self.clusters = clusters
 
 
+class UnrelatedFilesError(TraceError):
+    """The log files form `groups` that share no node ID and no address."""
+
+    def __init__(self, message: str, *, groups: list[list[str]]) -> None:
+        super().__init__(message, file=groups[0][0])
+        self.groups = groups
+
+
 class QueryError(RaftlabError):
     """A query contains a mistake."""
 

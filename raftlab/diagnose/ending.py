@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from itertools import pairwise
 from typing import Any, Final
 
 from raftlab.diagnose.history import MOMENT, OLD_NEWS, ClusterHistory, is_majority
@@ -69,6 +70,7 @@ COPY_COUNTS: Final = tr(
 )
 ALL_RESTORED: Final = tr("{?all_follow}{?all_restored}All {size} voters now form one cluster, with restored data.")
 SAME_TERM: Final = (
+    tr("{?many}{?in_turn}{leaders} won term {term} one after another, in different clusters."),
     tr("{?many}{leaders} all led term {term}. Term numbers restart in a new cluster, and after a restore."),
     tr("{?restored}Term numbers restart after a restore, so {first} and {second} both led term {term}."),
     tr("{first} and {second} both led term {term}, but in different clusters. Each cluster counts its own terms."),
@@ -94,10 +96,18 @@ def leaders_of_one_term(history: ClusterHistory) -> dict[str, Any]:
         ignored = (it for it in history.all("other-cluster") if {it.node, it.peer} == {first.node, second.node})
         forced = (history.first("forced-new-cluster", it.node, end_us=it.at_us) for it in (first, second))
         if restored or (is_apart and any(ignored)) or any(forced):
-            leaders = sorted({it.node for it in history.all("leads") if it.values.get("term") == term})
+            wins = [it for it in history.all("leads") if it.values.get("term") == term]
+            leaders = list(dict.fromkeys(it.node for it in wins))
+            in_turn = all(_begins_anew(history, *pair) for pair in pairwise(wins))
             values = {"first": first.node, "second": second.node, "term": term, "restored": restored}
-            return values | {"leaders": leaders, "many": len(leaders) > 2}
+            return values | {"leaders": leaders, "many": len(leaders) > 2, "in_turn": in_turn}
     return {}
+
+
+def _begins_anew(history: ClusterHistory, old: Sign, new: Sign) -> bool:
+    """Return whether the new leader started from a snapshot or without data, after the old leader had won."""
+    starts = history.all("started", new.node, old.at_us, new.at_us)
+    return any(it.values.get("restored") or it.values.get("term") == 0 for it in starts)
 
 
 def leader_changes_in_shutdown(history: ClusterHistory) -> bool:

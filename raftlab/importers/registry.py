@@ -30,6 +30,7 @@ from raftlab.importers.patterns.events import check_samples, read_with
 from raftlab.importers.patterns.format_file import read_detect, read_format
 from raftlab.importers.source import Source, Unread, gather_sources, head_of
 from raftlab.importers.text_log import INCOMPLETE
+from raftlab.importers.unrelated import check_related
 from raftlab.language import sentences, shown, stored, tr
 from raftlab.own_raft import reader as own_raft
 from raftlab.trace.writer import is_ours
@@ -148,7 +149,7 @@ def read(
 
     `kind` is one of KINDS or the path of a format file. If it is None, each file's format is detected. `skip` is the
     fraction (0 to 1) to leave out at the start of each text file. Raise TraceError if a file can't be read, if the
-    formats can't be mixed, or if no line is about Raft.
+    formats can't be mixed, if the files are from different clusters, or if no line is about Raft.
     """
     if not paths:
         raise TraceError(tr("name at least one log file"))
@@ -177,7 +178,10 @@ def read(
             raise _no_kind(source)
     if not chosen:
         raise TraceError(_nothing_in(unread), file=str(paths[0]))
-    return _accounted(_read_all(chosen, progress), [source for source, _ in chosen], unread)
+    imported = _read_all(chosen, progress)
+    if chosen[0][1] in (*PARTS, *FORMATS):
+        check_related(imported)
+    return _accounted(imported, [source for source, _ in chosen], unread)
 
 
 def _accounted(imported: Imported, sources: Sequence[Source], unread: list[Unread]) -> Imported:

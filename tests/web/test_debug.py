@@ -821,12 +821,24 @@ def test_a_name_with_a_plus_is_not_explained_before_it_appears():
     assert "n3+" not in dropped(*(OUTAGES / "cid-35").glob("*.gz")).view.text
 
 
-def test_the_table_of_nodes_can_break_a_long_id():
+def test_the_table_of_nodes_gives_each_long_id_its_own_row():
     reader = dropped(*LOGS)
 
     reader.use("Nodes")
 
-    assert texts(reader, "wbr")
+    assert sorted(len(re.findall("[0-9a-f]{15,16}", it)) for it in texts(reader, "tr"))[-3:] == [1, 1, 1]
+    assert not texts(reader, "wbr")
+
+
+def test_added_files_of_another_cluster_give_no_common_outage(tmp_path):
+    write_logs("1 a leads 2; 2 b follows a 2; 30 c leads 7; 31 d follows c 7", tmp_path / "logs")
+    first, *others = sorted((tmp_path / "logs").iterdir(), reverse=True)
+    reader = dropped(first)
+
+    reader.use("Add a log file", "files", [str(it) for it in others])
+
+    assert "These files seem to be from different clusters." in reader.view.text
+    assert sorted(texts(reader, "file-names")) == ["b.loga.log", "d.logc.log"]
 
 
 def test_each_command_of_the_advice_is_visible():
@@ -1565,11 +1577,11 @@ def test_a_click_on_the_name_of_a_panel_scrolls_to_the_panel(width):
     assert any("data-reveal" in it.attributes and "Breakpoints" in it.text for it in reader.view.walk())
 
 
-@pytest.mark.parametrize(("name", "knows_entries"), [("addghost-34", False), ("tls-35", True)])
-def test_labels_and_dotted_lines_appear_only_if_some_entries_are_known(name, knows_entries):
+@pytest.mark.parametrize("name", ["addghost-34", "tls-35"])
+def test_the_note_explains_the_places_of_the_nodes_but_not_the_dotted_lines(name):
     text = dropped(*sorted((OUTAGES / name).iterdir())).view.text
 
-    assert ("A dotted line" in text) == knows_entries
+    assert "A dotted line" not in text
     assert "A node moves to the left when it leads or asks for votes." in text
 
 
@@ -1587,8 +1599,8 @@ def test_the_table_of_nodes_has_the_id_of_a_node_without_a_name():
 
     reader.use("Nodes")
 
-    (row,) = (it for it in reader.view.walk() if it.tag == "tr" and "ID in the member list" in it.text)
-    assert all(it.text for it in row.walk() if it.tag == "td")
+    (ids,) = (it for it in reader.view.walk() if it.tag == "table" and "ID in the member list" in it.text)
+    assert [len(it.text) >= 15 for it in ids.walk() if it.tag == "td"] == [True] * 4
 
 
 def test_a_node_with_one_late_line_gets_a_mark_and_its_finding_gets_a_time(tmp_path):

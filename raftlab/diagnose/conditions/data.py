@@ -279,6 +279,7 @@ def find_later_repair(case: Case) -> bool:
         starts = history.all("started", "", case.first.at_us, back.at_us + SECOND)
         restored = {it.node for it in starts if it.values.get("restored")} - {case.node}
         case.values["also_restored"] = sorted(restored) if restored & {back.node, back.peer} else []
+        case.values["partner"] = back.peer if back.node == case.node else back.node
         later = (it for it in reversed(starts) if it.node in case.values["also_restored"])
         case.mark("restored_too", next(later, None))
     return True

@@ -398,6 +398,12 @@ def _note_the_new_voter(case: Case) -> bool:
     if not old or len(new) != 1:
         return False
     case.values |= {"new": new, "old": [it for it in silent if it not in new]}
+    leader = history.last("new-leader", end_us=case.start_us)
+    # Without the new voter, the other nodes could have replaced this leader.
+    if leader and case.values["old"] == [leader.node] and is_majority(set(old).difference(silent), set(old)):
+        down = history.period("down", leader.node, case.start_us)
+        if down and down.at_us > added.at_us and case.mark("ended", down):
+            case.values["reached"] = len(set(case.voters).difference(silent))
     return case.mark("added", added)
 
 

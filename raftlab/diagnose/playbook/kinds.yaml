@@ -275,7 +275,7 @@ restore-mistake:
       - "{node} starts without data, as a cluster of one node."
     start: "{node} starts from a restored snapshot."
     back:
-      - "{also_restored} <also_restored:has|have> now also started from a restored snapshot. {node} works with another node again."
+      - "{also_restored} <also_restored:has|have> now also started from a restored snapshot. {node} works with {partner} again."
       - "{node} has restarted. Its cluster ID now matches the cluster ID of another node."
     stop: *stops
     last: "The nodes have logged this problem at least {times}."
@@ -765,7 +765,7 @@ needed-voter-removed:
     back: "{back} restarts."
 slow-disk:
   when: [find_earlier_delay]
-  headline: ["{node}'s disk was too slow, so {new_leader} replaced it as the leader.", "{node}'s disk was slow."]
+  headline: ["{node}'s disk was slow, so {new_leader} replaced it as the leader.", "{node}'s disk was slow."]
   effect:
     - "{node} already sent a heartbeat too late at {late.time}. From {time} on, at least {count} writes to disk were slow. One of them took {took}.{?last}"
     - "{node} already sent a heartbeat too late at {late.time}. Later, a write to disk took {took}."
@@ -1121,10 +1121,11 @@ no-majority:
   headline:
     - "{?gave_up}Leader {node} lost its majority: {silent} didn't answer."
     - "{?gave_up}{node} lost its majority and stepped down."
+    - "Somebody added voter {new}, but it didn't answer. Then leader {ended} went down, and {reached} of {size} voters were no majority."
     - "{node} could not reach a majority: {silent} didn't answer."
     - "{node} could not reach a majority."
   effect: *no-leader
-  steps: {gave_up: *gives-up, first_try: *asks, failed: *connection-fails, late: "{node} gets no answer from {late_nodes}.", back: *follows, new_leader: *leads, last_try: *asks-again}
+  steps: {gave_up: *gives-up, ended: ["{?ended.is_crash}{?ended.seen}{ended.witness} loses contact with {ended}. Probably {ended}'s process has ended suddenly.", "{ended} goes down."], first_try: *asks, failed: *connection-fails, late: "{node} gets no answer from {late_nodes}.", back: *follows, new_leader: *leads, last_try: *asks-again}
 log-behind:
   sign: refused-log
   about: peer

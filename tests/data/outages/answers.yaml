@@ -37,8 +37,8 @@ disc-35:
 - n1 could not use the discovery service.
 - 'n1 could not start because of a setting: `multiple discovery or bootstrap flags are set. Choose one of "initial-cluster", "discovery" or "discovery-srv"`.'
 disk-35:
-- n1's disk was too slow, so n2 replaced it as the leader.
-- n2's disk was too slow, so n1 replaced it as the leader.
+- n1's disk was slow, so n2 replaced it as the leader.
+- n2's disk was slow, so n1 replaced it as the leader.
 emptymajority-35:
 - n1 and n2 lost their data and formed a new, empty cluster.
 emptyrepair-35:
@@ -291,6 +291,9 @@ slowlinks-34:
 - "n1, n2 and n3 asked for votes, but answers came too late: the election was already over."
 addghost-34:
 - Somebody added node 98fe54c5cd3f474, but it didn't answer. n3 was stopped with a signal, so leader n2 lost its majority.
+addleaderkill-34:
+- Somebody added voter 5004395e016e3021, but it didn't answer. Then leader n3 went down, and 2 of 4 voters were no majority.
+- n3 ended suddenly. raftlab can't tell why.
 addkill-34:
 - Somebody added node 40cfea60cc3490d0, but it didn't answer. n1 didn't answer either, so leader n2 lost its majority.
 - n1 ended suddenly. raftlab can't tell why.

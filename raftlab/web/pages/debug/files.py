@@ -14,7 +14,7 @@ from typing import TYPE_CHECKING, Final, NamedTuple
 from urllib.parse import urlencode
 
 from raftlab.content import data_path
-from raftlab.core.errors import RaftlabError, SeveralClustersError, TraceError, UnknownFormatError
+from raftlab.core.errors import RaftlabError, SeveralClustersError, TraceError, UnknownFormatError, UnrelatedFilesError
 from raftlab.core.screen_text import screen_text
 from raftlab.diagnose import diagnose_clusters
 from raftlab.diagnose.answer import history_of
@@ -193,6 +193,8 @@ class Debug(Page):
                     self._show(opened)
             except SeveralClustersError as error:
                 self._notice = self._clusters(error.clusters, skip)
+            except UnrelatedFilesError as error:
+                self._notice = self._unrelated(error.groups)
         except TraceError as error:
             self._refuse(error)
         except OSError:
@@ -311,6 +313,21 @@ class Debug(Page):
 
     def _about_files(self, title: str, *more: Child) -> Element:
         return tag("div.file-notice", chips(*self._names.values()), headline(title), more)
+
+    def _unrelated(self, groups: list[list[str]]) -> Element:
+        names = _names([file for files in groups for file in files])
+
+        def choice(files: list[str]) -> Element:
+            opens = button(tr("Open only these files"), partial(self.take_files, files))
+            return tag("div.row", chips(*(names[it] for it in files)), opens)
+
+        return tag(
+            "div.file-notice",
+            headline(tr("These files seem to be from different clusters.")),
+            tag("p", tr("The groups below share no node ID and no address.")),
+            map(choice, groups),
+            tag("div.row", chooser("label.button", tr("Choose other files"), self.take_files)),
+        )
 
     def _clusters(self, clusters: dict[str, list[str]], skip: float) -> Element:
         self._found = _names([file for files in clusters.values() for file in files])

@@ -34,7 +34,7 @@ from raftlab.importers.etcd.raft_lines import voters_last_entry
 from raftlab.language import listed, sentences, tr
 from raftlab.scene.colours import term_line
 from raftlab.scene.moment import Moments
-from raftlab.scene.picture import UNTOLD, Picture, Row, short_name, snapshot_text
+from raftlab.scene.picture import Picture, Row, short_name, snapshot_text
 from raftlab.scene.reach import members
 from raftlab.scene.scene import Scene
 from raftlab.session import Lane, Opened
@@ -592,24 +592,25 @@ class Stepper:
         def cell(name: str, field: str) -> Child:
             value, was = facts[name].get(field, ""), old.get(name, {}).get(field, "")
             is_unknown = field in unknown_fields(nodes[name])
-            shown = _narrow if field == "id" else str  # In a list of nodes, a broken ID would look like two nodes.
-            words = tag("span.muted", tr("unknown")) if is_unknown else shown(value or "–")
+            words = tag("span.muted", tr("unknown")) if is_unknown else value or "–"
             # If nothing replaces an old value, such as the role of a node that is down, it would look current.
             if value == was or not (value or is_unknown):
                 return words
-            return (tag("del", shown(was)), " → " if was else "", tag("ins", words))
+            return (tag("del", was), " → " if was else "", tag("ins", words))
 
         fullest_first = sorted(facts.values(), key=len, reverse=True)
-        fields = sorted(dict.fromkeys(field for it in fullest_first for field in it), key=lambda it: it == "id")
+        fields = dict.fromkeys(field for it in fullest_first for field in it)
+        rows = [[field, *(cell(name, field) for name in nodes)] for field in fields if field != "id"]
         # A process with a copy of another node's data has another ID than the cluster expects.
-        labels = {"id": tr("ID in the member list")} if header.source == "etcd-log" else {}
-        rows = [[labels.get(field, field), *(cell(name, field) for name in nodes)] for field in fields]
+        label = tr("ID in the member list") if header.source == "etcd-log" else "id"
+        # Side by side, the long IDs would not fit.
+        ids = "id" in fields and table([["", label], *([name, tag("code", cell(name, "id"))] for name in nodes)])
         if any(len(it.log) for it in nodes.values()):
             rows.append(
                 [tr("log, newest first"), *([tag("p", line) for line in log_words(it)] for it in nodes.values())]
             )
         when = tag("p.muted", tr("The table shows this moment: {when}", when=self._when()))
-        return when, tag("div.scrolls", table([["", *nodes], *rows]), tabindex=0)
+        return when, tag("div.scrolls", table([["", *nodes], *rows]), ids, tabindex=0)
 
     def _breakpoints(self) -> Child:
         breakpoints = self._workbench.breakpoints
@@ -696,10 +697,8 @@ def _notes(shown: Picture, group: str, without_lines: Sequence[str] = ()) -> Chi
     at_the_left = [row for row in shown.rows if row.role != "follower"]
     if 0 < len(at_the_left) < len(shown.rows):
         notes.append(tr("A node moves to the left when it leads or asks for votes."))
-    if shown.has_logs and any(row.last != UNTOLD for row in at_the_left):
-        notes.append(tr("A dotted line points to what raftlab knows about the node's Raft entries."))
     if any(row.role == "old" for row in shown.rows):
-        notes.append(tr("A grey crown marks an old leader. Another node has won a higher term."))
+        notes.append(tr("A grey crown and a grey ring mark an old leader. Another node has won a higher term."))
     if absent := [it for it in without_lines if it not in drawn]:
         text = tr("The picture leaves out the nodes without log lines: {nodes}.", nodes=listed(absent))
         notes.append(screen_text(text))
@@ -723,12 +722,6 @@ def table(rows: Sequence[Sequence[Child]]) -> Element:
     """Return a table. Its first row and its first column are headings."""
     body = (tag("tr", tag("th", name, scope="row"), (tag("td", it) for it in cells)) for name, *cells in rows[1:])
     return tag("table", tag("tr", (tag("th", it, scope="col") for it in rows[0])), body)
-
-
-def _narrow(text: str) -> Child:
-    """Return the text, and allow a line break in the middle of each long ID. So more nodes fit side by side."""
-    first, *rest = re.split(r"(?<=\b[0-9a-f]{8})(?=[0-9a-f]{4,8}\b)", text)
-    return [first, *((tag("wbr"), it) for it in rest)]
 
 
 def _from_deciding_field(line: str, step: str) -> str:
