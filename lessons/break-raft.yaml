@@ -24,7 +24,7 @@ symptoms:
 
 # Each harm must be possible in every run that breaks the guarantee. The symptom of Liveness is already its harm.
 harms:
-  Election Safety: Followers would refuse a leader of an older term. But they obey both of these leaders, so they can get different data.
+  Election Safety: A follower would refuse a leader of an older term. But it obeys both of these leaders, so each can get a majority for different data.
   Leader Completeness: The leader can overwrite this entry, although it must never get lost.
   Log Matching: The nodes don't notice the difference, so they can get different data.
   State Machine Safety: The nodes can then have different data, and give different answers.
@@ -382,7 +382,7 @@ experiments:
     is_yes: true
     ending:
       after: 6
-      sentence: Soon all nodes have `x=1`.
+      sentence: Now all nodes have `x=1`.
       why: A majority is enough, so n3 commits this entry. Now it must never get lost.
     answer: Term 2 tells n1 that there was a newer election. n1 didn't win it, so n1 takes term 2 as a follower. If n1 took term 2 but kept its crown, this term would have two leaders. They could give the nodes different data.
     finds: lead-on-in-higher-term

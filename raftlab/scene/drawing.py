@@ -710,7 +710,7 @@ class Painting:
             found.append(Text("check missing", 1, x + width / 2, y, tr("missing"), size, theme.muted, "middle"))
         if check.is_in_message:
             return found
-        height, middle = min(58.0, max(38, self.gap - 20)), x + width / 2
+        height, middle = min(58.0, max(44, self.gap - 20)), x + width / 2
         size = size_to_fit(check.words, min(36, height - 8), places.right - places.log_x - 28, bold=True)
         wide = width_of(check.words, size, bold=True) + 28
         left = max(places.log_x, min(middle - wide / 2, places.right - wide))
@@ -718,7 +718,8 @@ class Painting:
         tip = (middle - 14, bottom - 2, middle, top - 4, middle + 14, bottom - 2)
         end, y = self.x(row) - self._reach(row) - 26, self.y[row.name]
         is_free = row.role == "follower" and not (self.picture.bars or self.picture.deleted)
-        if self.gap < 58 and row is self.picture.rows[-1]:  # Below the last row, the question covers no entry.
+        if self.gap < 58 and row is self.picture.rows[-1] and self.picture.rows[-2].role == "leader":
+            # Above this row, the question would cover the leader's entries.
             edge, left = top + self.cell_height, min(left, x + width - wide) if self.picture.deleted else left
             bottom, tip = edge + 20 + height, (middle - 14, edge + 22, middle, edge + 4, middle + 14, edge + 22)
         elif check.matches is not None and self.gap < 58 and is_free and end - wide >= places.margin:

@@ -213,7 +213,7 @@ class LessonControls:
             return play.step.wanted
         if play.passed:
             return tr("You have solved this task before. Press n for the next step.")
-        offer = tr("Press h for a hint.") if play.hints_left else tr("Press s for the solution.")
+        offer = tr("If you need a hint, press h.") if play.hints_left else tr("Press s for the solution.")
         return sentences(self._why_it_waits() or play.step.wanted, offer)
 
     def back(self) -> None:

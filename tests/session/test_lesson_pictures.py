@@ -452,11 +452,11 @@ def test_the_reply_to_a_lost_command_stays_when_the_learner_skips_the_election()
 def test_a_hint_replaces_the_offer_of_a_hint() -> None:
     controls = LessonControls(at("elections", 4).play, lambda: None)
     controls.enter()
-    assert "for a hint" in controls.remark
+    assert "need a hint" in controls.remark
 
     controls.hint()
 
-    assert "for a hint" not in controls.remark
+    assert "need a hint" not in controls.remark
 
 
 def test_a_caption_that_two_clusters_share_gives_the_time_of_each() -> None:

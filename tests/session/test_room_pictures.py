@@ -169,3 +169,12 @@ def test_no_label_speaks_of_the_commit_when_one_index_has_two_commits() -> None:
 
     assert show.act(second - 1).end.row("n2").remark == "doesn't know of the commit"
     assert show.act(second).end.row("n2").remark == ""
+
+
+def test_a_leader_that_has_not_won_its_term_gets_a_label() -> None:
+    room = game_with("lead-on-in-higher-term")
+    press(room, "5")
+
+    watched(room, "**One term gets two leaders.**")
+
+    assert [it.remark for it in room.panel().player.scene().after.rows] == ["never won term 2", "", ""]

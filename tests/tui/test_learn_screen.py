@@ -220,7 +220,7 @@ async def test_n_says_what_is_wanted_first() -> None:
 async def test_n_offers_the_solution_when_no_hint_is_left() -> None:
     async with showing(lambda: learning("stop-it")) as (app, pilot):
         await pilot.press("n")
-        assert screen(app).controls.remark == "First do your task. Press h for a hint."
+        assert screen(app).controls.remark == "First do your task. If you need a hint, press h."
 
         await pilot.press("h", "n")
         assert screen(app).controls.remark == "First do your task. Press s for the solution."

@@ -322,11 +322,13 @@ def _with_values(last: Beat, act: Act, beat: Beat, timeline: Timeline) -> Act:
 def _with_remarks(picture: Picture, timeline: Timeline) -> Picture:
     """Label each node with the committed entry that it lacks. During an election, or without logs, prefer its vote."""
     has_votes = not picture.has_logs or any(it.role == "candidate" for it in picture.rows)
-    rows = (
-        replace(it, remark=(has_votes and _votes(it, timeline, picture.position)) or _lacks(it, picture))
-        for it in picture.rows
-    )
-    return replace(picture, rows=tuple(rows))
+
+    def remark(row: Row) -> str:
+        if row.role == "leader" and timeline.state(picture.position).nodes[row.name].voted_for != row.name:
+            return tr("never won term {term}", term=row.term)  # A winner has voted for itself.
+        return (has_votes and _votes(row, timeline, picture.position)) or _lacks(row, picture)
+
+    return replace(picture, rows=tuple(replace(it, remark=remark(it)) for it in picture.rows))
 
 
 def _with_deletions(start: Picture, end: Picture) -> Picture:
