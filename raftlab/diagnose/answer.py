@@ -222,8 +222,7 @@ def _diagnosis(timeline: Timeline, name: str, history: ClusterHistory) -> Diagno
         cut = tr("The files are incomplete or damaged.") if timeline.cut_short else ""
         state, writes = writer.last_state(findings)
         endangers_data = writer.ending["is_split"] or writer.lacks_old_data() or writer.lacks_old_majority(findings)
-        can_run = bool(writer.missing) or not {*history.files} <= {*writer.ending["down"]}
-        can_test = history.is_etcd and can_run and writes == _WRITES_UNKNOWN and not endangers_data
+        can_test = history.is_etcd and writes == _WRITES_UNKNOWN and not endangers_data
         can_test = can_test and not writer.restored_alone()  # The test could write to the wrong cluster.
         ending = sentences(state, writer.new_id_notes(state), writer.other_trouble(findings))
         is_worst = writer.has_alarm() or writer.lacks_old_data()
@@ -757,12 +756,14 @@ class _Writer:
         elif ending["shutdown"] and ending["leader"] and self._seems_over():
             writes = tr("The trouble seems to have ended before the shutdown.")
         elif ending["enough"] and not ending["shutdown"] and any(ending[it] for it in ("leader", "down")):
-            writes = _WRITES_UNKNOWN
+            can_run = self.missing or not {*self.history.files} <= {*self.ending["down"]}
+            writes = _WRITES_UNKNOWN if can_run else ""
         lists = (it.values for it in self.history.all("voters"))
         listed = {original_name(node) for it in lists for node in (*it["voters"], *it.get("learners", ()))}
         if ending["leader"] in listed:  # Leave out the nodes that have never joined.
             ending = ending | {"down": [it for it in ending["down"] if original_name(it) in listed]}
         if (ending["has_majority"] or ending["just_cut"]) and not ending["replaced"]:
+            ending = ending | {"time": self._time(self.history.end_us)}
             leads, *rest = (fill(it, ending) for it in (LEADS, *OUTSIDE, COPY_COUNTS, ALL_RESTORED))
             rest += fill(UNREACHED, {"unreached": self.unreached()}), self._reserve_warning()
             return sentences(leads, self._later_win(findings[0]), *rest), writes

@@ -56,9 +56,8 @@ LAST_LEADER: Final = (
     tr("{?enough}{?is_first}At the end of these files, the last known leader is {leader}."),
     tr("{?enough}The last known leader is {leader}."),
 )
-LEADS: Final = (
-    tr("{?just_cut}Shortly before these files end, {leader} seems to be the leader and to have a majority."),
-    tr("At the end of these files, {leader} seems to be the leader and to have a majority."),
+LEADS: Final = tr(
+    "Near the end of these files, at about {time}, {leader} seems to be the leader and to have a majority."
 )
 NO_PROOF: Final = tr("raftlab found no proof that a majority still follows {leader}.")
 ENDS_EARLY: Final = tr("The log files of {early} have no important line after {time}.")
@@ -308,6 +307,10 @@ def state_at_the_end(history: ClusterHistory) -> dict[str, Any]:
         if leader and (len(owners) > 1 or leader.node in owners | taken_for):
             doubtful_leader, leader = leader.node, None
     is_split = len(history.lone_leaders()) > 1 or (leader is not None and _has_rival(history, leader.node))
+    unreached, trying = _unreached(history, voters), [it.node for it in failed if it.values["tries"]]
+    # If too few voters can be reached, then more elections won't help. So one failed election is enough.
+    if voters and not (leader or any(is_majority(voters.difference(down, it), voters) for it in (unreached, trying))):
+        searching = trying if unreached else searching
     too_few = bool(voters) and not is_majority(voters.difference(down, searching), voters)
     name = leader.node if leader and (leader.node in history.files or not searching) else ""
     up = voters.difference(down, searching)
@@ -341,7 +344,7 @@ def state_at_the_end(history: ClusterHistory) -> dict[str, Any]:
         "enough": not too_few,
         "too_many_down": bool(voters) and not is_majority(voters.difference(down), voters),
         "down": down,
-        "unreached": _unreached(history, voters),
+        "unreached": unreached,
         "size": len(voters),
         "replaced": down[0] if len(down) == 1 and not history.shutdown and _is_replaced(history, down[0]) else "",
         "searching": searching,

@@ -137,7 +137,8 @@ def _later_starts(case: Case) -> list[Sign]:
     history = case.history
     if any((it := history.last("down", history.heir(node))) and "back" not in it.marks for node in case.nodes):
         return []
-    names = {original_name(it) for it in (*case.voters, *case.nodes, *case.others)}
+    others = () if case.kind == "file-limit" else (*case.voters, *case.others)  # Each process has its own limit.
+    names = {original_name(it) for it in (*case.nodes, *others)}
     after_us = max(_shown_us(case), _last_trouble_us(case) - OLD_NEWS)
     lasts = {it.node: it for it in history.all("started", "", after_us + 1) if it not in case.signs}
     starts = sorted((it for it in lasts.values() if original_name(it.node) in names), key=lambda it: it.position)

@@ -65,3 +65,28 @@ def test_the_ending_leaves_out_a_node_that_never_joined() -> None:
 
 def test_a_later_start_from_a_restored_snapshot_says_so() -> None:
     assert "n1 starts from a restored snapshot." in diagnosed(OUTAGES / "emptyrepair-35").findings[0].effect
+
+
+def test_nobody_can_write_if_too_few_voters_answer_even_before_the_third_election() -> None:
+    found = diagnosed(OUTAGES / "addcrash-34")
+
+    assert found.cannot_write
+    assert "no leader" not in found.remarks, "the effect already says it"
+
+
+def test_the_ending_has_no_doubt_about_writes_if_the_only_known_node_is_down() -> None:
+    assert diagnosed(OUTAGES / "disc-35").ending == "At the end of these files, n1 is down."
+
+
+@pytest.mark.parametrize(
+    ("name", "words"),
+    [
+        ("nofilestays-34", "at 10:56:12. raftlab found no sign that this trouble has ended."),
+        ("nodial-35", "it logged the listen address http://10.99.0.3:2390."),
+        ("corrupt-35", "hashkv --cluster --rev=REVISION"),
+        ("dead-35", "Near the end of these files, at about 07:26:"),
+        ("majority-35", "Near the end of these files, at about 07:23:"),
+    ],
+)
+def test_the_answer_has_the_facts_that_an_operator_needs(name: str, words: str) -> None:
+    assert words in as_text(diagnosed(OUTAGES / name), 500)

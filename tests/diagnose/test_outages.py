@@ -251,7 +251,7 @@ def test_the_remarks_explain_a_surprising_leader(name: str, words: str) -> None:
         ("fullfixed-35", "The trouble seems to be over.", False),
         ("torn-35", "nobody can write: n1 and n2 are down.", True),
         ("cid-35", "separate clusters, each with its own leader.", False),
-        ("tls-35", "Shortly before these files end, n1 seems to be the leader", False),
+        ("tls-35", "n1 seems to be the leader", False),
     ],
 )
 def test_the_ending_says_only_what_the_files_show(name: str, words: str, cannot_write: bool) -> None:

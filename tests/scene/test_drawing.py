@@ -7,6 +7,7 @@ from itertools import combinations, pairwise
 from math import dist
 
 import pytest
+from msgspec.structs import replace
 
 from raftlab.scene.colours import DARK, LIGHT, TERMS, Theme, contrast, mix, rgb, term_colour, text_on_term
 from raftlab.scene.drawing import Drawing, Frame
@@ -152,3 +153,17 @@ def test_the_label_of_a_refused_message_covers_no_node() -> None:
         labels = [it for it in drawing.nodes(scene).moving if isinstance(it, Box)]
         assert len(labels) == 2
         assert max(it.x + it.width for it in labels) < painting.places.line_x - painting.radius
+
+
+@pytest.mark.parametrize("term", [411, 41100])
+def test_a_long_term_stays_clear_of_the_label_beside_its_node(term: int) -> None:
+    story = show("healthy-cluster")
+    picture = story.scene(0, story.result_ms(0)).after
+    rows = tuple(replace(it, role="follower", term=term, log=(), last="16 (term 4)") for it in picture.rows)
+
+    shapes = {it.key: it for it in Drawing(DARK, wide).painting(replace(picture, rows=rows)).shapes()}
+
+    badge, label = shapes["n2 wide dot"], shapes["n2 last"]
+    assert isinstance(badge, Box)
+    assert isinstance(label, Text)
+    assert badge.x + badge.width < label.x

@@ -377,9 +377,9 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - *repair
   corrupt-alarm:
     - {text: Save a snapshot of each node. Use a different file for each node., command: etcdctl --endpoints=CLIENT_URL snapshot save FILE}
-    - text: Find the node whose hash differs from the other hashes.
-      command: etcdctl endpoint hashkv --cluster -w table
-      reason: The alarm doesn't prove which node is wrong. The node with bad data can give clients wrong values.
+    - text: Find the node whose hash differs from the other hashes at the same revision.
+      command: etcdctl endpoint hashkv --cluster --rev=REVISION -w json
+      reason: REVISION is the lowest `revision` in the output of `etcdctl endpoint status --cluster -w json`. Without `--rev`, a node that only lags has a different hash, too. Compare only hashes that have the same `compact_revision`. The alarm doesn't prove which node is wrong. The node with bad data can give clients wrong values.
     - text: If all other nodes are running, remove the node with the different hash, and add it again.
       wipes: true
       command: |-

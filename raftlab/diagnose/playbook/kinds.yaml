@@ -584,6 +584,7 @@ unknown-peer-removal:
   effect: *start-fails
   steps: *fatal-steps
 file-limit:
+  until: works-again
   headline:
     - "{?ran_out}Leader {node} ran out of open files, and {new_leader} replaced it."
     - "{?ran_out}{node} ran out of open files."
@@ -853,7 +854,7 @@ not-listening:
   effect:
     - "{?opens}{others} could not open a connection to {node}. But {node} opened a connection itself, so some messages could still pass."
     - "{others} could not connect to {node}."
-  steps: {first: *no-connection, runs: "{node} writes to its log file, so it is running.", connected: "{connected} has a connection with {node}, so {node} is running.", stop: *stops}
+  steps: {first: *no-connection, runs: ["{?other_port}{node} writes to its log file, so it is running. At its start, it logged the listen address {new_address}.", "{node} writes to its log file, so it is running."], connected: "{connected} has a connection with {node}, so {node} is running.", stop: *stops}
 crashed:
   sign: down
   each: sign

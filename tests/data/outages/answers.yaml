@@ -311,3 +311,10 @@ delayedprevote-34:
 timers-34:
 - Leader n1 was set to send a heartbeat only every 1 s, and n3 started an election.
 - n3 was stopped with a signal, and then restarted.
+addcrash-34:
+- Somebody added node f32f0b43437e3fe1, but it didn't answer. n3 didn't answer either, so leader n2 lost its majority.
+- n3 ended suddenly. raftlab can't tell why.
+nofilestays-34:
+- n2 ran out of open files.
+- n3 could not reach n2.
+- n3 was stopped with a signal, and then restarted.
