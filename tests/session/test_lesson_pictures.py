@@ -795,7 +795,7 @@ def test_a_task_that_needs_a_test_asks_for_an_entry() -> None:
         controls.give(command)
         controls.show.finish()
 
-    assert "send an entry to the leader" in controls.remark
+    assert "press `p` to send an entry" in controls.remark
 
 
 def test_a_refusal_names_the_leader() -> None:

@@ -178,3 +178,10 @@ def test_a_leader_that_has_not_won_its_term_gets_a_label() -> None:
     watched(room, "**One term gets two leaders.**")
 
     assert [it.remark for it in room.panel().player.scene().after.rows] == ["never won term 2", "", ""]
+
+
+def test_a_new_game_says_that_it_is_new() -> None:
+    room = game_with("vote-twice")
+    press(room, "n", str(suspects().index("vote-twice") + 1), "g")
+
+    assert "new game" in room.panel().news

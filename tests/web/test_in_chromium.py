@@ -536,7 +536,7 @@ def test_on_a_phone_the_picture_stays_in_view_above_the_explanation_of_an_answer
         page.wait_for_selector(".verdict")
         page.keyboard.press("n")
 
-    page.get_by_text("leaves a gap in its log").click()
+    page.get_by_text("it is only a heartbeat").click()
     page.click("#enter")
     page.wait_for_selector(".verdict")
 

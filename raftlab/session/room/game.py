@@ -96,6 +96,10 @@ class Game:
         self._try(_OWN)
         self._show(self._experiments)
 
+    def _begin_again(self) -> None:
+        self._begin()
+        self._news = tr("**This is a new game.** Now another rule is off.")
+
     def renew(self) -> None:
         """Start a new game if the player has won the last one. A game that isn't finished continues."""
         if self._is_won:
@@ -469,7 +473,7 @@ class Game:
         if has_ended(player):
             main, text = Button(tr("Next"), partial(self._show, self._won), "enter"), ""
             news = _explained(self.run.broken, experiment)
-        buttons = [main, self._previous_button(), Button(tr("New game"), self._begin, "g"), _LEAVE]
+        buttons = [main, self._previous_button(), Button(tr("New game"), self._begin_again, "g"), _LEAVE]
         look: Literal["bad", "plain"] = "bad" if news else "plain"
         text = paragraphs(text, experiment.question)
         note = "" if caption_waits(player) else experiment.surprises.get(player.beat, "")
@@ -487,7 +491,7 @@ class Game:
             elsewhere = tr("Watch the damage in experiment {number}", number=number)
             label = tr("Watch what happens to the data") if shows_experiment else elsewhere
             main = Button(label, self._watch_damage, "enter")
-        buttons = [main, self._previous_button(), Button(tr("New game"), self._begin, "g"), _LEAVE]
+        buttons = [main, self._previous_button(), Button(tr("New game"), self._begin_again, "g"), _LEAVE]
         panel = Panel("won", tr("You found it!"), buttons=buttons, player=player)
         if shows_damage and (pictures_left := len(player.show.beats) - player.beat) <= len(experiment.damage_notes):
             text = tr(
@@ -507,7 +511,7 @@ class Game:
 
     def _with_rule(self) -> Panel:
         player, experiment = self.run.player, _experiment_for(self._secret)[1]
-        new_game, previous = Button(tr("New game"), self._begin, "g"), self._previous_button()
+        new_game, previous = Button(tr("New game"), self._begin_again, "g"), self._previous_button()
         buttons, news = [next_button(player), previous, new_game, _LEAVE], ""
         text = tr("You now see the experiment again. This time, the nodes follow the rule.")
         if has_ended(player):
