@@ -25,7 +25,7 @@ symptoms:
 # Each harm must be possible in every run that breaks the guarantee. The symptom of Liveness is already its harm.
 harms:
   Election Safety: A follower would refuse a leader of an older term. But it obeys both of these leaders, so each can get a majority for different data.
-  Leader Completeness: The leader can overwrite this entry, although it must never get lost.
+  Leader Completeness: A leader never fetches entries. The followers must copy its log, so this entry can get lost.
   Log Matching: The nodes don't notice the difference, so they can get different data.
   State Machine Safety: The nodes can then have different data, and give different answers.
   Linearizable Read: The client can't tell that the value is old.
@@ -264,15 +264,14 @@ experiments:
       cut n3: "{crown} {higher_term} The next step cuts off n3, so that n3 misses the command."
       write n1: "{client} A client will now send the command `x=1`. It means “set `x` to 1”."
       cut n1: "{commit} {dashed} The next step reconnects n3 and cuts off n1."
-      elect n3: n3's request will say that its log is empty. This log is **behind**, because n2 has a newer entry. With all rules on, n2 then refuses to vote. It doesn't need to know of the commit.
+      elect n3: n3's request will say that its log is empty. With all rules on, n2 refuses to vote, because its own log has an entry. n2 doesn't need to know of the commit.
     asides:
       1: &election "{candidate} {majority}"
       4: &copies "{entry} {follower}"
       5: &commit "{commit} {dashed}"
-      7: An empty log is behind every other log. Lesson 10 is about logs that are harder to compare.
       8: &old-leader n1 doesn't know about this election. {old_leader}
     surprises:
-      7: "**This vote breaks a rule.** n3's log is behind, but n2 votes for n3."
+      7: "**This vote breaks a rule.** n3's log is empty, and n2 has an entry. But n2 votes for n3."
     predict: n3 will now start an election. A node can refuse to vote, and `x=1` must never get lost. With all rules on, does n2 vote for n3?
     answer: n3 couldn't win without `x=1`, so this entry isn't lost. n2 has `x=1`, so n2 can win a later election.
     finds: vote-without-comparing
