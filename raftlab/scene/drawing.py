@@ -846,7 +846,8 @@ class Painting:
         if has_room and not (self.picture.without_terms or self.picture.has_ballots):
             found += self._band(key, term, x, top, inset, ink)
             return [*found, *self._cell_text(key, cell, x, y + _BAND / 2 - 2, width, ink)]
-        if not self.picture.without_terms and (cell.starts_term or cell.index == self.columns[0]):
+        is_checked = self.picture.check is not None and self.picture.check.index == cell.index
+        if not self.picture.without_terms and (cell.starts_term or cell.index == self.columns[0] or is_checked):
             notch = 36.0 if term < 10 else 56.0
             found.append(
                 Box(f"{key} notch", 0.2, x + inset, top + inset, notch - inset, height - 2 * inset, 10, "#000000")

@@ -291,6 +291,12 @@ def test_the_check_covers_no_entry(step: int) -> None:
     assert all(it.x >= check.x + check.width for key, it in boxes.items() if "deleted" in key)
 
 
+def test_on_a_phone_the_checked_entries_show_their_terms() -> None:
+    scene = at("log-replication", 5).players[0].scene()
+    frame = Drawing(DARK, lambda _: fitted(scene.after, is_narrow=True, is_still=True)).nodes(scene)
+    assert {"n4 entry 4 2 term", "n5 entry 4 1 term"} <= {it.key for it in frame.still}
+
+
 def test_the_check_goes_back_until_an_entry_matches() -> None:
     show, checks = at("log-replication", 4), []
     for _ in range(4):

@@ -271,7 +271,7 @@ restore-mistake:
       - "{first} has the cluster ID {own_cluster}. The node at {peer}'s address has {other_cluster}, so it ignores {first}. Perhaps the node at this address is not {peer}."
       - "{first} talks to a node with a different cluster ID. That node ignores {first}."
     starts_alone:
-      - "{node} starts without data, as a cluster of one node. From now on, its cluster ID is {new_cluster}."
+      - "{node} starts without data, as a cluster of one node. That alone gives it a different cluster ID: {new_cluster}."
       - "{node} starts without data, as a cluster of one node."
     start: "{node} starts from a restored snapshot."
     back:
