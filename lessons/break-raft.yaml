@@ -410,7 +410,7 @@ experiments:
         why: Then n3 crashed. No other node got this entry.
       - moves: [restart n3, elect n2]
         sentence: n3 restarts, and n2 becomes the leader of term 2.
-        why: n1's vote is enough for n2. Only n3 has `x=1`, so this entry isn't committed, and a leader may lack it.
+        why: n1's vote is enough for n2. `x=1` isn't committed, and its client has never heard “done”. So Raft can delete this entry.
     moves: [cut n3, write n2, heal all, write n2 y=3]
     purposes:
       cut n3: "{crown} {majority} {commit} The next step cuts off n3, so that n3 misses the next command."
@@ -423,7 +423,7 @@ experiments:
       4: "{commit} {dashed}"
       8: n2 doesn't know that `x=2` was lost on its way to n3. It sends `y=3` before n3 has confirmed `x=2`. That is allowed, and saves time.
     surprises:
-      10: "The message also says: “Entry 1 is committed”. n2 means its `x=2`. But n3 wrongly marks its own `x=1` as committed."
+      10: "n2's message also says: “Entry 1 is committed”. n2 means its `x=2`. But n3 wrongly marks its own `x=1` as committed."
     predict: n3's entry 1 is from term 1. With all rules on, does n3 notice the difference now?
     is_yes: true
     verdict: With all rules on, n3 notices the difference, because the two entries have different terms. So n3 refuses the message. Lesson 6 shows why this check also works for long logs.
@@ -436,7 +436,7 @@ experiments:
     danger: Without the rule, the nodes can keep different data.
     symptom: A node keeps a wrong entry that an old leader left. An entry is a stored command.
     own_hint: In your own experiment, give two nodes different first entries. Then elect one of them.
-    harm: n3 will answer “OK”, so n2 will believe that their logs match. n3 keeps the wrong `x=1`.
+    harm: n3 will answer “OK”, so n2 will believe that their logs match. But n3 keeps `x=1`, which the leader doesn't have.
     damage_notes:
       - "{apply} n2 committed `x=2`, but n3's entry 1 is `x=1`. So `x` is now 2 on n1 and n2, but 1 on n3."
     hint: Compare entry 1 on n3 and on n2. Should n3 accept entry 2?

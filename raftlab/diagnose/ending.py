@@ -69,7 +69,10 @@ COPY_COUNTS: Final = tr(
 )
 ALL_RESTORED: Final = tr("{?all_follow}{?all_restored}All {size} voters now form one cluster, with restored data.")
 SAME_TERM: Final = (
-    tr("{?many}{?in_turn}{leaders} won term {term} one after another, in different clusters."),
+    tr(
+        "{?many}{?in_turn}A new or restored cluster counts its terms from the start. "
+        "That is why {leaders} each won a term {term}."
+    ),
     tr("{?many}{leaders} all led term {term}. Term numbers restart in a new cluster, and after a restore."),
     tr("{?restored}Term numbers restart after a restore, so {first} and {second} both led term {term}."),
     tr("{first} and {second} both led term {term}, but in different clusters. Each cluster counts its own terms."),

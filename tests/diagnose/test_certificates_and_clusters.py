@@ -64,8 +64,8 @@ def test_a_step_explains_how_a_node_came_to_lead_alone() -> None:
 
     assert (steps[1].when, steps[1].text) == (
         "07:23:45",
-        "n3 starts without data, as a cluster of one node. "
-        "That alone gives it a different cluster ID: 80229157c04f4489.",
+        "Now a second cause appears: n3 restarts without data, as a cluster of one node. "
+        "So its cluster ID changes to 80229157c04f4489.",
     )
 
 

@@ -1257,7 +1257,7 @@ def test_experiment_6_says_how_the_data_differs() -> None:
     logs = [[it.text for it in node.log.between(1, 2)] for node in room.game.cluster().nodes.values()]
 
     assert logs == [["x=2", "y=3"], ["x=2", "y=3"], ["x=1", "y=3"]]
-    assert "the wrong `x=1`" in room.panel().news
+    assert "n3 keeps `x=1`" in room.panel().news
 
 
 def test_the_game_has_no_pale_nodes() -> None:

@@ -423,6 +423,8 @@ def find_start_alone(case: Case) -> bool:
             refusal = history.first("stranger", node, start.at_us + 1, until_us)
             case.marks["starts_alone"] = start
             case.values["new_cluster"] = refusal.values.get("own_cluster") if refusal else ""
+            is_changed = case.values["new_cluster"] != case.values.get("own_cluster")
+            case.values["is_second_cause"] = is_changed and start.at_us > case.start_us
     return True
 
 

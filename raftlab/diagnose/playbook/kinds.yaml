@@ -271,7 +271,8 @@ restore-mistake:
       - "{first} has the cluster ID {own_cluster}. The node at {peer}'s address has {other_cluster}, so it ignores {first}. Perhaps the node at this address is not {peer}."
       - "{first} talks to a node with a different cluster ID. That node ignores {first}."
     starts_alone:
-      - "{node} starts without data, as a cluster of one node. That alone gives it a different cluster ID: {new_cluster}."
+      - "{?is_second_cause}Now a second cause appears: {node} restarts without data, as a cluster of one node. So its cluster ID changes to {new_cluster}."
+      - "{node} starts without data, as a cluster of one node. Its cluster ID is {new_cluster}."
       - "{node} starts without data, as a cluster of one node."
     start: "{node} starts from a restored snapshot."
     back:
