@@ -528,6 +528,8 @@ class _Writer:
             changes = [it for it in changes if it.values.get("flag") not in _CLEANUP_FLAGS]
         if finding.kind == "wrong-flags" or last.first.name == "down":
             changes = [it for it in changes if not it.is_new_flag or it.sign.node in finding.nodes]
+        if earlier := last.marks.get("earlier"):  # The finding for the earlier certificate error shows these changes.
+            changes = [it for it in changes if it.node != last.node or it.sign.at_us > earlier.at_us]
         changes.sort(key=lambda it: it.node not in finding.nodes)
         steps = [self._change_step(it, finding) for it in changes[:MOST_STEPS]]
         # If the case has found the wrong address, its own advice says how to undo this change.
@@ -666,11 +668,15 @@ class _Writer:
         restarted = sorted({it.node for it in history.all("started") if it.values.get("term")})
         said.append(fill(tr("raftlab can't tell why {nodes} restarted."), {"nodes": restarted}))
         if broke := history.last("connection-broke"):
-            check = tr("If you didn't stop {node}, check whether it still runs.")
-            is_back = any(it.peer == broke.peer for it in history.all("connected", start_us=broke.at_us))
-            runs = is_back or history.first("line", broke.peer, broke.at_us + MOMENT)
-            is_explained = runs or history.shutdown or broke.peer in removed
-            said += [self._lost_connections(broke), "" if is_explained else fill(check, {"node": broke.peer})]
+            check = tr("If you didn't stop {nodes}, check whether <nodes:it still runs|they still run>.")
+            loss, lost = self._lost_connections(broke)
+            gone = [
+                peer
+                for peer, at_us in lost.items()
+                if not (history.shutdown or peer in removed or history.first("line", peer, at_us + MOMENT))
+                and all(it.peer != peer for it in history.all("connected", start_us=at_us))
+            ]
+            said += [loss, fill(check, {"nodes": sorted(gone)})]
         said += [self._last_stop() or self._last_line(), self.remarks()]
         if healthy and not history.simulated:
             said += [_UNSEEN_TROUBLE, self.old_etcd, _TEST_REQUEST if history.is_etcd else ""]
@@ -766,7 +772,8 @@ class _Writer:
             ending = ending | {"time": self._time(self.history.end_us)}
             leads, *rest = (fill(it, ending) for it in (LEADS, *OUTSIDE, COPY_COUNTS, ALL_RESTORED))
             rest += fill(UNREACHED, {"unreached": self.unreached()}), self._reserve_warning()
-            return sentences(leads, self._later_win(findings[0]), *rest), writes
+            leader = "" if self.has_alarm() else sentences(leads, self._later_win(findings[0]))
+            return sentences(leader, *rest), writes
         # Always mention separate clusters, even if the first sentence is about something else.
         state = sentences(*dict.fromkeys((fill(SENTENCES, ending), fill(SPLIT, ending))))
         changes = leader_changes_in_shutdown(self.history)
@@ -904,16 +911,18 @@ class _Writer:
         removal = fill(tr("{nodes} <nodes:was|were> removed from the cluster."), {"nodes": sorted(removed)})
         named = {*history.files, *(node for it in findings for node in it.nodes)}
         broke = history.last("connection-broke", start_us=history.end_us - SECOND // 2)
-        loss = self._lost_connections(broke) if broke and broke.peer not in named else ""
+        loss = self._lost_connections(broke)[0] if broke and broke.peer not in named else ""
         same_term = fill(SAME_TERM, leaders_of_one_term(history))
         stop = self._last_stop() if self.surely_missing() else ""  # Voters without log files can still be running.
         return sentences(same_term, self._transfers(), stop, loss, removal)
 
-    def _lost_connections(self, last: Sign) -> str:
-        """Return a sentence that names all nodes which lose their connection to one node at the end."""
+    def _lost_connections(self, last: Sign) -> tuple[str, dict[str, int]]:
+        """Return a sentence about the connections that break at the end, and the time at which each node is lost."""
         signs = self.history.all("connection-broke", start_us=last.at_us - SECOND)
         text = tr("Just before the files end, {nodes} <nodes:loses its connection|lose their connections> to {peer}.")
-        return fill(text, {"nodes": sorted({it.node for it in signs if it.peer == last.peer}), "peer": last.peer})
+        witnesses = {peer: {it.node for it in signs if it.peer == peer} for peer in {it.peer for it in signs}}
+        lost = {it.peer: it.at_us for it in signs if it.peer and witnesses[it.peer] == witnesses[last.peer]}
+        return fill(text, {"nodes": sorted(witnesses[last.peer]), "peer": sorted(lost)}), lost
 
     def _transfers(self) -> str:
         """Return the number of leadership transfers and their times. Leave out a transfer during a shutdown."""

@@ -229,7 +229,7 @@ def _warns_before(case: Case, fatal: Case) -> bool:
 def _last_certificate_error_first(cases: list[Case]) -> list[Case]:
     """If the same nodes later refuse a node's certificate only for another reason, move this reason to the front.
 
-    Each earlier case gets the mark "other_refusal".
+    Each earlier case gets the mark "other_refusal". The last case gets the mark "earlier".
     """
     refused = sorted((it for it in cases if it.kind in _BAD_CERTIFICATES), key=lambda it: it.last.position)
     lasts = {it.node: it for it in refused}
@@ -240,6 +240,7 @@ def _last_certificate_error_first(cases: list[Case]) -> list[Case]:
             new = [it for it in case.signs if not REPEATS_OLD_ERRORS.match(it.values.get("text", ""))] or case.signs
             if new[-1].at_us < last.first.at_us:
                 case.mark("other_refusal", last.first)
+                last.marks["earlier"] = max(case.first, last.marks.get("earlier", case.first), key=lambda it: it.at_us)
                 ordered.append(last)
         ordered.append(case)
     return list(dict.fromkeys(ordered))

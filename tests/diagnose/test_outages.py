@@ -259,3 +259,19 @@ def test_the_ending_says_only_what_the_files_show(name: str, words: str, cannot_
 
     assert words in found.ending
     assert found.cannot_write == cannot_write
+
+
+@pytest.mark.parametrize(
+    ("path", "words", "confusing"),
+    [
+        ("frozen-35", "late. This line can mention a slow disk, but etcd doesn't measure the disk there.", "a guess"),
+        ("exp-35", "1  07:27:38  n2 refuses n3's certificate because of an earlier problem", "Look at what happens"),
+        ("away-35/n3.log.gz", "to n1 and n2. If you didn't stop n1 and n2, check whether they still run.", "to n2."),
+        ("full-35", "Nobody can write, because an alarm is on.", "to have a majority"),
+    ],
+)
+def test_an_answer_has_no_sentence_that_points_the_wrong_way(path: str, words: str, confusing: str) -> None:
+    text = as_text(diagnosed(OUTAGES / path), 500)
+
+    assert words in text
+    assert confusing not in text

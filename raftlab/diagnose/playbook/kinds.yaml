@@ -345,7 +345,10 @@ certificate-expired:
     - "{?start}The files show this at {time}."
     - "This problem affects new connections."
   steps: &tls-steps
-    first: "{first} refuses {peer}'s certificate: `{error}`."
+    first:
+      - "{?earlier}{first} refuses {peer}'s certificate for a new reason: `{error}`."
+      - "{first} refuses {peer}'s certificate: `{error}`."
+    earlier: "{earlier} refuses {earlier.peer}'s certificate because of an earlier problem: `{earlier.error}`."
     start: *restarts
     stop: *stops
     last: "The nodes have logged this problem at least {times}."
@@ -818,9 +821,9 @@ paused:
     - "{node} was paused for about {took}, so {new_leader} replaced it as the leader."
     - "{node} was paused for about {took}. Perhaps {quiet} <quiet:was|were> paused, too: a running follower would have started an election."
     - "{node} was paused for about {took}."
-  effect: "From {time} to {end}, {node} sent no heartbeats. raftlab found no restart and no slow write to disk. etcd's warning can mention a slow disk, but that is only a guess."
+  effect: "From {time} to {end}, {node} sent no heartbeats. raftlab found no restart and no slow write to disk."
   steps:
-    first_begins: "{node} is paused. raftlab calculated this time from a later log line: at {first.time}, a heartbeat is {took} late."
+    first_begins: "{node} is paused. raftlab calculated this time from a later log line: at {first.time}, a heartbeat is {took} late. This line can mention a slow disk, but etcd doesn't measure the disk there."
     <<: *takeover
 paused-leader:
   sign: new-leader
@@ -1148,7 +1151,7 @@ log-behind:
       - "{?refused}{failure} can't reach {failure.peer}: this address refuses connections. This often means that the process isn't running."
       - "{failure} can't reach {failure.peer}: `{failure.error}`."
       - "{failure} can't reach {failure.peer}."
-    last: "{last} refuses another vote request from {node}, for the same reason."
+    last: "{last} refuses to vote for {node}, for the same reason."
     new_leader: *leads
 votes-refused:
   symptom: true
