@@ -410,12 +410,12 @@ experiments:
         why: Then n3 crashed. No other node got this entry.
       - moves: [restart n3, elect n2]
         sentence: n3 restarts, and n2 becomes the leader of term 2.
-        why: n1's vote is enough for n2. `x=1` isn't committed, and its client has never heard “done”. So Raft can delete this entry.
+        why: n1 lacks `x=1`, too, so it votes for n2. With 2 of 3 votes, n2 doesn't need n3's vote.
     moves: [cut n3, write n2, heal all, write n2 y=3]
     purposes:
       cut n3: "{crown} {majority} {commit} The next step cuts off n3, so that n3 misses the next command."
       write n2: "{client} A client will now send `x=2`. This command will be n2's entry 1."
-      heal all: The next step lets n2 reach n3.
+      heal all: "`x=1` isn't committed, and its client has never heard “done”. So Raft can delete this entry. The next step lets n2 reach n3."
       write n2 y=3: "Compare entry 1: n2 has `x=2`, but n3 still has `x=1`. No node has noticed this difference yet."
     asides:
       0: "{term} {entry}"
@@ -426,7 +426,7 @@ experiments:
       10: "n2's message also says: “Entry 1 is committed”. n2 means its `x=2`. But n3 wrongly marks its own `x=1` as committed."
     predict: n3's entry 1 is from term 1. With all rules on, does n3 notice the difference now?
     is_yes: true
-    verdict: With all rules on, n3 notices the difference, because the two entries have different terms. So n3 refuses the message. Lesson 6 shows why this check also works for long logs.
+    verdict: With all rules on, n3 notices the difference, because the two entries have different terms. So n3 refuses the message. The lesson “How a log gets repaired” shows why one check is enough.
     ending:
       after: 10
       sentence: n2 tries again, and now sends `x=2` and `y=3` to n3.
