@@ -427,16 +427,19 @@ def _wiped_with_new_id(signs: list[Sign]) -> list[Sign]:
 
 def _without_removed(signs: list[Sign]) -> list[Sign]:
     """Leave out the events that are normal after a removal: the node stops, and the others can't reach it."""
-    gone = {it.node: it.at_us - 2 * SECOND for it in reversed(signs) if it.name == "removed"}
+    removed_us = {it.node: it.at_us for it in reversed(signs) if it.name == "removed"}
+    gone = {node: at_us - 2 * SECOND for node, at_us in removed_us.items()}
     starts = [it for it in signs if it.name == "started"]
+    for start in starts:  # If a node learns of its removal after a start, this can't explain an end before the start.
+        if start.node in gone and gone[start.node] <= start.at_us < removed_us[start.node]:
+            gone[start.node] = start.at_us + 1
 
     def is_expected(sign: Sign) -> bool:
-        if sign.name == "connection-broke" and sign.node in gone:
-            # The other node restarted before the removal, as with `--force-new-cluster`.
-            # So this line shows a stop of that node, not an effect of the removal.
-            removed_us = gone[sign.node] + 2 * SECOND
-            if any(it.node == sign.peer and sign.at_us < it.at_us <= removed_us for it in starts):
-                return sign.at_us >= gone.get(sign.peer, EVER)
+        # If the other node restarted before the removal, as with `--force-new-cluster`,
+        # this line shows a stop of that node, not an effect of the removal.
+        restarts = (it for it in starts if it.node == sign.peer and sign.at_us < it.at_us <= removed_us[sign.node])
+        if sign.name == "connection-broke" and sign.node in gone and any(restarts):
+            return sign.at_us >= gone.get(sign.peer, EVER)
         if sign.name == "wrong-id":  # A node that applies old entries can try the old ID of a replaced node.
             return sign.node.startswith(f"{sign.peer}+") and sign.at_us >= gone.get(sign.peer, EVER)
         if sign.name in ("connection-broke", "unreachable"):

@@ -75,6 +75,7 @@ LINES = {
     "is-foreign-to": "E | rafthttp: request sent was ignored (cluster ID mismatch: peer[{0}]=1, local=2)",
     "is-taken-for": "E | rafthttp: streaming request ignored (ID mismatch got {0} want {node})",
     "is-out": "E | etcdserver: the data-dir used by this member must be removed",
+    "is-removed": "E | etcdserver: the member has been permanently removed from the cluster",
     "lacks-entries": "C | raft: tocommit(9) is out of range [lastIndex({0})]",
     "rejects": 'I | embed: rejected connection from "{0}:1" (error "tls: does not look like a TLS handshake")',
     "hears-bad-certificate": 'I | embed: rejected connection from "x:1" (error "remote error: tls: bad certificate")',

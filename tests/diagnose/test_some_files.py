@@ -118,3 +118,16 @@ def test_a_late_error_about_a_lost_leader_belongs_to_the_loss_of_this_leader(tmp
 
     assert "b replaced it" in finding.headline
     assert "02:00:20" in finding.effect
+
+
+@pytest.mark.parametrize("second", [11, 20])
+def test_a_crash_stays_if_the_node_learns_of_its_removal_just_after_its_restart(second: int, tmp_path: Path) -> None:
+    restart = f"{second} a starts 2; {second}.1 a is-removed; {second}.1 a is-out"
+    write_logs(f"healthy; 10 b reads-eof a; {restart}; 30 b leads 3; 30 c follows b 3", tmp_path / "x")
+
+    timeline = open_traces([str(tmp_path / "x")]).timeline
+    found = periods(history_of(timeline), (), timeline.end_us)
+
+    assert [(it.from_us // 10**6 % 60, it.to_us // 10**6 % 60) for it in found if it.kind == "crashed"] == [
+        (10, second)
+    ]

@@ -348,7 +348,7 @@ certificate-expired:
     first:
       - "{?earlier}{first} refuses {peer}'s certificate for a new reason: `{error}`."
       - "{first} refuses {peer}'s certificate: `{error}`."
-    earlier: "{earlier} refuses {earlier.peer}'s certificate because of an earlier problem: `{earlier.error}`."
+    earlier: "At first, {earlier} refuses {earlier.peer}'s certificate for this reason: `{earlier.error}`."
     start: *restarts
     stop: *stops
     last: "The nodes have logged this problem at least {times}."

@@ -170,7 +170,8 @@ class Debug(Page):
             return tag("p.dropped", said, role="status")
         if drop.is_added:
             said = tr(
-                "The new files are from the same cluster as the earlier files. So raftlab shows all files together."
+                "The new files seem to be from the same cluster as the earlier files. "
+                "So raftlab shows all files together."
             )
             offer = tag("button", tr("Open only the new files"), on_click=lambda: self.take_files(drop.new))
         else:
