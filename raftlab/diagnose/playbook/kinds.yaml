@@ -196,8 +196,8 @@ already-bootstrapped:
   until: works-again
   unless: [node]
   when: [find_new_directory]
-  headline: [*new-directory, "{node} could not start: it didn't find its old data."]
-  together: "{nodes} could not start: they didn't find their old data."
+  headline: [*new-directory, "{node} could not start: it didn't find its Raft log on disk (the WAL)."]
+  together: "{nodes} could not start: they didn't find their Raft logs on disk (the WAL)."
   effect: *start-fails
   steps:
     <<: *fatal-steps

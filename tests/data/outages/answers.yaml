@@ -152,7 +152,7 @@ toolarge-35:
 - raftlab found no trouble in these files. n2 leads term 2. Just before the files end, n2 and n3 lose their connections to n1. If you didn't stop n1, check whether it still runs. The last log line that raftlab uses has the time `2026-12-17T07:25:10.128Z`. raftlab can't tell what happened later. Some pauses and failed requests don't appear in these files. If clients get errors, send a test request to each node. For example, run `etcdctl endpoint health --cluster`.
 torn-35:
 - 'n2 could not start: its Raft log on disk (the WAL) had a damaged record.'
-- 'n1 could not start: it didn''t find its old data.'
+- 'n1 could not start: it didn''t find its Raft log on disk (the WAL).'
 - n1 ended suddenly. raftlab can't tell why.
 upgrade-34:
 - 'n3 could not start because of a setting: `flag provided but not defined: -log-package-levels`.'
