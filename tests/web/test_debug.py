@@ -1944,3 +1944,27 @@ def test_a_drop_does_not_add_another_file_of_an_open_node(tmp_path):
     reader.use(DROP, "files", [str(tmp_path / "new" / "a.log")])
 
     assert "closed the earlier files" in texts(reader, "dropped")[0]
+
+
+def test_the_table_of_nodes_says_how_old_the_values_from_log_files_are(tmp_path):
+    write_logs("healthy; 30 b asks 3; 40 b asks 4", tmp_path / "logs")
+    reader = dropped(*sorted((tmp_path / "logs").iterdir()))
+    reader.use("All events")
+    reader.use("Find a text or a time", "enter", "election in term 4")
+    reader.wait()
+
+    reader.use("Nodes")
+
+    assert "last known values" in texts(reader, "panel")[0]
+    (row,) = (it for it in texts(reader, "tr") if it.startswith("last event"))
+    assert [int(it) >= 30 for it in re.findall(r":(\d\d)\.", row)] == [False, True, False]
+
+
+def test_the_card_and_the_list_of_all_events_cite_the_same_line():
+    reader = dropped(*sorted((OUTAGES / "bridge-34").iterdir()))
+    reader.use("n2 started elections although the cluster had a leader.")
+
+    reader.use("All events")
+
+    row = next(it for it in reader.view.walk() if it.attributes.get("data-centre"))
+    assert texts(reader, "blockquote")[0].split()[0] == row.text.split()[-1]

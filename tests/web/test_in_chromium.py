@@ -354,7 +354,7 @@ def test_the_debug_page_has_room_for_events_and_their_log_line_and_shows_code_in
     assert page.locator("#panel-events .scrolls").bounding_box()["height"] > 280
 
     page.click(".panel-names >> text=Nodes")
-    assert "The table shows this moment: " in page.inner_text("#panel-nodes")
+    assert "The table shows the last known values at this moment: " in page.inner_text("#panel-nodes")
 
     page.click(".panel-names >> text=Breakpoints")
     page.fill("#panel-breaks input", "new leader")

@@ -390,11 +390,10 @@ class Stepper:
         )
         words = self._with_hits(caption(self._scene))
         quote = self._step_line or (bool(self._quote) and self._line(self.lane.position, "blockquote.line"))
-        # The list of all events cites the event's own line. So say why the card has another one.
-        proof = self._proof() if self.front == "events" and self._step_line else None
+        if self.front == "events" and self._step_line and self._marked == self.lane.position and self._proof():
+            quote = self._line(self._marked, "blockquote.line")  # The list cites this line, not the step's line.
         content = (
             tag("div.moment", words, steps),
-            proof[0] if proof else None,
             quote,
             self._why_down(),
             _snapshot_note(self._scene.after),
@@ -609,8 +608,23 @@ class Stepper:
             rows.append(
                 [tr("log, newest first"), *([tag("p", line) for line in log_words(it)] for it in nodes.values())]
             )
-        when = tag("p.muted", tr("The table shows this moment: {when}", when=self._when()))
-        return when, tag("div.scrolls", table([["", *nodes], *rows]), ids, tabindex=0)
+        when = tr("The table shows this moment: {when}", when=self._when())
+        if self._has_lines or self.lane.timeline.origin(0):
+            when = tr("The table shows the last known values at this moment: {when}", when=self._when())
+            rows.insert(0, [tr("last event"), *map(self._last_event, nodes)])
+        return tag("p.muted", when), tag("div.scrolls", table([["", *nodes], *rows]), ids, tabindex=0)
+
+    def _last_event(self, node: str) -> str:
+        """Return the time of a node's last event up to the current one, or its number if the trace has no times."""
+        timeline, key = self.lane.timeline, f"node:{node}"
+        position = timeline.prev(key, self.lane.position + 1)
+        while position is not None and self._tells_nothing(position):
+            position = timeline.prev(key, position)
+        if position is None:
+            return "–"
+        if timeline.header.unit == "step":
+            return f"{position:,}"
+        return self._in_seconds_if_needed(short_time(timeline.time_of(position), timeline.header.unit), position)
 
     def _breakpoints(self) -> Child:
         breakpoints = self._workbench.breakpoints
