@@ -273,7 +273,7 @@ experiments:
     surprises:
       7: "**This vote breaks a rule.** n3's log is empty, and n2 has an entry. But n2 votes for n3."
     predict: n3 will now start an election. A node can refuse to vote, and `x=1` must never get lost. With all rules on, does n2 vote for n3?
-    answer: n3 couldn't win without `x=1`, so this entry isn't lost. n2 has `x=1`, so n2 can win a later election.
+    answer: n3 couldn't win without `x=1`, so this entry isn't lost. n2 has `x=1`, so n2 can win a later election. n1's grey crown does no harm, because nodes in term 2 refuse a leader of term 1.
     finds: vote-without-comparing
     danger: Without the rule, a committed command can get lost.
     symptom: A node misses a command, but still becomes the leader.
@@ -320,7 +320,7 @@ experiments:
     moves: [crash n2, restart n2, cut n1, elect n3]
     purposes:
       crash n2: "{term} {crown} The next step crashes n2."
-      restart n2: A crash deletes the data in a node's memory. The data on its disk stays.
+      restart n2: A crash deletes the data in a node's memory. The data on its disk stays, such as its term.
       cut n1: You can't see whether n2 still knows its vote. A second election will test this. The next step reconnects n3 and cuts off n1.
       elect n3: With all rules on, n2 refuses, because its vote for n1 is on its disk.
     asides:
