@@ -273,7 +273,7 @@ experiments:
     surprises:
       7: "**This vote breaks a rule.** n3's log is empty, and n2 has an entry. But n2 votes for n3."
     predict: n3 will now start an election. A node can refuse to vote, and `x=1` must never get lost. With all rules on, does n2 vote for n3?
-    answer: n3 couldn't win without `x=1`, so this entry isn't lost. n2 has `x=1`, so n2 can win a later election. n1's grey crown does no harm, because nodes in term 2 refuse a leader of term 1.
+    answer: n3 couldn't win without `x=1`, so this entry isn't lost. n2 has `x=1`, so n2 can win a later election. n1's crown does no harm, because nodes in term 2 refuse a leader of term 1.
     finds: vote-without-comparing
     danger: Without the rule, a committed command can get lost.
     symptom: A node misses a command, but still becomes the leader.
