@@ -62,6 +62,7 @@ _LANE: Final = 24
 """A request and its answer begin and end this far above or below the middle of a node."""
 _BAND: Final = 36
 """The stripe that names an entry's term has this height."""
+_DIGIT_WIDTH: Final = 23
 _WITH_BAND: Final = 78
 """An entry needs this height for the stripe and the command."""
 
@@ -327,6 +328,7 @@ class Painting:
             # A partition must not change the entries' look.
             self.cell_height = max(self.cell_height, _WITH_BAND)
         self.gap = self.row_height - self.cell_height  # This much room is free between two logs.
+        self.are_rows_close = self.gap < 58  # A label doesn't fit between two close rows.
 
     def shapes(self) -> list[Shape]:
         found = self._frames() + self._columns()
@@ -478,7 +480,7 @@ class Painting:
         # Far from its node, this label and its dotted line would look like a link to a missing node.
         is_blank = row.last == UNTOLD and row.role != "follower" and not (row.time_left or row.is_removed)
         digits = 0 if self.has_pills else max(len(_number(it.term)) for it in self.picture.rows)
-        x = self.places.log_x + 23 * max(0, digits - 2)  # A long term reaches into the place of these labels.
+        x = self.places.log_x + _DIGIT_WIDTH * max(0, digits - 2)  # A long term reaches into these labels' place.
         if (row.last and not is_blank) or row.never_ran or row.is_removed:
             last = row.last if row.last in (UNTOLD, EMPTY_LOG) else tr("last entry {last}", last=row.last)
             last = tr("removed") if row.is_removed else last
@@ -720,11 +722,11 @@ class Painting:
         tip = (middle - 14, bottom - 2, middle, top - 4, middle + 14, bottom - 2)
         end, y = self.x(row) - self._reach(row) - 26, self.y[row.name]
         is_free = row.role == "follower" and not (self.picture.bars or self.picture.deleted)
-        if self.gap < 58 and row is self.picture.rows[-1] and self.picture.rows[-2].role == "leader":
+        if self.are_rows_close and row is self.picture.rows[-1] and self.picture.rows[-2].role == "leader":
             # Above this row, the question would cover the leader's entries.
             edge, left = top + self.cell_height, min(left, x + width - wide) if self.picture.deleted else left
             bottom, tip = edge + 20 + height, (middle - 14, edge + 22, middle, edge + 4, middle + 14, edge + 22)
-        elif check.matches is not None and self.gap < 58 and is_free and end - wide >= places.margin:
+        elif check.matches is not None and self.are_rows_close and is_free and end - wide >= places.margin:
             # Between two close rows, the result would seem to belong to both. So it moves to where the message was.
             left, bottom, tip = end - wide, y + height / 2, (end - 2, y - 12, end + 16, y, end - 2, y + 12)
         return [
@@ -755,7 +757,7 @@ class Painting:
         cells = [cell for name, cell in self.picture.deleted if name == row.name and cell.index in self.columns]
         if not cells:
             return []
-        is_tight = self.gap < 58 or row is not self.picture.rows[-1]  # Between two rows, whose entry would it be?
+        is_tight = self.are_rows_close or row is not self.picture.rows[-1]  # Between two rows, whose entry would it be?
         has_check = self.picture.check is not None and row is self.picture.rows[-1]  # The columns matter.
         if is_tight and not has_check and (beside := self._deleted_beside(row, cells, y)):
             return beside

@@ -364,14 +364,19 @@ def _completes(drop: _Drop, new: Opened) -> bool:
         return False
     if old.timeline.header.source != new.timeline.header.source:
         return True
-    history, different = history_of(old.timeline), _joined(drop.old, drop.new)[: -len(drop.new)]
+    history, different = history_of(old.timeline), _not_replaced(drop.old, drop.new)
     lines = (history.last("line", node) for node in history_of(new.timeline).files)
+    # The path of a file in an archive begins with the archive's path.
     return not any(history.file_of(it).startswith(path) for it in lines if it for path in different)
 
 
 def _joined(old: Iterable[str], new: Sequence[str]) -> list[str]:
-    """Return all paths, but leave out an old file if a new file is a copy of it, perhaps with more lines."""
-    return [*(it for it in old if not any(_begins_with(path, it) for path in new)), *new]
+    return [*_not_replaced(old, new), *new]
+
+
+def _not_replaced(old: Iterable[str], new: Sequence[str]) -> list[str]:
+    """Return the old files, but leave out a file if a new file is a copy of it, perhaps with more lines."""
+    return [it for it in old if not any(_begins_with(path, it) for path in new)]
 
 
 def _begins_with(path: str, other: str) -> bool:
