@@ -384,6 +384,7 @@ class _Writer:
             nodes=tuple(nodes), from_us=min(it.from_us for it in found), to_us=max(it.to_us for it in found),
             steps=tuple(steps[:MOST_STEPS]), main=steps[0].event, last_when=steps[-1].when,
             do_first=for_all_nodes(first, nodes, groups[0][-1].node), named_times=(), leaderless_us=(),
+            cases_us=tuple(pair for it in found for pair in it.cases_us),
         )  # fmt: skip
 
     def finding(self, cases: list[Case], together: Collection[str]) -> Finding:
@@ -437,6 +438,7 @@ class _Writer:
             tuple(ranked), next((it.event for it in ranked), case.first.position),
             actions, can_be_earlier="unseen" in case.values or case.kind == "paused-voter",
             named_times=named_times, leaderless_us=leaderless_us, last_when=self._last_when(case, values, ranked),
+            cases_us=tuple((it.start_us, it.end_us) for it in cases),
         )  # fmt: skip
 
     def _last_when(self, case: Case, values: dict[str, Any], steps: list[ProofStep]) -> str:
@@ -855,11 +857,11 @@ class _Writer:
         gaps = [it for it in times if it.kind == "gap" and it.to_us - it.from_us >= SECOND]
         # A gap lies between two leaders. An older leader can still run, such as the leader of a separate cluster.
         leads = [it for it in times if it.kind == "leads"]
-        stalls = [gap for gap in gaps if any(it.kind == "paused" and it.from_us == gap.from_us for it in findings)]
+        stalls = [it for it in gaps if it.is_stall]
         gaps = [
             gap
             for gap in gaps
-            if gap in stalls or not any(it.from_us < gap.to_us and gap.from_us < it.to_us for it in leads)
+            if gap.is_stall or not any(it.from_us < gap.to_us and gap.from_us < it.to_us for it in leads)
         ]
         if not gaps:
             return ""
@@ -878,6 +880,11 @@ class _Writer:
             "The files show {count} periods without a leader. Together they last at least {length}. "
             "The files show the first period at {time}, and the last at {last}."
         )
+        if stalls == gaps:
+            several = tr(
+                "Nobody could write in {count} periods. Together they last at least {length}. "
+                "The first period begins at {time}, and the last at {last}."
+            )
         main = findings[0]
         # The ending says that nobody can write, and the effect says since when.
         is_said = self.ending["too_few"] and main.kind in _ABOUT_NO_LEADER and time in main.named_times

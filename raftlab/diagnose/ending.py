@@ -312,8 +312,9 @@ def state_at_the_end(history: ClusterHistory) -> dict[str, Any]:
     is_split = len(history.lone_leaders()) > 1 or (leader is not None and _has_rival(history, leader.node))
     unreached, trying = _unreached(history, voters), [it.node for it in failed if it.values["tries"]]
     # If too few voters can be reached, then more elections won't help. So one failed election is enough.
-    if voters and not (leader or any(is_majority(voters.difference(down, it), voters) for it in (unreached, trying))):
-        searching = trying if unreached else searching
+    too_few_answer = not any(is_majority(voters.difference(down, it), voters) for it in (unreached, trying))
+    if unreached and too_few_answer and not leader:
+        searching = trying
     too_few = bool(voters) and not is_majority(voters.difference(down, searching), voters)
     name = leader.node if leader and (leader.node in history.files or not searching) else ""
     up = voters.difference(down, searching)

@@ -43,6 +43,8 @@ class Finding(Struct, frozen=True):
     """If the headline is about several nodes, this is when the last one gets the trouble, never before `main`."""
     named_times: tuple[str, ...] = ()
     """The effect names these times."""
+    cases_us: tuple[tuple[int, int], ...] = ()
+    """Trouble can repeat. Each pair has the start and the end of one case. `from_us` and `to_us` show only one."""
 
     def repeats_advice(self, main: Finding) -> bool:
         """Return whether this is another finding with the same advice as the main finding."""

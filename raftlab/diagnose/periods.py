@@ -44,6 +44,7 @@ class Period(Struct):
     In an "unsure" period, the files show nothing about a leader, so its role begins or ends at an unknown time.
     In an "unknown" period, the node's log file doesn't show if the node runs. A "first-line" can end it.
     The kind "gap" has no node: it is a time without a leader.
+    If `is_stall` is true, the gap begins with a pause of the leader, and no other node replaces it in this pause.
     """
 
     kind: str
@@ -51,6 +52,7 @@ class Period(Struct):
     from_us: int
     to_us: int
     term: int = 0
+    is_stall: bool = False
 
 
 def periods(history: ClusterHistory, findings: Sequence[Finding], end_us: int) -> list[Period]:
@@ -90,7 +92,7 @@ def periods(history: ClusterHistory, findings: Sequence[Finding], end_us: int) -
                 gaps.append(Period("gap", "", silence.from_us, to_us))
             if silence.to_us == lead.to_us:
                 lead.to_us = silence.from_us
-    for pause in (it for it in findings if it.kind == "paused"):
+    for pause in _measured_pauses(findings):
         gaps = _with_stall(history, pause, leads, gaps)
     for lead in leads:
         if lead.to_us == end_us and _ends_alone(history, lead):
@@ -185,17 +187,18 @@ def _silences(history: ClusterHistory, pauses: list[Period], lead: Period) -> It
             yield Period("unsure", lead.node, search.at_us, to_us, lead.term), is_alone
 
 
-def _with_stall(history: ClusterHistory, pause: Finding, leads: list[Period], gaps: list[Period]) -> list[Period]:
+def _with_stall(history: ClusterHistory, pause: Period, leads: list[Period], gaps: list[Period]) -> list[Period]:
     """Return the gaps, and add a leader's pause in which other nodes try to replace this leader, but fail.
 
     If the leader steps down when it wakes up, the pause and the next gap become one gap.
     """
     during = [it for it in leads if it.from_us < pause.to_us + MOMENT and pause.from_us < it.to_us]
     searches = history.all("search", "", pause.from_us, pause.to_us - MOMENT)
-    if not searches or [(it.node, it.from_us <= pause.from_us) for it in during] != [(pause.nodes[0], True)]:
+    is_only_leader = len(during) == 1 and during[0].node == pause.node and during[0].from_us <= pause.from_us
+    if not (searches and is_only_leader):
         return gaps
     near = [it for it in gaps if pause.from_us <= it.from_us <= pause.to_us + SECOND]
-    stall = Period("gap", "", pause.from_us, max([pause.to_us, *(it.to_us for it in near)]))
+    stall = Period("gap", "", pause.from_us, max([pause.to_us, *(it.to_us for it in near)]), is_stall=True)
     return [stall, *(it for it in gaps if it not in near)]
 
 
@@ -243,11 +246,17 @@ def _first_at(timeline: Timeline, at_us: int) -> int:
     return bisect_left(range(len(timeline)), at_us, key=timeline.time_of)
 
 
+def _measured_pauses(findings: Sequence[Finding]) -> list[Period]:
+    """Return each pause whose length a late heartbeat shows. One finding can have several pauses."""
+    return [Period("paused", it.nodes[0], *pair) for it in findings if it.kind == "paused" for pair in it.cases_us]
+
+
 def _pauses(history: ClusterHistory, findings: Sequence[Finding]) -> Iterator[Period]:
+    for pause in _measured_pauses(findings):
+        # Some log lines have only whole seconds, so the pause can seem to end earlier.
+        wakes = history.first("line", pause.node, max(pause.from_us + MOMENT, pause.to_us - SECOND), pause.to_us)
+        yield replace(pause, to_us=wakes.at_us) if wakes else pause
     for it in findings:
-        if it.kind == "paused":  # Some log lines have only whole seconds, so the pause can seem to end earlier.
-            wakes = history.first("line", it.nodes[0], max(it.from_us + MOMENT, it.to_us - SECOND), it.to_us)
-            yield Period("paused", it.nodes[0], it.from_us, wakes.at_us if wakes else it.to_us)
         for node in it.nodes if it.kind in UNSEEN_PAUSES else ():
             # The files don't show when such a pause begins. So draw only the silence inside the finding.
             lines_us = (line.at_us for line in history.all("line", node, it.from_us, it.to_us))

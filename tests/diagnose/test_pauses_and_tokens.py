@@ -30,3 +30,14 @@ def test_a_new_leader_before_the_first_error_is_explained() -> None:
     main = diagnosed(OUTAGES / "frozen-35" / "n1.log.gz").findings[0]
 
     assert main.steps[0].text.startswith("n3 replaces n2 as the leader. ")
+
+
+def test_each_pause_of_the_leader_counts(tmp_path: Path) -> None:
+    first = "11 c asks 3; 13 c asks 4; 15 c asks 5; 16 a is-late 6s; 16.1 a sees-term c 5"
+    second = "31 c asks 7; 37 c asks 8; 45 c asks 9; 50 a is-late 20s; 50.1 a sees-term c 9"
+    wins = "{0} a asks {1}; {0} a leads {1}; {0} bc follows a {1}".format
+    write_logs(f"healthy; {first}; {wins(17, 6)}; {second}; {wins(51, 10)}", tmp_path / "logs")
+
+    remarks = diagnosed(tmp_path / "logs").remarks
+
+    assert remarks.startswith("Nobody could write in 2 periods. Together they last at least 28 s.")

@@ -466,11 +466,12 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       wipes: true
       reason: "Set `--initial-cluster` to the value that `etcdctl member add` printed. Don't change {added}'s data."
   cluster-id-mismatch: &two-clusters
-    - text: "{?token}Compare the data of the two clusters before you delete anything."
+    - &compare-clusters
+      text: "{?token}Compare the data of the two clusters before you delete anything."
       command: etcdctl --endpoints=EACH_NODE endpoint status -w json
       reason: Look at `cluster_id` and `revision`. Perhaps only the smaller cluster has the data that you need.
-    - text: "{?!token}Compare the data of the two clusters before you delete anything."
-      command: etcdctl --endpoints=EACH_NODE endpoint status -w json
+    - <<: *compare-clusters
+      text: "{?!token}Compare the data of the two clusters before you delete anything."
       reason: Look at `cluster_id` and `revision`. Perhaps only the smaller cluster has the data that you need. To find the cause, compare `--initial-cluster` and `--initial-cluster-token` on all nodes. A different token or different URLs give a different cluster ID.
     - text: "{?no_leader_yet}If the cluster is new and has no data, give all nodes the same `--initial-cluster` and `--initial-cluster-token`."
       wipes: true

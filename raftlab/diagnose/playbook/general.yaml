@@ -77,19 +77,16 @@ advice:
     - text: Check whether your team planned these restarts. Planned restarts need no repair.
       reason: "If nobody planned them, find out who sent the signals: a person, an automatic update, or a liveness probe."
   paused: &paused
-    - text: "Find out what {all_paused} share, such as a host or its storage. Look there for a pause at {time} or earlier."
+    - &why-paused
+      text: "Find out what {all_paused} share, such as a host or its storage. Look there for a pause at {time} or earlier."
       command: journalctl -k
       reason: Common causes are swapping, the signal STOP, and a migration or snapshot of the virtual machine.
-    - text: "{?!all_paused}Find out what paused {node}'s process or machine at {time} or earlier."
-      command: journalctl -k
-      reason: Common causes are swapping, the signal STOP, and a migration or snapshot of the virtual machine.
+    - {<<: *why-paused, text: "{?!all_paused}Find out what paused {node}'s process or machine at {time} or earlier."}
   silent-leader: [&hangs {text: "Check that {node}'s machine and its process are running.", command: "ps -eo pid,stat,comm", reason: "The column `STAT` shows the state of each process. `T` means that the process is paused. To continue it, run `kill -CONT` with its process ID. `D` usually means that it waits for a disk."}]
   paused-leader: *paused
   paused-follower: *paused
   paused-together:
-    - text: "Find out what {nodes} share, such as a host. Look there for the cause of the pause at {time} or earlier."
-      command: journalctl -k
-      reason: Common causes are swapping, the signal STOP, and a migration or snapshot of the virtual machine.
+    - {<<: *why-paused, text: "Find out what {nodes} share, such as a host. Look there for the cause of the pause at {time} or earlier."}
   paused-voter: *paused
   one-way-network:
     - {text: "Test the connection from {leader} to {node}.", command: &connect "nc -vz {raft_host} {raft_port}", reason: "Run this command on {leader}. Also check the routes and the firewall."}
