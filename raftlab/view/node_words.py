@@ -16,7 +16,7 @@ from raftlab.view.clauses import (
 from raftlab.view.command_words import CLOCK_FIELD, clock_text, timer_name
 from raftlab.view.describe import config_text
 from raftlab.view.describe.phrases import read_name
-from raftlab.view.looks import state_word
+from raftlab.view.looks import Look, look_of, state_word
 from raftlab.view.message_words import entry_text
 from raftlab.view.quorum import need_words
 
@@ -50,11 +50,14 @@ def without_guesses(cluster: Cluster, header: TraceHeader) -> Cluster:
     return cluster
 
 
-def node_facts(node: Node, now_us: int | None = None) -> Facts:
-    """Return a label and a text for each known field. If `now_us` is given, timers show the time that is left."""
+def node_facts(node: Node, now_us: int | None = None, cluster: Cluster | None = None) -> Facts:
+    """Return a label and a text for each known field. If `now_us` is given, timers show the time that is left.
+
+    If `cluster` is given, the role of an old leader is "old leader", as in the picture.
+    """
     found = {
         field: tr_as("field", "nobody") if value is None else str(value)
-        for field, value in _main_values(node).items()
+        for field, value in _main_values(node, cluster).items()
         if value is not UNKNOWN
     }
     _add_log(found, node)
@@ -82,7 +85,7 @@ def unknown_fields(node: Node) -> list[str]:
     return [field for field, value in values.items() if value is UNKNOWN and field != "id"]
 
 
-def _main_values(node: Node) -> dict[str, object]:
+def _main_values(node: Node, cluster: Cluster | None = None) -> dict[str, object]:
     return {
         "id": node.id or (node.name if is_etcd_id(node.name) else UNKNOWN),
         # Don't say "crashed", because a real node also has the status CRASHED after a clean stop.
@@ -91,7 +94,7 @@ def _main_values(node: Node) -> dict[str, object]:
         else tr_as("field", "down")
         if node.status is CRASHED
         else state_word(node.status),
-        tr_as("field", "role"): UNKNOWN if node.role is UNKNOWN or node.status in (CRASHED, REMOVED) else _role(node),
+        tr_as("field", "role"): _role(node, cluster),
         tr_as("field", "term"): node.current_term,
         tr_as("field", "voted for"): node.voted_for,
         tr_as("field", "leader"): node.leader,
@@ -100,9 +103,12 @@ def _main_values(node: Node) -> dict[str, object]:
     }
 
 
-def _role(node: Node) -> str:
+def _role(node: Node, cluster: Cluster | None) -> object:
+    if node.role is UNKNOWN or node.status in (CRASHED, REMOVED):
+        return UNKNOWN
+    is_old = cluster is not None and look_of(cluster, node) is Look.OLD_LEADER
     learns = node.config is not UNKNOWN and node.name in node.config.learners
-    role = state_word(node.role)
+    role = state_word(Look.OLD_LEADER if is_old else node.role)
     return tr("{role} (a learner: no vote)", role=role) if learns else role
 
 

@@ -188,6 +188,16 @@ def test_an_axis_of_less_than_a_minute_has_labels():
     assert list(round_times(18_000_000, 59_000_000, 11_000_000, "clock")) == [20_000_000, 40_000_000]
 
 
+def test_the_role_of_a_leader_with_a_lower_term_is_old_leader() -> None:
+    from raftlab.core.model import Cluster, Node, Role, Status
+
+    cluster = Cluster()
+    for term, name in enumerate(("n1", "n2"), 1):
+        node = cluster.nodes[name] = Node.unseen(name)
+        node.status, node.role, node.current_term = Status.UP, Role.LEADER, term
+    assert [node_facts(it, cluster=cluster)["role"] for it in cluster.nodes.values()] == ["old leader", "leader"]
+
+
 def test_pre_votes_have_their_own_label() -> None:
     from raftlab.core.model import Node, Role
 

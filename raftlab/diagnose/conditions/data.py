@@ -19,7 +19,7 @@ def empty_nodes_elect(case: Case) -> bool:
     case.nodes = sorted({it.node for it in case.signs})
     case.voters = history.voters(at_us=case.start_us - 1) or history.voters()
     new = history.first("new-leader", start_us=case.start_us)
-    case.values["seen"] = case.nodes
+    case.values |= {"seen": case.nodes, "is_etcd": history.is_etcd}
     case.values["without_file"] = _empty_without_a_file(case, new) if new else []
     case.nodes = sorted(case.nodes + case.values["without_file"])
     case.values["rest"] = [name for name in case.voters if name not in case.nodes]

@@ -467,18 +467,18 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       reason: "Set `--initial-cluster` to the value that `etcdctl member add` printed. Don't change {added}'s data."
   cluster-id-mismatch: &two-clusters
     - &compare-clusters
-      text: "{?token}Compare the data of the two clusters before you delete anything."
+      text: "{?token}Compare the data of the nodes before you delete anything."
       command: etcdctl --endpoints=EACH_NODE endpoint status -w json
-      reason: Look at `cluster_id` and `revision`. Perhaps only the smaller cluster has the data that you need.
+      reason: Look at `cluster_id` and `revision`. Perhaps only a smaller cluster has the data that you need.
     - <<: *compare-clusters
-      text: "{?!token}Compare the data of the two clusters before you delete anything."
-      reason: Look at `cluster_id` and `revision`. Perhaps only the smaller cluster has the data that you need. To find the cause, compare `--initial-cluster` and `--initial-cluster-token` on all nodes. A different token or different URLs give a different cluster ID.
+      text: "{?!token}Compare the data of the nodes before you delete anything."
+      reason: Look at `cluster_id` and `revision`. Perhaps only a smaller cluster has the data that you need. To find the cause, compare `--initial-cluster` and `--initial-cluster-token` on all nodes. A different token or different URLs give a different cluster ID.
     - text: "{?no_leader_yet}If the cluster is new and has no data, give all nodes the same `--initial-cluster` and `--initial-cluster-token`."
       wipes: true
       reason: Then start all nodes with empty data directories.
     - text: "{?defaults}If {node} has lost only its settings, stop the node `{defaults}`. Start {node} with its old settings and data, and skip the next steps."
       reason: One possible cause is `--config-file`. With this flag, etcd ignores all other flags and all `ETCD_` variables.
-    - text: Choose the cluster whose data you need. Stop each node of the other cluster, and keep a copy of its data.
+    - text: Choose the cluster whose data you need. Stop each node outside this cluster, and keep a copy of its data.
       wipes: true
     - text: If the chosen cluster has a leader, remove all stopped nodes that are in its member list. Then add the stopped nodes one by one.
       wipes: true

@@ -95,7 +95,9 @@ empty-majority:
     - "{nodes} lost <nodes:its|their> data and formed a new, empty cluster."
   effect: ["From {time} on, the cluster lacked the old keys. Perhaps these keys are still on {rest}.", "From {time} on, the cluster lacked the old keys."]
   steps:
-    last_start: "{seen} <seen:starts|start> without data."
+    last_start:
+      - "{?is_etcd}{seen} <seen:starts|start> without data. An empty etcd node begins in term 0 or 1."
+      - "{seen} <seen:starts|start> without data."
     new_leader:
       - "{new_leader} leads the empty cluster in term {new_leader.term}. {without_file} took part in this election. But the old cluster had already reached this term, so {without_file} probably lost data, too."
       - "{new_leader} leads the empty cluster in term {new_leader.term}. Term numbers restart in a new cluster."

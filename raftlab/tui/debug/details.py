@@ -117,7 +117,7 @@ def node(view: View) -> list[Line]:
     found = without_guesses(view.cluster, view.timeline.header).nodes.get(name or "")
     if found is None:
         return _muted(tr("There is no node yet."))
-    facts = node_facts(found, view.now_us)
+    facts = node_facts(found, view.now_us, view.cluster)
     width = max(map(cell_len, facts), default=0)
     others = "   " + tr("1 to {last}: choose a node · 0: the event's node", last=min(9, len(view.cluster.nodes)))
     lines: list[Line] = [(Said(found.name, "ink", BOLD), Said(others, "muted"))]

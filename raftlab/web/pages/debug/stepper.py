@@ -585,8 +585,8 @@ class Stepper:
         nodes = dict(sorted(without_guesses(now.cluster, header).nodes.items()))
         if not nodes:
             return tag("p.muted", tr("There is no node yet."))
-        facts = {name: node_facts(it, now.now_us) for name, it in nodes.items()}
-        old = {name: node_facts(it, now.now_us) for name, it in without_guesses(before, header).nodes.items()}
+        facts = {name: node_facts(it, now.now_us, now.cluster) for name, it in nodes.items()}
+        old = {name: node_facts(it, now.now_us, before) for name, it in without_guesses(before, header).nodes.items()}
 
         def cell(name: str, field: str) -> Child:
             value, was = facts[name].get(field, ""), old.get(name, {}).get(field, "")
