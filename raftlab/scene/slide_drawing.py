@@ -33,7 +33,11 @@ _READABLE: Final = 0.8
 
 def _height(picture: Picture) -> float:
     """Return the height that nodes and their bars need for text of the usual size."""
-    rows = max(74 * len(picture.rows), 118 * len(picture.bars))
+    has_terms = picture.has_logs and not picture.without_terms and len(picture.rows) <= 5
+    row_height = 101 if has_terms else 74  # A lower row has no room for the word "term" on each entry.
+    if picture.check and picture.check.node != picture.rows[-1].name:
+        row_height = 140  # The check needs room between two rows.
+    rows = max(row_height * len(picture.rows), 118 * len(picture.bars))
     return rows and _ABOVE + rows + GAP * len(picture.cuts) + _BELOW
 
 

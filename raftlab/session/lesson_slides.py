@@ -44,7 +44,7 @@ def solve_on_slides(play: LessonPlay) -> list[Slide]:
     """Solve the current step with the lesson's own solution, and return the step's slides."""
     show, step, words = LessonShow(play), play.step, play.words.steps[play.step.id]
     goal, text = plain(words.goal), paragraphs(words.text)
-    slides = [_page(show, tr("The task: {goal}", goal=goal) if step.allow else play.words.title, text)]
+    slides = [_page(show, tr("Goal: {text}", text=goal) if step.allow else play.words.title, text)]
     answer = paragraphs("\n\n".join(step.lines_for_a_hall(words.options, solved=True)))
     if step.answer:
         question = Question((), 0, tr("The answer is {answer}.", answer=step.spoken_answer))
