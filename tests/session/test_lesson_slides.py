@@ -217,3 +217,10 @@ def test_no_letter_has_more_than_60_percent_of_the_right_answers(name: str) -> N
     places = [it.options.index(it.answer) for it in open_lesson(name)[0].steps if it.options]
 
     assert len(places) < 4 or max(map(places.count, places)) / len(places) <= 0.6
+
+
+def test_each_entry_names_its_term_on_all_slides_of_a_question_about_terms() -> None:
+    show = next(it for it in parts_of("log-replication") if it.name == "wrong-term").open().show
+    for beat in range(len(show.beats)):
+        found = {it.key: it.text for it in texts(View(show.scene(beat, show.duration_ms(beat))))}
+        assert found["n5 entry 2 1 term"] == "term 1"
