@@ -273,7 +273,7 @@ experiments:
     surprises:
       7: "**This vote breaks a rule.** n3's log is empty, and n2 has an entry. But n2 votes for n3."
     predict: n3 will now start an election. A node can refuse to vote, and `x=1` must never get lost. With all rules on, does n2 vote for n3?
-    answer: n3 couldn't win without `x=1`, so this entry isn't lost. n2 has `x=1`, so n2 can win a later election. n1's crown does no harm, because nodes in term 2 refuse a leader of term 1.
+    answer: n3 couldn't win without `x=1`, so this entry isn't lost. n2 has `x=1`, so n2 can win a later election. n1 still has a crown. But it can't commit new commands in term 1, because the other nodes are in term 2.
     finds: vote-without-comparing
     danger: Without the rule, a committed command can get lost.
     symptom: A node misses a command, but still becomes the leader.
@@ -296,7 +296,7 @@ experiments:
       2: *election
     surprises:
       5: &second-vote "**This vote breaks a rule.** n2 has already voted in term 1."
-    predict: n3 is still in term 0. So its own election will have term 1, too. With all rules on, does n2 vote for n3?
+    predict: n3 is still in term 0. So its own election will have term 1, too. A term must never have two leaders. With all rules on, does n2 vote for n3?
     answer: n2 has already voted in term 1, so only n1 wins. If n2 had voted again, n3 would have a majority, too. Then term 1 would have two leaders, and they could give the nodes different data.
     finds: vote-twice
     danger: Without the rule, two leaders of a term can give the nodes different data.
@@ -327,7 +327,7 @@ experiments:
       4: *election
     surprises:
       4: *second-vote
-    predict: n3 has missed n1's election, and is still in term 0. So its own election will have term 1, too. With all rules on, does n2 vote for n3?
+    predict: n3 has missed n1's election, and is still in term 0. So its own election will have term 1, too. A term must never have two leaders. With all rules on, does n2 vote for n3?
     answer: n2 still knows its vote for n1, so it refuses to vote for n3. If n2 forgot this vote, it would vote for n3, too. Then term 1 would have two leaders, and they could give the nodes different data.
     finds: forget-vote-at-restart
     symptom: One term gets two leaders. A term is the number of an election.
