@@ -887,7 +887,7 @@ killed:
     - "{node} restarts at {back.time}."
     - "The files don't show that {node} restarted after {time}."
   steps:
-    first: ["{?unseen}{witness} can't connect to {node}.", *seen-to-end, "{node}'s log file shows no shutdown before this line."]
+    first: ["{?unseen}{witness} can't connect to {node}.", *seen-to-end, "{node}'s log file shows a new start, but no shutdown before it."]
     new_leader: *leads
     election: "{election} hears nothing from a leader, and starts an election."
     back: *restarts
