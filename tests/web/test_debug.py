@@ -1385,13 +1385,20 @@ def test_the_page_says_that_a_reload_closes_the_files():
     assert not asks(Reader("#/debug/example"))
 
 
-def test_a_drop_does_not_add_files_with_other_terms_for_the_same_node_and_time(tmp_path):
-    leader = "3c1f0a9be2d47715"
-    write_logs(f"1 a follows {leader} 411; 9 a follows {leader} 413", tmp_path / "old")
-    write_logs(f"5 b follows {leader} 13", tmp_path / "new")
+@pytest.mark.parametrize(
+    ("old", "new"),
+    [
+        ("1 a follows {0} 411; 9 a follows {0} 413", "5 b follows {0} 13"),
+        ("1 a follows {0} 2; 9 a stops", "5 a follows {0} 2; 20 a follows {0} 3"),
+    ],
+    ids=["other terms at the same time", "another file of an open node"],
+)
+def test_a_drop_does_not_add_a_file_that_does_not_fit(old, new, tmp_path):
+    for name, script in ("old", old), ("new", new):
+        write_logs(script.format("3c1f0a9be2d47715"), tmp_path / name)
     reader = dropped(tmp_path / "old" / "a.log")
 
-    reader.use(DROP, "files", [str(tmp_path / "new" / "b.log")])
+    reader.use(DROP, "files", [str(tmp_path / "new" / f"{new.split()[1]}.log")])
 
     assert "closed the earlier files" in texts(reader, "dropped")[0]
 
@@ -1933,17 +1940,6 @@ def test_the_card_quotes_how_late_a_heartbeat_is():
     )
 
     assert '"4.81s"' in stepper._from_deciding_field(line, "A heartbeat is 4.8 s late.")[:120]
-
-
-def test_a_drop_does_not_add_another_file_of_an_open_node(tmp_path):
-    leader = "3c1f0a9be2d47715"
-    write_logs(f"1 a follows {leader} 2; 9 a stops", tmp_path / "old")
-    write_logs(f"5 a follows {leader} 2; 20 a follows {leader} 3", tmp_path / "new")
-    reader = dropped(tmp_path / "old" / "a.log")
-
-    reader.use(DROP, "files", [str(tmp_path / "new" / "a.log")])
-
-    assert "closed the earlier files" in texts(reader, "dropped")[0]
 
 
 def test_the_table_of_nodes_says_how_old_the_values_from_log_files_are(tmp_path):
