@@ -18,6 +18,7 @@ from raftlab.core.log import UNKNOWN
 from raftlab.core.model import CANDIDATE, LEADER, PRE_CANDIDATE
 from raftlab.language import tr, tr_as
 from raftlab.scene.evidence import evidence
+from raftlab.scene.marks import Marks
 from raftlab.scene.picture import (
     ASK,
     HAS_VOTED,
@@ -308,7 +309,8 @@ class Director:
             if event.node in picture.refused and (event.candidate, event.term, event.pre) == (candidate, term, False):
                 reasons[str(event.node)] = refusal_words(event, self.state(position))
         newer = [name for name, words in reasons.items() if words == NEWER_LOG]
-        return replace(picture, reasons=tuple(reasons.items()), marked=(candidate, *newer) if newer else ())
+        marked = Marks(compared=(candidate, *newer) if newer else ())
+        return replace(picture, reasons=tuple(reasons.items()), marked=marked)
 
     def fault(self, beat: Beat) -> Act:
         """Show the cluster before and after a fault or a repair, such as a crash or a restart."""

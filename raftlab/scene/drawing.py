@@ -463,19 +463,19 @@ class Painting:
         return any(0 < it < _CROWN_ROOM or (not above and -_CROWN_ROOM < it < 0) for it in away)
 
     def _row(self, row: Row) -> list[Shape]:
-        y, opacity = self.y[row.name], DIM if row.is_dim else 1.0
+        y, opacity, marked = self.y[row.name], DIM if row.is_dim else 1.0, self.picture.marked
         found: list[Shape] = []
         for cell in row.log:
             if cell.index in self.columns:
                 found += self._cell(row, cell, y)
-                if cell.command in self.picture.marked or f"{row.name}:{cell.index}" in self.picture.marked:
+                if cell.command in marked.commands or (row.name, cell.index) in marked.entries:
                     found += self._mark(row, cell, y)
         if row.snapshot and self.columns and row.snapshot >= self.columns[0]:
             found += self._snapshot(row, y)
         elif self.columns and self.columns[0] > 1 and (row.log or row.snapshot):
             found += self._older(row, y)
         log, found = [faded(it, _DIM_ENTRY) for it in found] if row.is_dim else found, []
-        if row.name in self.picture.marked:
+        if row.name in marked.compared:
             found += self._compared(row, y)
         # Far from its node, this label and its dotted line would look like a link to a missing node.
         is_blank = row.last == UNTOLD and row.role != "follower" and not (row.time_left or row.is_removed)
@@ -486,7 +486,7 @@ class Painting:
             last = tr("removed") if row.is_removed else last
             words = tr("not started") if row.never_ran else last
             size = size_to_fit(words, 36, self.places.right - x)
-            colour = self.theme.ink if row.name in self.picture.marked else self.theme.muted
+            colour = self.theme.ink if row.name in marked.compared else self.theme.muted
             found.append(Text(f"{row.name} last", 1, x, y + 13, words, size, colour))
             if row.is_role_unknown and self.row_height >= 100:
                 found.append(Text(f"{row.name} role", 1, x, y - 29, tr("role not known"), size, self.theme.muted))
@@ -629,7 +629,7 @@ class Painting:
         size = size_to_fit(text, 40, self.places.right - x, bold=row.runs_out_next)
         colour = self.theme.muted if self._has_times_at_nodes() and not row.runs_out_next else self.theme.ink
         timer = Text(f"{row.name} time left", 1, x, y + size * 0.35, text, size, colour, bold=row.runs_out_next)
-        is_empty = used and not row.log and row.name not in self.picture.marked
+        is_empty = used and not row.log and row.name not in self.picture.marked.compared
         return [timer, *(self._compared(row, y) if is_empty else ())]
 
     def _remark(self, row: Row, y: float) -> list[Shape]:
@@ -1176,7 +1176,7 @@ class Painting:
             way = (max(430, 190 + width_of(client.words, _SMALLEST)), y, x - self.size(row) - 26 - label, y)
         body = (79, y + 31, 82, y + 14, 92, y + 4, 112, y, 132, y + 4, 142, y + 14, 145, y + 31, 79, y + 31)
         key = f"client {client.name}"  # not for people
-        colour = theme.bad if client.name in self.picture.marked else theme.muted
+        colour = theme.bad if client.name in self.picture.marked.clients else theme.muted
         line = [] if client.has_left else [Path(f"{key} way", 1, way, theme.muted, 4, DOTTED)]
         return [
             *line,

@@ -17,6 +17,7 @@ from raftlab.core.log import UNKNOWN
 from raftlab.core.model import CANDIDATE, CRASHED, LEADER, PAUSED, PRE_CANDIDATE, UP, Config, original_name
 from raftlab.core.origin import OWN_RAFT
 from raftlab.language import tr, tr_as
+from raftlab.scene.marks import Marks
 from raftlab.scene.reach import is_voter, runs, sides, unlisted_by
 from raftlab.scene.short_commands import ShortCommands
 
@@ -225,9 +226,6 @@ class Picture(Struct, frozen=True):
         only_ends: If true, a row shows no entries. It only says where the log ends.
         refused: These nodes have refused to vote for the candidate.
         reasons: Each pair is one of these nodes and its answer, such as `HAS_VOTED`.
-        marked: The entries with these commands get a red frame. A client with such a name gets red words.
-            "n2:3" marks only entry 3 of n2.
-            A node with such a name gets a plain frame around its last entry, because an election compares it.
         frames: Each pair is a label and the nodes that its frame encloses.
         deleted: Each pair is a node and an entry that this node has just deleted.
         broken: The link between each pair of nodes is broken, and nothing else in the picture shows this.
@@ -256,7 +254,7 @@ class Picture(Struct, frozen=True):
     only_ends: bool = False
     refused: tuple[str, ...] = ()
     reasons: tuple[tuple[str, str], ...] = ()
-    marked: tuple[str, ...] = ()
+    marked: Marks = Marks()
     frames: tuple[tuple[str, tuple[str, ...]], ...] = ()
     deleted: tuple[tuple[str, Cell], ...] = ()
     broken: tuple[tuple[str, str], ...] = ()

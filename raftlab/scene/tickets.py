@@ -117,7 +117,7 @@ def draw_tickets(picture: Picture, theme: Theme) -> list[Shape]:
     x = _LEFT + width_of(title, _SIZE) + 12
     for it in tickets:
         key, width = f"ticket {it}", widths[it]  # not for people
-        line, line_width = (theme.bad, 6) if it in picture.marked else (theme.ink, 2)
+        line, line_width = (theme.bad, 6) if it in picture.marked.commands else (theme.ink, 2)
         found += [
             Box(key, 1, x, _TOP, width, 44, 22, theme.lit, line, line_width),
             Text(f"{key} text", 1, x + width / 2, _TOP + 34, labels[it], _SIZE, theme.ink, "middle", bold=True),

@@ -493,7 +493,7 @@ def test_without_the_commit_rule_both_owners_are_committed_and_no_other_ticket_d
     show = without_rule(8)
     end = show.act(len(show.beats) - 1).end
     assert {it.text for row in end.rows for it in row.log if it.state == "committed"} == {"x=Ann", "x=Bob"}
-    assert (end.marked, end.tickets) == (("x=Ann", "x=Bob"), ())
+    assert (end.marked.commands, end.tickets) == (("x=Ann", "x=Bob"), ())
 
 
 def test_a_reader_takes_the_place_of_no_buyer() -> None:

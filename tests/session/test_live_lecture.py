@@ -280,7 +280,7 @@ def test_without_the_rule_the_tickets_change_in_the_step_that_says_so() -> None:
     ends = [(beat.sentence, show.act(number).end) for number, beat in enumerate(show.beats)]
 
     assert next(said for said, end in ends if "y=Bob" in end.tickets) == "n5 sells seat y to Bob."
-    assert ["x=Ann" in end.marked for _, end in ends] == [False] * 2 + [True] * (len(ends) - 2)
+    assert ["x=Ann" in end.marked.commands for _, end in ends] == [False] * 2 + [True] * (len(ends) - 2)
 
 
 def test_without_the_rule_dan_gets_an_old_answer() -> None:

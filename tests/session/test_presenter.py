@@ -929,10 +929,10 @@ def test_the_key_o_shows_how_figure_8_loses_a_committed_entry() -> None:
 
 def test_the_mark_of_a_question_appears_with_its_answer() -> None:
     it = scenario_at("figure-8", 13)
-    assert scene_of(it).after.marked == ()
+    assert not scene_of(it).after.marked
 
     it.player.reveal()
-    assert scene_of(it).after.marked == ("x=3",)
+    assert scene_of(it).after.marked.commands == ("x=3",)
 
 
 def test_the_help_leaves_the_nodes_free() -> None:

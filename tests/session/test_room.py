@@ -15,6 +15,7 @@ from raftlab.core.errors import CommandError, RaftlabError
 from raftlab.explore import AllRuns, default_limits, explore
 from raftlab.scene.colours import DARK
 from raftlab.scene.drawing import Drawing
+from raftlab.scene.marks import Marks
 from raftlab.scene.picture import Check, Picture
 from raftlab.scene.scene import Scene
 from raftlab.session.experiment import VARIANTS
@@ -1374,7 +1375,7 @@ def test_a_winner_can_watch_how_two_leaders_commit_different_commands(secret: st
     assert story_of(room)[-1].startswith(content().symptoms["State Machine Safety"])
     assert "confuses `x=2` with `x=1`: both are entry 1 of term" in room.game.run.player.show.beats[-3].sentence
     assert room.game.run.player.show.beats[-3].reason.endswith("keeps `x=1`.")
-    assert last_picture(room).marked == ("n1:1", "n3:1")
+    assert last_picture(room).marked == Marks(entries=(("n1", 1), ("n3", 1)))
 
 
 def test_a_winner_can_watch_how_a_leader_without_a_committed_entry_overwrites_it() -> None:
@@ -1550,7 +1551,7 @@ async def test_experiment_2_answers_whether_the_restart_is_the_cause(secret: str
 
 
 def test_the_last_picture_of_experiment_6_marks_the_wrong_entry() -> None:
-    assert last_picture(after_experiment("append-without-comparing", "6")).marked == ("x=1",)
+    assert last_picture(after_experiment("append-without-comparing", "6")).marked == Marks(commands=("x=1",))
 
 
 def test_a_commit_names_its_command_if_other_nodes_have_another_entry_at_this_index() -> None:
@@ -1966,7 +1967,7 @@ def test_the_first_hint_has_one_colon() -> None:
 
 async def test_the_last_picture_marks_an_old_value_as_the_error() -> None:
     room = after_experiment("read-at-once", "4")
-    assert room.game.run.player.show.act(room.game.run.player.beat).end.marked == ("client",)
+    assert room.game.run.player.show.act(room.game.run.player.beat).end.marked == Marks(clients=("client",))
     async with showing(lambda: RoomScreen(room), SMALL) as (app, pilot):
         await pilot.pause()
         view = app.screen.query_one("#picture")

@@ -358,7 +358,7 @@ class Painting:
         canvas.text(MARGIN, y, client.name, palette.ink, style=BOLD)
         words_x, words_y = (MARGIN, y + 1) if self.places.high else (MARGIN + cells(client.name) + 1, y)
         canvas.text(
-            words_x, words_y, client.words, palette.bad if client.name in self.picture.marked else palette.muted
+            words_x, words_y, client.words, palette.bad if client.name in self.picture.marked.clients else palette.muted
         )
         start = client_end(client, high=self.places.high)
         canvas.text(start, y, "┈" * (self.x(self.rows[client.node]) - 1 - start), palette.muted)

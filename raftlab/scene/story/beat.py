@@ -7,6 +7,7 @@ from typing import Any, Final
 from msgspec import Struct
 
 from raftlab.language import tr
+from raftlab.scene.marks import Marks
 
 LETTERS: Final = "ABCDEFGHIJKLMNOPQRSTUVWXYZ"
 """These letters label the options of a question."""
@@ -28,7 +29,6 @@ class Beat(Struct):
         position: The beat is about the event at this position.
         facts: These values fill the placeholders of the sentence. The picture uses them, too.
         weight: The higher the weight, the more important the beat is.
-        marked: The picture marks the entries with these commands, and the last entries of these nodes.
         frames: A lecture's picture has these frames. Each pair is a label and the nodes in the frame.
         has_timers: If true, the picture shows the election timers.
     """
@@ -41,7 +41,7 @@ class Beat(Struct):
     sentence: str = ""
     reason: str = ""
     question: Question | None = None
-    marked: tuple[str, ...] = ()
+    marked: Marks = Marks()
     frames: tuple[tuple[str, tuple[str, ...]], ...] = ()
     has_timers: bool = False
 

@@ -15,6 +15,7 @@ from raftlab.core.origin import FOUND_RUN
 from raftlab.core.rulebook.rule import GUARANTEES
 from raftlab.core.widths import cells
 from raftlab.language import sentences, shown, tr, tr_as, tr_count
+from raftlab.scene.marks import Marks
 from raftlab.scene.story.beat import Beat
 from raftlab.scene.story.mistakes import add_mistakes
 from raftlab.scene.story.node_step import NodeStep
@@ -117,7 +118,7 @@ def broken_beat(timeline: Timeline, position: int, broken: e.InvariantBroken) ->
         found = list(_applied_differences(timeline, position))
     lit, reason = next(((entry.index, sentence) for entry, sentence in found), (0, reason))
     facts["lit"] = lit
-    marked = (tr("client"),) if "client_words" in facts else ()
+    marked = Marks(clients=(tr("client"),) if "client_words" in facts else ())
     return Beat(
         "broken", position, timeline.time_of(position), facts, 99, broken_sentence(broken), reason, marked=marked
     )

@@ -11,6 +11,7 @@ from raftlab.core.model import CANDIDATE
 from raftlab.core.settings import Parameters
 from raftlab.language import listed, sentence_count, sentences, tr, tr_count
 from raftlab.scene.colours import TERMS
+from raftlab.scene.marks import Marks
 from raftlab.scene.reach import config_of, has_majority, runs, sides
 from raftlab.scene.story.after_action import YOU
 from raftlab.scene.story.beat import Beat
@@ -197,7 +198,8 @@ def _explain_shorter_log(timeline: Timeline, win: Beat) -> None:
     longer = (nodes[name] for name in win.facts["voters"] if nodes[name].log.last_index > winner.log.last_index)
     if voter := next((it for it in longer if it.log.last_term < winner.log.last_term), None):
         text = tr("{voter} has more entries. But {node}'s log is newer, because its last entry has a higher term.")
-        win.reason, win.marked = text.format(voter=voter.name, node=winner.name), (winner.name, voter.name)
+        win.reason = text.format(voter=voter.name, node=winner.name)
+        win.marked = Marks(compared=(winner.name, voter.name))
 
 
 def _explain_unknown_commit(timeline: Timeline, fault: Beat) -> None:

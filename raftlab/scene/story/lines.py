@@ -5,8 +5,9 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from raftlab.core.errors import ScenarioError
-from raftlab.core.events import MessageReceived
+from raftlab.core.events import ClientAsked, MessageReceived
 from raftlab.language import tr
+from raftlab.scene.marks import Marks
 from raftlab.scene.story.beat import Beat, Question
 from raftlab.trace.query import Query
 
@@ -93,7 +94,7 @@ def follow(found: Sequence[Beat], lines: Sequence[StoryLine], timeline: Timeline
         elif line.why:
             beat.reason = tr(line.why)
         beat.facts["is_written"] = True
-        beat.marked, beat.has_timers = line.mark, line.timers
+        beat.marked, beat.has_timers = _marks(line.mark, timeline), line.timers
         beat.frames = tuple((tr(label), nodes) for label, nodes in line.frames)
         if line.check and not Query(line.check).holds(timeline.state(_end_of_step(timeline, position))):
             raise ScenarioError(
@@ -129,3 +130,17 @@ def _end_of_step(timeline: Timeline, position: int) -> int:
 
 def _seconds(timeline: Timeline, position: int) -> str:
     return f"{(timeline.time_of(max(0, position)) - timeline.time_of(0)) / 1e6:.3f} s"
+
+
+def _marks(names: tuple[str, ...], timeline: Timeline) -> Marks:
+    """Sort the names of an author's `mark` into nodes, clients and commands."""
+    if not names:
+        return Marks()
+    nodes = timeline.state(len(timeline) - 1).nodes
+    requests = map(timeline.event, timeline.postings("ClientAsked"))
+    clients = {tr("client"), *(it.client for it in requests if isinstance(it, ClientAsked))}
+    return Marks(
+        commands=tuple(it for it in names if it not in nodes and it not in clients),
+        clients=tuple(it for it in names if it in clients),
+        compared=tuple(it for it in names if it in nodes),
+    )

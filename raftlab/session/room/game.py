@@ -98,7 +98,7 @@ class Game:
 
     def _begin_again(self) -> None:
         self._begin()
-        self._news = tr("**This is a new game.** Now another rule is off.")
+        self._reply = tr("**This is a new game.** Now another rule is off.")
 
     def renew(self) -> None:
         """Start a new game if the player has won the last one. A game that isn't finished continues."""
@@ -127,7 +127,8 @@ class Game:
         self._defined_at = dict.fromkeys(words, (_OWN, -1)) | self._defined_at
 
     def _show(self, panel: Callable[[], Panel]) -> None:
-        self.panel, self._news = panel, self._open_hint
+        self.panel = panel
+        self._reply = ""  # This answers a button, such as a wrong guess. It hides the hint, but only on this panel.
 
     # -- what the player does -----------------------------------------------------------------------------------------
 
@@ -159,7 +160,7 @@ class Game:
 
     def _play(self, commands: list[AnyCommand], *, is_paused: bool = False) -> None:
         self.run = _run(self._secret, commands, self._experiment, is_paused=is_paused)
-        self._news = self._open_hint = ""
+        self._open_hint = ""
         if self.run.broken:
             self._bad_run = self.run
         left = self._moves_left()
@@ -187,7 +188,7 @@ class Game:
 
     def _predict(self, *, is_yes: bool) -> None:
         self._is_right = is_yes == self._experiment.is_yes
-        self._news = self._open_hint = ""
+        self._open_hint = ""
 
     def _undo(self) -> None:
         self.run = _run(self._secret, self.run.commands[:-1], self._experiment)
@@ -208,12 +209,11 @@ class Game:
         )
         first_useful = 2 if self._results.get(experiment) else int(guarantee in self._results.values())
         position = max(self._hints % (len(hints) + 1), first_useful)
-        self._hints = position + 1
+        self._hints, self._reply = position + 1, ""
         if position == len(hints):
-            self._news = sentences(self._last_hint(), tr("This is the last hint."))
+            self._open_hint = sentences(self._last_hint(), tr("This is the last hint."))
         else:  # The second hint only says where to look, so the first hint stays.
-            self._news = paragraphs(*hints[first_useful:2]) if position == 1 else hints[position]
-        self._open_hint = self._news
+            self._open_hint = paragraphs(*hints[first_useful:2]) if position == 1 else hints[position]
 
     def _last_hint(self) -> str:
         """Offer the secret rule and one other rule that the player hasn't excluded yet."""
@@ -241,7 +241,7 @@ class Game:
     def _guess(self, variant: str) -> None:
         if variant != self._secret:
             self._wrong.add(variant)
-            self._news = sentences(
+            self._reply = sentences(
                 tr("**Not this rule.**"), self._about_second_vote(variant), self._evidence_against(variant)
             )
             return
@@ -328,9 +328,8 @@ class Game:
             "" if self.saved() or self._defined_at else tr('New to Raft? First look at the pictures in "Raft words".'),
         )
         buttons, heading = [self._guess_button(), self._hint_button(), _LEAVE], tr("Choose an experiment")
-        return Panel(
-            "experiments", tr("Which rule is off?"), text, self._news, buttons, heading=heading, options=options
-        )
+        news = self._reply or self._open_hint
+        return Panel("experiments", tr("Which rule is off?"), text, news, buttons, heading=heading, options=options)
 
     def _running(self) -> Panel:
         player, left = self.run.player, self._moves_left()
@@ -378,8 +377,8 @@ class Game:
             back = replace(back, label=tr("Discard this experiment"))
         buttons += [self._hint_button(), back]
         note = (experiment is _OWN and self._new_words()) or panel.note
-        note = "" if panel.news or self._news else self._with_definitions(note, experiment)
-        return replace(panel, buttons=buttons, hint=self._news, note=note, player=player)
+        note = "" if panel.news or self._open_hint else self._with_definitions(note, experiment)
+        return replace(panel, buttons=buttons, hint=self._open_hint, note=note, player=player)
 
     def _new_words(self) -> str:
         """Return a note that defines up to two new words of the caption. A definition has its word in bold."""
@@ -427,7 +426,7 @@ class Game:
             other = content().experiments[number - 1]
             advice = tr("Is the restart the cause? Experiment {number} has no restart, so try it.", number=number)
             main = Button(tr("Try experiment {number}", number=number), partial(self._try, other), "enter")
-        news = paragraphs(_explained(self.run.broken, experiment), "" if self._news else advice)
+        news = paragraphs(_explained(self.run.broken, experiment), "" if self._open_hint else advice)
         return replace(panel, news=news, buttons=[main], look="bad")
 
     def _cause(self, experiment: Experiment) -> str:
@@ -459,8 +458,8 @@ class Game:
             text = paragraphs(text, went_well)
         back = Button(tr("Back"), partial(self._show, before), "escape")
         buttons, heading = [self._hint_button(), back], tr("Which rule do the nodes ignore?")
-        panel = Panel("guessing", tr("Name the rule"), text, self._news, buttons, heading=heading, options=options)
-        return panel if self._news == self._open_hint else replace(panel, is_right=False)
+        panel = Panel("guessing", tr("Name the rule"), text, self._open_hint, buttons, heading=heading, options=options)
+        return replace(panel, news=self._reply, is_right=False) if self._reply else panel
 
     def _proof(self) -> Panel:
         player, (number, experiment) = self.run.player, _experiment_for(self._secret)

@@ -34,6 +34,7 @@ from raftlab.language import listed, tr, tr_as
 from raftlab.scene.acts import Act, Flight, look_of, refusal_words
 from raftlab.scene.evidence import double_vote_bars
 from raftlab.scene.log_details import check_in, with_own_commits
+from raftlab.scene.marks import Marks
 from raftlab.scene.picture import Picture, Row
 from raftlab.scene.scene import Show
 from raftlab.scene.story import Beat
@@ -179,10 +180,12 @@ def _problem_beat(timeline: Timeline, position: int, event: InvariantBroken) -> 
         beat.sentence, beat.reason = beat.reason, _NEVER_HAPPENS
         leader = cluster.leader()
         right = {it.text for it in leader.log.between(1, leader.log.last_index)} if leader else set()
-        beat.marked = tuple(it for it in _commands_at(cluster, beat.facts["lit"]) if it not in right)
+        beat.marked = Marks(commands=tuple(it for it in _commands_at(cluster, beat.facts["lit"]) if it not in right))
     elif event.invariant == DIFFERENT_DATA:
         index = beat.facts["lit"]
-        beat.marked = tuple(f"{it.name}:{index}" for it in cluster.nodes.values() if it.commit_index >= index)
+        beat.marked = Marks(
+            entries=tuple((it.name, index) for it in cluster.nodes.values() if it.commit_index >= index)
+        )
     elif event.invariant == "Election Safety":  # not for people
         beat.facts["bars"] = double_vote_bars(timeline, position, cluster.nodes[str(event.node)].current_term)
     return beat
