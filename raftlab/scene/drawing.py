@@ -23,7 +23,7 @@ from raftlab.scene.picture import (
     short_name,
     snapshot_text,
 )
-from raftlab.scene.places import GAP, PILL, Places, wide
+from raftlab.scene.places import GAP, PILL, WIDTH, Places, wide
 from raftlab.scene.reach import share_of
 from raftlab.scene.scene import STAYS_AT
 from raftlab.scene.shapes import DASHED, DOTTED, SOLID, Box, Circle, Path, Shape, Text, between, faded, moved
@@ -62,9 +62,15 @@ _LANE: Final = 24
 """A request and its answer begin and end this far above or below the middle of a node."""
 _BAND: Final = 36
 """The stripe that names an entry's term has this height."""
+_LEAST_SENTENCE: Final = 46
+"""If a sentence would get a smaller font, it takes two lines, unless a reason needs the second line."""
 _DIGIT_WIDTH: Final = 23
 _WITH_BAND: Final = 78
 """An entry needs this height for the stripe and the command."""
+
+
+Edges = tuple[float, float, float, float]
+"""The x, the y, the width and the height of a box."""
 
 
 class Frame(Struct, frozen=True):
@@ -154,6 +160,11 @@ class Drawing:
     def _header(self, scene: Scene) -> list[Shape]:
         theme, room = self.theme, 1920 - 144
         size = size_to_fit(scene.sentence, 60, room, bold=True)
+        if size < _LEAST_SENTENCE and not (scene.reason or scene.question):
+            first, second = two_lines(scene.sentence)
+            size = min(size_to_fit(it, 54, room, bold=True) for it in (first, second))
+            lines = (("sentence", 108, first), ("sentence 2", 174, second))  # not for people
+            return [Text(key, 1, 72, y, text, size, theme.ink, bold=True) for key, y, text in lines]
         found: list[Shape] = [Text("sentence", 1, 72, 114, scene.sentence, size, theme.ink, bold=True)]
         if scene.question and scene.lit is not None and not scene.is_revealed:  # The reason calls for a show of hands.
             size = size_to_fit(scene.reason, 54, room, bold=True)
@@ -197,7 +208,7 @@ class Drawing:
 
         The wrong options fade when the answer is revealed.
         """
-        theme, found, count = self.theme, list[Shape](), len(question.options)
+        count = len(question.options)
         if lowest:
             width, height, most = _WIDE_OPTION, _LINE - 16.0, 40.0
             corners = [(72 + place % 2 * (width + 16), lowest + place // 2 * _LINE) for place in range(count)]
@@ -212,7 +223,14 @@ class Drawing:
             corners = [(72, top + place * (height + 18)) for place in range(count)]
             texts = [[it] for it in question.options]
         size = min(size_to_fit(line, most, width - 136, bold=True) for lines in texts for line in lines)
-        for place, (x, y) in enumerate(corners):
+        return self._options(scene, question, [(x, y, width, height) for x, y in corners], texts, size)
+
+    def _options(
+        self, scene: Scene, question: Question, boxes: list[Edges], texts: list[list[str]], size: float
+    ) -> list[Shape]:
+        """Draw each option in its box. `texts` has the lines of each option."""
+        theme, found = self.theme, list[Shape]()
+        for place, (x, y, width, height) in enumerate(boxes):
             key, lit = f"option {place}", place == scene.lit  # not for people
             right = scene.is_revealed and place == question.right
             fill, ink = (theme.ink, theme.ground) if right else (theme.lit, theme.ink)
@@ -428,6 +446,9 @@ class Painting:
                 for part, (top, end) in enumerate(pairwise([places.top - 78, *cuts, places.bottom + 30])):
                     key = f"lit {part}" if index == picture.lit else f"lit {part} {index}"  # not for people
                     found.append(Box(key, 1, x - 6, top + 26, places.column + 4, end - top - 52, 16, theme.lit))
+            check = picture.check
+            if check and (check.node, check.index) == (picture.rows[0].name, index) and not check.is_in_message:
+                continue  # The check is in the place of this number, and names it.
             text = str(index)
             colour = theme.ink if lit else theme.muted
             middle = x + (places.column - 8) / 2
@@ -1309,6 +1330,16 @@ def _point(way: tuple[float, ...], part: float) -> tuple[float, float]:
         sum(weight * way[2 * place] for place, weight in enumerate(weights)),
         sum(weight * way[2 * place + 1] for place, weight in enumerate(weights)),
     )
+
+
+def fits_one_line(sentence: str, reason: str) -> bool:
+    """Return whether a caption's sentence and its reason each fit into one line that a hall can read."""
+    return width_of(sentence, _LEAST_SENTENCE, bold=True) <= WIDTH - 144 and width_of(reason, 38) <= WIDTH - 144
+
+
+def fits_two_lines(reason: str) -> bool:
+    """Return whether a caption's reason fits into two lines."""
+    return len(wrapped(reason, 34, WIDTH - 144)) <= 2
 
 
 def options_top(question: Question) -> float:

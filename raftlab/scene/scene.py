@@ -108,6 +108,7 @@ class Show:
     is_lecture = False  # A lecture's pictures have more details.
     _details: tuple[Callable[[Act, Beat, Timeline], Act], ...] = ()
     _hides_terms = False
+    style: Callable[[Show], None] | None = None  # If a person acts, this function gives the new show the same look.
 
     def __init__(
         self,

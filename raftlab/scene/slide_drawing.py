@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from itertools import accumulate
 from typing import TYPE_CHECKING, Final
 
 from msgspec.structs import replace
@@ -10,7 +11,7 @@ from raftlab.scene.drawing import Drawing, Frame, Painting, options_top
 from raftlab.scene.measure import size_to_fit, wrapped
 from raftlab.scene.picture import COLUMNS
 from raftlab.scene.places import GAP, WIDTH, narrow, wide
-from raftlab.scene.shapes import Shape, Text, moved
+from raftlab.scene.shapes import Box, Shape, Text, moved
 from raftlab.scene.sheet_drawing import ROW, draw_table
 from raftlab.scene.slides import SlideScene
 
@@ -18,15 +19,31 @@ if TYPE_CHECKING:
     from collections.abc import Sequence
 
     from raftlab.scene.colours import Theme
+    from raftlab.scene.drawing import Edges
     from raftlab.scene.picture import Picture
     from raftlab.scene.scene import Scene
     from raftlab.scene.slides import Slide
+    from raftlab.scene.story.beat import Question
 
 _ROOM: Final = WIDTH - 144
 _ABOVE: Final = 64
 """The first node needs this much room above it, for its crown and the indices of the entries."""
 _BELOW: Final = 48
 """The last node needs this much room below it, for the label of its majority bar."""
+_PLAIN_ROW: Final = 74
+_BAR: Final = 136
+_ROW_WITH_TERMS: Final = 101
+"""A lower row has no room for the word "term" on each entry."""
+_ROW_WITH_CHECK: Final = 140
+"""A check needs room between two rows."""
+_OPTION: Final = 616
+"""An option at the left of the nodes has this width."""
+_LEADER_X: Final = 780
+"""If the options are at the left, a leader moves to this x."""
+_SHORT_TABLE: Final = 6
+"""A table with more rows leaves too little height for options beside the nodes."""
+_BOLD_WIDTH: Final = 1.06
+"""A bold text is about this many times as wide as a regular text."""
 _READABLE: Final = 0.8
 """If the nodes and the table would shrink below this scale, a slide with a question hides its paragraphs."""
 
@@ -34,11 +51,19 @@ _READABLE: Final = 0.8
 def _height(picture: Picture) -> float:
     """Return the height that nodes and their bars need for text of the usual size."""
     has_terms = picture.has_logs and not picture.without_terms and len(picture.rows) <= 5
-    row_height = 101 if has_terms else 74  # A lower row has no room for the word "term" on each entry.
+    row_height = _ROW_WITH_TERMS if has_terms else _PLAIN_ROW
     if picture.check and picture.check.node != picture.rows[-1].name:
-        row_height = 140  # The check needs room between two rows.
-    rows = max(row_height * len(picture.rows), 118 * len(picture.bars))
+        row_height = _ROW_WITH_CHECK
+    rows = max(row_height * len(picture.rows), _BAR * len(picture.bars))
     return rows and _ABOVE + rows + GAP * len(picture.cuts) + _BELOW
+
+
+def _has_options_beside(scene: SlideScene) -> bool:
+    """Return whether a slide's options go to the left of its nodes. Otherwise they go below everything else."""
+    picture, slide = scene.after, scene.slide
+    is_free = len(picture.columns) <= COLUMNS and not (picture.bars or picture.client or picture.frames)
+    has_room = is_free and not slide.text and len(slide.sheet.rows) <= _SHORT_TABLE
+    return bool(scene.question and scene.question.options and picture.rows and has_room)
 
 
 class SlideDrawing(Drawing):
@@ -48,6 +73,7 @@ class SlideDrawing(Drawing):
         super().__init__(theme)
         self._nodes: Drawing | None = None
         self._room = (0.0, 0.0, 1.0)  # These are the top, the bottom and the scale of the area for the nodes.
+        self._is_beside = False
         self._still: tuple[object, list[Shape]] = (None, [])
 
     def frame(self, scene: Scene) -> Frame:
@@ -58,20 +84,23 @@ class SlideDrawing(Drawing):
         pictures = [picture for _, picture in slide.clusters] or [scene.after]
         nodes = max(map(_height, pictures))
         table = ROW * len(slide.sheet.rows[: None if slide.sheet.cursor is None else 6])
-        bottom = options_top(question) - 12 if question else 990.0
+        is_beside = _has_options_beside(scene)
+        bottom = options_top(question) - 12 if question and not is_beside else 990.0
         still, top = self._words(slide, slide.text)
         if question and bottom - top < _READABLE * (nodes + table):
             still, top = self._words(slide, [it for it in slide.text if it.startswith(" ")])
         scale = min(1.0, (bottom - top) / max(1, nodes + table))
         middle = bottom - table * scale if nodes else top + 12
-        frame = self._nodes_in(top, middle, scale).nodes(scene)
+        frame = self._nodes_in(top, middle, scale, is_beside=is_beside).nodes(scene)
         left = WIDTH * (1 - scale) / 2
         if self._still[0] != (slide, frame.still):
             still += moved(frame.still, left, 0, scale) + self._clusters(slide)
             still += moved(draw_table(slide.sheet, self.theme, _ROOM, bottom - middle), 72, middle)
             self._still = (slide, frame.still), still
         words = [*self._header(scene), *(it for it in self._foot(scene) if slide.moment or it.key != "clock")]
-        if question and question.options:
+        if question and is_beside:
+            words += self._options_beside(scene, question, top + 28, middle - 12)
+        elif question and question.options:
             words += self._question(scene, question, options_top(question))
         return Frame(self._still[1], words + moved(frame.moving, left, 0, scale))
 
@@ -87,25 +116,42 @@ class SlideDrawing(Drawing):
         row = next(it for it in picture.rows if it.name == name)
         return WIDTH * (1 - scale) / 2 + drawing.painting(picture).x(row) * scale
 
-    def _nodes_in(self, top: float, bottom: float, scale: float) -> Drawing:
+    def _options_beside(self, scene: Scene, question: Question, top: float, bottom: float) -> list[Shape]:
+        """Draw the options in a column at the left, in the middle between `top` and `bottom`."""
+        for size in (36, 33, 30, 27):
+            texts = [wrapped(it, size * _BOLD_WIDTH, _OPTION - 124) for it in question.options]
+            heights = [max(84, len(it) * size * 1.16 + 32) for it in texts]
+            if (spare := bottom - top - sum(it + 16 for it in heights)) >= 0:
+                break
+        ys = accumulate((it + 16 for it in heights), initial=top + max(0, spare) / 2)
+        boxes: list[Edges] = [(72, y, _OPTION, height) for y, height in zip(ys, heights, strict=False)]
+        cover = Box(
+            "options", 1, 0, top, 88 + _OPTION, bottom - top, 0, self.theme.ground
+        )  # It hides a partition line.
+        return [cover, *self._options(scene, question, boxes, texts, size)]
+
+    def _nodes_in(self, top: float, bottom: float, scale: float, *, is_beside: bool) -> Drawing:
         """Return a `Drawing` whose nodes fill the space from `top` to `bottom` after they are scaled by `scale`."""
         scale = max(0.1, scale)
         top, bottom = top / scale + _ABOVE, bottom / scale - _BELOW
-        if self._nodes is None or self._room != (top, bottom, scale):
-            self._room = (top, bottom, scale)
-            self._nodes = Drawing(self.theme, lambda columns: replace(wide(columns), top=top, bottom=bottom))
+        if self._nodes is None or (self._room, self._is_beside) != ((top, bottom, scale), is_beside):
+            self._room, self._is_beside = (top, bottom, scale), is_beside
+            changes = {"top": top, "bottom": bottom} | ({"forward_x": _LEADER_X} if is_beside else {})
+            self._nodes = Drawing(self.theme, lambda columns: replace(wide(columns), **changes))
         return self._nodes
 
     def _words(self, slide: Slide, text: Sequence[str]) -> tuple[list[Shape], float]:
         """Return the shapes of a slide's text and titles, and the y at which they end."""
-        found, y = list[Shape](), 144.0 if text and not slide.question else 184.0
+        found, y = list[Shape](), 144.0 if text and not slide.question else 188.0
+        is_alone = not (slide.sheet.act or slide.sheet.rows or slide.clusters or slide.question)
+        most, gap = (44, 30) if is_alone and sum(len(wrapped(it, 44, _ROOM)) + 0.6 for it in text) < 15 else (38, 10)
         for paragraph in (*text, *slide.items):
             is_code = paragraph.startswith(" ")
-            for line in [paragraph] if is_code else wrapped(paragraph, 38, _ROOM):
-                y += 42 if is_code else 48
-                size = size_to_fit(line, 38, _ROOM, mono=is_code)
+            for line in [paragraph] if is_code else wrapped(paragraph, most, _ROOM):
+                y += most + (4 if is_code else 10)
+                size = size_to_fit(line, most, _ROOM, mono=is_code)
                 found.append(Text(f"text {len(found)}", 1, 72, y, line, size, self.theme.ink, mono=is_code))
-            y += 0 if is_code else 10
+            y += 0 if is_code else gap
         titles = [title for title, _ in slide.clusters] or [slide.title]
         y += 52 * any(titles)
         for place, title in enumerate(titles):

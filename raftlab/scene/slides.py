@@ -8,13 +8,14 @@ from msgspec import Struct
 from msgspec.structs import astuple, replace
 
 from raftlab.core.widths import words_to_read
-from raftlab.scene.scene import WORD_MS, Scene
+from raftlab.scene.scene import WORD_MS, Flying, Scene
 from raftlab.scene.sheet import Sheet, SheetShow
 
 if TYPE_CHECKING:
-    from collections.abc import Sequence
+    from collections.abc import Callable, Sequence
 
     from raftlab.scene.picture import Picture
+    from raftlab.scene.scene import Show
     from raftlab.scene.story.beat import Question
     from raftlab.trace import Timeline
 
@@ -27,6 +28,10 @@ class Slide(Struct, frozen=True):
         moment: The nodes show this timeline at this position. A teacher can continue the run from there.
         clusters: These pictures appear side by side with their titles, instead of the sheet's nodes.
         items: These texts belong to a question, such as sentences to put in order.
+        waiting: These messages are on their way, and don't move.
+        allowed: The slide is about a task. These are the commands that the task allows.
+        is_goal: If true, the slide names the task's goal. The next slide begins to show a solution.
+        is_still: If true, the slide doesn't continue the animation of the slide before.
     """
 
     sheet: Sheet
@@ -36,6 +41,10 @@ class Slide(Struct, frozen=True):
     text: tuple[str, ...] = ()
     items: tuple[str, ...] = ()
     question: Question | None = None
+    waiting: tuple[Flying, ...] = ()
+    allowed: tuple[str, ...] = ()
+    is_goal: bool = False
+    is_still: bool = False
 
 
 class SlideScene(Scene, frozen=True, kw_only=True):
@@ -45,11 +54,11 @@ class SlideScene(Scene, frozen=True, kw_only=True):
 
 
 class SlideShow(SheetShow):
-    """Plays a series of slides. Each slide is one beat."""
+    """Plays a series of slides. Each slide is one beat. `style` gives another show the lesson's look."""
 
-    def __init__(self, slides: Sequence[Slide]) -> None:
+    def __init__(self, slides: Sequence[Slide], style: Callable[[Show], None]) -> None:
         super().__init__([it.sheet for it in slides])
-        self.slides = slides
+        self.slides, self.style = slides, style
         self.terms = tuple(max((row.term or 0 for row in it.end.rows), default=0) for it in self._acts.values())
         for beat, slide in zip(self.beats, slides, strict=True):
             beat.question = slide.question
@@ -61,7 +70,8 @@ class SlideShow(SheetShow):
     def _goes_on(self, number: int) -> bool:
         """Return whether a slide continues the animation of the previous slide."""
         slide, before = self.slides[number], self.slides[number - 1]
-        return bool(number and slide.sheet.act and before.sheet.act and slide.title == before.title and not slide.text)
+        has_nodes = bool(number and slide.sheet.act and before.sheet.act)
+        return has_nodes and slide.title == before.title and not slide.is_still
 
     def shown_before(self, number: int) -> Picture:
         return super().shown_before(number) if self._goes_on(number) else self.act(number).start
@@ -77,4 +87,6 @@ class SlideShow(SheetShow):
             before = self.sheets[number - 1]
             if len(before.rows) == len(slide.sheet.rows):  # The nodes must show the result first, and then the table.
                 slide = replace(slide, sheet=before)
-        return SlideScene(*astuple(super().scene(number, at_ms, by_key=by_key, **answer)), slide=slide)
+        scene = super().scene(number, at_ms, by_key=by_key, **answer)
+        reason = scene.reason or (slide.sheet.reason if slide.question else "")
+        return SlideScene(*astuple(replace(scene, reason=reason, flying=scene.flying + slide.waiting)), slide=slide)

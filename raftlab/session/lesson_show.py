@@ -50,6 +50,8 @@ if TYPE_CHECKING:
     from raftlab.scene.sheet import Rows
     from raftlab.session.lesson_play import LessonPlay
     from raftlab.trace import Timeline
+    from raftlab.tutor.lesson import Lesson
+    from raftlab.tutor.steps import LessonStep
 
 LEAST_AHEAD_US: Final = 1_500_000
 """To find the next beats, raftlab simulates this much time, or three election timeouts if that is longer."""
@@ -228,22 +230,8 @@ class LessonShow:
         return player
 
     def _add_detail(self, show: Show) -> None:
-        if self.play.lesson.hides_terms:
-            show.hide_terms(explains_ring=not self._has_explained_ring)
-        elif self.play.lesson.has_simple_commits:  # Such a lesson is for beginners.
-            explain_late_votes(show.timeline, show.beats)
-        if self.play.lesson.shows_commit_news:
-            show.add_detail(with_commit_news)
-        if any(it.kind == "hears" for it in self.play.step.tables):
-            show.add_detail(with_broken_links)
-        if any(it.kind == "sessions" for it in self.play.step.tables):
-            show.add_detail(with_request_numbers)
-        if any(it.kind in ("keys", "revisions") for step in self.play.lesson.steps for it in step.tables):
-            show.add_detail(with_short_commands)
-        if any(it.kind == "commits" for it in self.play.step.tables) and not self._hides_commits:
-            show.add_detail(with_commit_indices)
-        elif self.play.lesson.shows_checks:  # A check would distract from the commit indices.
-            show.add_detail(with_check)
+        lesson, step = self.play.lesson, self.play.step
+        add_details(lesson, step, show, explains_ring=not self._has_explained_ring, hides_commits=self._hides_commits)
 
     def watch(self) -> None:
         """Run the clusters until there is a verdict, and show the beats."""
@@ -567,6 +555,28 @@ class LessonShow:
         while self._now is not None:
             self.players[self.front].go(self._now.beat)
             self._next()
+
+
+def add_details(
+    lesson: Lesson, step: LessonStep, show: Show, *, explains_ring: bool = True, hides_commits: bool = False
+) -> None:
+    """Give a show the look that a step of a lesson needs."""
+    if lesson.hides_terms:
+        show.hide_terms(explains_ring=explains_ring)
+    elif lesson.has_simple_commits:  # Such a lesson is for beginners.
+        explain_late_votes(show.timeline, show.beats)
+    if lesson.shows_commit_news:
+        show.add_detail(with_commit_news)
+    if any(it.kind == "hears" for it in step.tables):
+        show.add_detail(with_broken_links)
+    if any(it.kind == "sessions" for it in step.tables):
+        show.add_detail(with_request_numbers)
+    if any(it.kind in ("keys", "revisions") for other in lesson.steps for it in other.tables):
+        show.add_detail(with_short_commands)
+    if any(it.kind == "commits" for it in step.tables) and not hides_commits:
+        show.add_detail(with_commit_indices)
+    elif lesson.shows_checks:  # A check would distract from the commit indices.
+        show.add_detail(with_check)
 
 
 @lru_cache(maxsize=16)  # A painter reuses its shapes only for the same picture object.

@@ -7,8 +7,10 @@ from typing import TYPE_CHECKING, Final
 
 from msgspec.structs import replace
 
+from raftlab.core.widths import words_to_read
 from raftlab.language import sentences, tr
 from raftlab.scene.acts import Act
+from raftlab.scene.drawing import fits_one_line, fits_two_lines
 from raftlab.scene.sheet import Box, Sheet
 from raftlab.scene.slides import Slide
 from raftlab.scene.story import status
@@ -19,11 +21,19 @@ from raftlab.view.markdown import blocks, spans
 if TYPE_CHECKING:
     from raftlab.session.lesson_play import LessonPlay
 
+_RULE_WORDS: Final = 5
+"""A bold text with this many words is a rule. Its sentence becomes the heading of a slide."""
+_SENTENCE: Final = re.compile(
+    r"""(?:`[^`]*`|"[^"]*"|“[^”]*”|\([^)]*\)|（[^）]*）|.)+?"""
+    r"""(?:(?<=[.?!])(?= )|(?<=[.?!][")])(?= (?:[A-Z(]|n\d))|(?<=[。？！])|(?<=[。？！]）)|$)"""
+)
+"""This matches one sentence. A sentence doesn't end inside code, a quotation or brackets."""
 _KEY: Final = r"`(?:[a-z/]|enter|space)`"
 _BUTTON: Final = re.compile(rf'(?:(?<=[Pp]ress )|(?<=\w with ))"[^"]+" \(({_KEY})\)')
-_CHINESE_BUTTON: Final = re.compile(rf"按“[^”]+”（{_KEY}）(?!。)，?")
+_CHINESE_BUTTON: Final = re.compile(rf"按“[^”]+”（{_KEY}）(?!。)，?|(?:^|(?<=。))请?按“[^”]+”（`enter`）。")
 _KEYS: Final = re.compile(
-    rf" with {_KEY}(?: and {_KEY})?| \((?:Press )?{_KEY}[^)]*\)| Press \d.*|`↑`.*|▸ | with ← and →"
+    rf"(?:^| )Press `enter`\.|Begin with {_KEY}\."
+    rf"| with {_KEY}(?: and {_KEY})?| \((?:Press )?{_KEY}[^)]*\)| Press \d.*|`↑`.*|▸ | with ← and →"
 )
 _PRESS: Final = re.compile(rf"(?:Then press|Press|Use) {_KEY},? (?:and |to )?(\w)")
 _ABOUT_A_KEY: Final = re.compile(
@@ -43,17 +53,26 @@ _CHINESE_KEYS: Final = re.compile(
 def solve_on_slides(play: LessonPlay) -> list[Slide]:
     """Solve the current step with the lesson's own solution, and return the step's slides."""
     show, step, words = LessonShow(play), play.step, play.words.steps[play.step.id]
-    goal, text = plain(words.goal), paragraphs(words.text)
-    slides = [_page(show, tr("Goal: {text}", text=goal) if step.allow else play.words.title, text)]
-    answer = paragraphs("\n\n".join(step.lines_for_a_hall(words.options, solved=True)))
+    is_summary = step is play.lesson.steps[-1] and step.kind == "read" and not play.goal_text
+    page, goal = Slide(Sheet()) if is_summary else replace(_page(show), allowed=step.allow), plain(words.goal)
+    slides = _told(page, words.text, title=play.words.title)
+    if step is play.lesson.steps[0]:
+        slides.insert(0, _with_caption(page, play.words.title, plain(play.words.summary)))
+    if step.allow:
+        slides.append(replace(_with_caption(page, tr("Goal: {text}", text=goal)), is_goal=True))
+    answer = ""
     if step.answer:
         question = Question((), 0, tr("The answer is {answer}.", answer=step.spoken_answer))
         if step.options:
             options, right = tuple(plain(it.label) for it in play.choices), step.options.index(step.answer)
             question = Question(options, right, tr("The answer is {answer}.", answer=LETTERS[right]))
         items = paragraphs("\n\n".join(step.lines_for_a_hall(words.options, solved=False)))
-        slides.append(replace(_page(show, goal, text), question=question, items=items))
-        goal = sentences(question.because, question.options[question.right]) if step.options else question.because
+        if step.options and not slides[-1].text:
+            asked = _with_caption(page, goal, _reminder(words.text))
+        else:
+            asked = replace(_with_caption(page, goal), text=paragraphs(words.text))
+        slides.append(replace(asked, question=question, items=items))
+        answer = question.because
     resting = list(show.players)
     show.solve()
     if show.board is not None:
@@ -63,23 +82,62 @@ def solve_on_slides(play: LessonPlay) -> list[Slide]:
         if player is not resting[number]:
             slides += [_beat(show, number, beat) for beat in range(len(player.show.beats))]
             if words.right and slides[-1].sheet.sentence.endswith(status(play.session.lanes[number].state())):
-                slides.pop()  # The final slide below has the same picture, and says more.
-    if words.right:
-        slides.append(_page(show, goal, (*answer, *paragraphs(words.right))))
-    return slides
+                slides.pop()  # The slides below have the same picture, and say more.
+    page = _page(show)
+    if solved := paragraphs("\n\n".join(step.lines_for_a_hall(words.options, solved=True))):
+        slides.append(replace(_with_caption(page, answer), text=solved))
+    return slides + _told(page, words.right, title=answer or goal)
+
+
+def _told(page: Slide, text: str, *, title: str) -> list[Slide]:
+    """Return the slides that tell a text above the picture of `page`.
+
+    A list or a piece of code can't be cut into captions. Such a text gets one slide, with the heading `title`.
+    """
+    if any(it.kind == "code" or it.mark for it in blocks(text)):
+        return [replace(_with_caption(page, title), text=paragraphs(text))]
+    rules = [plain(it) for it in re.findall(r"\*\*(.+?)\*\*", text, re.DOTALL) if words_to_read(it) >= _RULE_WORDS]
+    captions: list[tuple[str, str]] = []
+    for paragraph in paragraphs(text):
+        for place, sentence in enumerate(_sentences_of(paragraph)):
+            longer = sentences(captions[-1][1], sentence) if place else ""
+            if place and fits_one_line(captions[-1][0], longer) and not any(it in sentence for it in rules):
+                captions[-1] = captions[-1][0], longer
+            elif sentence[0] + sentence[-1] in ("()", "（）"):
+                first, *rest = _sentences_of(sentence[1:-1])
+                captions.append((first, sentences(*rest)))
+            else:
+                captions.append((sentence, ""))
+    return [_with_caption(page, *it) for it in captions]
+
+
+def _reminder(text: str) -> str:
+    """Return as many of a situation's last paragraphs as fit below its question, or at least its last sentences."""
+    found = [[it for it in _sentences_of(paragraph) if it[0] not in "(（"] for paragraph in paragraphs(text)]
+    parts = [*(sentences(*it) for it in found[:-1]), *(found[-1] if found else ())]
+    return next(filter(fits_two_lines, (sentences(*parts[first:]) for first in range(len(parts)))), "")
+
+
+def _sentences_of(paragraph: str) -> list[str]:
+    return [it.strip() for it in _SENTENCE.findall(paragraph)]
+
+
+def _with_caption(page: Slide, sentence: str, reason: str = "") -> Slide:
+    return replace(page, sheet=replace(page.sheet, sentence=sentence, reason=reason))
 
 
 def _beat(show: LessonShow, cluster: int, number: int) -> Slide:
     """Return the slide for one beat of a cluster, with the step's tables."""
     play, lane, story = show.play, show.play.session.lanes[cluster], show.players[cluster].show
     beat, moment = story.beats[number], (story.timeline, min(story.last_of(number), lane.position))
-    rows = tuple(row for table in play.step.tables for row in table.rows(*moment, heading=True) if row)
+    tables = (it for it in play.step.tables if it.kind != "commits")  # The picture shows the commit indices.
+    rows = tuple(row for table in tables for row in table.rows(*moment, heading=True) if row)
     title = lane.title if len(show.players) > 1 or (show.board and show.board.sheet.act) else play.label
     return Slide(Sheet(beat.sentence, beat.reason, rows, act=story.act(number)), title, moment)
 
 
-def _page(show: LessonShow, sentence: str, text: tuple[str, ...]) -> Slide:
-    """Return a slide that has a text at the top. Below it is the last picture of the step's clusters and board."""
+def _page(show: LessonShow) -> Slide:
+    """Return a slide with the last picture of the step's clusters and board. Nothing moves on this slide."""
     lasts = [_beat(show, number, len(it.show.beats) - 1) for number, it in enumerate(show.players)]
     board = show.board.show.sheets[-1] if show.board else None
     if board and not lasts:
@@ -94,7 +152,8 @@ def _page(show: LessonShow, sentence: str, text: tuple[str, ...]) -> Slide:
     if board and not board.act and not _repeats_nodes(board, slide.sheet.act):
         slide = replace(slide, sheet=replace(board, act=slide.sheet.act))
     act = slide.sheet.act and Act(slide.sheet.act.end, slide.sheet.act.end)
-    return replace(slide, sheet=replace(slide.sheet, sentence=sentence, reason="", act=act), text=text)
+    waiting = show.players[0].show.waiting if slide.moment else ()
+    return replace(slide, sheet=replace(slide.sheet, act=act), waiting=waiting, is_still=True)
 
 
 def _repeats_nodes(table: Sheet, act: Act | None) -> bool:

@@ -412,6 +412,8 @@ class Player:
         if is_lecture:
             explain_lost_answers(lane.timeline, self.show.beats, position)
             name_new_buyers(lane.timeline, self.show.beats, position)
+        if style := self._before[0][1].style:
+            style(self.show)
         self._begin(0, by_key=True)
 
     def undo(self) -> bool:

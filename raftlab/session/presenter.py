@@ -20,6 +20,7 @@ from raftlab.core.model import CRASHED, LEADER, PAUSED, UP
 from raftlab.language import listed, sentences, tr, tr_as
 from raftlab.scene.hall import PLACES, Key, View
 from raftlab.scene.reach import has_majority, longer_logs, sides
+from raftlab.scene.slides import SlideScene
 from raftlab.scene.story.after_action import YOU, waits_for_new_entry
 from raftlab.scene.story.beat import LETTERS
 from raftlab.session.player import Player
@@ -45,6 +46,7 @@ KEYS: Final[tuple[Key, ...]] = (
     ("u", tr("undo")),
 )
 """The help (key `?`) lists these keys, after the numbers of the nodes."""
+_KEY_OF: Final = dict(zip(("crash", "restart", "pause", "propose", "partition", "heal"), KEYS, strict=False))
 _LAST_KEYS: Final = (
     ("PageUp", tr_as("key", "back")),
     ("F5", tr("full screen")),
@@ -83,6 +85,7 @@ class Part(Struct):
     player: Player | None = None
     is_live: bool = False
     lecture: tuple[str, str] | None = None
+    commands: tuple[str, ...] = ()  # The key `w` writes these commands first, because the scene's text names them.
     minutes: float = 0  # The author has planned this time for the scene.
     is_extra: bool = False  # The lecture ends before such a scene. The teacher can choose it from the list.
 
@@ -472,8 +475,9 @@ class Presenter:
         last = max((node.log.last_index for node in cluster.nodes.values()), default=0)
         if cluster.leader() is None:
             self._message = tr("There is no leader now, so no node can store your entry.")
+        elif (count := sum(isinstance(it, Propose) for _, it in self.player.actions)) < len(self.part.commands):
+            self._do(Propose(self.part.commands[count], leader))
         elif self.player.show.is_lecture:  # In the lecture's story, each entry has a buyer. So you buy a free seat.
-            count = sum(isinstance(it, Propose) for _, it in self.player.actions)
             text = f"{_FREE_SEATS[count % len(_FREE_SEATS)]}={YOU}"
             if any(it.workload and it.workload.text == "{name}" for it in cluster.clients.values()):
                 text = f"{YOU}{count + 1}" if count else YOU  # This scene's entries are only names.
@@ -668,6 +672,10 @@ class Presenter:
             return View(scene, heading=heading, keys=keys, message=self._message)
         is_rule = bool(self.part.rule) and scene.sentence == self.part.rule
         keys = (("u", tr("return to the prepared steps")),) if self._has_left_steps else ()
+        if isinstance(scene, SlideScene) and scene.slide.allowed:
+            own = [_KEY_OF[it] for it in scene.slide.allowed if it in _KEY_OF and self.player.can_act]
+            go_on = ("PageDown", tr("show a solution")) if scene.slide.is_goal else _WATCHING_KEYS[0]
+            keys = (self._node_hint(), *own, go_on) if own else (go_on,)
         if self._needs_new_entry(scene):
             reason = tr("A new leader commits older entries only together with a new entry.")
             if self.player.show.beats[self.player.beat - 1].reason == reason:

@@ -13,7 +13,7 @@ from raftlab.scene.drawing import Painting
 from raftlab.scene.hall import Hall, View
 from raftlab.scene.picture import Picture, Row
 from raftlab.scene.places import WIDE
-from raftlab.scene.scene import Scene
+from raftlab.scene.scene import Scene, Show
 from raftlab.scene.shapes import Text
 from raftlab.session.lesson_slides import paragraphs, plain
 from raftlab.session.parts import lesson_parts
@@ -33,6 +33,10 @@ def first_scene(lesson: str, step: str) -> Scene:
     return next(it for it in parts_of(lesson) if it.name == step).open().show.scene(0, 0)
 
 
+def question_of(show: Show) -> Scene:
+    return show.scene(next(at for at, it in enumerate(show.beats) if it.question), 0)
+
+
 def words_on(view: View) -> str:
     return " ".join(it.text for it in texts(view))
 
@@ -44,11 +48,12 @@ def test_each_question_comes_after_its_situation_and_before_its_whole_reason(nam
 
     for step in (it for it in lesson.steps if it.answer):
         show, own = shows[step.id], words.steps[step.id]
-        first, asked, last = (words_on(View(show.scene(it, 0))) for it in (0, 1, len(show.beats) - 1))
-        assert show.beats[1].question is not None
-        assert " ".join(paragraphs(own.text)) in first
+        asked = words_on(View(question_of(show)))
         assert all(paragraphs(it)[0] in asked for it in (own.goal, *own.options.values()))
-        assert " ".join(paragraphs(own.right)) in last
+        at = question_of(show).beat
+        for text, slides in ((own.text, show.slides[:at]), (own.right, show.slides[at + 1 :])):
+            told = " ".join(part for it in slides for part in (it.sheet.sentence, it.sheet.reason, *it.text) if part)
+            assert re.sub("[()]", "", " ".join(paragraphs(text))) in re.sub("[()]", "", told)
 
 
 @pytest.mark.parametrize("name", lesson_names())
@@ -69,7 +74,7 @@ def test_no_text_leaves_a_slide_or_covers_another_one(name: str) -> None:
 def test_a_typed_answer_appears_only_after_one_more_key() -> None:
     step = next(it for it in open_lesson("final-exam")[0].steps if it.kind == "order")
     it = Presenter([part for part in parts_of("final-exam") if part.name == step.id])
-    it.player.go(1)
+    it.player.go(question_of(it.player.show).beat)
     assert "The answer" not in words_on(it.view())
 
     it.press("pagedown")
@@ -82,7 +87,7 @@ def test_a_teacher_can_change_the_cluster_that_is_shown_alone() -> None:
     it.press("w")
     assert it.view().message == "You can't change this picture."
 
-    it.player.go(len(it.player.show.beats) - 2)
+    it.player.go(max(at for at, slide in enumerate(it.player.show.slides) if not slide.is_still))
     assert "Four nodes" in words_on(it.view())
     it.press("1")
     it.press("c")
@@ -109,20 +114,19 @@ def test_a_hall_reads_no_sentence_that_only_explains_a_key() -> None:
 def test_logs_that_decide_an_election_are_large() -> None:
     show = next(it for it in parts_of("vote-rule") if it.name == "exam-count-votes").open().show
 
-    assert min(it.size for it in texts(View(show.scene(1, 0)))) >= 24
+    assert min(it.size for it in texts(View(question_of(show)))) >= 24
 
 
-def test_the_answer_comes_directly_after_the_last_thing_that_happens() -> None:
-    *_, last, answer = parts_of("quorum-math")[1].open().show.beats
+def test_the_explanation_comes_directly_after_the_last_thing_that_happens() -> None:
+    *_, last = (it for it in parts_of("quorum-math")[1].open().show.slides if not it.is_still)
 
-    assert "only n2 can answer" in last.sentence
-    assert answer.sentence.startswith("The answer is B. ")
+    assert "only n2 can answer" in last.sheet.sentence
 
 
 def test_a_hall_hears_which_disks_become_slow() -> None:
     show = next(it for it in parts_of("cost") if it.name == "slow-disks").open().show
 
-    assert show.beats[1].sentence == "On n3, n4 and n5, an fsync now takes at least 20 ms."
+    assert "On n3, n4 and n5, an fsync now takes at least 20 ms." in [it.sentence for it in show.beats]
 
 
 def test_a_chinese_slide_names_no_keys():
@@ -134,7 +138,7 @@ def test_a_slide_has_no_marks_for_emphasis() -> None:
 
 
 def test_a_small_old_leader_keeps_its_crown() -> None:
-    frame = Hall(DARK).frame(View(parts_of("elections")[4].open().show.scene(1, 0)))
+    frame = Hall(DARK).frame(View(question_of(parts_of("elections")[4].open().show)))
 
     assert sum(it.key.endswith("crown") for it in (*frame.still, *frame.moving)) == 2
 
@@ -181,7 +185,7 @@ def test_a_crown_below_a_partition_is_between_its_node_and_the_line() -> None:
 def test_the_next_leader_has_the_shortest_timer_during_the_question() -> None:
     show = parts_of("elections")[2].open().show
 
-    timers = [it.text for it in texts(View(show.scene(1, 0))) if it.text.endswith(" ms")]
+    timers = [it.text for it in texts(View(question_of(show))) if it.text.endswith(" ms")]
 
     assert timers.index(min(timers)) == 2  # n1 has no timer, so this is n4.
     assert "n4 becomes the leader of term 2." in [it.sentence for it in show.beats]
@@ -224,3 +228,32 @@ def test_each_entry_names_its_term_on_all_slides_of_a_question_about_terms() -> 
     for beat in range(len(show.beats)):
         found = {it.key: it.text for it in texts(View(show.scene(beat, show.duration_ms(beat))))}
         assert found["n5 entry 2 1 term"] == "term 1"
+
+
+def test_the_logs_stay_in_their_place_on_all_slides_of_a_step() -> None:
+    show = next(it for it in parts_of("log-replication") if it.name == "wrong-term").open().show
+    slides = (texts(View(show.scene(beat, show.duration_ms(beat)))) for beat in range(len(show.beats)))
+
+    assert len({(it.x, it.y, it.size) for found in slides for it in found if it.key == "n5 entry 2 1 term"}) == 1
+
+
+def test_a_question_shows_the_message_that_it_is_about() -> None:
+    show = next(it for it in parts_of("log-replication") if it.name == "wrong-term").open().show
+
+    assert [(it.flight.target, it.flight.text) for it in question_of(show).flying] == [("n5", "x=5")]
+
+
+def test_a_teacher_solves_a_task_with_its_own_entry_and_without_terms() -> None:
+    it = Presenter([part for part in parts_of("why-logs") if part.name == "break-one"])
+    assert ("w", "write") in it.view().keys
+
+    it.press("w")
+
+    assert "`tea=6`" in it.player.show.beats[0].sentence
+    assert it.view().scene.after.without_terms
+
+
+def test_a_sentence_on_a_slide_doesnt_end_inside_a_quotation() -> None:
+    slides = next(it for it in parts_of("log-replication") if it.name == "wrong-term").open().show.slides
+
+    assert slides[0].sheet.reason.endswith('before it: "Do you have entry 4, from term 2?"')
