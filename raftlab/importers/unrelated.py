@@ -16,6 +16,9 @@ from raftlab.core.events import ConfigChanged, SourceNoted
 from raftlab.language import tr
 
 if TYPE_CHECKING:
+    from collections.abc import Mapping
+
+    from raftlab.core.events import Event
     from raftlab.importers.imported import Imported
 
 _DAY_US: Final = 86_400_000_000
@@ -33,6 +36,26 @@ class _Group(Struct, eq=False):
     last_us: int
     nodes: set[str] = set()
     words: set[str] = set()
+
+    def read(self, event: Event, peer_urls: Mapping[str, str], known: set[str]) -> set[str]:
+        """Add the nodes and the addresses that an event names. Return those that are new."""
+        self.last_us = event.at_us
+        nodes = {it for field in _FIELDS if isinstance(it := getattr(event, field, None), str) and it}
+        if isinstance(event, ConfigChanged):
+            nodes.update(event.config.voters, event.config.learners)
+        texts = [peer_urls.get(it, "") for it in nodes - self.nodes]
+        words = _WORD.findall(" ".join([*texts, event.text if isinstance(event, SourceNoted) else ""]))
+        new = nodes.union(it for it in words if it in known or _ID_OR_ADDRESS.fullmatch(it)) - self.words
+        self.nodes |= nodes
+        self.words |= new
+        return new
+
+    def join(self, other: _Group) -> None:
+        """Add the files of another group."""
+        self.files += other.files
+        self.first_us = min(self.first_us, other.first_us)
+        self.nodes |= other.nodes
+        self.words |= other.words
 
 
 def check_related(imported: Imported) -> None:
@@ -69,20 +92,9 @@ def _groups(imported: Imported) -> list[_Group]:
         if origin is None:
             continue
         group = by_file.setdefault(origin.file, _Group([origin.file], event.at_us, event.at_us))
-        group.last_us = event.at_us
-        nodes = {it for field in _FIELDS if isinstance(it := getattr(event, field, None), str) and it}
-        if isinstance(event, ConfigChanged):
-            nodes.update(event.config.voters, event.config.learners)
-        texts = [imported.peer_urls.get(it, "") for it in nodes - group.nodes]
-        words = _WORD.findall(" ".join([*texts, event.text if isinstance(event, SourceNoted) else ""]))
-        group.nodes |= nodes
-        new = nodes.union(it for it in words if it in known or _ID_OR_ADDRESS.fullmatch(it)) - group.words
-        group.words |= new
+        new = group.read(event, imported.peer_urls, known)
         for other in {it for it in by_file.values() if it is not group and it.words & new} if new else ():
-            group.files += other.files
-            group.first_us = min(group.first_us, other.first_us)
-            group.nodes |= other.nodes
-            group.words |= other.words
+            group.join(other)
             by_file |= dict.fromkeys(other.files, group)
         if len(group.files) >= count:
             break
