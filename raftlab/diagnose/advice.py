@@ -42,6 +42,7 @@ _NO_ENDPOINTS: Final = re.compile(r"\betcdctl(?: (?!--endpoints)[^\s;&|>]+)+(?= 
 _START: Final = tr(
     "If {also_down} <also_down:is|are> still down, start <also_down:it|them> with <also_down:its|their> old data."
 )
+RUNNING_NODE: Final = tr("RUNNING_NODE is the client URL of any running node, such as `http://HOST:2379`.")
 _STOPS_WRITES: Final = (
     tr("Risk: if you do this before {away} <away:works|work> again, nobody can write during this step."),
     tr("Risk: the majority needs every voter. While a voter is down, nobody can write."),
@@ -117,15 +118,10 @@ class Adviser:
         actions = [
             replace(it, command=_NO_ENDPOINTS.sub(r"\g<0> --endpoints=RUNNING_NODE", it.command)) for it in actions
         ]
+        actions = [replace(it, reason=it.reason.removeprefix(RUNNING_NODE).lstrip()) for it in actions]
         if use := next((it for it in actions if "RUNNING_NODE" in it.command), None):
-            meaning = tr("RUNNING_NODE is the client URL of any running node.")
-            reason = use.reason if meaning in use.reason else sentences(meaning, use.reason)
-            actions[actions.index(use)] = replace(use, reason=reason)
-        note = tr(
-            "Each `etcdctl` command needs the client URL of a running node, as in `--endpoints=http://HOST:2379`."
-        )
-        if not self.plain_clients:
-            note = sentences(note, tr("Add your TLS flags if this URL begins with `https://`."))
+            actions[actions.index(use)] = replace(use, reason=sentences(RUNNING_NODE, use.reason))
+        note = "" if self.plain_clients else tr("If your client URLs begin with `https://`, add your TLS flags.")
         first = next((it for it in actions if "etcdctl" in it.command), None)
         named = next((it for it in actions if "etcdctl" in it.text + it.command + it.reason), None)
         return tuple(replace(it, note=sentences(self.old_etcd * (it is named), note * (it is first))) for it in actions)
@@ -136,7 +132,7 @@ class Adviser:
         for it, outcome in self.outcomes.items():
             # If both repairs delete data, each finding could tell the reader to follow the other one first.
             wipes = any(action.wipes for action in self.system.advice.get(it.kind, ()))
-            if it.node in to_start and _stays_down(it) and not wipes and not outcome.works_again:
+            if it.node in to_start and stays_down(it) and not wipes and not outcome.works_again:
                 failed.add(it.node)
         return {"to_start": [it for it in to_start if it not in failed], "to_repair": sorted(failed)}
 
@@ -222,12 +218,19 @@ class Adviser:
         """
         if self.ending["too_few"] and not self.history.shutdown:
             findings = self._with_starts(findings, missing)
-        main = self._with_removals(findings[0], unused)
+        main = self._with_removals(self._with_late_stop(findings), unused)
         findings = (self._with_leader_check(main), *findings[1:])
         ordered = (self._with_order(it, findings, unreached) for it in findings)
         if self.has_reserve(self.working) or not is_majority(self.working, self.voters):
             return tuple(ordered)
         return tuple(self._with_starts_before_stops(self._with_stop_risk(it), findings) for it in ordered)
+
+    def _with_late_stop(self, findings: tuple[Finding, ...]) -> Finding:
+        """Return the main finding. If it is a crash that is over, first advise to start the nodes that are down."""
+        main, down = findings[0], self._down_without_trouble(findings)
+        if main.kind != "killed" or self.ending["too_few"] or not down or {*main.nodes} & {*down}:
+            return main
+        return _with_action(main, 0, Action(fill(_START, {"also_down": down}), starts=tuple(down)))
 
     def has_reserve(self, nodes: set[str]) -> bool:
         """Return whether these voters are still a majority if one of them fails."""
@@ -257,7 +260,7 @@ class Adviser:
         lasts = {tuple(it.nodes): it for it in self.outcomes if it.kind == finding.kind}.values()
         nodes = set()
         for case in (it for it in lasts if it.first.name != "search"):  # Such a node only noticed the trouble.
-            is_down = _stays_down(case) and case.node in self.ending["down"]
+            is_down = stays_down(case) and case.node in self.ending["down"]
             if is_down or self.outcomes[case].state is State.NO_SIGN_OF_AN_END:
                 nodes.update([case.node] if case.node else case.nodes)
         return nodes.intersection(finding.nodes, self.voters)
@@ -413,7 +416,7 @@ def _nodes_in(values: dict[str, Any], keys: Iterable[str]) -> tuple[str, ...]:
     return tuple(node for it in found for node in ([it] if isinstance(it, str) else it))
 
 
-def _stays_down(case: Case) -> bool:
+def stays_down(case: Case) -> bool:
     """Return whether the trouble ends the node's process, and the node doesn't start again."""
     return "ends" in case.marks and not case.history.first("started", case.node, case.last.at_us + 1)
 

@@ -15,6 +15,7 @@ from raftlab.core.origin import LIVE_ETCD, OWN_RAFT
 from raftlab.core.times import format_us
 from raftlab.diagnose.advice import (
     REFUSALS,
+    RUNNING_NODE,
     Adviser,
     filled,
     for_all_nodes,
@@ -22,6 +23,7 @@ from raftlab.diagnose.advice import (
     nodes_with_data,
     place_of,
     raft_address,
+    stays_down,
 )
 from raftlab.diagnose.case import Case, is_handover
 from raftlab.diagnose.chains import find_cases
@@ -54,6 +56,7 @@ from raftlab.diagnose.playbook import Action, System, kinds, system_of
 from raftlab.diagnose.signs import SECOND, Sign, read_signs
 from raftlab.language import sentences, tr, tr_count
 from raftlab.view.clock_words import clock_sentences, span
+from raftlab.view.new_ids import plain_name
 
 if TYPE_CHECKING:
     from collections.abc import Collection, Sequence
@@ -77,7 +80,7 @@ _END_UNKNOWN: Final = tr("raftlab can't tell whether that ended the trouble.")
 _WRITES_UNKNOWN: Final = tr("raftlab can't tell whether writes succeed.")
 _TWO_REMAIN: Final = tr("Only 2 voters remain. If one of them fails, nobody can write.")
 WRITE_COMMAND: Final = "etcdctl lease grant 10 --endpoints=RUNNING_NODE"  # not for people
-_WRITE_TEST: Final = tr("For a harmless test, run `{command}` with the URL of a running node.", command=WRITE_COMMAND)
+_WRITE_TEST: Final = tr("For a harmless test of writes, run `{command}`.", command=WRITE_COMMAND)
 _WRITES_ALONE: Final = tr(
     "{leader} is the only voter in its cluster, and can accept writes that {gone} <gone:doesn't|don't> have."
 )
@@ -91,6 +94,10 @@ _ALONE: Final = (
         "From {alone.time} on, {alone} knew no leader for {alone_for}."
     ),
     tr("For {alone_for}, {alone} found no majority."),
+)
+_MAJORITY: Final = (
+    tr("{?needed}{?both}With 2 voters, a majority needs both."),
+    tr("A majority is {needed} of the {size} voters."),
 )
 _ABOUT_REMOVALS: Final = (
     "forced-new-cluster",
@@ -139,6 +146,8 @@ class Diagnosis(Struct, frozen=True):
     """If `ending` can't tell whether writes succeed, this text names `WRITE_COMMAND`, which tests it."""
     lacks_leader: bool = False
     """At the end, nodes find no leader, and no file shows that a majority still works."""
+    is_over: bool = False
+    """The files show the end of each trouble, and no node fails at the end."""
 
     @property
     def is_urgent(self) -> bool:
@@ -186,7 +195,8 @@ def diagnose(
 
         return diagnose_recording(timeline, name)
     history = history or history_of(timeline, broken)
-    token = PICTURE_NAMES.set(history.picture_names() if has_picture else {})
+    restored = {it: plain_name(it, [it]) for it in history.restored_names()}
+    token = PICTURE_NAMES.set(restored | (history.picture_names() if has_picture else {}))
     try:
         return _diagnosis(timeline, name, history)
     finally:
@@ -216,7 +226,7 @@ def _diagnosis(timeline: Timeline, name: str, history: ClusterHistory) -> Diagno
     if findings:
         findings = writer.with_third_voter(findings[0]), *findings[1:]
         findings = writer.adviser.completed(findings, writer.missing, writer.unused_voters(), writer.unreached())
-        findings = writer.with_other_stop(findings[0]), *findings[1:]
+        findings = writer.with_other_failed_starts(writer.with_other_stop(findings[0])), *findings[1:]
         facts = writer.unused_voter_warning(), writer.time_without_leader(findings), writer.side_facts(findings)
         remarks = group, *facts, writer.remarks(), writer.owners(), writer.zone(findings)
         cut = tr("The files are incomplete or damaged.") if timeline.cut_short else ""
@@ -224,13 +234,14 @@ def _diagnosis(timeline: Timeline, name: str, history: ClusterHistory) -> Diagno
         endangers_data = writer.ending["is_split"] or writer.lacks_old_data() or writer.lacks_old_majority(findings)
         can_test = history.is_etcd and writes == _WRITES_UNKNOWN and not endangers_data
         can_test = can_test and not writer.restored_alone()  # The test could write to the wrong cluster.
-        ending = sentences(state, writer.new_id_notes(state), writer.other_trouble(findings))
+        ending = sentences(state, writer.other_trouble(findings))
         is_worst = writer.has_alarm() or writer.lacks_old_data()
         return Diagnosis(
             False, findings[0].headline, findings, sentences(*remarks, cut), writer.surely_missing(),
             ending=sentences(writes, ending) if is_worst else sentences(ending, writes),
             cannot_write=writer.ending["too_few"] or writer.has_alarm(), endangers_data=endangers_data,
-            write_test=sentences(writer.old_etcd, _WRITE_TEST) if can_test else "", lacks_leader=writer.lacks_leader(),
+            write_test=writer.write_test(findings[0]) if can_test else "", lacks_leader=writer.lacks_leader(),
+            is_over=writer.is_over() and not endangers_data,
         )  # fmt: skip
     found = writer.without_findings()
     return replace(found, headline=sentences(found.headline, group))
@@ -261,19 +272,12 @@ def _with_time_warning(findings: tuple[Finding, ...], writer: _Writer) -> Diagno
 
 
 def _with_name_notes(findings: tuple[Finding, ...], writer: _Writer) -> tuple[Finding, ...]:
-    """Explain each name such as "n1+" or "unnamed-1" in the first finding that uses it."""
+    """Explain each name such as "unnamed-1" in the first finding that uses it."""
     found = list(findings)
-    names = writer.history.picture_names()
-    for node in writer.history.files:
-        if name := names.get(node):
-            word, note = name, tr("{name} is the node that wrote {file}.", name=name, file=node.removeprefix(UNNAMED))
-        elif node.endswith("+"):
-            text = tr("raftlab writes {node} for another node that has the same name as {name}, but a different ID.")
-            word, note = node, text.format(node=node, name=original_name(node))
-        else:
-            continue
+    for node, name in writer.history.picture_names().items():
+        note = tr("{name} is the node that wrote {file}.", name=name, file=node.removeprefix(UNNAMED))
         for place, it in enumerate(found):
-            if any(word in text for text in (it.headline, it.effect, *(step.text for step in it.steps))):
+            if any(name in text for text in (it.headline, it.effect, *(step.text for step in it.steps))):
                 found[place] = replace(it, effect=sentences(it.effect, note))
                 break
     return tuple(found)
@@ -415,7 +419,7 @@ class _Writer:
             ranked.insert(1, self.step(text, sign, sign.at_us))
         starts = {it.node: it.start_us for it in reversed(case.signs)} if len(case.nodes) > 1 else {}
         effect = fill(kind.effect, values) or self._when_shown([case.start_us, *starts.values()])
-        effect = sentences(effect, fill(tr("A majority is {needed} of the {size} voters."), values))
+        effect = sentences(effect, fill(_MAJORITY, values | {"both": values["size"] == 2}))
         effect = sentences(effect, fill(_ALONE, values))
         effect = sentences(effect, fill(_QUIET, values))
         named_times, leaderless_us = _named_in_effect(case, values)
@@ -557,6 +561,7 @@ class _Writer:
 
     def _is_about_another_node(self, change: Change, finding: Finding) -> bool:
         named = {*finding.nodes, *re.findall(r"(?a)[\w.+-]*[\w+]", finding.headline)}
+        named |= {it for it in self.history.files if it.endswith("+") and node_words(it) in finding.headline}
         # A node without a log file can be the node with the trouble, under a new ID.
         return bool(finding.nodes) and change.node in {*self.history.files} - named
 
@@ -610,6 +615,17 @@ class _Writer:
         if any(it.event == step.event for it in main.steps):
             return main
         return replace(main, steps=tuple(sorted((*kept, step), key=lambda it: (it.at_us, it.event))))
+
+    def with_other_failed_starts(self, main: Finding) -> Finding:
+        """If nobody can write because several voters fail to start, name all of them in the headline."""
+        cases = (it for it in self.outcomes if it.node in self.voters and it.node in self.ending["down"])
+        failed = [it for it in cases if stays_down(it) and "attempt" in it.marks]
+        if not (self.ending["too_many_down"] and any(it.kind == main.kind and it.node in main.nodes for it in failed)):
+            return main
+        others = fill(
+            tr("{nodes} also failed to start."), {"nodes": sorted({it.node for it in failed} - {*main.nodes})}
+        )
+        return replace(main, headline=sentences(main.headline, others))
 
     def unused_voters(self) -> dict[str, str]:
         """Return each added voter that has never answered, with its first URL or ""."""
@@ -735,6 +751,20 @@ class _Writer:
 
     def _seems_over(self) -> bool:
         """Return whether all voters follow one leader at the end, and the files show the end of each trouble."""
+        return self.ending["all_follow"] and self._has_all_ended()
+
+    def is_over(self) -> bool:
+        """Return whether each trouble has ended, a majority follows a leader, and no node is known to fail."""
+        ending = self.ending
+        fails = ending["down"] or ending["searching"] or ending["unreached"] or self._reserve_warning()
+        return bool(ending["has_majority"] or ending["just_cut"]) and not fails and self._has_all_ended()
+
+    def write_test(self, main: Finding) -> str:
+        """Return how to test writes. Explain the placeholder only if the advice doesn't."""
+        is_explained = any(RUNNING_NODE in it.reason for it in main.do_first)
+        return sentences(self.old_etcd, _WRITE_TEST, "" if is_explained else RUNNING_NODE)
+
+    def _has_all_ended(self) -> bool:
         lasts = {(it.kind, *it.nodes): it for it in self.outcomes}.values()
         # The cluster can have a leader again and still have such trouble.
         can_last = any(
@@ -743,7 +773,7 @@ class _Writer:
         # A node that returns disturbs the cluster only until the next election.
         rest = (it for it in lasts if not (it.values.get("away") and "new_leader" in it.marks))
         ended = ("back" in it.marks or it.kind == "paused" or self.outcomes[it].works_again for it in rest)
-        return self.ending["all_follow"] and not can_last and all(ended)
+        return not can_last and all(ended)
 
     def last_state(self, findings: Sequence[Finding]) -> tuple[str, str]:
         """Return two texts about the end of the files: which nodes lead or are down, and whether writes work."""
@@ -831,13 +861,6 @@ class _Writer:
         return fill(
             tr("{leader} became the leader again at {time}."), {"leader": leader, "time": self._time(won.at_us)}
         )
-
-    def new_id_notes(self, text: str) -> str:
-        """Return a sentence for each name such as "n1+" in the text, with the file of this node."""
-        note = tr("{node} is the node in {file}: it has the name {name}, but another ID.")
-        names = dict.fromkeys(re.findall(r"(?a)[\w.-]+\++", text))
-        files = {it: PurePath(self.history.file_of(self.history.last("line", it))).name for it in names}
-        return sentences(*(fill(note, {"node": it, "file": files[it], "name": original_name(it)}) for it in names))
 
     def other_trouble(self, findings: Sequence[Finding]) -> str:
         """Return a sentence with all voters whose trouble goes on, if the main finding and the ending hide one."""

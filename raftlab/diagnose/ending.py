@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-from itertools import pairwise
 from typing import Any, Final
 
 from raftlab.diagnose.history import MOMENT, OLD_NEWS, ClusterHistory, is_majority
@@ -56,9 +55,7 @@ LAST_LEADER: Final = (
     tr("{?enough}{?is_first}At the end of these files, the last known leader is {leader}."),
     tr("{?enough}The last known leader is {leader}."),
 )
-LEADS: Final = tr(
-    "Near the end of these files, at about {time}, {leader} seems to be the leader and to have a majority."
-)
+LEADS: Final = tr("Near the end of these files ({time}), {leader} seems to lead a majority.")
 NO_PROOF: Final = tr("raftlab found no proof that a majority still follows {leader}.")
 ENDS_EARLY: Final = tr("The log files of {early} have no important line after {time}.")
 OUTSIDE: Final = tr("{down} <down:is|are> down."), tr("{searching} <searching:knows|know> no leader.")
@@ -69,11 +66,7 @@ COPY_COUNTS: Final = tr(
 )
 ALL_RESTORED: Final = tr("{?all_follow}{?all_restored}All {size} voters now form one cluster, with restored data.")
 SAME_TERM: Final = (
-    tr(
-        "{?many}{?in_turn}A new or restored cluster counts its terms from the start. "
-        "That is why {leaders} each won a term {term}."
-    ),
-    tr("{?many}{leaders} all led term {term}. Term numbers restart in a new cluster, and after a restore."),
+    tr("{?many}Term numbers restart in a new or restored cluster, so {leaders} all led term {term}."),
     tr("{?restored}Term numbers restart after a restore, so {first} and {second} both led term {term}."),
     tr("{first} and {second} both led term {term}, but in different clusters. Each cluster counts its own terms."),
 )
@@ -100,16 +93,9 @@ def leaders_of_one_term(history: ClusterHistory) -> dict[str, Any]:
         if restored or (is_apart and any(ignored)) or any(forced):
             wins = [it for it in history.all("leads") if it.values.get("term") == term]
             leaders = list(dict.fromkeys(it.node for it in wins))
-            in_turn = all(_begins_anew(history, *pair) for pair in pairwise(wins))
             values = {"first": first.node, "second": second.node, "term": term, "restored": restored}
-            return values | {"leaders": leaders, "many": len(leaders) > 2, "in_turn": in_turn}
+            return values | {"leaders": leaders, "many": len(leaders) > 2}
     return {}
-
-
-def _begins_anew(history: ClusterHistory, old: Sign, new: Sign) -> bool:
-    """Return whether the new leader started from a snapshot or without data, after the old leader had won."""
-    starts = history.all("started", new.node, old.at_us, new.at_us)
-    return any(it.values.get("restored") or it.values.get("term") == 0 for it in starts)
 
 
 def leader_changes_in_shutdown(history: ClusterHistory) -> bool:

@@ -8,6 +8,7 @@ from typing import TYPE_CHECKING, Any, Final
 
 from raftlab.diagnose.history import UNNAMED, UUID
 from raftlab.language import listed, shown, tr, tr_as
+from raftlab.view.new_ids import plain_name
 
 if TYPE_CHECKING:
     from collections.abc import Iterable
@@ -15,7 +16,10 @@ if TYPE_CHECKING:
     from raftlab.diagnose.playbook import Sentences
 
 PICTURE_NAMES: Final = ContextVar[dict[str, str]]("picture_names")
-"""While `diagnose` writes an answer for a picture, this maps "the node in a.log" to a name such as "unnamed-1"."""
+"""While `diagnose` writes an answer for a picture, this maps "the node in a.log" to a name such as "unnamed-1".
+
+It also maps "n3+" to "n3 (restored)".
+"""
 _LONGEST_VALUE: Final = 160
 _VALUE: Final = re.compile(r"\{(\?!?|)([a-z_.]+)\}")
 _NO_PERIODS: Final = {
@@ -99,6 +103,8 @@ def node_words(name: str) -> str:
     """Return what a sentence calls a node. Any other text stays as it is."""
     if re.fullmatch(UUID, name):
         return tr("the node with ID {id}", id=name[:8])
+    if re.fullmatch(r"[\w.-]+\++", name):
+        return PICTURE_NAMES.get({}).get(name) or plain_name(name)
     return PICTURE_NAMES.get({}).get(name, shown(name)) if name.startswith(UNNAMED) else name
 
 

@@ -125,6 +125,11 @@ class ClusterHistory:
         lines = (self.first("line", it) for it in self.files if it.startswith(UNNAMED))
         return {it.node: name for it in lines if it and (name := self._timeline.event(it.position).node)}
 
+    def restored_names(self) -> set[str]:
+        """Return the names in the trace, such as "n3+", whose first start is from a restored snapshot."""
+        firsts = {self._timeline.event(it.position).node: it for it in reversed(self.all("started"))}
+        return {name for name, it in firsts.items() if name and it.values.get("restored")}
+
     def end_of_pause(self, pause: Sign) -> Sign | None:
         """Return the event in which a paused node continues or crashes, or None."""
         ends = (it for name in ("resumed", "ended") for it in self.all(name, pause.node, pause.at_us))

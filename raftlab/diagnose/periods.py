@@ -43,6 +43,7 @@ class Period(Struct):
     A "down" node doesn't run, but the files don't show if it crashed. A "silent" node ends at an unknown time.
     In an "unsure" period, the files show nothing about a leader, so its role begins or ends at an unknown time.
     In an "unknown" period, the node's log file doesn't show if the node runs. A "first-line" can end it.
+    A "quiet" period follows the last line of a node that can still be healthy. A "removed" one follows its removal.
     The kind "gap" has no node: it is a time without a leader.
     If `is_stall` is true, the gap begins with a pause of the leader, and no other node replaces it in this pause.
     """
@@ -134,6 +135,18 @@ def lifetimes(history: ClusterHistory, timeline: Timeline) -> tuple[dict[str, in
         if missed and not history.period("down", node, history.end_us) and node not in history.gone():
             unknown.append(Period("unknown", node, last_us, timeline.end_us))
     return begins_us, unknown
+
+
+def last_lines(history: ClusterHistory, timeline: Timeline, times: Sequence[Period]) -> list[Period]:
+    """Return the removals, and the "quiet" time after each node's last line, unless one of `times` covers it."""
+    found, gone = [], history.gone()
+    for node in history.files if timeline.header.unit == "clock" else ():
+        lasting = (it for it in times if it.node == node and it.to_us >= history.end_us and it.kind != "lost")
+        if node in gone and (removal := history.first("removed", node)):
+            found.append(Period("removed", node, removal.at_us, timeline.end_us))
+        elif history.last_us[node] + _START_TAKES < history.end_us and not any(lasting):
+            found.append(Period("quiet", node, history.last_us[node], timeline.end_us))
+    return found
 
 
 def _first_gap(history: ClusterHistory, findings: Sequence[Finding], leads: list[Period]) -> Iterator[Period]:

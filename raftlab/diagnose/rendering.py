@@ -22,6 +22,7 @@ if TYPE_CHECKING:
 AFTER_MAIN: Final = tr("First follow the advice for the main finding.")
 """The advice for another finding begins with these words, because it can do harm while the main trouble goes on."""
 THEN: Final = tr("Then do this:")
+OVER: Final = tr("The trouble seems to be over. Next step:")
 _IN_FULL: Final = 3
 """The terminal shows the steps and the advice for at most this many findings."""
 
@@ -55,7 +56,7 @@ def as_text(diagnosis: Diagnosis, width: int = 100) -> str:
         for count, (action, mark) in enumerate(numbered(actions)):
             head = f"  {mark}"
             below = " " * max(4, len(head))
-            add(labelled(action, count, is_main=not number), head)
+            add(labelled(action, count, is_main=not number, is_over=diagnosis.is_over), head)
             add(_once(action.note, noted), below)
             add(action.risk, below)
             lines += indent(action.command, below + "  ").splitlines()
@@ -77,7 +78,7 @@ def as_markdown(diagnosis: Diagnosis) -> str:
         order, actions = _advice(finding, diagnosis.findings[0])
         parts.append(order)
         for count, (action, head) in enumerate(numbered(actions)):
-            words = (head + _label(count, is_main=not number)).rstrip()
+            words = (head + _label(count, is_main=not number, is_over=diagnosis.is_over)).rstrip()
             parts.append((f"**{words}** " if words else "") + _escaped(action.text))
             risk, reason = _escaped(action.risk), _escaped(action.reason)
             parts += [_once(action.note, noted), risk, indent(action.command, " " * 4), reason]
@@ -111,14 +112,16 @@ def numbered(actions: Sequence[Action]) -> list[tuple[Action, str]]:
     ]
 
 
-def _label(count: int, *, is_main: bool) -> str:
+def _label(count: int, *, is_main: bool, is_over: bool) -> str:
     """Return the label of the main finding's first action, or else "". `count` is the number of earlier actions."""
-    return tr("Do this first:") if is_main and not count else ""
+    if count or not is_main:
+        return ""
+    return OVER if is_over else tr("Do this first:")
 
 
-def labelled(action: Action, count: int, *, is_main: bool = True) -> str:
+def labelled(action: Action, count: int, *, is_main: bool = True, is_over: bool = False) -> str:
     """Return the action's text after its label."""
-    return f"{_label(count, is_main=is_main)} {action.text}".replace("： ", "：", 1).lstrip()
+    return f"{_label(count, is_main=is_main, is_over=is_over)} {action.text}".replace("： ", "：", 1).lstrip()
 
 
 def _once(note: str, noted: set[str]) -> str:

@@ -499,15 +499,14 @@ class Painting:
         if row.name in marked.compared:
             found += self._compared(row, y)
         # Far from its node, this label and its dotted line would look like a link to a missing node.
-        is_blank = row.last == UNTOLD and row.role != "follower" and not (row.time_left or row.is_removed)
+        is_blank = row.last == UNTOLD and row.role != "follower" and not (row.time_left or row.label)
         digits = 0 if self.has_pills else max(len(_number(it.term)) for it in self.picture.rows)
         x = self.places.log_x + _DIGIT_WIDTH * max(0, digits - 2)  # A long term reaches into these labels' place.
-        if (row.last and not is_blank) or row.never_ran or row.is_removed:
+        if (row.last and not is_blank) or row.never_ran or row.label:
             last = row.last if row.last in (UNTOLD, EMPTY_LOG) else tr("last entry {last}", last=row.last)
-            last = tr("removed") if row.is_removed else last
-            words = tr("not started") if row.never_ran else last
+            words = tr("not started") if row.never_ran else row.label or last
             size = size_to_fit(words, 36, self.places.right - x)
-            colour = self.theme.ink if row.name in marked.compared else self.theme.muted
+            colour = self.theme.ink if row.label or row.name in marked.compared else self.theme.muted
             found.append(Text(f"{row.name} last", 1, x, y + 13, words, size, colour))
             if row.is_role_unknown and self.row_height >= 100:
                 found.append(Text(f"{row.name} role", 1, x, y - 29, tr("role not known"), size, self.theme.muted))

@@ -13,7 +13,7 @@ from msgspec.structs import replace
 from raftlab.core import events as e
 from raftlab.core import messages as m
 from raftlab.core.log import UNKNOWN
-from raftlab.core.model import CANDIDATE, LEADER, PRE_CANDIDATE, REMOVED, UP, original_name
+from raftlab.core.model import CANDIDATE, CRASHED, LEADER, PRE_CANDIDATE, REMOVED, UP, original_name
 from raftlab.core.origin import OWN_RAFT
 from raftlab.language import tr
 from raftlab.scene.acts import Flight
@@ -21,10 +21,11 @@ from raftlab.scene.evidence import evidence, first_proven
 from raftlab.scene.picture import NO, UNTOLD, Bar, Picture, Row, Stage, side_by_side
 from raftlab.scene.reach import config_of, groups, own_copy, share_of, sides
 from raftlab.scene.scene import Flying, Scene
+from raftlab.view.new_ids import id_label
 from raftlab.view.quorum import committed_index, voters_of
 
 if TYPE_CHECKING:
-    from collections.abc import Sequence
+    from collections.abc import Collection, Sequence
 
     from raftlab.core.events import Event
     from raftlab.core.log import Log
@@ -58,6 +59,7 @@ class Moments:
 
     def __init__(self, timeline: Timeline, partitions: Sequence[int] = ()) -> None:
         self.timeline = timeline
+        self.restored: Collection[str] = ()  # These nodes got their ID from a restore.
         self._known = Known()
         self._first = first_proven(timeline) if timeline.header.source == OWN_RAFT else None
         ends = (timeline.index_at(timeline.time_of(position)) for position in partitions[:PARTITIONS])
@@ -129,7 +131,11 @@ class Moments:
                 known = (node for node in cluster.nodes.values() if node.config is not UNKNOWN)
                 learners |= {node.name for node in known if node.name not in voters_of(node.config)}
             rows = tuple(replace(row, is_learner=row.is_learner and row.name in learners) for row in rows)
-            rows = tuple(replace(row, is_removed=row.name in removed) for row in rows)
+            gone, drawn = {*removed, *self._removed_and_down(cluster, position)}, [row.name for row in rows]
+            rows = tuple(
+                replace(row, is_removed=row.name in gone, identity=id_label(row.name, drawn, self.restored))
+                for row in rows
+            )
         about = {name for bar in bars for name in (bar.node, *bar.counted)} | _parties(event)
         if about and not is_recording:
             rows = tuple(replace(row, is_dim=row.name not in about) for row in rows)
@@ -144,6 +150,14 @@ class Moments:
         )
         picture = Picture(rows, bars, columns, lit, cuts=self._stage.cuts(cluster), is_from_log_files=is_from_log_files)
         return Scene(sentence, reason, picture, picture, 1.0, _flying(event, picture), (), 0, 0)
+
+    def _removed_and_down(self, cluster: Cluster, position: int) -> set[str]:
+        """Return the removed nodes that are down, such as after a failed start. Leave out a node that has rejoined."""
+        removed = {self.timeline.event(it).node for it in self.timeline.postings("NodeRemoved") if it <= position}
+        running = [it for it in cluster.nodes.values() if it.status is UP]
+        listed = {name for it in running if it.config is not UNKNOWN for name in it.config.members()}
+        down = (it.name for it in cluster.nodes.values() if it.status is CRASHED)
+        return {it for it in down if it in removed and listed and it not in listed}
 
     def _proven_by(self, position: int, event: Event) -> e.InvariantBroken | None:
         """If this recorded event reports a broken rule or helps to prove one, return the report.

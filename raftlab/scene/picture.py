@@ -93,6 +93,7 @@ class Row(Struct, frozen=True):
         time_left: This text beside the log says when the election timer runs out, such as "40 ms".
         commit_index: If this isn't 0, the picture shows that the node knows of the commits up to this index.
         is_stopped: If true, this "crashed" node is down, but the log files show no crash.
+        identity: If a name has several IDs, this text says which node the row is, such as "n3 before the restore".
         unlisted_by: This leader's list of voters lacks the node, although the node's own list has it.
         group: In a lecture about a membership change, this text says whether the node is an old or a new voter.
         remark: This text follows the node's last entry, such as "voted for n1".
@@ -114,6 +115,7 @@ class Row(Struct, frozen=True):
     shows_snapshot_term: bool = False
     is_role_unknown: bool = False
     is_removed: bool = False
+    identity: str = ""
     is_pre_candidate: bool = False
     timer: float = 0
     runs_out_next: bool = False
@@ -125,6 +127,11 @@ class Row(Struct, frozen=True):
     unlisted_by: str = ""
     lost_way: str = ""
     remark: str = ""
+
+    @property
+    def label(self) -> str:
+        """Return the label that says which node this is, and whether it was removed. Most nodes have none."""
+        return " · ".join(filter(None, (self.identity, tr("removed") if self.is_removed else "")))
 
     @property
     def is_real_candidate(self) -> bool:

@@ -11,7 +11,7 @@ from raftlab.core.screen_text import screen_text
 from raftlab.diagnose.answer import WRITE_COMMAND, Diagnosis
 from raftlab.diagnose.finding import Finding, ProofStep
 from raftlab.diagnose.playbook import Action
-from raftlab.diagnose.rendering import AFTER_MAIN, THEN, numbered
+from raftlab.diagnose.rendering import AFTER_MAIN, OVER, THEN, numbered
 from raftlab.language import tr
 from raftlab.web.elements import Child, Element, marked, tag
 
@@ -37,10 +37,8 @@ class Findings:
     def ending(self) -> Child:
         """Return the state of the cluster at the end of the files. It is the same for all findings."""
         look = "p.ending.urgent" if self.diagnosis.is_urgent else "p.ending"
-        copy = tag("button", tr("Copy"), data_copy=WRITE_COMMAND)
-        test = bool(self.diagnosis.write_test) and (" ", _words(self.diagnosis.write_test), " ", copy)
         first, *rest = _SENTENCE_END.split(self.diagnosis.ending, maxsplit=1)
-        return bool(first) and tag(look, tag("b", _words(first)), ((" ", _words(it)) for it in rest if it), test)
+        return bool(first) and tag(look, tag("b", _words(first)), ((" ", _words(it)) for it in rest if it))
 
     def view(self, position: int = -1) -> Element:
         """Return the chosen finding. Highlight the step whose event is at `position`."""
@@ -54,6 +52,7 @@ class Findings:
         story = (
             headline(finding.headline),
             tag("p.effect", _words(finding.effect)),
+            self.ending(),
             tag("p.remarks", _words(diagnosis.remarks)),
             tag("ol", steps),
             finding is not main and tag("div.also", tag("b", tr("Main finding")), tag("ul", self._link(main))),
@@ -61,8 +60,10 @@ class Findings:
         )
         link = tag("button", AFTER_MAIN, on_click=partial(self._choose, main))
         to_main = finding.waits_for(main) and tag("p", link, " ", THEN)
-        advice = bool(finding.do_first) and _advice(*finding.do_first, to_main=to_main)
-        return tag("section.finding", tag("div", story), advice)
+        copy = tag("button", tr("Copy"), data_copy=WRITE_COMMAND)
+        test = bool(diagnosis.write_test) and tag("p.muted.write-test", _words(diagnosis.write_test), " ", copy)
+        advice = bool(finding.do_first) and _advice(*finding.do_first, to_main=to_main, is_over=diagnosis.is_over)
+        return tag("section.finding", tag("div", story), advice, finding is main and test)
 
     def _list(self, findings: list[Finding]) -> list[Element]:
         """Return links in time order. If nobody can write, the most important link comes first instead.
@@ -115,7 +116,7 @@ def command(text: str) -> Element:
     return tag("div.command", tag("pre", lines), tag("button", tr("Copy"), data_copy=text))
 
 
-def _advice(*actions: Action, to_main: Child = None) -> Element:
+def _advice(*actions: Action, to_main: Child = None, is_over: bool = False) -> Element:
     def how(action: Action) -> Child:
         return (
             bool(action.note) and tag("p.muted", _words(action.note)),
@@ -131,7 +132,7 @@ def _advice(*actions: Action, to_main: Child = None) -> Element:
         return tag("p", words, " ", tag("span.muted", _words(action.reason)))
 
     (first, number), *later = numbered(actions)
-    above = to_main or tag("p.muted", number + tr("Do this first"))
+    above = to_main or tag("p.muted", number + (OVER if is_over else tr("Do this first")))
     title = tag("h2", number if to_main else "", _words(first.text))
     return tag("aside", tag("div.first-advice", above, title, how(first)), (then(*it) for it in later))
 

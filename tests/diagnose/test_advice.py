@@ -143,7 +143,7 @@ def test_each_wiping_action_of_a_repair_has_its_own_mark() -> None:
         ("forcenew-35", "Risk: you lose the changes that only the other cluster has"),
         ("forcenew-35", "stop n3, and keep a copy"),
         ("emptymajority-35", "even if no client uses this node"),
-        ("wipe-34", "as in `--endpoints=http"),
+        ("wipe-34", "`http://HOST:2379`"),
         ("tls-35", "`--peer-trusted-ca-file` and `--peer-client-cert-auth`"),
     ],
 )
@@ -532,7 +532,7 @@ def test_a_stop_while_reading_the_old_voters_needs_no_new_cluster(read_so_far: s
 
     text = as_text(diagnosed(tmp_path / "x"), 500)
 
-    assert "a seems to be the leader and to have a majority" in text
+    assert "a seems to lead a majority" in text
     assert "Remove b from the cluster, and add it again." in text
     assert not re.search("--force-new-cluster|snapshot restore", text)
 

@@ -276,7 +276,7 @@ def test_the_advice_says_how_to_find_the_address_at_which_the_node_listens(tmp_p
     outage = f"0 {LISTENS} c:7; healthy; 10 ab updates c c; 11 ab is-refused c; 20 ab is-refused c"
     write_logs(outage, tmp_path / "logs")
 
-    assert "search c's log file for `listening for peers`" in as_text(diagnosed(tmp_path / "logs"), 200)
+    assert "search c's log file for `listening for peers`" in as_text(diagnosed(tmp_path / "logs"), 999)
 
 
 def test_the_advice_for_too_many_files_also_starts_the_other_node_that_is_down(tmp_path: Path) -> None:

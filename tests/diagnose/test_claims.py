@@ -130,11 +130,20 @@ def test_no_text_of_the_diagnosis_says_that_the_files_lack_an_answer() -> None:
         ("addlate-35", "connection to 3d58d89fff6995b7 fails: .*127.0.0.1:28559", "replaced"),
         ("portdown-35", r"Remove the cause that this error names.\s+n1 logs .*address already in use", "replaced"),
         ("nofile-34", "^Leader n1 ran out of open files, and n3 replaced it", "^n1 ran"),
-        ("dead-35", r"(?s)^Leader n3 was stopped.*transfer its leadership to n2.*n2 leads term 3", "n3 is down from"),
+        (
+            "dead-35",
+            r"(?s)^n1 ended.* for 15.3 s.*first: If n3 is still down.*"
+            r"Leader n3 was stopped.*transfer its leadership to n2.*n2 leads term 3",
+            "n3 is down from",
+        ),
         ("dead-35/n3.log.gz", "Before the shutdown, the last known leader is n3", "these files, the last known"),
         ("../etcd/move_leader-capnslog", "At 20:15:26, n3 transferred its leadership to n1", "n1 was down for"),
         ("../etcd/move_leader-capnslog", "n2's connection to n3 fails: `read tcp", "can't connect to n3: `read"),
-        ("away-35", r"(?s)nc -vz 10.99.0.1 2380.*at 07:22:28 or shortly before", "ADDRESS"),
+        (
+            "away-35",
+            r"(?s)seems to be over. Next step: Look.*at 07:22:28 or shortly before.*nc -vz 10.99.0.1 2380",
+            "ADDRESS",
+        ),
         ("snapdefrag-35/n2.log.gz", "nc -vz 10.99.0.1 2380", "RAFT_HOST"),
         ("frozen-35/n1.log.gz", r"nc -vz [\d.]+ \d+", "RAFT_HOST"),
         ("restore-35", "n1 and n2 have now also started from a restored snapshot", "n3 has restarted"),
@@ -474,7 +483,7 @@ def test_a_lost_majority_shows_the_last_stop_and_does_not_ask_about_a_logged_err
 @pytest.mark.parametrize(
     ("name", "words"),
     [
-        ("majority-35", "n1 seems to be the leader and to have a majority. n3 is down."),
+        ("majority-35", "n1 seems to lead a majority. n3 is down."),
         ("tls-35", "n3 knows no leader. If one more node fails, nobody can write."),
         ("removed-35", "Only 2 voters remain."),
         ("nodial-35", "no proof that a majority still follows n3."),
@@ -544,7 +553,7 @@ def test_files_that_end_before_the_trouble_prove_no_majority(tmp_path: Path) -> 
 
     ending = diagnosed(tmp_path / "x").ending
 
-    assert "to have a majority" not in ending
+    assert "to lead a majority" not in ending
     assert "The log files of a and b have no important line after 02:00:01." in ending
 
 

@@ -74,7 +74,7 @@ NEW_LEADER = "31 b asks 3; 32 b leads 3; 32 c follows b 3; 40 a starts 2; 41 a f
         ),
         (
             "0 a voters 10 11 12; 1 a asks 3; 3 a asks 4; 5 a asks 5; 7 a asks 6; 9 a follows b 7",
-            "no leader for at least 8 s, from 02:00:01 or earlier to 02:00:09",
+            "no leader for at least 8 s, until 02:00:09",
         ),
     ],
 )

@@ -84,8 +84,8 @@ def test_the_ending_has_no_doubt_about_writes_if_the_only_known_node_is_down() -
         ("nofilestays-34", "at 10:56:12. raftlab found no sign that this trouble has ended."),
         ("nodial-35", "it logged the listen address http://10.99.0.3:2390."),
         ("corrupt-35", "hashkv --cluster --rev=REVISION"),
-        ("dead-35", "Near the end of these files, at about 07:26:"),
-        ("majority-35", "Near the end of these files, at about 07:23:"),
+        ("dead-35", "Near the end of these files (07:26:"),
+        ("majority-35", "Near the end of these files (07:23:"),
     ],
 )
 def test_the_answer_has_the_facts_that_an_operator_needs(name: str, words: str) -> None:

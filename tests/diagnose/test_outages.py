@@ -83,7 +83,7 @@ def test_the_headlines_say_what_was_done(name: str) -> None:
         ("away-35", "asks for votes at least 5 times, and gets no answer from n2 and n3."),
         ("db-34", "etcdctl member remove 53f9d3e74379ecad"),
         ("db-34", "etcdctl member add n3 --peer-urls=http://127.0.0.1:28713"),
-        ("wipenew-35", "Do this first: Check that all nodes are healthy"),
+        ("wipenew-35", "The trouble seems to be over. Next step: Check that all nodes are healthy"),
         ("wipenew-35", "Somebody has removed n2 and added it again."),
         ("emptymajority-35", "Do this first: If n3 still runs, stop it at once"),
         ("torn-35", "n2 logs the error at 07:24:48. raftlab found no sign"),
@@ -243,15 +243,15 @@ def test_the_remarks_explain_a_surprising_leader(name: str, words: str) -> None:
 @pytest.mark.parametrize(
     ("name", "words", "cannot_write"),
     [
-        ("switch-35", "seems to be the leader and to have a majority. The trouble seems to be over.", False),
-        ("slowfollowers-35", "seems to be the leader and to have a majority. raftlab can't tell whether writes", False),
+        ("switch-35", "seems to lead a majority. The trouble seems to be over.", False),
+        ("slowfollowers-35", "seems to lead a majority. raftlab can't tell whether writes", False),
         ("latency-35", "a majority. raftlab can't tell whether writes succeed.", False),
         ("dead-35", "n3 is down. If one more node fails, nobody can write. raftlab can't tell whether writes", False),
         ("full-35", "Nobody can write, because an alarm is on.", True),
         ("fullfixed-35", "The trouble seems to be over.", False),
         ("torn-35", "nobody can write: n1 and n2 are down.", True),
         ("cid-35", "separate clusters, each with its own leader.", False),
-        ("tls-35", "n1 seems to be the leader", False),
+        ("tls-35", "n1 seems to lead", False),
     ],
 )
 def test_the_ending_says_only_what_the_files_show(name: str, words: str, cannot_write: bool) -> None:
@@ -267,7 +267,7 @@ def test_the_ending_says_only_what_the_files_show(name: str, words: str, cannot_
         ("frozen-35", "late. This line can mention a slow disk, but etcd doesn't measure the disk there.", "a guess"),
         ("exp-35", "1  07:27:38  At first, n2 refuses n3's certificate for this reason", "Look at what happens"),
         ("away-35/n3.log.gz", "to n1 and n2. If you didn't stop n1 and n2, check whether they still run.", "to n2."),
-        ("full-35", "Nobody can write, because an alarm is on.", "to have a majority"),
+        ("full-35", "Nobody can write, because an alarm is on.", "to lead a majority"),
     ],
 )
 def test_an_answer_has_no_sentence_that_points_the_wrong_way(path: str, words: str, confusing: str) -> None:

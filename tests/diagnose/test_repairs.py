@@ -49,7 +49,7 @@ def test_each_action_that_can_destroy_data_depends_on_the_end_of_the_files() -> 
     [
         (
             "replaced-35",
-            "(?s)^n2 could not start.*Do this first: Check that all nodes are healthy",
+            "(?s)^n2 could not start.*Next step: Check that all nodes are healthy",
             r"n2\+|is down|empty dir",
         ),
         ("certfixed-35", "at 07:39:42, n3 starts again. raftlab can't tell", "no sign"),
@@ -66,11 +66,11 @@ def test_each_action_that_can_destroy_data_depends_on_the_end_of_the_files() -> 
         ("emptymajority-35", "raftlab found no sign that this trouble has ended", "already repaired"),
         (
             "forcegrown-35",
-            r"A majority is 2 of the 3 voters(?s:.*)n2\+ for another node",
-            r"(?s)n2\+ for another.*n2\+ for another",
+            r"A majority is 2 of the 3 voters(?s:.*)n2 \(new ID\)",
+            r"n2\+",
         ),
         ("torn-35", "(?s)etcd FLAGS --force-new-cluster", "already repaired"),
-        ("wipe-34", "needs the client URL", "already repaired"),
+        ("wipe-34", "is the client URL", "already repaired"),
         ("wipe-34", "RUNNING_NODE is the client URL", "ONE_NODE"),
         (
             "copyvote-34",
@@ -98,13 +98,13 @@ def test_a_broken_node_that_was_removed_is_not_removed_again(tmp_path: Path) -> 
     assert not re.search("member remove|one more node fails", text)
 
 
-def test_each_command_for_a_full_database_is_one_action_after_one_note() -> None:
+def test_each_command_for_a_full_database_is_one_action_and_the_placeholder_is_explained_once() -> None:
     found = diagnosed(OUTAGES / "full-35")
     text = as_text(found, 500)
 
     assert [len(it.command.splitlines()) for it in found.findings[0].do_first[:5]] == [1] * 5
-    assert text.count("\n     Each `etcdctl` command needs") == 1
-    assert text.index("Each `etcdctl` command needs") < text.index("  etcdctl ")
+    assert text.count("client URL of any running node") == 1
+    assert text.index("RUNNING_NODE is") < text.index("\n  2. ")
 
 
 def findings_of(outage: str, folder: Path) -> tuple[Finding, ...]:
@@ -187,5 +187,5 @@ def test_tls_flags_are_advised_unless_clients_use_plain_http(scheme: str, needs_
 
     text = as_text(diagnosed(tmp_path / "a.log"), 500)
 
-    assert "--endpoints=http" in text
+    assert "http://HOST:2379" in text
     assert ("TLS flags" in text) == needs_flags

@@ -275,7 +275,7 @@ def test_a_replaced_node_keeps_its_name_and_is_no_cause_of_a_lost_majority():
 
     reader.use("n1 finds no majority. n1.log.gz:126")
 
-    assert "n3+ is not a voter" in reader.view.text
+    assert "n3 (new ID) is not a voter" in reader.view.text
     assert [it for it in texts(reader, "small") if "sent no" in it] == ["as a result, n2 sent no messages"]
 
 
@@ -399,7 +399,7 @@ def test_no_node_lacks_its_vote_while_a_new_cluster_lists_its_voters():
     [
         ("emptyrepair-35", "07:30:54.5", "n2 is down."),
         ("emptyrepair-35", "07:31:05", "n1 is down."),
-        ("emptyrepair-35", "07:31:05", "n1+ is a follower."),
+        ("emptyrepair-35", "07:31:05", "n1 (restored) is a follower."),
         ("cid-35", "07:23:44", "n3 is a follower."),
     ],
 )
@@ -422,8 +422,25 @@ def test_the_search_finds_an_election_only_once():
     assert texts(reader, "sentence") == ["n1 becomes the leader of term 4."]
 
 
-def test_a_name_with_a_plus_is_explained():
-    assert "n3+ is n3 with a new ID." in dropped(*(OUTAGES / "restore-35").glob("*.gz")).view.text
+@pytest.mark.parametrize(
+    ("outage", "labels"),
+    [("restore-35", {"n3": "n3 before the restore", "n3+": "n3 (restored)"}), ("removed-35", {"n1": "removed"})],
+)
+def test_the_picture_labels_restored_and_removed_nodes(outage, labels):
+    opened = open_traces(sorted((OUTAGES / outage).glob("n*")))
+
+    rows = RunView(Mock(width=1400, theme=DARK), opened, lambda *_: "", "").stepper._scene.after.rows
+
+    assert {it.name: it.label for it in rows if it.label} == labels
+
+
+def test_the_time_scale_shows_removals_and_the_end_of_a_log_file():
+    assert texts(dropped(*(OUTAGES / "removed-35").glob("n*")), "is-removed") == ["removedremoved"] * 2
+    assert "no more Raft lines" in texts(dropped(*(OUTAGES / "away-35").glob("n*")), "legend")[0]
+
+
+def test_the_cause_comes_before_the_state_at_the_end():
+    assert texts(dropped(*LOGS), "run-views")[0].startswith(HEADLINE)
 
 
 def test_a_step_skips_events_that_only_forget_values():
@@ -818,7 +835,7 @@ def test_the_search_text_is_highlighted_in_the_sentence_the_list_and_the_log_lin
 
 
 def test_a_name_with_a_plus_is_not_explained_before_it_appears():
-    assert "n3+" not in dropped(*(OUTAGES / "cid-35").glob("*.gz")).view.text
+    assert "n3 (new ID)" not in dropped(*(OUTAGES / "cid-35").glob("*.gz")).view.text
 
 
 def test_the_table_of_nodes_gives_each_long_id_its_own_row():
@@ -991,7 +1008,7 @@ def test_only_advice_with_several_actions_has_numbers():
 def test_the_page_says_which_node_has_another_name_in_the_picture():
     reader = dropped(*sorted((OUTAGES / "token-35").glob("*.gz")))
 
-    assert re.search(r"(n[23])\+ is \1 with a new ID\.", reader.view.text)
+    assert re.search(r"n[23] \(new ID\)", reader.view.text)
 
 
 def test_files_with_the_same_name_keep_their_folders(tmp_path):
@@ -1068,18 +1085,19 @@ def test_the_page_opens_at_a_step_whose_picture_has_nodes(tmp_path):
     assert "heartbeat =" not in texts(reader, "sentence")[0]
 
 
-def test_the_page_explains_a_new_name_only_once():
-    text = dropped(*(OUTAGES / "restore-35").glob("*.gz")).view.text
+def test_no_text_on_the_page_has_a_name_with_a_plus():
+    reader = dropped(*(OUTAGES / "restore-35").glob("*.gz"))
 
-    assert "n3+ is n3 with a new ID." in text
-    assert len(re.findall("new ID|another ID", text)) == 1
+    for panel in ("Why?", "All events", "Nodes"):
+        reader.use(panel)
+        assert "n3+" not in reader.view.text
 
 
 def test_a_node_with_a_new_id_is_not_drawn_before_its_start():
     picture = texts(dropped(*(OUTAGES / "restore-35").glob("*.gz")), "picture")[0]
 
-    assert "n3+" in picture
-    assert "n1+" not in picture
+    assert "n3 (restored)" in picture
+    assert "n1 (restored)" not in picture
 
 
 def test_a_refused_pre_vote_is_not_called_an_election(tmp_path):
@@ -1625,14 +1643,14 @@ def test_a_node_with_one_late_line_gets_a_mark_and_its_finding_gets_a_time(tmp_p
     assert "Add a log file" in reader.view.text
 
 
-def test_the_banner_names_a_test_for_writes_unless_data_is_in_danger(tmp_path):
+def test_the_page_names_a_test_for_writes_unless_data_is_in_danger(tmp_path):
     write_logs("healthy; 20 a warns forcing restart of member a; 22 bc is-out; 40 a connects d", tmp_path / "logs")
 
     (banner,) = texts(dropped(*sorted((tmp_path / "logs").iterdir())), "urgent")
 
     assert "b and c are down" in banner
-    assert "etcdctl" not in banner
-    ending = texts(dropped(*sorted((OUTAGES / "tls-35").iterdir())), "ending")[0]
+    assert not texts(dropped(*sorted((tmp_path / "logs").iterdir())), "write-test")
+    ending = texts(dropped(*sorted((OUTAGES / "tls-35").iterdir())), "write-test")[0]
     assert "etcdctl lease grant 10 --endpoints=" in ending
     assert ending.endswith("Copy")
 
@@ -1847,7 +1865,7 @@ def test_files_from_a_field_that_has_disappeared_still_open():
 
     reader.send({"action": "on-files Choose files", "with": [[str(it) for it in (OUTAGES / "dead-35").iterdir()]]})
 
-    assert texts(reader, "h1") == ["Leader n3 was stopped with a signal."]
+    assert texts(reader, "h1") == ["n1 ended suddenly. raftlab can't tell why."]
 
 
 def test_the_card_and_the_table_of_nodes_cite_the_same_line_for_a_step():

@@ -387,7 +387,7 @@ def test_long_advice_hides_no_step_and_leaves_room_for_the_picture(visit):
     page.set_input_files("input[type=file]", sorted(Path(__file__).parents[1].glob("data/outages/emptymajority-35/*")))
 
     picture = page.locator(".stepper .picture").bounding_box()
-    assert page.locator(".ending").bounding_box()["y"] < page.locator("h1").bounding_box()["y"]
+    assert page.locator("h1").bounding_box()["y"] < page.locator(".ending").bounding_box()["y"] < 300
     assert picture["y"] + picture["height"] <= page.locator(".panel-names").bounding_box()["y"]
     assert page.locator("aside, aside > *").evaluate_all(
         "all => all.every(it => it.scrollHeight < it.clientHeight + 9)"

@@ -89,6 +89,7 @@ advice:
     - {<<: *why-paused, text: "Find out what {nodes} share, such as a host. Look there for the cause of the pause at {time} or earlier."}
   paused-voter: *paused
   one-way-network:
+    - text: "{?has_recovered}Look for changes of the firewall or the network at {time} or shortly before."
     - {text: "Test the connection from {leader} to {node}.", command: &connect "nc -vz {raft_host} {raft_port}", reason: "Run this command on {leader}. Also check the routes and the firewall."}
     - {text: "{?leader_unknown}Test the connection from the leader to {node}.", command: *connect, reason: "Run this command on the leader. Also check the leader's routes and firewall."}
   returning-node:
@@ -100,8 +101,9 @@ advice:
       reason: With PreVote, a node raises its term only if a majority would vote for it. So a node that is cut off doesn't raise its term. This change usually needs a restart of each node.
       risk: &restarts "Risk: a restart can stop the cluster if another node is down. So begin only when all nodes are running. Restart one node at a time, and wait until it is healthy. Restart the leader last: this causes one short election."
   cut-off:
+    - text: "{?has_recovered}Look for changes of the firewall or the network at {time} or shortly before."
     - &network {text: "Test the connections between {node} and the other nodes, in both directions.", command: *connect, reason: "This command tests the connection to {node}. Run it on the other nodes. Then run it on {node}, with the address of each other node."}
-    - text: "Look for changes of the firewall or the network at {time} or shortly before."
+    - text: "{?!has_recovered}Look for changes of the firewall or the network at {time} or shortly before."
   all-cut-off:
     - text: "Check each switch, firewall or proxy that all nodes use. Look for changes at {time} or shortly before."
     - *network

@@ -99,7 +99,7 @@ empty-majority:
       - "{?is_etcd}{seen} <seen:starts|start> without data. An empty etcd node begins in term 0 or 1."
       - "{seen} <seen:starts|start> without data."
     new_leader:
-      - "{new_leader} leads the empty cluster in term {new_leader.term}. {without_file} took part in this election. But the old cluster had already reached this term, so {without_file} probably lost data, too."
+      - "{new_leader} leads the empty cluster in term {new_leader.term}. {without_file} took part in this election for an old term, so it probably lost data, too."
       - "{new_leader} leads the empty cluster in term {new_leader.term}. Term numbers restart in a new cluster."
     joins: "{joins} follows the new leader. New entries can now mix with {joins}'s old data."
     before: "{before} leads the old cluster in term {before.term}."
@@ -255,7 +255,7 @@ restored-differently:
   when: [both_were_restored]
   headline: "{nodes} were restored with different settings, so their cluster IDs differed."
   effect: "From {time} on, they could not form one cluster. The restores used different values for `--initial-cluster` or `--initial-cluster-token`."
-  steps: {first: "{first} talks to a node with a different cluster ID. That node ignores {first}.", last: "The nodes have logged this problem at least {times}."}
+  steps: {first: "{first} talks to a node with a different cluster ID. That node ignores {first}.", last: "The files show this problem at least {times}."}
 restore-mistake:
   until: works-again
   unless: [restored-differently]
@@ -281,7 +281,7 @@ restore-mistake:
       - "{also_restored} <also_restored:has|have> now also started from a restored snapshot. {node} works with {partner} again."
       - "{node} has restarted. Its cluster ID now matches the cluster ID of another node."
     stop: *stops
-    last: "The nodes have logged this problem at least {times}."
+    last: "The files show this problem at least {times}."
 several-clusters:  # answer.py makes this kind from the traces of several clusters.
   headline: "These files are from {count} different clusters."
   effect: "The cluster IDs are {clusters}. Each cluster has its own data."
@@ -353,7 +353,7 @@ certificate-expired:
     earlier: "At first, {earlier} refuses {earlier.peer}'s certificate for this reason: `{earlier.error}`."
     start: *restarts
     stop: *stops
-    last: "The nodes have logged this problem at least {times}."
+    last: "The files show this problem at least {times}."
 certificate-early:
   until: works-again
   about: peer
@@ -374,7 +374,7 @@ tls-internal:
   unless: [certificate-reload]
   headline: "{node} could not accept TLS connections. Perhaps its own log file shows the reason."
   effect: *refuse
-  steps: {first: "{first} connects to {node}, and gets `{error}`.", last: "The nodes have logged this problem at least {times}."}
+  steps: {first: "{first} connects to {node}, and gets `{error}`.", last: "The files show this problem at least {times}."}
 plain-http:
   until: works-again
   about: peer
@@ -408,12 +408,12 @@ key-usage:
   steps:
     first: "{first} refuses the certificate: `incompatible key usage`."
     owner: "{owner} connects to {owner.peer}, and gets `{owner.error}`."
-    last: "The nodes have logged this problem at least {times}."
+    last: "The files show this problem at least {times}."
 certificate-revoked:
   headline: "{node} refused a revoked certificate."
   together: "{nodes} refused revoked certificates."
   effect: *refuse
-  steps: {first: "{first} refuses the certificate with the serial number {serial}.", last: "The nodes have logged this problem at least {times}."}
+  steps: {first: "{first} refuses the certificate with the serial number {serial}.", last: "The files show this problem at least {times}."}
 name-not-allowed:
   headline: "{node} refused certificates, because they contained names that were not allowed."
   together: "{nodes} refused certificates, because these certificates contained names that were not allowed."
@@ -746,7 +746,7 @@ majority-lost:
   unless: [majority-lost, all-ended, empty-majority, wrong-id]
   headline:
     - "{nodes} <nodes:was|were> down, so the cluster lost its majority. The <learners:learner|learners> {learners} had no vote."
-    - "{removed} was removed and {nodes} <nodes:was|were> down, so the cluster of {size} nodes lost its majority."
+    - "{removed} was removed and {nodes} <nodes:was|were> down, so the cluster lost its majority."
     - "{nodes} <nodes:was|were> down, so the cluster of {size} nodes lost its majority."
   effect:
     - "{?unseen}This began at {time} or earlier. Nobody could write until at least {back.time}."
@@ -825,7 +825,7 @@ paused:
     - "{node} was paused for about {took}."
   effect: "From {time} to {end}, {node} sent no heartbeats. raftlab found no restart and no slow write to disk."
   steps:
-    first_begins: "{node} is paused. raftlab calculated this time from a later log line: at {first.time}, a heartbeat is {took} late. This line can mention a slow disk, but etcd doesn't measure the disk there."
+    first_begins: "{node} is paused. Its next heartbeat, at {first.time}, is {took} late. This line can mention a slow disk, but etcd doesn't measure the disk there."
     <<: *takeover
 paused-leader:
   sign: new-leader
@@ -913,6 +913,7 @@ stopped:
   effect:  # A shutdown can take many seconds, and the node still votes in this time.
     - "{node} got the signal at {time}, and restarted {length} later.{?back}"
     - "{node} restarts at {back.time}."
+    - "{node} got the signal at {time}. The files show no restart in the next {length}."
     - "The files don't show that {node} restarted after {time}."
   steps:
     first: "{node} gets a signal and begins to shut down."
@@ -990,7 +991,7 @@ late-answers:
   effect: &no-leader
     - "The cluster had no leader for {nobody_leads}, from {last_step_down.time} to {back.time}."
     - "{node} stepped down at {gave_up.time}. Then it had no leader for {length}, until {back.time}."
-    - "{node} had no leader for at least {length}, from {time} or earlier to {back.time}."
+    - "{node} had no leader for at least {length}, until {back.time}."
     - "{?one_moment}{node} stepped down at {gave_up.time}."
     - "{?one_moment}At {time}, {node} finds no leader."
     - "{node} stepped down at {gave_up.time}. Until at least {end}, it found no new leader."
@@ -1314,7 +1315,7 @@ client-expired:  # A port scan doesn't cause this error, so one log line is enou
     - "{?refusal}A certificate expired on {date}. It is probably in {first}'s own `--cert-file`."
     - "The client certificate from {sender} expired on {date}."
   effect: *refuse
-  steps: {first: "{first} refuses the certificate: `certificate has expired`.", refusal: "A client refuses {refusal}'s certificate. This client can be etcd itself: it connects to its own port with the certificate in `--cert-file`.", last: "The nodes have logged this problem at least {times}."}
+  steps: {first: "{first} refuses the certificate: `certificate has expired`.", refusal: "A client refuses {refusal}'s certificate. This client can be etcd itself: it connects to its own port with the certificate in `--cert-file`.", last: "The files show this problem at least {times}."}
 connection-rejected:
   symptom: true
   when: [is_rejected_often, adds_a_reason]

@@ -101,8 +101,8 @@ class Painting:
             self.canvas.text(start, y, ("· " * BAR)[: places.log_x - 2 - start], palette.faint)
         if row.never_ran:
             self.canvas.text(places.log_x, y, tr("not started"), self.palette.muted)
-        if row.is_removed:
-            self.canvas.text(places.log_x, y, tr("removed"), self.palette.muted)
+        if row.is_removed or (row.label and not (row.log or row.never_ran)):
+            self.canvas.text(places.log_x, y, row.label, self.palette.muted)
         elif row.last:
             self._last_entry(row, y, palette)
         for cell in row.log:

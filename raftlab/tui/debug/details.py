@@ -67,7 +67,7 @@ def diagnosis(view: View, *, advice_first: bool = False) -> list[Line]:
             lines.append((Said(text, "ink", BOLD if step.event == view.position else 0),))
         lines.append(())
         for number, (action, head) in enumerate(numbered(finding.do_first)):
-            advice: list[Line] = [(Said(head + labelled(action, number), "gold_text", BOLD),)]
+            advice: list[Line] = [(Said(head + labelled(action, number, is_over=found.is_over), "gold_text", BOLD),)]
             advice += _muted(action.note) if action.note else []
             advice += _muted(action.risk) if action.risk else []
             advice += [(Said(row, "ink", BOLD),) for row in action.command.splitlines()]

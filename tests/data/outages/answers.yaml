@@ -30,8 +30,8 @@ corrupt-35:
 db-34:
 - 'n3 could not start: its database file `member/snap/db` was damaged.'
 dead-35:
-- Leader n3 was stopped with a signal.
 - n1 ended suddenly. raftlab can't tell why.
+- Leader n3 was stopped with a signal.
 disc-35:
 - n1 could not reach the DNS server at 10.255.255.53:53.
 - n1 could not use the discovery service.
@@ -126,7 +126,7 @@ perm-34:
 port-34:
 - 'n3 failed to start at least 3 times: another process was using 127.83.6.3:2379.'
 removed-35:
-- n1 was removed and n2 was down, so the cluster of 2 nodes lost its majority.
+- n1 was removed and n2 was down, so the cluster lost its majority.
 - n1 was removed from the cluster, but somebody started it again.
 - n2 was removed from the cluster, but somebody started it again.
 restore-35:
@@ -151,7 +151,7 @@ tls-35:
 toolarge-35:
 - raftlab found no trouble in these files. n2 leads term 2. Just before the files end, n2 and n3 lose their connections to n1. If you didn't stop n1, check whether it still runs. The last log line that raftlab uses has the time `2026-12-17T07:25:10.128Z`. raftlab can't tell what happened later. Some pauses and failed requests don't appear in these files. If clients get errors, send a test request to each node. For example, run `etcdctl endpoint health --cluster`.
 torn-35:
-- 'n2 could not start: its Raft log on disk (the WAL) had a damaged record.'
+- 'n2 could not start: its Raft log on disk (the WAL) had a damaged record. n1 also failed to start.'
 - 'n1 could not start: it didn''t find its Raft log on disk (the WAL).'
 - n1 ended suddenly. raftlab can't tell why.
 upgrade-34:
@@ -251,7 +251,7 @@ addressfixed-35:
 - n2 started with the address 127.0.0.1:24789, but n3 tried to connect to it at 127.0.0.1:24782.
 forcerejoined-35:
 - n2 was started with `--force-new-cluster`, and formed a cluster without the other nodes.
-- Somebody added node n1+, but it didn't answer. So leader n2 lost its majority.
+- Somebody added node n1 (new ID), but it didn't answer. So leader n2 lost its majority.
 - etcd refused a membership change, because the cluster could lose its majority.
 - Leader n2 was stopped with a signal, and then restarted.
 forcereadd-35:
@@ -283,7 +283,7 @@ copykill-34:
 - n1 ended suddenly. raftlab can't tell why.
 - n2 sent heartbeats too late. Perhaps its CPU or its disk was overloaded.
 removedown-35:
-- e1 was removed and e3 was down, so the cluster of 2 nodes lost its majority.
+- e1 was removed and e3 was down, so the cluster lost its majority.
 - e1 was removed from the cluster, but somebody started it again.
 twodamaged-34:
 - "e2 and e3 could not start: some of their data files were damaged or missing."

@@ -18,7 +18,7 @@ from raftlab.diagnose.ending import state_at_the_end
 from raftlab.diagnose.filling import node_words
 from raftlab.diagnose.finding import Finding, ProofStep
 from raftlab.diagnose.history import UNNAMED, ClusterHistory
-from raftlab.diagnose.periods import Period, down_ranges, hidden_losses, lifetimes, periods, shown_at
+from raftlab.diagnose.periods import Period, down_ranges, hidden_losses, last_lines, lifetimes, periods, shown_at
 from raftlab.language import sentences, shown, tr
 from raftlab.scene.picture import short_name
 from raftlab.session import Lane, Opened
@@ -27,6 +27,7 @@ from raftlab.session.debug_view import words_of
 from raftlab.session.what_if import compared, course, instead, without
 from raftlab.view.clock_words import clock_note, date_and_zone, span
 from raftlab.view.modified import modified_label, variants_of
+from raftlab.view.new_ids import plain_name
 from raftlab.web.acting import Acting, switch
 from raftlab.web.elements import Child, abbreviated, button, marked, tag
 from raftlab.web.finding import Findings
@@ -74,7 +75,9 @@ class RunView:
         self.lacks_files = bool(self.opened.files) and (bool(found.missing) or len(history.files) == 1)
         self.can_use_more_files = self.lacks_files or (bool(self.opened.files) and not history.voters())
         # A removed voter needs no log file any more, but it can have caused the trouble.
-        named = (it for it in sorted(history.gone()) if any(it in finding.headline for finding in found.findings))
+        named = (
+            it for it in sorted(history.gone()) if any(node_words(it) in finding.headline for finding in found.findings)
+        )
         missing = *found.missing, *(it for it in named if it not in history.files)
         # If the voters are unknown, only a leader's followers name it. But an unnamed node can be this leader.
         has_names = not any(it.startswith(UNNAMED) for it in history.files)
@@ -91,9 +94,12 @@ class RunView:
         found = replace(found, findings=tuple(self._as_shown(it, history) for it in found.findings))
         ending = state_at_the_end(history)
         self._short = _short_names({*lanes, *self.stepper.nodes, *(it.peer for it in history.signs)})
+        restored = self.stepper.moments.restored = history.restored_names()
+        new_ids = {it: plain_name(it, restored) for it in self.stepper.nodes if it != original_name(it)}
         self._findings = Findings(
             _with_id_note(found, [it for it in lanes if it in self._short]), self._proof, self._go
         )
+        self._short = new_ids | self._short
         self.stepper.findings = lambda: sorted(found.findings, key=lambda it: it is not self._findings.chosen)
         self.stepper.down = down_ranges(history, timeline, found.findings)
         times = periods(history, found.findings, timeline.end_us)
@@ -111,6 +117,7 @@ class RunView:
         # Without a mark, a node whose first line is at the very end would seem to have no line.
         firsts = (it for it in unknown if not history.first("line", it.node, end_us=it.from_us))
         times += [Period("first-line", it.node, it.to_us, it.to_us) for it in firsts]
+        times += [] if history.simulated else last_lines(history, timeline, times + unknown)
         self._scale = TimeScale(
             self._browser, timeline, lanes, times + unknown, is_unsure=is_unsure, steps=steps, added_us=begins_us,
             labels=labels | self._short,
@@ -145,7 +152,7 @@ class RunView:
         is_acting = stepper.front == "what-if"
         scale = self._scale.view(finding.steps if finding else (), stepper.lane.position, stepper.seek, stepper.now_us)
         events = stepper.view(self._acting.picture if is_acting else None, scale)
-        views = tag("div.run-views", self._findings.ending(), self._findings.view(stepper.lane.position), events)
+        views = tag("div.run-views", self._findings.view(stepper.lane.position), events)
         return self._runs(), abbreviated(views, self._short)
 
     # -- what if? -----------------------------------------------------------------------------------------------------

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Callable, Iterable, Sequence
+from collections.abc import Callable, Sequence
 from functools import partial
 from math import inf
 from textwrap import shorten
@@ -127,7 +127,7 @@ class Stepper:
         overview = self._event_index.overview
         self.nodes = tuple(dict.fromkeys((*lane.timeline.header.nodes, *overview.nodes)))
         self._workbench.move_to(lane.timeline, self.nodes)
-        self._moments = Moments(lane.timeline, [it.position for it in overview.marks if it.kind == "partition"])
+        self.moments = Moments(lane.timeline, [it.position for it in overview.marks if it.kind == "partition"])
         self._group = _shown_group(lane.timeline)
         self.seek(lane.position)
 
@@ -181,7 +181,7 @@ class Stepper:
         self._now = look(self.lane, self._event_index, self._workbench, self.down, level=self._level)
         self._now = replace(self._now, cluster=self._with_missing(self._with_whole_line(self._now.cluster)))
         title, self._quote = self._quoted(position, reads_line=True) or (self._caption(), "")
-        scene = self._moments.scene(position, screen_text(title), self._when(), self._now.cluster)
+        scene = self.moments.scene(position, screen_text(title), self._when(), self._now.cluster)
         # No node is pale, because the sentence can be about any node. A pale node also looks crashed.
         picture = scene.after.without_pale_nodes()
         picture = replace(picture, rows=tuple(replace(it, is_stopped=self._is_stopped(it)) for it in picture.rows))
@@ -403,10 +403,9 @@ class Stepper:
         moment = tag("div.card", content, data_reveal=self._reveals or None)
         if above:
             moment = tag("div.pictures", above, moment)
-        note = self._name_note(tag("div", words, quote, panel))
         text = screen_text(id_warning(self.findings()))
         warning = bool(text) and tag("p", tag("b", marked(text)))
-        body = tag("div.panel-body", warning, panel, note, data_reveal=self._panel_reveals or None)
+        body = tag("div.panel-body", warning, panel, self._name_note(), data_reveal=self._panel_reveals or None)
         # The browser can scroll only to a box: that is `body` in two columns, and `panels` in one column.
         panels = tag("div.panels", tag("div.panel-names", tabs), body, data_reveal=self._panel_reveals or None)
         return tag("section.stepper", moment, panels, aria_label=tr("The events"))
@@ -423,11 +422,8 @@ class Stepper:
     def _has_two_clusters(self) -> bool:
         return any(kinds()[it.kind].sign == "other-cluster" for it in self.findings() if it.kind in kinds())
 
-    def _name_note(self, visible: Element) -> Child:
-        """Return a note that explains a node name in `visible`, unless the picture's own note does this."""
-        is_explained = _new_id_note(self._now.cluster.nodes) or not self._has_lines
-        if not is_explained and (text := _new_id_note(it for it in self.nodes if it in visible.text)):
-            return tag("p.muted", screen_text(text))
+    def _name_note(self) -> Child:
+        """Return a note that explains a node name which is an ID, or which raftlab has chosen."""
         if self._has_two_clusters() and any(is_etcd_id(it) for it in self._now.cluster.nodes):
             text = tr("A node can have a different ID in each cluster. So the picture can show the same node twice.")
             return tag("p.muted", text)
@@ -690,23 +686,16 @@ def _shown_group(timeline: Timeline) -> str:
     return next((it["chosen"] for it in others if it), "")
 
 
-def _new_id_note(names: Iterable[str]) -> str:
-    """Return a sentence that explains the first name with a plus, such as "n1+", or "" if there is none."""
-    new = next((it for it in names if it != original_name(it)), "")
-    return new and tr("{new} is {old} with a new ID.", new=new, old=original_name(new))
-
-
 def _notes(shown: Picture, group: str, without_lines: Sequence[str] = ()) -> Child:
     """Return a note that explains the names and the colours of the nodes, and the rare marks that the picture has."""
     notes = []
     if group:
         notes.append(tr("The picture shows only one Raft group: {group}.", group=screen_text(group)))
-    # The diagnosis explains the short form of an ID, and a separate note explains a name such as "n1+".
+    # The diagnosis explains the short form of an ID, and a label explains a name such as "n1+".
     names = (row.name for row in shown.rows if not is_etcd_id(row.name) and not row.name.endswith("+"))
     if name := next((it for it in names if short_name(it) != it), ""):
         notes.append(screen_text(tr("In the picture, `{short}` means {node}.", short=short_name(name), node=name)))
     drawn = [row.name for row in shown.rows]
-    notes.append(screen_text(_new_id_note(drawn)))
     notes.append(tr("A node's colour and number show its term. Only a leader has a crown."))
     at_the_left = [row for row in shown.rows if row.role != "follower"]
     if 0 < len(at_the_left) < len(shown.rows):

@@ -30,6 +30,7 @@ _TWO_COLUMNS: Final = 1200
 """From this width of the window on, debug.css puts the diagnosis beside the time scale."""
 _KINDS: Final = {
     "unknown": tr("perhaps not running: raftlab found no Raft line for this time"),
+    "quiet": tr("no more Raft lines"),
     "first-line": tr("the node's first Raft line"),
     "silent": tr("perhaps already down"),
     "leads": tr("leader"),
@@ -42,6 +43,7 @@ _KINDS: Final = {
     "crashed": tr("crashed"),
     "gap": tr("no leader"),
     "lost": tr("tried to become the leader"),
+    "removed": tr("removed"),
 }
 """The label for each kind of period. The periods are drawn in this order."""
 
@@ -67,7 +69,7 @@ class TimeScale:
         labels: dict[str, str] | None = None,
     ) -> None:
         self._added_us = added_us or {}
-        self._labels = {it: it for it in list(lanes)[:_MOST_LANES]} | (labels or {})
+        self._labels = {it: (labels or {}).get(it, it) for it in list(lanes)[:_MOST_LANES]}
         self._browser, self._timeline = browser, timeline
         self._lanes = dict(list(lanes.items())[:_MOST_LANES])
         self._left_out = len(lanes) - len(self._lanes)
@@ -97,7 +99,9 @@ class TimeScale:
 
     @property
     def _left(self) -> int:
-        return 28 + _LETTER * min(max(map(len, self._labels.values()), default=0), 6 if self._browser.is_phone else 18)
+        return 28 + _LETTER * min(
+            max(map(cells, self._labels.values()), default=0), 6 if self._browser.is_phone else 18
+        )
 
     @property
     def _width(self) -> int:
@@ -147,7 +151,7 @@ class TimeScale:
             map(self._period, shown, radii),
             viewBox=f"0 0 {self._width} {self._bottom + 22}", on_point=point, role="img", aria_label=tr('Time scale'),
         )  # fmt: skip
-        kinds = dict.fromkeys(it.kind for it in shown)
+        kinds = dict.fromkeys(it.kind for it in shown if it.kind != "removed")
         # An election and a leader's bar have the colour of their term. The legend shows the first of these colours.
         fills = {it.kind: f"--fill:{term_colour(it.term)}" for it in reversed(shown) if it.term or it.kind == "leads"}
         words = self._words
@@ -273,8 +277,11 @@ class TimeScale:
             case "unsure":
                 words = tr("term {term}", term=term) if term else ""
                 shapes = bar, tag("text", words if cells(words) * _LETTER + 24 < width else "", x=x + 8, y=y)
-            case "unknown":
+            case "unknown" | "quiet":
                 shapes = line, tag("path.dots", d=f"M{x} {y}h{width}")
+            case "removed":  # The word is at the end of the row, where a removed node has no marks.
+                words = self._words[kind]
+                shapes = tag("text", words, x=self._width - 14 - (cells(words) - 1) * _LETTER, y=y)
             case "first-line":
                 shapes = tag("rect", x=x - 4, y=y - 4, width=8, height=8)
             case "old":
