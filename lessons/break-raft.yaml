@@ -24,7 +24,7 @@ symptoms:
 
 # Each harm must be possible in every run that breaks the guarantee. The symptom of Liveness is already its harm.
 harms:
-  Election Safety: The terms are equal, so a follower obeys both leaders, if they reach it. Then the nodes can get different data.
+  Election Safety: A node checks only a sender's term, not who won the election. So it can obey both leaders. Then the nodes can get different data.
   Leader Completeness: A leader never fetches entries. The followers must copy its log, so this entry can get lost.
   Log Matching: The nodes don't notice the difference, so they can get different data.
   State Machine Safety: The nodes can then have different data, and give different answers.
@@ -244,6 +244,7 @@ definitions:
   majority: A **majority** is at least 2 of 3 nodes.
   higher_term: A node that sees a higher term takes this term.
   client: A **client** is a program that uses the nodes.
+  set: The command `x=1` means “set `x` to 1”.
   entry: A node stores each command as an **entry** in its **log**, a numbered list. Dots join a leader to its log.
   follower: The leader sends copies to the other nodes, its **followers**.
   commit: When a majority has a new entry, the leader **commits** it. From then on, the entry must never get lost.
@@ -261,19 +262,19 @@ experiments:
     moves: [elect n1, cut n3, write n1, cut n1, elect n3]
     purposes:
       elect n1: "{term} Only a **leader** takes commands. So the nodes first elect one. Normally a timer starts an election. In this game, you do."
-      cut n3: "{crown} {higher_term} The next step cuts off n3, so that n3 misses the command."
-      write n1: "{client} A client will now send the command `x=1`. It means “set `x` to 1”."
+      cut n3: "{crown} {majority} The next step cuts off n3, so that n3 misses the command."
+      write n1: "{client} {set}"
       cut n1: "{commit} {dashed} The next step reconnects n3 and cuts off n1."
-      elect n3: n3's request will say that its log is empty. With all rules on, n2 refuses to vote, because its own log has an entry. n2 doesn't need to know of the commit.
+      elect n3: With all rules on, n2 refuses, because n3 reports an empty log. n2 has an entry, and a dashed entry counts, too.
     asides:
-      1: &election "{candidate} {majority}"
+      1: &election "{candidate} {higher_term}"
       4: &copies "{entry} {follower}"
       5: &commit "{commit} {dashed}"
       8: &old-leader n1 doesn't know about this election. {old_leader}
     surprises:
-      7: "**This vote breaks a rule.** n3's log is empty, and n2 has an entry. But n2 votes for n3."
+      7: "**This vote breaks a rule.** n3's log is **behind**: it lacks n2's entry. But n2 votes for n3."
     predict: n3 will now start an election. A node can refuse to vote, and `x=1` must never get lost. With all rules on, does n2 vote for n3?
-    answer: n3 couldn't win without `x=1`, so this entry isn't lost. n2 has `x=1`, so n2 can win a later election. n1 still has a crown. But it can't commit new commands in term 1, because the other nodes are in term 2.
+    answer: "n3's log is **behind**: it lacks n2's entry. So n3 can't win, and `x=1` isn't lost. n2 can win a later election. n1 still has a crown. But it can't commit new commands in term 1, because the other nodes are in term 2."
     finds: vote-without-comparing
     danger: Without the rule, a committed command can get lost.
     symptom: A node misses a command, but still becomes the leader.
@@ -282,7 +283,7 @@ experiments:
       - n3's log was empty, so `y=2` becomes its entry 1. But n1 has already committed `x=1` as entry 1.
       - A follower always makes its log match the leader's log. That is safe only if the leader has all committed entries.
       - A majority has `y=2`, so n3 commits it. Only n1 still has `x=1`.
-      - "{apply} n1 committed `x=1`, and told the client “done”. But the new leader has no `x`, and all nodes must copy its log. So `x=1` is lost."
+      - "{apply} n1 committed `x=1`, and told the client “done”. But the new leader has no `x`, so this command is lost. Repairing the network doesn't help, because n1 must then copy n3's log."
     hint: Look at the logs of n2 and n3. Should n2 vote for n3?
   - title: Two candidates
     question: n2 votes for n1. What does n2 do when n3 asks, too?
@@ -290,7 +291,7 @@ experiments:
     purposes:
       cut n3: "{term} The next step cuts off n3, so that n3 misses n1's election."
       elect n1: n1 wants to become the leader, so it will ask the other nodes for their votes.
-      cut n1: "{crown} {higher_term} The next step reconnects n3 and cuts off n1, so only n2 can answer n3."
+      cut n1: "{crown} {majority} The next step reconnects n3 and cuts off n1, so only n2 can answer n3."
       elect n3: With all rules on, n2 refuses, because it has already voted in term 1. So n3 can't win.
     asides:
       2: *election
@@ -298,18 +299,19 @@ experiments:
       5: &second-vote "**This vote breaks a rule.** n2 has already voted in term 1."
     predict: n3 is still in term 0. So its own election will have term 1, too. A term must never have two leaders. With all rules on, does n2 vote for n3?
     answer: n2 has already voted in term 1, so only n1 wins. If n2 had voted again, n3 would have a majority, too. Then term 1 would have two leaders, and they could give the nodes different data.
+    harm: &obeys n2 checks only a sender's term, not who won the election. So n2 will obey both leaders. Then the nodes can get different data.
     finds: vote-twice
     danger: Without the rule, two leaders of a term can give the nodes different data.
     symptom: One term gets two leaders. A term is the number of an election.
     damage: [write n3, cut n3, write n1]
     damage_notes: &two-leaders
-      - "{client} {entry} {follower}"
+      - "{client} {set} {entry} {follower}"
       - *commit
-      - n1 is a leader, too, and knows nothing about `x=1`. n2 checks only a sender's term, so it listens to both leaders.
+      - n1 is a leader, too, and knows nothing about `x=1`. n2 checks only a sender's term, so it obeys both leaders.
       - n1's log was empty, so `x=2` becomes its entry 1.
       - "With one leader in a term, an entry's number and term are enough to recognise it. But term 1 has two leaders. So n2 wrongly tells n1: “I have your entry 1”."
       - n1 trusts n2's answer, and counts 2 copies of `x=2`. That looks like a majority.
-      - "{apply} n1 committed `x=2`, and n3 committed `x=1`. So `x` is now 2 on n1, but 1 on n3."
+      - "{apply} n1 and n3 committed different commands. So `x` is 2 on n1, but 1 on n3. Repairing the network doesn't help, because a node never undoes an applied command."
     hint: No node has restarted. Which candidates get a vote from n2?
   - title: A voter that restarts
     question: n2 votes for n1, and restarts. Can n2 then vote for n3, too?
@@ -319,16 +321,17 @@ experiments:
         why: n3 is cut off, so it has missed this election.
     moves: [crash n2, restart n2, cut n1, elect n3]
     purposes:
-      crash n2: "{term} {crown} The next step crashes n2."
+      crash n2: "{term} {crown}"
       restart n2: A crash deletes the data in a node's memory. The data on its disk stays, such as its term.
       cut n1: You can't see whether n2 still knows its vote. A second election will test this. The next step reconnects n3 and cuts off n1.
       elect n3: With all rules on, n2 refuses, because its vote for n1 is on its disk.
     asides:
-      4: *election
+      4: "{candidate} {majority}"
     surprises:
       4: *second-vote
     predict: n3 has missed n1's election, and is still in term 0. So its own election will have term 1, too. A term must never have two leaders. With all rules on, does n2 vote for n3?
     answer: n2 still knows its vote for n1, so it refuses to vote for n3. If n2 forgot this vote, it would vote for n3, too. Then term 1 would have two leaders, and they could give the nodes different data.
+    harm: *obeys
     finds: forget-vote-at-restart
     symptom: One term gets two leaders. A term is the number of an election.
     compare_with: 2
@@ -344,13 +347,13 @@ experiments:
         why: A client has sent the command `x=1`, and all nodes have stored it.
     moves: [cut n1, elect n2, write n2, read n1]
     purposes:
-      cut n1: "{client} {term} {crown} The next step cuts off n1."
+      cut n1: "{client} {set} {term} {crown}"
       elect n2: &without-n1 "{majority} n2 and n3 are a majority, so they can elect a new leader without n1."
       write n2: n1 doesn't know about this election. {old_leader} The next step changes `x` on n2, and n1 won't notice this.
-      read n1: "With all rules on, n1 first asks the other nodes: “Do you still follow me?” Then n1 doesn't answer the client, because nobody replies."
+      read n1: "With all rules on, n1 first asks the others: “Do you still follow me?” It doesn't answer, because nobody replies."
     asides:
-      2: &second-election "{candidate} {higher_term}"
-      4: "{entry}"
+      2: *election
+      4: *copies
       5: *commit
     surprises:
       8: "**n1's answer breaks a rule.** n1 hasn't asked the other nodes."
@@ -367,13 +370,13 @@ experiments:
     # The new leader is n3, because cutting off n2 in the `damage` would change the order of the rows.
     moves: [cut n1, elect n3, heal all, write n3]
     purposes:
-      cut n1: "{term} {crown} The next step cuts off n1."
+      cut n1: "{term} {crown}"
       elect n3: *without-n1
       heal all: n1 doesn't know about this election. {old_leader} The next step lets n3 reach n1.
       write n3: With all rules on, n1 steps down when n3's copy arrives, because n3's term is higher. n1 becomes a **follower** of n3.
     asides:
-      2: *second-election
-      5: "{client} {entry}"
+      2: *election
+      5: "{client} {set} {entry}"
       6: n3 has also sent a copy to n2. This copy is still on its way.
     surprises:
       6: "**This breaks a rule.** n1 hasn't won term 2, but it keeps its crown."
@@ -384,18 +387,19 @@ experiments:
       sentence: Now all nodes have `x=1`.
       why: A majority is enough, so n3 commits this entry. Now it must never get lost.
     answer: Term 2 tells n1 that there was a newer election. n1 didn't win it, so n1 takes term 2 as a follower. If n1 took term 2 but kept its crown, this term would have two leaders. They could give the nodes different data.
+    harm: *obeys
     finds: lead-on-in-higher-term
     danger: These leaders can give the nodes different data.
     symptom: A node leads a term that it has never won. A term is the number of an election.
     damage: [cut n3, write n1]
     damage_notes:
       - n1 still leads, so it has ignored `x=1`. But n2 is a follower, so it stores the entry.
-      - A majority has `x=1`, so n3 commits it. Now this entry must never get lost.
-      - n1 is a leader, too, and knows nothing about `x=1`. n2 checks only a sender's term, so it listens to both leaders.
+      - *commit
+      - n1 is a leader, too, and knows nothing about `x=1`. n2 checks only a sender's term, so it obeys both leaders.
       - n1's log was empty, so `x=2` becomes its entry 1.
       - "With one leader in a term, an entry's number and term are enough to recognise it. But term 2 has two leaders. So n2 wrongly tells n1: “I have your entry 1”."
       - n1 trusts n2's answer, and counts 2 copies of `x=2`. That looks like a majority.
-      - "{apply} n1 committed `x=2`, and n3 committed `x=1`. So `x` is now 2 on n1, but 1 on n3."
+      - "{apply} n1 and n3 committed different commands. So `x` is 2 on n1, but 1 on n3. Repairing the network doesn't help, because a node never undoes an applied command."
     hint: n1 has won only term 1. Should n1 be a leader in term 2?
   - title: An entry that an old leader left
     question: n2 and n3 get different first commands. Does n3 notice this?
@@ -413,20 +417,20 @@ experiments:
         why: n1 lacks `x=1`, too, so it votes for n2. With 2 of 3 votes, n2 doesn't need n3's vote.
     moves: [cut n3, write n2, heal all, write n2 y=3]
     purposes:
-      cut n3: "{crown} {majority} {commit} The next step cuts off n3, so that n3 misses the next command."
+      cut n3: "{crown} {majority} The next step cuts off n3, so that n3 misses the next command."
       write n2: "{client} A client will now send `x=2`. This command will be n2's entry 1."
       heal all: "`x=1` isn't committed, and its client has never heard “done”. So Raft can delete this entry. The next step lets n2 reach n3."
       write n2 y=3: "Compare entry 1: n2 has `x=2`, but n3 still has `x=1`. No node has noticed this difference yet."
     asides:
-      0: "{term} {entry}"
+      0: "{term} {set} {entry}"
       3: "{follower} Each entry keeps the term in which a leader created it."
       4: "{commit} {dashed}"
-      8: n2 doesn't know that `x=2` was lost on its way to n3. It sends `y=3` before n3 has confirmed `x=2`. That is allowed, and saves time.
+      8: n2 doesn't know that `x=2` was lost on its way to n3. To save time, it sends `y=3` without waiting for n3's answer.
     surprises:
       10: "n2's message also says: “Entry 1 is committed”. n2 means its `x=2`. But n3 wrongly marks its own `x=1` as committed."
     predict: n3's entry 1 is from term 1. With all rules on, does n3 notice the difference now?
     is_yes: true
-    verdict: With all rules on, n3 notices the difference, because the two entries have different terms. So n3 refuses the message. The lesson “How a log gets repaired” shows why one check is enough.
+    verdict: With all rules on, n3 refuses the message, because the two entries have different terms.
     ending:
       after: 10
       sentence: n2 tries again, and now sends `x=2` and `y=3` to n3.

@@ -532,7 +532,7 @@ class Painting:
         if row.name in self.picture.refused and not is_asked:
             found += self._refusal(row, y)
         found += self._deleted(row, y) + self._commit_index(row, y) + self._group(row, y) + self._role(row, y)
-        found += self._remark(row, y)
+        found += self._remark(row, y) + self._beside(row, "fault", row.fault, self.theme.bad)
         found += self._node(row, self.x(row), y, self.size(row))
         found = found if opacity == 1 else self._faded(found, opacity)
         return log + found + self._time_left(row, y)
@@ -652,10 +652,21 @@ class Painting:
         is_empty = used and not row.log and row.name not in self.picture.marked.compared
         return [timer, *(self._compared(row, y) if is_empty else ())]
 
+    def _beside(self, row: Row, key: str, text: str, colour: str) -> list[Shape]:
+        """Write a text at the right of a leader or candidate. The lowest row has it below the dots, to avoid arrows."""
+        if not text:
+            return []
+        x = self.x(row) + self._reach(row) + 26
+        y = self.y[row.name] + (54 if row.name == self.picture.rows[-1].name else -28)
+        size = size_to_fit(text, 36, self.places.log_x - 20 - x, bold=True)
+        return [Text(f"{row.name} {key}", 1, x, y, text, size, colour, bold=colour == self.theme.bad)]
+
     def _remark(self, row: Row, y: float) -> list[Shape]:
-        """Write the row's remark after its last entry."""
+        """Write the row's remark after its last entry. A leader's or candidate's empty log is too far from its node."""
         if not row.remark:
             return []
+        if row.role != "follower" and not (row.log or row.fault):
+            return self._beside(row, "remark", row.remark, self.theme.ink)
         place = sum(cell.index in self.columns for cell in row.log)
         x = self.places.log_x + place * self.places.column + 8
         room, inside = self.places.right - x, self.places.column - 16

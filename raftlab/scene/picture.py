@@ -97,6 +97,7 @@ class Row(Struct, frozen=True):
         unlisted_by: This leader's list of voters lacks the node, although the node's own list has it.
         group: In a lecture about a membership change, this text says whether the node is an old or a new voter.
         remark: This text follows the node's last entry, such as "voted for n1".
+        fault: This red text beside a leader says why the node must not lead, such as "never won term 2".
     """
 
     name: str
@@ -127,6 +128,7 @@ class Row(Struct, frozen=True):
     unlisted_by: str = ""
     lost_way: str = ""
     remark: str = ""
+    fault: str = ""
 
     @property
     def label(self) -> str:

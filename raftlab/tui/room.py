@@ -134,6 +134,8 @@ class RoomScreen(Acting):
             return
         self._save_game()
         panel, (width, height) = self.room.panel(), self.size
+        if panel.asks:  # A refusal must not hide the question, and a small terminal has room for only one question.
+            panel = replace(panel, text=panel.note, note="")
         if self._refusal:  # A small terminal has no room for the refusal, the question and the result together.
             panel = replace(panel, note=self._refusal, text="" if panel.look in ("good", "bad") else panel.text)
         is_wide = width >= _WIDE
@@ -315,7 +317,7 @@ def _why_nothing_happens(panel: Panel, key: str) -> str:
         return ""
     if key == "u":
         return tr("You have no action of your own to undo.")
-    if any(it.look == "answer" for it in panel.buttons):
+    if panel.asks:
         return tr("Answer first: press `1` or `2`.")
     if key == "enter":
         return tr("This is the last picture. Choose an action from the bottom line.")

@@ -218,8 +218,8 @@ def _row_in_words(row: Row, shown: Picture) -> Iterator[str]:
         yield tr("Its term is {term}.", term=row.term)
     if row.time_left:
         yield tr("Its election timer runs out in {time}.", time=row.time_left)
-    if row.remark:
-        yield tr("Its label says: “{label}”.", label=row.remark)
+    for label in filter(None, (row.fault, row.remark)):
+        yield tr("Its label says: “{label}”.", label=label)
     if shown.is_cut(row):
         yield tr("At least one of its links is cut.")
     if row.snapshot:

@@ -467,7 +467,7 @@ async def test_experiment_6_explains_its_moves_and_its_end_in_a_small_terminal()
     room = game_with("append-without-comparing")
     async with showing(lambda: RoomScreen(room), SMALL) as (app, pilot):
         await pilot.press("6")
-        while "Predict" not in room.panel().text:
+        while "Predict" not in room.panel().note:
             go_on(room)
         room.tick(10_000)
         app.screen.update_views()
@@ -1207,7 +1207,7 @@ def test_a_player_who_wins_without_the_right_experiment_watches_it_first(key: st
     assert room.game.saved() == ""
     while not room.panel().news:
         press(room, "enter")
-    assert content().harms["Election Safety"] in room.panel().news
+    assert content().experiments[1].harm in room.panel().news
     press(room, "enter")
     assert content().rules["vote-twice"].why in room.panel().news
 
@@ -1281,14 +1281,23 @@ def test_the_headline_tells_a_lost_election_after_the_messages_have_arrived(key:
     assert player.scene().sentence.endswith("but doesn't win.")
 
 
-def test_the_site_shows_no_bar_for_only_one_picture() -> None:
+def test_the_bar_of_an_experiment_has_all_its_pictures_from_the_start() -> None:
     reader = Reader("#/break/game")
     counts = []
     for label in ("Two candidates", "Cut off only"):
         reader.use(label)
         counts += [len(it.children) for it in reader.view.walk() if it.attributes.get("class") == "beat-marks"]
 
-    assert counts == [0, 2]
+    assert counts[0] == counts[1] >= 6
+    assert f"Picture 2 of {counts[0]}" in reader.view.text
+
+
+def test_an_own_experiment_has_no_known_end_and_so_no_bar() -> None:
+    reader = Reader("#/break/game")
+    reader.use("Your own experiment")
+
+    assert "Picture 1" in reader.view.text
+    assert not any(it.attributes.get("class") == "beat-marks" for it in reader.view.walk())
 
 
 @pytest.mark.parametrize(("number", "right"), list(enumerate("222211", 1)))
@@ -1300,8 +1309,8 @@ def test_the_player_predicts_the_last_move_of_an_experiment(number: int, right: 
         press(room, "escape", name)
         while room.panel().buttons[0].key == "enter":
             press(room, "enter")
-        assert "**Predict:**" in room.panel().text
-        assert not room.panel().note
+        assert "**Predict:**" in room.panel().note
+        assert room.panel().is_right is None
         press(room, key)
 
     assert ("You are right" in room.panel().note) == (key == right)
@@ -1846,7 +1855,7 @@ def test_the_damage_goes_on_from_the_problem_and_explains_each_picture(secret: s
 def test_experiment_6_asks_while_the_message_is_on_its_way(secret: str) -> None:
     room = game_with(secret)
     press(room, "6")
-    while "Predict" not in room.panel().text:
+    while "Predict" not in room.panel().note:
         go_on(room)
     room.tick(10_000)
 
@@ -1869,7 +1878,7 @@ def test_a_winner_can_watch_how_a_wrong_entry_gives_a_node_a_wrong_value() -> No
 def test_an_early_right_guess_continues_the_experiment_and_explains_the_mistake() -> None:
     room = game_with("append-without-comparing")
     press(room, "6")
-    while "Predict" not in room.panel().text:
+    while "Predict" not in room.panel().note:
         go_on(room)
 
     press(room, "n", "5", "enter")
@@ -1932,7 +1941,6 @@ def test_the_site_labels_the_marks_of_the_pictures() -> None:
 
     marks = next(it for it in reader.view.walk() if it.attributes.get("class") == "beat-marks")
     assert "Picture 2" in reader.view.text
-    assert "Picture 2 of" not in reader.view.text  # The next step adds more pictures.
     assert "No node is the leader yet." in str(marks.children[0])
 
 

@@ -1,10 +1,12 @@
 """The game shows words, votes and missing entries in its pictures."""
 
 import pytest
+from msgspec.structs import replace
 
 from raftlab.scene.colours import DARK
 from raftlab.scene.drawing import Drawing
 from raftlab.scene.measure import width_of
+from raftlab.scene.picture import Row
 from raftlab.scene.places import fitted
 from raftlab.session.room import Room
 from raftlab.session.room.content import content
@@ -141,9 +143,12 @@ def test_a_right_and_a_wrong_guess_get_different_frames(keys: str, look: str) ->
 def test_a_label_does_not_stick_out_of_the_highlighted_column() -> None:
     player = after_experiment("vote-without-comparing", "1").game.run.player
     player.finish()
-    places = fitted(player.scene().after, is_narrow=False, is_still=False, is_tall=False, has_message=False)
+    picture = player.scene().after
+    picture = replace(picture, rows=(*picture.rows[:2], Row("n3", remark="lacks x=1")))
+    places = fitted(picture, is_narrow=False, is_still=False, is_tall=False, has_message=False)
 
-    shapes = {it.key: it for it in Drawing(DARK, lambda _: places).nodes(player.scene()).still}
+    scene = replace(player.scene(), before=picture, after=picture)
+    shapes = {it.key: it for it in Drawing(DARK, lambda _: places).nodes(scene).still}
 
     label, column = shapes["n3 remark"], shapes["lit 1"]
     assert label.x + width_of(label.text, label.size) <= column.x + column.width
@@ -177,7 +182,7 @@ def test_a_leader_that_has_not_won_its_term_gets_a_label() -> None:
 
     watched(room, "**One term gets two leaders.**")
 
-    assert [it.remark for it in room.panel().player.scene().after.rows] == ["never won term 2", "", ""]
+    assert [it.fault for it in room.panel().player.scene().after.rows] == ["never won term 2", "", ""]
 
 
 def test_a_new_game_says_that_it_is_new() -> None:
@@ -185,3 +190,38 @@ def test_a_new_game_says_that_it_is_new() -> None:
     press(room, "n", str(suspects().index("vote-twice") + 1), "g")
 
     assert "new game" in room.panel().news
+
+
+@pytest.mark.parametrize(("number", "label"), [(1, "lacks x=1"), (5, "never won term 2")])
+def test_a_wrong_leader_has_a_red_label_beside_it(number: int, label: str) -> None:
+    scene = after_experiment(content().experiments[number - 1].finds, str(number)).game.run.player.scene()
+    places = fitted(scene.after, is_narrow=False, is_still=False, is_tall=False, has_message=False)
+
+    text = next(it for it in Drawing(DARK, lambda _: places).nodes(scene).still if getattr(it, "text", "") == label)
+
+    assert (text.colour, text.x < places.line_x) == (DARK.bad, True)
+
+
+def test_an_old_leader_that_lacks_an_entry_has_no_red_label() -> None:
+    row = after_experiment("vote-twice", "4").game.run.player.scene().after.row("n1")
+
+    assert (row.remark, row.fault) == ("lacks x=2", "")
+
+
+@pytest.mark.parametrize("number", [2, 3, 5])
+def test_two_leaders_get_a_reason_in_words_that_the_player_knows(number: int) -> None:
+    news = after_experiment(content().experiments[number - 1].finds, str(number)).panel().news
+
+    assert "n2 checks only a sender's term" in news
+    assert not any(word in news for word in ("entry", "commit", "follower"))
+
+
+def test_the_question_stays_while_the_player_predicts_and_reads_a_hint() -> None:
+    room = game_with("vote-twice")
+    press(room, "2")
+    watched(room, "Predict")
+
+    press(room, "h")
+
+    assert room.panel().text == content().experiments[1].question  # So the buttons stay in their place.
+    assert "Predict" in room.panel().note

@@ -108,9 +108,9 @@ class Painting:
         for cell in row.log:
             if cell.index in columns:
                 self._entry(cell, places.log_x + columns.index(cell.index) * places.column, y, palette)
-        if row.remark:
+        if label := row.remark or row.fault:
             x = places.log_x + sum(cell.index in columns for cell in row.log) * places.column
-            self.canvas.text(x, y, cut(row.remark, places.width - x), palette.ink)
+            self.canvas.text(x, y, cut(label, places.width - x), palette.ink if row.remark else palette.bad)
         self._deleted(row, y + 1 + places.high, palette)
         if columns and row.snapshot >= columns[0]:
             self._snapshot(row, y, palette)

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Sequence
-from functools import partial
+from functools import cache, partial
 from typing import Final, Literal
 
 from msgspec.structs import replace
@@ -377,8 +377,10 @@ class Game:
             back = replace(back, label=tr("Discard this experiment"))
         buttons += [self._hint_button(), back]
         note = (experiment is _OWN and self._new_words()) or panel.note
-        note = "" if panel.news or self._open_hint else self._with_definitions(note, experiment)
-        return replace(panel, buttons=buttons, hint=self._open_hint, note=note, player=player)
+        hides_note = panel.news or (self._open_hint and not panel.asks)
+        note = "" if hides_note else self._with_definitions(note, experiment)
+        to_come = None if left is None else _picture_count(self._secret, experiment) - len(player.show.beats)
+        return replace(panel, buttons=buttons, hint=self._open_hint, note=note, player=player, pictures_to_come=to_come)
 
     def _new_words(self) -> str:
         """Return a note that defines up to two new words of the caption. A definition has its word in bold."""
@@ -408,8 +410,8 @@ class Game:
         if self._is_right is None:
             yes, no = (partial(self._predict, is_yes=it) for it in (True, False))
             buttons = [Button(tr("Yes"), yes, "1", look="answer"), Button(tr("No"), no, "2", look="answer")]
-            text = tr("**Predict:** {question}", question=self._experiment.predict)
-            return replace(panel, text=text, buttons=buttons)
+            note = tr("**Predict:** {question}", question=self._experiment.predict)
+            return replace(panel, note=note, buttons=buttons)
         verdict = tr("**You are right.**") if self._is_right else tr("**Not quite.**")
         note = sentences(verdict, reason, tr("Now watch whether this really happens."))
         return replace(panel, note=note, look="verdict", is_right=self._is_right, buttons=[go_on])
@@ -541,6 +543,11 @@ def _commands(experiment: Experiment, *more_moves: str) -> list[AnyCommand]:
 
 def _whole_run(variant: str, experiment: Experiment, *, is_solved: bool = False) -> SecretRun:
     return _run(variant, _commands(experiment), experiment, is_solved=is_solved)
+
+
+@cache
+def _picture_count(variant: str, experiment: Experiment) -> int:
+    return len(_whole_run(variant, experiment).player.show.beats)
 
 
 def _run(variant: str, commands: list[AnyCommand], experiment: Experiment, **options: bool) -> SecretRun:

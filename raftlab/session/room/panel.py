@@ -39,6 +39,7 @@ class Panel(Struct, frozen=True):
     `switch` has a rule's sentence, and says whether the rule is on. `heading` is above the options.
     `is_right` says whether the player's guess was right, if the box is about a guess.
     With `can_act`, the user can give commands to the cluster.
+    `pictures_to_come` counts the pictures that the experiment's next moves will add. It is None if nobody knows them.
     """
 
     id: str
@@ -57,6 +58,12 @@ class Panel(Struct, frozen=True):
     harm: str = ""
     look: Literal["plain", "good", "bad", "verdict"] = "plain"
     is_right: bool | None = None
+    pictures_to_come: int | None = 0
+
+    @property
+    def asks(self) -> bool:
+        """Return whether the buttons answer a question."""
+        return any(it.look == "answer" for it in self.buttons)
 
     @property
     def goes_on(self) -> bool:

@@ -325,13 +325,16 @@ def _with_values(last: Beat, act: Act, beat: Beat, timeline: Timeline) -> Act:
 def _with_remarks(picture: Picture, timeline: Timeline) -> Picture:
     """Label each node with the committed entry that it lacks. During an election, or without logs, prefer its vote."""
     has_votes = not picture.has_logs or any(it.role == "candidate" for it in picture.rows)
+    highest_term = max(it.term or 0 for it in picture.rows)
 
-    def remark(row: Row) -> str:
+    def labelled(row: Row) -> Row:
         if row.role == "leader" and timeline.state(picture.position).nodes[row.name].voted_for != row.name:
-            return tr("never won term {term}", term=row.term)  # A winner has voted for itself.
-        return (has_votes and _votes(row, timeline, picture.position)) or _lacks(row, picture)
+            return replace(row, fault=tr("never won term {term}", term=row.term))  # A winner has voted for itself.
+        if row.role == "leader" and row.term == highest_term:  # With all rules on, this leader lacks nothing.
+            return replace(row, fault=_lacks(row, picture))
+        return replace(row, remark=(has_votes and _votes(row, timeline, picture.position)) or _lacks(row, picture))
 
-    return replace(picture, rows=tuple(replace(it, remark=remark(it)) for it in picture.rows))
+    return replace(picture, rows=tuple(map(labelled, picture.rows)))
 
 
 def _with_deletions(start: Picture, end: Picture) -> Picture:

@@ -56,7 +56,7 @@ class RoomPage(Page):
         self._reminder = ""
 
     def keys(self) -> tuple[str, ...]:
-        return ("enter",) if any(it.look == "answer" for it in self.room.panel().buttons) else ()
+        return ("enter",) if self.room.panel().asks else ()
 
     def press(self, key: str) -> None:
         self._reminder = tr("Answer first: press `1` or `2`.")
@@ -136,24 +136,28 @@ class RoomPage(Page):
     def _story(self, player: Player, panel: Panel) -> Element:
         scene = player.scene()
         picture = self._acting.picture(self._stage, player.scene) if panel.can_act else self._stage.view(player.scene)
-        marks = (
-            tag(
-                "button", on_click=partial(player.go, place), style=f"--term:{term_colour(term)}", tabindex=-1,
-                aria_label=self._picture_number(place, scene), title=player.show.beats[place].sentence.replace("`", ""),
-                aria_current=place == scene.beat and "step",
-            )
-            for place, term in enumerate(scene.marks)
-        )  # fmt: skip
         # The other buttons move when the text changes. This one must stay under the mouse for a second click.
         previous = (self._button(it, panel) for it in panel.buttons if it.look == "previous")
-        label = tag("span.muted", self._picture_number(scene.beat, scene)) if scene.marks else None
-        bar = tag("div.beat-bar", previous, label, tag("div.beat-marks", marks))
+        bar = tag("div.beat-bar", previous, _progress(player, scene, panel.pictures_to_come))
         return tag("div.card.playing", caption(scene), tag("div.floor", picture), bar)
 
-    def _picture_number(self, place: int, scene: Scene) -> str:
-        if self.room.panel().id != "words" and self.room.trial is None:  # In the game, each step adds pictures.
-            return tr("Picture {number}", number=place + 1)
-        return tr("Picture {number} of {count}", number=place + 1, count=len(scene.terms))
+
+def _progress(player: Player, scene: Scene, to_come: int | None) -> Child:
+    """Return the picture's number, and a bar with a mark for each picture. Without a known end, leave out the bar."""
+    if to_come is None:
+        return tag("span.muted", tr("Picture {number}", number=scene.beat + 1))
+    count = len(scene.terms) + to_come
+    labels = [tr("Picture {number} of {count}", number=it + 1, count=count) for it in range(count)]
+    marks = (
+        tag(
+            "button", on_click=partial(player.go, place), style=f"--term:{term_colour(term)}", tabindex=-1,
+            aria_label=labels[place], title=player.show.beats[place].sentence.replace("`", ""),
+            aria_current=place == scene.beat and "step",
+        )
+        for place, term in enumerate(scene.terms)
+    )  # fmt: skip
+    coming = (tag("button", disabled=True, aria_label=it) for it in labels[len(scene.terms) :])
+    return tag("span.muted", labels[scene.beat]), tag("div.beat-marks", marks, coming)
 
 
 def _next_experiment(panel: Panel) -> Button | None:
