@@ -36,10 +36,10 @@ _ROW_WITH_TERMS: Final = 101
 """A lower row has no room for the word "term" on each entry."""
 _ROW_WITH_CHECK: Final = 140
 """A check needs room between two rows."""
-_OPTION: Final = 616
-"""An option at the left of the nodes has this width."""
-_LEADER_X: Final = 780
-"""If the options are at the left, a leader moves to this x."""
+_OPTION_COLUMNS: Final = ((452, 36), (452, 33), (616, 36), (616, 33), (616, 30), (616, 27))
+"""Options beside the nodes get the first of these widths and font sizes with which they fit."""
+_TO_LEADER: Final = 160
+"""A leader's middle has this x plus the options' width. With the smaller width, the leader stays in its place."""
 _SHORT_TABLE: Final = 6
 """A table with more rows leaves too little height for options beside the nodes."""
 _BOLD_WIDTH: Final = 1.06
@@ -61,9 +61,21 @@ def _height(picture: Picture) -> float:
 def _has_options_beside(scene: SlideScene) -> bool:
     """Return whether a slide's options go to the left of its nodes. Otherwise they go below everything else."""
     picture, slide = scene.after, scene.slide
-    is_free = len(picture.columns) <= COLUMNS and not (picture.bars or picture.client or picture.frames)
+    has_label = any(it.is_real_candidate for it in picture.rows)
+    is_free = len(picture.columns) <= COLUMNS and not (picture.bars or picture.client or picture.frames or has_label)
     has_room = is_free and not slide.text and len(slide.sheet.rows) <= _SHORT_TABLE
     return bool(scene.question and scene.question.options and picture.rows and has_room)
+
+
+def _column(question: Question, top: float, bottom: float) -> tuple[list[Edges], list[list[str]], float]:
+    """Return the boxes, the lines and the font size of options that stand in a column from `top` to `bottom`."""
+    for width, size in _OPTION_COLUMNS:
+        texts = [wrapped(it, size * _BOLD_WIDTH, width - 120) for it in question.options]
+        heights = [max(84, len(it) * size * 1.16 + 32) for it in texts]
+        if (spare := bottom - top - sum(it + 16 for it in heights)) >= 0:
+            break
+    ys = accumulate((it + 16 for it in heights), initial=top + max(0, spare) / 2)
+    return [(72, y, width, height) for y, height in zip(ys, heights, strict=False)], texts, size
 
 
 class SlideDrawing(Drawing):
@@ -73,7 +85,7 @@ class SlideDrawing(Drawing):
         super().__init__(theme)
         self._nodes: Drawing | None = None
         self._room = (0.0, 0.0, 1.0)  # These are the top, the bottom and the scale of the area for the nodes.
-        self._is_beside = False
+        self._options_width = 0.0
         self._still: tuple[object, list[Shape]] = (None, [])
 
     def frame(self, scene: Scene) -> Frame:
@@ -91,15 +103,18 @@ class SlideDrawing(Drawing):
             still, top = self._words(slide, [it for it in slide.text if it.startswith(" ")])
         scale = min(1.0, (bottom - top) / max(1, nodes + table))
         middle = bottom - table * scale if nodes else top + 12
-        frame = self._nodes_in(top, middle, scale, is_beside=is_beside).nodes(scene)
+        column = _column(question, top + 28, middle - 12) if question and is_beside else None
+        width = column[0][0][2] if column else 0
+        frame = self._nodes_in(top, middle, scale, width).nodes(scene)
         left = WIDTH * (1 - scale) / 2
         if self._still[0] != (slide, frame.still):
             still += moved(frame.still, left, 0, scale) + self._clusters(slide)
             still += moved(draw_table(slide.sheet, self.theme, _ROOM, bottom - middle), 72, middle)
             self._still = (slide, frame.still), still
         words = [*self._header(scene), *(it for it in self._foot(scene) if slide.moment or it.key != "clock")]
-        if question and is_beside:
-            words += self._options_beside(scene, question, top + 28, middle - 12)
+        if question and column:
+            cover = Box("options", 1, 0, top + 28, 76 + width, middle - top - 40, 0, self.theme.ground)
+            words += [cover, *self._options(scene, question, *column)]  # The cover hides a partition line.
         elif question and question.options:
             words += self._question(scene, question, options_top(question))
         return Frame(self._still[1], words + moved(frame.moving, left, 0, scale))
@@ -116,27 +131,16 @@ class SlideDrawing(Drawing):
         row = next(it for it in picture.rows if it.name == name)
         return WIDTH * (1 - scale) / 2 + drawing.painting(picture).x(row) * scale
 
-    def _options_beside(self, scene: Scene, question: Question, top: float, bottom: float) -> list[Shape]:
-        """Draw the options in a column at the left, in the middle between `top` and `bottom`."""
-        for size in (36, 33, 30, 27):
-            texts = [wrapped(it, size * _BOLD_WIDTH, _OPTION - 124) for it in question.options]
-            heights = [max(84, len(it) * size * 1.16 + 32) for it in texts]
-            if (spare := bottom - top - sum(it + 16 for it in heights)) >= 0:
-                break
-        ys = accumulate((it + 16 for it in heights), initial=top + max(0, spare) / 2)
-        boxes: list[Edges] = [(72, y, _OPTION, height) for y, height in zip(ys, heights, strict=False)]
-        cover = Box(
-            "options", 1, 0, top, 88 + _OPTION, bottom - top, 0, self.theme.ground
-        )  # It hides a partition line.
-        return [cover, *self._options(scene, question, boxes, texts, size)]
+    def _nodes_in(self, top: float, bottom: float, scale: float, options: float) -> Drawing:
+        """Return a `Drawing` whose nodes fill the space from `top` to `bottom` after they are scaled by `scale`.
 
-    def _nodes_in(self, top: float, bottom: float, scale: float, *, is_beside: bool) -> Drawing:
-        """Return a `Drawing` whose nodes fill the space from `top` to `bottom` after they are scaled by `scale`."""
+        `options` is the width of the options beside the nodes, or 0.
+        """
         scale = max(0.1, scale)
         top, bottom = top / scale + _ABOVE, bottom / scale - _BELOW
-        if self._nodes is None or (self._room, self._is_beside) != ((top, bottom, scale), is_beside):
-            self._room, self._is_beside = (top, bottom, scale), is_beside
-            changes = {"top": top, "bottom": bottom} | ({"forward_x": _LEADER_X} if is_beside else {})
+        if self._nodes is None or (self._room, self._options_width) != ((top, bottom, scale), options):
+            self._room, self._options_width = (top, bottom, scale), options
+            changes = {"top": top, "bottom": bottom} | ({"forward_x": options + _TO_LEADER} if options else {})
             self._nodes = Drawing(self.theme, lambda columns: replace(wide(columns), **changes))
         return self._nodes
 

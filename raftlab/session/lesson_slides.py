@@ -23,6 +23,7 @@ if TYPE_CHECKING:
 
 _RULE_WORDS: Final = 5
 """A bold text with this many words is a rule. Its sentence becomes the heading of a slide."""
+_REMINDER_WORDS: Final = 14
 _SENTENCE: Final = re.compile(
     r"""(?:`[^`]*`|"[^"]*"|“[^”]*”|\([^)]*\)|（[^）]*）|.)+?"""
     r"""(?:(?<=[.?!])(?= )|(?<=[.?!][")])(?= (?:[A-Z(]|n\d))|(?<=[。？！])|(?<=[。？！]）)|$)"""
@@ -112,9 +113,11 @@ def _told(page: Slide, text: str, *, title: str) -> list[Slide]:
 
 
 def _reminder(text: str) -> str:
-    """Return as many of a situation's last paragraphs as fit below its question, or at least its last sentences."""
+    """Return the end of a situation, for the room below its question. A short last paragraph isn't enough."""
     found = [[it for it in _sentences_of(paragraph) if it[0] not in "(（"] for paragraph in paragraphs(text)]
-    parts = [*(sentences(*it) for it in found[:-1]), *(found[-1] if found else ())]
+    parts = found[-1] if found else []
+    if words_to_read(sentences(*parts)) < _REMINDER_WORDS:
+        parts = [*(sentences(*it) for it in found[:-1]), *parts]
     return next(filter(fits_two_lines, (sentences(*parts[first:]) for first in range(len(parts)))), "")
 
 
@@ -175,6 +178,7 @@ def plain(text: str) -> str:
     """Return a text as one line, without emphasis and without words about keyboard keys. Code keeps its backticks."""
     parts = spans(" ".join(text.replace("**", "").split()))
     line = "".join(f"`{words}`" if style == "code" else words for style, words in parts)
+    line = line.replace('Press "Watch" (`enter`), and', "Watch, and")  # not for people
     line = _BUTTON.sub(r"\1", _CHINESE_BUTTON.sub("", line))
     line = _KEYS.sub("", _CHINESE_KEYS.sub("", line))
     return _PRESS.sub(lambda it: it[1].upper(), _ABOUT_A_KEY.sub("", line)).strip()

@@ -171,6 +171,8 @@ class Player:
     @property
     def question_waits_for(self) -> int:
         """Return how many nodes must be down before the lecture's next question appears, or 0 if none will appear."""
+        if not self._questions:
+            return 0
         shown = [(show, beat) for _, show, beat, _ in self._before] + [(self.show, -1)]
         most = max(_down(show, show.beats[beat]) for show, beat in shown)
         return min((down for _, down in self._open_questions() if down > most), default=0)

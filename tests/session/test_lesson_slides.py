@@ -103,7 +103,7 @@ def test_a_hall_reads_what_to_do_without_the_keys_of_the_terminal() -> None:
 
 
 def test_a_hall_reads_what_to_do_without_the_buttons_of_the_site() -> None:
-    assert paragraphs('Press "Watch" (`enter`), and count the votes.') == ("Count the votes.",)
+    assert paragraphs('Press "Watch" (`enter`), and count the votes.') == ("Watch, and count the votes.",)
     assert paragraphs("按“观看”（`enter`），数一数选票。") == ("数一数选票。",)
 
 
@@ -257,3 +257,13 @@ def test_a_sentence_on_a_slide_doesnt_end_inside_a_quotation() -> None:
     slides = next(it for it in parts_of("log-replication") if it.name == "wrong-term").open().show.slides
 
     assert slides[0].sheet.reason.endswith('before it: "Do you have entry 4, from term 2?"')
+
+
+@pytest.mark.parametrize("name", ["why-logs", "elections"])
+def test_no_key_after_a_teachers_action_breaks_a_lesson(name: str) -> None:
+    for part in (it for it in parts_of(name) if it.open().show.slides[0].allowed):
+        it = Presenter([replace(part, player=None)])
+        for key in ("3", "c", "w", "1", "/", *["pagedown"] * 24, "?", "u", "s", "escape", "pageup", "x", "end"):
+            it.press(key)
+            it.upcoming()
+            assert it.view() is not None
