@@ -89,7 +89,7 @@ def _remembers(table: Table, timeline: Timeline, position: int) -> Iterator[tupl
         saved = tr("entries on disk: {saved} of {count}", saved=node.durable_index, count=node.log.last_index)
         yield (
             Box(vote.format(term=node.current_term, node=node.voted_for), "strong"),
-            Box(saved if node.log.last_index else ""),
+            Box(saved if node.log.last_index else tr("empty log")),
         )
 
 

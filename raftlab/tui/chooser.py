@@ -250,13 +250,15 @@ class Chooser(Modal[str]):
 
     def on_key(self, event: events.Key) -> None:
         action = next((it for it in self._actions if event.key in it.key.split(",")), None)
-        letter = event.character
+        letter, names = event.character, [it.value for it in self._all]
         if action is not None:
             self._do(action)
         elif letter is None or self._actions or not (letter.isalnum() or letter in " -'="):
             return
         elif not self._typed and letter in "123456789":
             self._choose(self._digits.index(letter) if letter in self._digits else len(self._options))
+        elif not self._typed and letter in names and all(len(name) == 1 for name in names):
+            self._choose(names.index(letter))  # The nodes of Figure 7 have names such as "f".
         elif not self._options:
             self.app.bell()  # No option matches, so more letters can't help.
         elif self._typed or letter != " ":

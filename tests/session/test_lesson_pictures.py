@@ -1198,3 +1198,19 @@ def test_an_early_lesson_says_why_a_voter_has_no_arrow() -> None:
 def test_a_filled_entry_is_committed_in_lesson_1_too_and_a_label_says_who_does_not_know_it() -> None:
     rows = last_scenes("why-logs", 2)[0].after.rows
     assert [(it.log[0].state, bool(it.remark)) for it in rows] == [("committed", False), *[("committed", True)] * 2]
+
+
+def test_the_caption_names_both_entries_that_a_leader_stores_while_it_is_cut_off() -> None:
+    show = at("figure-7", 3)
+    show.solve()
+    assert "f sends `x=2` and `x=3`, but nobody can answer." in show.players[0].show.beats[1].sentence
+
+
+def test_the_table_of_commit_indices_has_all_five_nodes() -> None:
+    show = at("commit", 2)
+    show.answer("only-n1")
+    assert show.tables()[0][1].text == "n1: 1  n2: 0  n3: 0  n4: 0  n5: 0"
+
+
+def test_the_table_says_that_a_log_is_empty() -> None:
+    assert at("disks", 3).tables()[0][2].text == "empty log"

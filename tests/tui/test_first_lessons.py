@@ -286,3 +286,10 @@ async def test_the_up_key_marks_the_option_above() -> None:
         await pilot.press("2", "up")
 
         assert screen.controls.choice == 0
+
+
+async def test_a_letter_chooses_the_node_with_this_name() -> None:
+    async with showing(lambda: screen_at("figure-7", 4)) as (app, pilot):
+        await pilot.press("c", "a")
+
+        assert given(app)[-1] == Crash("a")

@@ -116,7 +116,8 @@ class Entries:
         if is_quorum(config, near):
             return
         parameters = walk.cluster.parameters
-        last = walk.beats[-1] if walk.beats else None
+        # When the leader sends a new entry, this can add beats about its older entries. They show no new event.
+        last = next((it for it in reversed(walk.beats) if not it.is_about("entry.old", "entry.copy")), None)
         if last is not None and last.kind == "entry.wait" and last.facts["node"] == name:
             last.facts["entries"].append(entry)
             last.facts.update(_wait_words(name, last.facts["entries"], near, config, parameters))
