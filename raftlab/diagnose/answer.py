@@ -78,7 +78,7 @@ _OLD_ETCD: Final = tr("This etcd is older than 3.4, so first run `export ETCDCTL
 _NO_END: Final = tr("raftlab found no sign that this trouble has ended.")
 _END_UNKNOWN: Final = tr("raftlab can't tell whether that ended the trouble.")
 _WRITES_UNKNOWN: Final = tr("raftlab can't tell whether writes succeed.")
-_TWO_REMAIN: Final = tr("Only 2 voters remain. If one of them fails, nobody can write.")
+_TWO_REMAIN: Final = tr("Only 2 voters remain: {voters}. If one of them fails, nobody can write.")
 WRITE_COMMAND: Final = "etcdctl lease grant 10 --endpoints=RUNNING_NODE"  # not for people
 _WRITE_TEST: Final = tr("For a harmless test of writes, run `{command}`.", command=WRITE_COMMAND)
 _WRITES_ALONE: Final = tr(
@@ -226,9 +226,11 @@ def _diagnosis(timeline: Timeline, name: str, history: ClusterHistory) -> Diagno
     if findings:
         findings = writer.with_third_voter(findings[0]), *findings[1:]
         findings = writer.adviser.completed(findings, writer.missing, writer.unused_voters(), writer.unreached())
-        findings = writer.with_other_failed_starts(writer.with_other_stop(findings[0])), *findings[1:]
+        main = writer.with_other_failed_starts(writer.with_other_stop(findings[0]))
+        findings = writer.with_nodes_to_start(main), *findings[1:]
         facts = writer.unused_voter_warning(), writer.time_without_leader(findings), writer.side_facts(findings)
-        remarks = group, *facts, writer.remarks(), writer.owners(), writer.zone(findings)
+        zone = writer.zone([step.event for it in findings for step in it.steps])
+        remarks = group, *facts, writer.remarks(), writer.owners(), zone
         cut = tr("The files are incomplete or damaged.") if timeline.cut_short else ""
         state, writes = writer.last_state(findings)
         endangers_data = writer.ending["is_split"] or writer.lacks_old_data() or writer.lacks_old_majority(findings)
@@ -627,6 +629,15 @@ class _Writer:
         )
         return replace(main, headline=sentences(main.headline, others))
 
+    def with_nodes_to_start(self, main: Finding) -> Finding:
+        """If the first action starts a node that the headline doesn't name, add that this node is down."""
+        if not self._shows_majority():  # Then the ending begins with the trouble, and not with a working leader.
+            return main
+        named = {*main.nodes, *re.findall(r"(?a)[\w.+-]*[\w+]", main.headline)}
+        down = [node for it in main.do_first[:1] for node in it.starts if node in self.ending["down"]]
+        text = tr("At the end of these files, {down} <down:is|are> down.")
+        return replace(main, headline=sentences(main.headline, fill(text, {"down": sorted({*down} - named)})))
+
     def unused_voters(self) -> dict[str, str]:
         """Return each added voter that has never answered, with its first URL or ""."""
         missing = (it for it in self.surely_missing() if it in self.ending["unreached"] and is_etcd_id(it))
@@ -701,12 +712,12 @@ class _Writer:
         return Diagnosis(healthy, sentences(*said), missing=self.surely_missing())
 
     def _last_line(self) -> str:
-        """Return sentences that say when the files end. The time is a quotation, so its time zone is the file's."""
-        origins = (self.timeline.origin(it) for it in reversed(range(len(self.timeline))))
-        is_from_files = not self.history.simulated and not self.is_live
-        stamp = next((it.stamp for it in origins if it and it.stamp), "") if is_from_files else ""
-        text = tr("The last log line that raftlab uses has the time `{stamp}`. raftlab can't tell what happened later.")
-        return fill(text, {"stamp": stamp})
+        """Return sentences that say when the files end."""
+        stamped = (at for at in reversed(range(len(self.timeline))) if (it := self.timeline.origin(at)) and it.stamp)
+        if self.history.simulated or self.is_live or (last := next(stamped, None)) is None:
+            return ""
+        text = tr("The last log line that raftlab uses is from {time}. raftlab can't tell what happened later.")
+        return sentences(fill(text, {"time": self._time(self.timeline.time_of(last))}), self.zone([last]))
 
     def _is_before_3_4(self) -> bool:
         """Return whether the files come from an etcd before 3.4. Without a logged version, the time stamps decide."""
@@ -775,9 +786,12 @@ class _Writer:
         ended = ("back" in it.marks or it.kind == "paused" or self.outcomes[it].works_again for it in rest)
         return not can_last and all(ended)
 
+    def _has_ending(self, main: Finding) -> bool:
+        return not self.history.simulated and main.kind != "many-groups"  # Many groups have no single leader.
+
     def last_state(self, findings: Sequence[Finding]) -> tuple[str, str]:
         """Return two texts about the end of the files: which nodes lead or are down, and whether writes work."""
-        if self.history.simulated or findings[0].kind == "many-groups":  # Many groups have no single leader.
+        if not self._has_ending(findings[0]):
             return "", ""
         ending, writes = self.ending, ""
         if ending["enough"] and any(it.kind in _FORCED_OUT for it in findings):
@@ -800,7 +814,7 @@ class _Writer:
         listed = {original_name(node) for it in lists for node in (*it["voters"], *it.get("learners", ()))}
         if ending["leader"] in listed:  # Leave out the nodes that have never joined.
             ending = ending | {"down": [it for it in ending["down"] if original_name(it) in listed]}
-        if (ending["has_majority"] or ending["just_cut"]) and not ending["replaced"]:
+        if self._shows_majority():
             ending = ending | {"time": self._time(self.history.end_us)}
             leads, *rest = (fill(it, ending) for it in (LEADS, *OUTSIDE, COPY_COUNTS, ALL_RESTORED))
             rest += fill(UNREACHED, {"unreached": self.unreached()}), self._reserve_warning()
@@ -819,18 +833,28 @@ class _Writer:
             doubt = sentences(doubt, fill(ENDS_EARLY, {"early": early, "time": time}))
         return sentences(state, leader, leader and self._later_win(findings[0]), doubt), writes
 
+    def _shows_majority(self) -> bool:
+        """Return whether the ending says that a leader seems to lead a majority."""
+        return bool(self.ending["has_majority"] or self.ending["just_cut"]) and not self.ending["replaced"]
+
+    def _needed_voters(self) -> set[str] | None:
+        """Return the voters that still work, if the cluster needs each of them. Otherwise return None."""
+        up = self.voters.difference(self.ending["down"], (it.node for it in self.outcomes if self._is_shut_out(it)))
+        return None if self.adviser.has_reserve(up) or self._has_learners() or self.has_alarm() else up
+
+    def _two_remain(self) -> bool:
+        """Return whether removals have left only 2 voters, and both work."""
+        return len(self.voters) == 2 and self._needed_voters() == self.voters and bool(self.history.gone())
+
     def _reserve_warning(self) -> str:
         """Return a warning if the cluster has lost voters, and now needs every voter that still works."""
-        up = self.voters.difference(self.ending["down"], (it.node for it in self.outcomes if self._is_shut_out(it)))
-        if self.adviser.has_reserve(up) or self._has_learners() or self.has_alarm():
-            return ""
-        if up != self.voters:
-            return tr("If one more node fails, nobody can write.")
-        return _TWO_REMAIN if self.history.gone() else ""
+        if self._two_remain():
+            return fill(_TWO_REMAIN, {"voters": sorted(self.voters)})
+        return "" if self._needed_voters() in (None, self.voters) else tr("If one more node fails, nobody can write.")
 
     def with_third_voter(self, main: Finding) -> Finding:
         """If the ending warns that only 2 voters remain, add the advice to add a voter."""
-        is_needed = _TWO_REMAIN in self.last_state([main])[0]
+        is_needed = self._has_ending(main) and self._shows_majority() and self._two_remain()
         return self.adviser.with_third_voter(main) if is_needed else main
 
     def _is_shut_out(self, case: Case) -> bool:
@@ -890,9 +914,9 @@ class _Writer:
             return ""
         length = self._span(sum(it.to_us - it.from_us for it in gaps))
         time, last, end = map(self._time, (gaps[0].from_us, gaps[-1].from_us, gaps[-1].to_us))
-        one = tr("The files show no leader for {length}, from {time} to {end}.")
+        one = tr("The files show no leader for {length}, until {end}.")
         if gaps[0].to_us + SECOND < findings[0].from_us:
-            one = tr("Before this trouble began, the files show no leader for {length}, from {time} to {end}.")
+            one = tr("Before this trouble began, the files show no leader for {length}, until {end}.")
         if not has_known_start(self.history, times, gaps[0]):
             one = tr("The files show no leader for at least {length}, from {time} or earlier to {end}.")
         if stalls:
@@ -1013,9 +1037,9 @@ class _Writer:
             return ""
         return sentences(*(fill(tr("{node} wrote {file}."), {"node": it, "file": files[it]}) for it in files))
 
-    def zone(self, findings: Sequence[Finding]) -> str:
-        """Return a sentence about the time zone, if the lines of the steps don't use UTC."""
-        origins = (self.timeline.origin(step.event) for it in findings for step in it.steps)
+    def zone(self, positions: Sequence[int]) -> str:
+        """Return a sentence about the time zone, if the lines of these events don't use UTC."""
+        origins = map(self.timeline.origin, positions)
         zone = next((found[0] for it in origins if it and (found := _TIME_ZONE.search(it.stamp))), "")
         return fill(tr("These times are in UTC. The log file uses the time zone {zone}."), {"zone": zone})
 
@@ -1073,6 +1097,8 @@ class _Writer:
         values["one_try"] = case.values.get("tries") == 1
         values["elections"] = len(case.nodes) == 1 and case.values.get("tries", 0) > 1 and case.values["tries"]
         values["has_recovered"] = self._has_recovered(case) and not (too_few or values["still_searches"])
+        noticed_us = (case.marks[it].at_us for it in ("new_leader", "broke") if it in case.marks)
+        values["earliest"] = self._time(min((case.start_us, *noticed_us)))
         values["one_moment"] = values["time"] == values["end"]
         for key in [key for key in values if key.endswith("_us")]:
             values[key.removesuffix("_us")] = self._span(values[key])

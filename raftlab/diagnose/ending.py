@@ -66,8 +66,7 @@ COPY_COUNTS: Final = tr(
 )
 ALL_RESTORED: Final = tr("{?all_follow}{?all_restored}All {size} voters now form one cluster, with restored data.")
 SAME_TERM: Final = (
-    tr("{?many}Term numbers restart in a new or restored cluster, so {leaders} all led term {term}."),
-    tr("{?restored}Term numbers restart after a restore, so {first} and {second} both led term {term}."),
+    tr("{?restored}Term numbers restart after a restore, so term {term} appears more than once."),
     tr("{first} and {second} both led term {term}, but in different clusters. Each cluster counts its own terms."),
 )
 
@@ -91,10 +90,7 @@ def leaders_of_one_term(history: ClusterHistory) -> dict[str, Any]:
         ignored = (it for it in history.all("other-cluster") if {it.node, it.peer} == {first.node, second.node})
         forced = (history.first("forced-new-cluster", it.node, end_us=it.at_us) for it in (first, second))
         if restored or (is_apart and any(ignored)) or any(forced):
-            wins = [it for it in history.all("leads") if it.values.get("term") == term]
-            leaders = list(dict.fromkeys(it.node for it in wins))
-            values = {"first": first.node, "second": second.node, "term": term, "restored": restored}
-            return values | {"leaders": leaders, "many": len(leaders) > 2}
+            return {"first": first.node, "second": second.node, "term": term, "restored": restored}
     return {}
 
 

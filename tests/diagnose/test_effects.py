@@ -63,7 +63,7 @@ NEW_LEADER = "31 b asks 3; 32 b leads 3; 32 c follows b 3; 40 a starts 2; 41 a f
 @pytest.mark.parametrize(
     ("outage", "said"),
     [
-        (f"healthy; 30 a stops; {NEW_LEADER}", "no leader for 2 s, from 02:00:30 to 02:00:32"),
+        (f"healthy; 30 a stops; {NEW_LEADER}", "no leader for 2 s, until 02:00:32"),
         (
             "healthy; 30 bc starts 2; 31 b asks 3; 32 b leads 3; 32 c follows b 3; 40 a starts 2; 41 a follows b 3",
             "no leader for at least 2 s, from 02:00:30 or earlier to 02:00:32",

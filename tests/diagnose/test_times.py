@@ -79,3 +79,11 @@ def test_a_lost_majority_has_the_time_of_a_node_that_stops_later(tmp_path: Path)
 
     assert finding.nodes == ("a", "b", "c")
     assert finding.last_when == "02:00:30"
+
+
+def test_the_advice_names_the_leader_change_if_the_connection_problem_shows_later(tmp_path: Path) -> None:
+    write_logs("healthy; 20 b follows c 3; 23 b times-out a; 24 b connects a", tmp_path / "logs")
+
+    found = diagnosed(tmp_path / "logs" / "b.log").findings[0]
+
+    assert "Read a's log file at 02:00:20 " in found.do_first[0].text

@@ -44,7 +44,7 @@ def test_the_fault_that_needs_no_replacement_comes_first(tmp_path: Path) -> None
         (MOVED, "first: If you didn't want to change b's address, put 10.0.0.2:1 back", True),
         (f"healthy; 20 c starts 2; 21 {DOWNGRADE}; 25 c starts 2; 26 {DOWNGRADE}", "02:00:25, c stops again", True),
         (f"healthy; 20 c starts 2; 21 {DOWNGRADE}; 21.1 {DOWNGRADE}", "stops again", False),
-        ("healthy; 9 a connects b", "has the time `2026-03-09 02:00:09.000000`", True),
+        ("healthy; 9 a connects b", "uses is from 02:00:09.", True),
     ],
 )
 def test_the_answer_says_what_the_files_show(outage: str, words: str, is_said: bool, tmp_path: Path) -> None:

@@ -1296,6 +1296,8 @@ def test_another_finding_has_no_number_without_its_text():
 
     assert "1. Turn on PreVote on all nodes." in texts(reader, "h2")
     assert "Step 3 of the diagnosis comes from this line:" in reader.view.text
+    reader.use("Breakpoints")
+    assert "comes from this line" not in reader.view.text
 
 
 def test_the_first_picture_has_its_log_line_and_explains_the_red_cross():
@@ -1791,6 +1793,10 @@ def test_the_card_has_room_for_the_error_of_a_long_line():
     reader.use("gets an answer without TLS")
 
     assert '"failed to reach the peer URL", … "error":' in texts(reader, "blockquote")[0]
+
+
+def test_two_lines_of_the_card_have_room_for_the_end_of_an_error():
+    assert "(unexpected EOF)" in texts(outage("majority-35"), "blockquote")[0][:125]
 
 
 def test_the_chain_of_causes_in_why_has_a_heading():

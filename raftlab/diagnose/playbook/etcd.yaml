@@ -361,8 +361,8 @@ advice:  # A list inside a list is a group of actions that several kinds share.
   access-denied:
     - text: Give the client the current password. Check the client's user name and roles. Ask your team whether somebody has turned on authentication.
       command: etcdctl --user root user get USER --detail
-  request-failed: [{text: "Read the failed request in these lines of the log file. Find the client that sends this request."}]
-  cleanup-fails: [{text: "Read the error in this line. Check {node}'s free disk space, and the size of its database.", command: df -h; etcdctl --endpoints=CLIENT_URL endpoint status -w table}]
+  request-failed: [{text: "Read the failed request in the log file. Find the client that sends this request."}]
+  cleanup-fails: [{text: "Check {node}'s free disk space, and the size of its database.", command: df -h; etcdctl --endpoints=CLIENT_URL endpoint status -w table}]
   memory-fault:
     - text: Look for `bolt` in the lines after the error. If you don't find this word, check the machine's memory and skip the next steps.
       reason: etcd's database library is called `bolt`. It causes a memory fault if the database file is too short.

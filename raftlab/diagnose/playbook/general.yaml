@@ -130,7 +130,7 @@ advice:
     - {<<: *network, text: "{?silent_unknown}Test the connections between {node} and the other nodes, in both directions."}
   unreachable: &unreachable
     - text: "{?tls}Compare the certificates and the TLS settings of both nodes."
-    - text: "{?has_recovered}Read {node}'s log file at {time} and shortly before. Look for a stop, a restart or a pause."
+    - text: "{?has_recovered}Read {node}'s log file at {earliest} and shortly before. Look for a stop, a restart or a pause."
       reason: "At {back.time}, {back} was connected to {node} again."
     - text: "{?!has_recovered}Check that {node} is running, and read the end of its log file."
     - *network

@@ -222,7 +222,7 @@ no-space:
   headline: ["{?defragmented}The database became full (NOSPACE). The NOSPACE alarm stayed on after a defragmentation.", "The database was full (NOSPACE)."]
   effect: ["Nobody could write from {time} to {back.time}.", "etcd refuses writes at {time}. Nobody can write until you free some space and remove the alarm."]
   steps:
-    first: ["{first}'s database reaches its limit of {limit}. etcd then turns on an alarm.", "{owner}'s database reaches its limit.", "{first} reports a full database. This line doesn't say on which node."]
+    first: ["{first}'s database reaches its limit of {limit}. etcd then turns on an alarm.", "{owner}'s database reaches its limit.", "{first} reports a full database, but doesn't say on which node."]
     back: *disarmed
     removed: *disarmed
     restart: "{restart} restarts. A restart doesn't remove the alarm, even if the size limit is now higher."
@@ -825,7 +825,7 @@ paused:
     - "{node} was paused for about {took}."
   effect: "From {time} to {end}, {node} sent no heartbeats. raftlab found no restart and no slow write to disk."
   steps:
-    first_begins: "{node} is paused. Its next heartbeat, at {first.time}, is {took} late. This line can mention a slow disk, but etcd doesn't measure the disk there."
+    first_begins: "{node} is paused. Its next heartbeat, at {first.time}, is {took} late. etcd can blame a slow disk for a late heartbeat, without measuring the disk."
     <<: *takeover
 paused-leader:
   sign: new-leader

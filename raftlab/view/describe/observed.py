@@ -20,7 +20,7 @@ _SLOW_REQUESTS = ("process raft request (duration: ", "request stats (time spent
 _NAMES = {
     "status": tr_as("field", "status"), "role": tr_as("field", "role"), "term": tr_as("field", "term"),
     "vote": tr_as("field", "vote"), "leader": tr_as("field", "leader"), "commit": tr_as("field", "commit index"),
-    "applied": tr_as("field", "last applied entry"), "last_index": tr("last index"), "last_term": tr("last term"),
+    "applied": tr_as("field", "last applied entry"), "last_index": tr("last entry"), "last_term": tr("last term"),
     "config": tr_as("field", "config"),
 }  # fmt: skip
 _FIELDS = {
@@ -29,7 +29,7 @@ _FIELDS = {
     "leader": (tr("leader {leader}"), tr("no leader")),
     "commit": (tr("commit index {commit}"), ""),
     "applied": (tr("last applied entry {applied}"), ""),
-    "last_index": (tr("last index {last_index}"), ""),
+    "last_index": (tr("last entry {last_index}"), ""),
 }
 """Each field has two texts. The second text is used if the value is None."""
 

@@ -30,7 +30,7 @@ corrupt-35:
 db-34:
 - 'n3 could not start: its database file `member/snap/db` was damaged.'
 dead-35:
-- n1 ended suddenly. raftlab can't tell why.
+- n1 ended suddenly. raftlab can't tell why. At the end of these files, n3 is down.
 - Leader n3 was stopped with a signal.
 disc-35:
 - n1 could not reach the DNS server at 10.255.255.53:53.
@@ -149,7 +149,7 @@ tls-35:
 - The certificate from n3's address 10.99.0.3 didn't allow client authentication.
 - 'n3 could not start because of a setting: `open /var/lib/etcd.crt: no such file or directory`.'
 toolarge-35:
-- raftlab found no trouble in these files. n2 leads term 2. Just before the files end, n2 and n3 lose their connections to n1. If you didn't stop n1, check whether it still runs. The last log line that raftlab uses has the time `2026-12-17T07:25:10.128Z`. raftlab can't tell what happened later. Some pauses and failed requests don't appear in these files. If clients get errors, send a test request to each node. For example, run `etcdctl endpoint health --cluster`.
+- raftlab found no trouble in these files. n2 leads term 2. Just before the files end, n2 and n3 lose their connections to n1. If you didn't stop n1, check whether it still runs. The last log line that raftlab uses is from 07:25:10. raftlab can't tell what happened later. Some pauses and failed requests don't appear in these files. If clients get errors, send a test request to each node. For example, run `etcdctl endpoint health --cluster`.
 torn-35:
 - 'n2 could not start: its Raft log on disk (the WAL) had a damaged record. n1 also failed to start.'
 - 'n1 could not start: it didn''t find its Raft log on disk (the WAL).'

@@ -57,9 +57,13 @@ _ROWS: Final = 40
 """The event list is divided into blocks of this many rows. It shows three blocks around the current event."""
 _LONGEST_LINE: Final = 4000
 _CARD_CHARACTERS: Final = 160
+_TWO_LINES: Final = 110
+"""On a laptop, the card shows only this many characters of a log line."""
 _SHORT_VALUE: Final = 30
 _JSON_TEXT: Final = re.compile(r'"((?:\\.|[^"\\])*)"?(:"(?:\\.|[^"\\])*"?)?')
 """This matches a text in JSON, or a key and its text."""
+_PLAIN_ERROR: Final = re.compile(r" [A-Z] \| (.*?) (error: )(.*)")
+"""This matches a message and its error in a line of etcd that isn't JSON."""
 _NAMED_LINES: Final = 5
 _TWO_COLUMNS_PX: Final = 1200
 _WENT_ON: Final = {
@@ -386,7 +390,7 @@ class Stepper:
         panel = (
             tag("div.row", tag("b", self._said, role="status"), stop),
             tag("div.panel", self.panels[self.front][1](), id=f"panel-{self.front}"),
-            self._found_line or (self.front != "events" and self._proof()) or self._line(self._marked),
+            self._found_line or (self.front in ("why", "nodes") and self._proof()) or self._line(self._marked),
         )
         words = self._with_hits(caption(self._scene))
         quote = self._step_line or (bool(self._quote) and self._line(self.lane.position, "blockquote.line"))
@@ -452,6 +456,8 @@ class Stepper:
         # The card has room for only 4 lines. So it leaves out the fields before the message of a line in JSON.
         start = text.find('"msg":') if element.startswith("blockquote") else 0
         words = f"… {_from_deciding_field(text[start:], step)}" if start > 0 else text
+        if start < 0 and len(text) > _TWO_LINES and (parts := _PLAIN_ERROR.search(text)):
+            words = f"… {_with_end_of_error(parts[1], parts[2], parts[3])}"
         raw = tag(element, tag("b", self._place(file, line)), " ", words, tabindex=0)
         nodes = self._now.cluster.nodes.values() if self._quote and element.startswith("blockquote") else ()
         named = (it for it in nodes if it.id != it.name and it.id in re.findall(r"[0-9a-f]{8,}", words))
@@ -744,7 +750,16 @@ def _from_deciding_field(line: str, step: str) -> str:
     if re.search(r"\w:\d{4,5}", step):
         names.append("initial-advertise-peer-urls")
     field = next((it for name in names for it in fields if it[1].lstrip("-").partition("=")[0] == name), None)
+    if field and field[1] == "error" and field[2] and field.end() > _TWO_LINES:
+        return _with_end_of_error(f"{message[0]},", '"error":"', field[2].removeprefix(':"'))
     if field is None or field is fields[0] or field.end() + _SHORT_VALUE * (not field[2]) <= _CARD_CHARACTERS:
         return line
     start, is_cut, _ = message[0].partition("; ")
     return f"{start}{'' if is_cut else ','} … {line[field.start() :]}"
+
+
+def _with_end_of_error(message: str, label: str, error: str) -> str:
+    """Return the start of a message and the end of its error, in two lines. An error names its cause last."""
+    start = f"{shorten(message, _TWO_LINES // 2 - 10, placeholder='')} … {label}"
+    room = _TWO_LINES - len(start)
+    return start + (error if len(error) <= room else f"… {error[2 - room :].split(' ', 1)[-1]}")
