@@ -6,7 +6,7 @@ tour:
   - In an **election**, a **candidate** adds 1 to its term, and votes for itself. It asks each node for a **vote**. A node that sees a higher term takes this term.
   - A **majority** is more than half of the nodes. A candidate with a majority becomes the **leader**, and gets a crown. The others are its **followers**.
   - A **client** sends **commands**, such as `x=1`, to the leader. Each node stores a command as an **entry** in its **log**, a numbered list. Dots join a leader to its log.
-  - When a majority has a new entry, the leader **commits** it. Now it must never get lost. The leader's dashed entry becomes filled. Its next message will tell the followers.
+  - When the leader hears that a majority has a new entry, it **commits** the entry. Now the entry must never get lost. The leader's dashed entry becomes filled. Its next message will tell the followers.
 words:
   - "Followers **confirm** an entry: “I have it”. To **apply** it means to run its command."
   - Nodes identify an entry only by its term and its **index** (its number). A log is **behind** if its last entry has a lower term. In a tie, the shorter log is behind.
@@ -247,7 +247,7 @@ definitions:
   set: The command `x=1` means “set `x` to 1”.
   entry: A node stores each command as an **entry** in its **log**, a numbered list. Dots join a leader to its log.
   follower: The leader sends copies to the other nodes, its **followers**.
-  commit: When a majority has a new entry, the leader **commits** it. From then on, the entry must never get lost.
+  commit: When the leader hears that a majority has a new entry, it **commits** the entry. Now the entry must never get lost.
   dashed: An entry is dashed until its node knows of the commit.
   apply: To **apply** a committed entry means to run its command.
   heartbeat: A **heartbeat** is a leader's message without entries.
@@ -425,10 +425,11 @@ experiments:
       0: "{term} {set} {entry}"
       3: "{follower} Each entry keeps the term in which a leader created it."
       4: "{commit} {dashed}"
+      7: n2 can't commit `y=3` yet, because n1's answer hasn't arrived.
       8: n2 doesn't know that `x=2` was lost on its way to n3. To save time, it sends `y=3` without waiting for n3's answer.
     surprises:
       10: "n2's message also says: “Entry 1 is committed”. n2 means its `x=2`. But n3 wrongly marks its own `x=1` as committed."
-    predict: n3's entry 1 is from term 1. With all rules on, does n3 notice the difference now?
+    predict: Entry 1 is the **previous entry**, because it comes just before `y=3`. On n3, it is from term 1. With all rules on, does n3 notice the difference now?
     is_yes: true
     verdict: With all rules on, n3 refuses the message, because the two entries have different terms.
     ending:
