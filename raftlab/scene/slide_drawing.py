@@ -36,9 +36,9 @@ _ROW_WITH_TERMS: Final = 101
 """A lower row has no room for the word "term" on each entry."""
 _ROW_WITH_CHECK: Final = 140
 """A check needs room between two rows."""
-_OPTION_COLUMNS: Final = ((452, 36), (452, 33), (616, 36), (616, 33), (616, 30), (616, 27))
+_OPTION_COLUMNS: Final = ((444, 36), (444, 33), (600, 36), (600, 33), (600, 30), (600, 27))
 """Options beside the nodes get the first of these widths and font sizes with which they fit."""
-_TO_LEADER: Final = 160
+_TO_LEADER: Final = 168
 """A leader's middle has this x plus the options' width. With the smaller width, the leader stays in its place."""
 _SHORT_TABLE: Final = 6
 """A table with more rows leaves too little height for options beside the nodes."""
@@ -72,7 +72,8 @@ def _column(question: Question, top: float, bottom: float) -> tuple[list[Edges],
     for width, size in _OPTION_COLUMNS:
         texts = [wrapped(it, size * _BOLD_WIDTH, width - 120) for it in question.options]
         heights = [max(84, len(it) * size * 1.16 + 32) for it in texts]
-        if (spare := bottom - top - sum(it + 16 for it in heights)) >= 0:
+        spare = bottom - top - sum(it + 16 for it in heights)
+        if spare >= 0 and max(map(len, texts)) <= 3:
             break
     ys = accumulate((it + 16 for it in heights), initial=top + max(0, spare) / 2)
     return [(72, y, width, height) for y, height in zip(ys, heights, strict=False)], texts, size

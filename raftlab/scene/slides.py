@@ -29,8 +29,6 @@ class Slide(Struct, frozen=True):
         clusters: These pictures appear side by side with their titles, instead of the sheet's nodes.
         items: These texts belong to a question, such as sentences to put in order.
         waiting: These messages are on their way, and don't move.
-        allowed: The slide is about a task. These are the commands that the task allows.
-        is_goal: If true, the slide names the task's goal. The next slide begins to show a solution.
         is_still: If true, the slide doesn't continue the animation of the slide before.
     """
 
@@ -42,8 +40,6 @@ class Slide(Struct, frozen=True):
     items: tuple[str, ...] = ()
     question: Question | None = None
     waiting: tuple[Flying, ...] = ()
-    allowed: tuple[str, ...] = ()
-    is_goal: bool = False
     is_still: bool = False
 
 

@@ -40,9 +40,10 @@ from raftlab.session.player import Player
 from raftlab.tutor.goals import WatchedGoal
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator, Sequence
+    from collections.abc import Iterable, Iterator, Mapping, Sequence
 
     from raftlab.core.commands import AnyCommand
+    from raftlab.core.events import Event
     from raftlab.core.model import Cluster
     from raftlab.scene.acts import Act
     from raftlab.scene.picture import Check, Picture
@@ -390,23 +391,11 @@ class LessonShow:
         """Return whether this try succeeds if the learner does nothing more, and the time of its failure or None."""
         step, lanes = self.play.step, self.play.session.lanes
         clusters = {name: lane.state() for name, lane in zip(step.show, lanes, strict=True)}
-        if step.goal is None:
-            return False, None
-        goal = WatchedGoal(step.goal, clusters, self.play.session.now_us)
-        fails = [WatchedGoal(fail.goal, clusters, self.play.session.now_us) for fail in step.fails]
         news = {
             name: ahead.timeline.events(lane.position + 1)
             for name, lane, ahead in zip(step.show, lanes, aheads, strict=True)
         }
-        for name, event in fold_in_order(clusters, news):
-            for fail in fails:
-                fail.see(name, event, clusters[name])
-                if fail.met:
-                    return False, event.at_us
-            goal.see(name, event, clusters[name])
-            if goal.met:
-                return True, None
-        return False, None
+        return outcome(step, clusters, news, self.play.session.now_us)
 
     def _begin(self, shows: Sequence[Show | None], lost_us: int | None = None) -> None:
         """Start to play the beats. Stop before the try fails at `lost_us`, so that the learner has time to act."""
@@ -555,6 +544,25 @@ class LessonShow:
         while self._now is not None:
             self.players[self.front].go(self._now.beat)
             self._next()
+
+
+def outcome(
+    step: LessonStep, clusters: dict[str, Cluster], news: Mapping[str, Iterable[Event]], now_us: int
+) -> tuple[bool, int | None]:
+    """Return whether new events reach a step's goal, and the time at which the try fails, or None."""
+    if step.goal is None:
+        return False, None
+    goal = WatchedGoal(step.goal, clusters, now_us)
+    fails = [WatchedGoal(fail.goal, clusters, now_us) for fail in step.fails]
+    for name, event in fold_in_order(clusters, news):
+        for fail in fails:
+            fail.see(name, event, clusters[name])
+            if fail.met:
+                return False, event.at_us
+        goal.see(name, event, clusters[name])
+        if goal.met:
+            return True, None
+    return False, None
 
 
 def add_details(

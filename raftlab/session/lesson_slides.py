@@ -3,10 +3,13 @@
 from __future__ import annotations
 
 import re
+from functools import partial
+from itertools import islice
 from typing import TYPE_CHECKING, Final
 
 from msgspec.structs import replace
 
+from raftlab.core.commands import Propose
 from raftlab.core.widths import words_to_read
 from raftlab.language import sentences, tr
 from raftlab.scene.acts import Act
@@ -15,11 +18,15 @@ from raftlab.scene.sheet import Box, Sheet
 from raftlab.scene.slides import Slide
 from raftlab.scene.story import status
 from raftlab.scene.story.beat import LETTERS, Question
-from raftlab.session.lesson_show import LessonShow
+from raftlab.session.lesson_show import LessonShow, outcome
+from raftlab.session.presenter import Task
+from raftlab.tutor.lesson import Give
 from raftlab.view.markdown import blocks, spans
 
 if TYPE_CHECKING:
     from raftlab.session.lesson_play import LessonPlay
+    from raftlab.trace import Timeline
+    from raftlab.tutor.steps import LessonStep
 
 _RULE_WORDS: Final = 5
 """A bold text with this many words is a rule. Its sentence becomes the heading of a slide."""
@@ -51,17 +58,17 @@ _CHINESE_KEYS: Final = re.compile(
 )
 
 
-def solve_on_slides(play: LessonPlay) -> list[Slide]:
-    """Solve the current step with the lesson's own solution, and return the step's slides."""
+def solve_on_slides(play: LessonPlay) -> tuple[list[Slide], Task | None]:
+    """Solve the current step with the lesson's own solution. Return the step's slides, and its task if it has one."""
     show, step, words = LessonShow(play), play.step, play.words.steps[play.step.id]
     is_summary = step is play.lesson.steps[-1] and step.kind == "read" and not play.goal_text
-    page, goal = Slide(Sheet()) if is_summary else replace(_page(show), allowed=step.allow), plain(words.goal)
+    page, goal = Slide(Sheet()) if is_summary else _page(show), plain(words.goal)
     slides = _told(page, words.text, title=play.words.title)
     if step is play.lesson.steps[0]:
         slides.insert(0, _with_caption(page, play.words.title, plain(play.words.summary)))
     if step.allow:
-        slides.append(replace(_with_caption(page, tr("Goal: {text}", text=goal)), is_goal=True))
-    answer = ""
+        slides.append(_with_caption(page, tr("Goal: {text}", text=goal)))
+    answer, task = "", _task(play, len(slides) - 1) if step.allow else None
     if step.answer:
         question = Question((), 0, tr("The answer is {answer}.", answer=step.spoken_answer))
         if step.options:
@@ -87,7 +94,22 @@ def solve_on_slides(play: LessonPlay) -> list[Slide]:
     page = _page(show)
     if solved := paragraphs("\n\n".join(step.lines_for_a_hall(words.options, solved=True))):
         slides.append(replace(_with_caption(page, answer), text=solved))
-    return slides + _told(page, words.right, title=answer or goal)
+    return slides + _told(page, words.right, title=answer or goal), task
+
+
+def _task(play: LessonPlay, last_slide: int) -> Task:
+    given = (it.command for it in play.step.solution if isinstance(it, Give))
+    commands = tuple(it.text for it in given if isinstance(it, Propose))
+    first = play.session.lanes[0].position if play.session.lanes else 0
+    return Task(play.step.allow, commands, last_slide, partial(_reaches_goal, play.step, first))
+
+
+def _reaches_goal(step: LessonStep, first: int, timeline: Timeline, last: int) -> bool:
+    """Return whether the events after position `first` and up to `last` solve a task that has one cluster."""
+    if len(step.show) != 1 or step.board:
+        return False
+    name, news = step.show[0], islice(timeline.events(first + 1), last - first)
+    return outcome(step, {name: timeline.state(first)}, {name: news}, timeline.time_of(first))[0]
 
 
 def _told(page: Slide, text: str, *, title: str) -> list[Slide]:
@@ -101,8 +123,9 @@ def _told(page: Slide, text: str, *, title: str) -> list[Slide]:
     captions: list[tuple[str, str]] = []
     for paragraph in paragraphs(text):
         for place, sentence in enumerate(_sentences_of(paragraph)):
-            longer = sentences(captions[-1][1], sentence) if place else ""
-            if place and fits_one_line(captions[-1][0], longer) and not any(it in sentence for it in rules):
+            can_follow = place > 0 or (bool(captions) and words_to_read(paragraph) <= _RULE_WORDS)
+            longer = sentences(captions[-1][1], sentence) if can_follow else ""
+            if can_follow and fits_one_line(captions[-1][0], longer) and not any(it in sentence for it in rules):
                 captions[-1] = captions[-1][0], longer
             elif sentence[0] + sentence[-1] in ("()", "（）"):
                 first, *rest = _sentences_of(sentence[1:-1])
@@ -136,7 +159,10 @@ def _beat(show: LessonShow, cluster: int, number: int) -> Slide:
     tables = (it for it in play.step.tables if it.kind != "commits")  # The picture shows the commit indices.
     rows = tuple(row for table in tables for row in table.rows(*moment, heading=True) if row)
     title = lane.title if len(show.players) > 1 or (show.board and show.board.sheet.act) else play.label
-    return Slide(Sheet(beat.sentence, beat.reason, rows, act=story.act(number)), title, moment)
+    act = story.act(number)
+    if beat.kind == "log.drop" and act.end.check:  # A hall must look at the conflict, and not at the check.
+        act = replace(act, end=replace(act.end, check=None, lit=beat.facts["index"]))
+    return Slide(Sheet(beat.sentence, beat.reason, rows, act=act), title, moment)
 
 
 def _page(show: LessonShow) -> Slide:

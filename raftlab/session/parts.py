@@ -8,7 +8,6 @@ from typing import TYPE_CHECKING, Final
 
 from msgspec.structs import replace
 
-from raftlab.core.commands import Propose
 from raftlab.core.errors import RaftlabError, ScenarioError
 from raftlab.core.scenario import StoryLine
 from raftlab.documents.lecture import read_lecture
@@ -126,23 +125,22 @@ def lesson_parts(name: str) -> list[Part]:
     from raftlab.scene.slides import SlideShow
     from raftlab.session.lesson_play import LessonPlay
     from raftlab.session.lesson_show import add_details
-    from raftlab.session.lesson_slides import plain, solve_on_slides
-    from raftlab.tutor.lesson import Give
+    from raftlab.session.lesson_slides import paragraphs, plain, solve_on_slides
     from raftlab.tutor.library import open_lesson
     from raftlab.tutor.progress import Progress
 
     play = LessonPlay(*open_lesson(name), Progress())
     found = []
     while True:
-        show = SlideShow(solve_on_slides(play), partial(add_details, play.lesson, play.step))
+        slides, task = solve_on_slides(play)
+        show = SlideShow(slides, partial(add_details, play.lesson, play.step))
         # A Player needs a `Lane`, even if the step has only a board. Any `Lane` works: each slide has its own run.
         lane = play.session.lanes[0] if play.session.lanes else Lane(Timeline())
         title = plain(play.goal_text) or play.words.title
-        given = (it.command for it in play.step.solution if isinstance(it, Give))
-        commands = tuple(it.text for it in given if isinstance(it, Propose))
+        notes = "\n\n".join(paragraphs(play.text))
         # Leave out a step that shows the learner's result, because a lecture has no learner.
         if not any(isinstance(it, Result) for it in play.boards):
-            found.append(Part(play.step.id, title, partial(Player, lane, show), notes=play.text, commands=commands))
+            found.append(Part(play.step.id, title, partial(Player, lane, show), notes=notes, task=task))
         if not play.next():
             return found
 

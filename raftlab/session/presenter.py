@@ -20,7 +20,6 @@ from raftlab.core.model import CRASHED, LEADER, PAUSED, UP
 from raftlab.language import listed, sentences, tr, tr_as
 from raftlab.scene.hall import PLACES, Key, View
 from raftlab.scene.reach import has_majority, longer_logs, sides
-from raftlab.scene.slides import SlideScene
 from raftlab.scene.story.after_action import YOU, waits_for_new_entry
 from raftlab.scene.story.beat import LETTERS
 from raftlab.session.player import Player
@@ -31,6 +30,7 @@ if TYPE_CHECKING:
 
     from raftlab.core.commands import AnyCommand
     from raftlab.scene.scene import Scene
+    from raftlab.trace import Timeline
 
 NEXT: Final = ("pagedown", "right", "space", "enter", "down", "n")
 BACK: Final = ("pageup", "left", "up", "backspace", "p")
@@ -68,6 +68,22 @@ _HELP: Final = tr(
 _ONLY_WATCH: Final = tr("In this picture, you can't crash nodes or cut the network.")
 
 
+class Task(Struct, frozen=True):
+    """A task of a lesson. The teacher can solve it, or show the lesson's solution.
+
+    Attributes:
+        allowed: The task allows these commands.
+        entries: The key `w` writes these entries first, because the lesson's texts can name them.
+        last_slide: The solution begins after this slide.
+        is_solved: This function returns whether a run has reached the goal up to a position.
+    """
+
+    allowed: tuple[str, ...]
+    entries: tuple[str, ...]
+    last_slide: int
+    is_solved: Callable[[Timeline, int], bool]
+
+
 class Part(Struct):
     """A part is one scene of a lecture. Students should remember its `rule`. Only the teacher sees its `notes`.
 
@@ -85,7 +101,7 @@ class Part(Struct):
     player: Player | None = None
     is_live: bool = False
     lecture: tuple[str, str] | None = None
-    commands: tuple[str, ...] = ()  # The key `w` writes these commands first, because the scene's text names them.
+    task: Task | None = None
     minutes: float = 0  # The author has planned this time for the scene.
     is_extra: bool = False  # The lecture ends before such a scene. The teacher can choose it from the list.
 
@@ -261,6 +277,12 @@ class Presenter:
     def _next(self) -> None:
         """Play the next beat. After the last beat, go to the next scene. After the last scene, show all rules."""
         if self.shows_rules or self.player.next():
+            return
+        if task := self._open_task():
+            self.player.leave_actions()
+            self.player.go(task.last_slide)
+            self.player.next()
+            self._message = tr("We start again, with the lesson's own solution.")
             return
         seen, self._ending = self._ending or ("keys" if self._is_stuck() else ""), ""
         if self.player.has_acted and not seen:
@@ -473,10 +495,11 @@ class Presenter:
         self._finish_step()
         cluster = self.player.state()
         last = max((node.log.last_index for node in cluster.nodes.values()), default=0)
+        count = sum(isinstance(it, Propose) for _, it in self.player.actions)
         if cluster.leader() is None:
             self._message = tr("There is no leader now, so no node can store your entry.")
-        elif (count := sum(isinstance(it, Propose) for _, it in self.player.actions)) < len(self.part.commands):
-            self._do(Propose(self.part.commands[count], leader))
+        elif (task := self._open_task()) and count < len(task.entries):
+            self._do(Propose(task.entries[count], leader))
         elif self.player.show.is_lecture:  # In the lecture's story, each entry has a buyer. So you buy a free seat.
             text = f"{_FREE_SEATS[count % len(_FREE_SEATS)]}={YOU}"
             if any(it.workload and it.workload.text == "{name}" for it in cluster.clients.values()):
@@ -557,6 +580,18 @@ class Presenter:
     def _node_hint(self) -> Key:
         numbers = [it for it in "123456789" if self._node_for(it)] or ["1"]
         return (f"{numbers[0]}-{numbers[-1]}" if len(numbers) > 1 else numbers[0], tr("node"))
+
+    def _open_task(self) -> Task | None:
+        """Return the scene's task, unless the lesson's solution has begun."""
+        task, actions = self.part.task, self.player.actions
+        return task if task and (actions[0][0] if actions else self.player.beat) <= task.last_slide else None
+
+    def _task_keys(self, task: Task) -> tuple[Key, ...]:
+        player, go_on = self.player, _WATCHING_KEYS[0]
+        if player.at_end if player.has_acted else player.beat == task.last_slide:
+            go_on = ("PageDown", tr("show a solution"))
+        own = [_KEY_OF[it] for it in task.allowed if it in _KEY_OF and player.can_act]
+        return (self._node_hint(), *own, go_on) if own else (go_on,)
 
     def _is_stuck(self) -> bool:
         """Return whether the teacher's actions have left no majority, and no question is still to come."""
@@ -672,10 +707,11 @@ class Presenter:
             return View(scene, heading=heading, keys=keys, message=self._message)
         is_rule = bool(self.part.rule) and scene.sentence == self.part.rule
         keys = (("u", tr("return to the prepared steps")),) if self._has_left_steps else ()
-        if isinstance(scene, SlideScene) and scene.slide.allowed:
-            own = [_KEY_OF[it] for it in scene.slide.allowed if it in _KEY_OF and self.player.can_act]
-            go_on = ("PageDown", tr("show a solution")) if scene.slide.is_goal else _WATCHING_KEYS[0]
-            keys = (self._node_hint(), *own, go_on) if own else (go_on,)
+        if task := self._open_task():
+            player = self.player
+            if player.has_acted and player.at_end and task.is_solved(player.lane.timeline, player.lane.position):
+                scene = replace(scene, reason=tr("You have reached the goal."))
+            return View(scene, keys=self._task_keys(task), message=self._message)
         if self._needs_new_entry(scene):
             reason = tr("A new leader commits older entries only together with a new entry.")
             if self.player.show.beats[self.player.beat - 1].reason == reason:

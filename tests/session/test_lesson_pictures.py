@@ -702,7 +702,7 @@ def test_the_lonely_nodes_step_says_why_n3_asks() -> None:
         ("04-elections", "restarts its timer only when", "When does n2 start its own election?"),
         ("05-split-votes", "In a new term, every node can vote again", "## narrow-or-wide"),
         ("05-split-votes", "every timer takes exactly 300 ms", "choose a better range"),
-        ("06-log-replication", "still sends `y=3` and `y=4` to n5", "What does n5 do with this message?"),
+        ("06-log-replication", "still send `y=3` and `y=4` to n5", "What does n5 do with this message?"),
         ("06-log-replication", "n4 leads term 3", "What does n5 do with this message?"),
     ],
 )

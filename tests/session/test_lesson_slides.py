@@ -253,6 +253,22 @@ def test_a_teacher_solves_a_task_with_its_own_entry_and_without_terms() -> None:
     assert it.view().scene.after.without_terms
 
 
+@pytest.mark.parametrize(("keys", "is_solved"), [("2cw", True), ("2c", False), ("w", False)])
+def test_a_teacher_hears_whether_a_task_is_solved_and_then_sees_the_solution(keys: str, is_solved: bool) -> None:
+    it = Presenter([replace(part, player=None) for part in parts_of("why-logs") if part.name == "break-one"])
+    for key in keys:
+        it.press(key)
+    while ("PageDown", "show a solution") not in it.view().keys:
+        it.press("pagedown")
+    it.player.finish()
+    assert (it.view().scene.reason == "You have reached the goal.") == is_solved
+
+    it.press("pagedown")
+
+    assert it.view().scene.sentence == "n3 crashes."
+    assert "Write a value" not in it.part.notes
+
+
 def test_a_sentence_on_a_slide_doesnt_end_inside_a_quotation() -> None:
     slides = next(it for it in parts_of("log-replication") if it.name == "wrong-term").open().show.slides
 
@@ -261,7 +277,7 @@ def test_a_sentence_on_a_slide_doesnt_end_inside_a_quotation() -> None:
 
 @pytest.mark.parametrize("name", ["why-logs", "elections"])
 def test_no_key_after_a_teachers_action_breaks_a_lesson(name: str) -> None:
-    for part in (it for it in parts_of(name) if it.open().show.slides[0].allowed):
+    for part in (it for it in parts_of(name) if it.task):
         it = Presenter([replace(part, player=None)])
         for key in ("3", "c", "w", "1", "/", *["pagedown"] * 24, "?", "u", "s", "escape", "pageup", "x", "end"):
             it.press(key)
