@@ -357,7 +357,7 @@ experiments:
       5: *commit
     surprises:
       8: "**n1's answer breaks a rule.** n1 hasn't asked the other nodes."
-    predict: "n2 has told a client that `x=2` is done. But n1 still has `x=1`. A client must never get an old value. Now a client will ask n1 for `x`. With all rules on, does n1 answer?"
+    predict: "n2 has told a client that `x=2` is done. But n1 still has `x=1`. A client must never get an old value. The cut doesn't stop clients, so one will now ask n1 for `x`. With all rules on, does n1 answer?"
     answer: n1 can't know whether a newer leader exists, because no node replies. So n1 doesn't answer. That is better than an old value. The client can give up, and ask n2 instead.
     finds: read-at-once
     danger: Without the rule, a client can get an old value.
