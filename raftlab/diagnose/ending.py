@@ -35,6 +35,7 @@ SENTENCES: Final = (
         "{?shutdown}The files end with a shutdown. Just before the shutdown, "
         "{searching} <searching:knows|know> no leader."
     ),
+    tr("{?no_leader}{?!shutdown}At the end of these files, neither {one_lost} nor {other_lost} knows a leader."),
     tr("{?no_leader}{?!shutdown}At the end of these files, none of the nodes {all_lost} knows a leader."),
     tr("At the end of these files, {searching} <searching:knows|know> no leader."),
     tr("At the end of these files, a node of another cluster answers at {replaced}'s address."),
@@ -315,8 +316,12 @@ def state_at_the_end(history: ClusterHistory) -> dict[str, Any]:
         len(it) > 1 and is_majority(it, voters) and not history.shutdown for it in (supporters, earlier)
     )
     all_lost = history.is_etcd and len(nodes) > 1 and all(_has_lost_its_leader(history, it) for it in nodes)
+    lost = nodes if all_lost and not (down or is_split) else []
+    one_lost, other_lost = lost if len(lost) == 2 else ("", "")
     return {
-        "all_lost": nodes if all_lost and not (down or is_split) else [],
+        "all_lost": lost,
+        "one_lost": one_lost,
+        "other_lost": other_lost,
         "just_cut": sorted(earlier - supporters) if had_majority and not (has_majority or borrowed) else [],
         "early": early,
         "copy": copy,

@@ -264,7 +264,7 @@ def test_the_ending_says_only_what_the_files_show(name: str, words: str, cannot_
 @pytest.mark.parametrize(
     ("path", "words", "confusing"),
     [
-        ("frozen-35", "late. etcd can blame a slow disk for a late heartbeat, without measuring the disk.", "a guess"),
+        ("frozen-35", "is 5.8 s late.", "blame a slow disk"),
         ("exp-35", "1  07:27:38  At first, n2 refuses n3's certificate for this reason", "Look at what happens"),
         ("away-35/n3.log.gz", "to n1 and n2. If you didn't stop n1 and n2, check whether they still run.", "to n2."),
         ("full-35", "Nobody can write, because an alarm is on.", "to lead a majority"),

@@ -38,7 +38,8 @@ def test_a_command_that_a_source_cannot_read_is_no_code() -> None:
 
 
 def test_a_source_shows_what_it_knows() -> None:
-    assert at(e.NodeObserved, term=2, vote=None, leader="n2") == "Recorded state of n1: term 2, no vote, leader n2."
+    assert at(e.NodeObserved, term=2, vote=None, leader="n2") == "n1 is now in this state: term 2, no vote, leader n2."
+    assert at(e.NodeObserved, last_index=32) == "n1's log ends at entry 32."
 
 
 def test_a_source_says_what_it_does_not_know() -> None:
@@ -46,7 +47,7 @@ def test_a_source_says_what_it_does_not_know() -> None:
     assert said == "raftlab doesn't know n1's vote and leader now: the files don't record every change."
     assert at(e.SourceNoted, text="lost leader n1") == "n1 notes that it is no longer the leader."
     assert at(e.SourceNoted, text="process raft request (duration: 1.450015825s)") == "n1 spends 1.45 s on a request."
-    assert at(e.NodeObserved, term=2, unknown=("vote",)) == "Recorded state of n1: term 2. Unknown: vote."
+    assert "state: term 2. raftlab doesn't know n1's vote now" in at(e.NodeObserved, term=2, unknown=("vote",))
 
 
 def test_a_configuration_is_told_whole_in_a_sentence_and_in_a_word_in_a_slot() -> None:

@@ -495,7 +495,7 @@ def test_why_shows_a_step_of_the_diagnosis_only_in_the_words_of_the_diagnosis():
     text = dropped(*sorted((OUTAGES / "removed-35").glob("*.log*"))).view.text
 
     assert "This event is a step of the diagnosis" in text
-    assert "Recorded state" not in text
+    assert "is now in this state" not in text
 
 
 def test_why_explains_the_lines_of_a_node_that_cannot_start():
@@ -1213,17 +1213,28 @@ def test_an_unreadable_drop_keeps_the_open_diagnosis(tmp_path, name, error):
 
     assert (texts(reader, "main"), texts(reader, "header")) == before
     assert error in texts(reader, "dropped")[0]
+    assert "still shows the earlier files" in texts(reader, "dropped")[0]
     assert "closed the earlier files" not in reader.view.text
 
 
 def test_you_can_add_the_readable_files_of_a_drop(tmp_path):
     (tmp_path / "notes").write_text("hello")
     reader = dropped(*LOGS[:2])
+
     reader.use(DROP, "files", [str(LOGS[2]), str(tmp_path / "notes")])
 
-    reader.use("Continue without notes")
-
     assert texts(reader, "file-names") == texts(dropped(*LOGS), "file-names")
+    assert "left out what it can't read: notes." in texts(reader, "dropped")[0]
+
+
+def test_a_stray_file_in_a_drop_does_not_keep_the_old_diagnosis(tmp_path):
+    (tmp_path / "truth.txt").write_text("hello")
+    reader = dropped(OUTAGES / "disc-35" / "n1.log.gz")
+
+    reader.use(DROP, "files", [*map(str, LOGS), str(tmp_path / "truth.txt")])
+
+    assert texts(reader, "h1") == [HEADLINE]
+    assert "truth.txt" in texts(reader, "dropped")[0]
 
 
 def test_the_description_of_a_bar_says_what_it_counts():
@@ -1273,7 +1284,7 @@ def test_the_debugger_warns_of_wrong_names_if_a_process_has_the_id_of_another_no
 def test_the_advice_for_another_finding_points_to_the_main_finding():
     reader = dropped(*sorted((OUTAGES / "addkill-34").iterdir()))
 
-    reader.use("n1 ended suddenly. raftlab can't tell why.")
+    reader.use("n1 ended suddenly.")
 
     assert "Do this first" not in reader.view.text
     assert texts(reader, "also")[0].startswith("Main finding")
@@ -1841,10 +1852,10 @@ def test_the_card_has_a_sentence_for_the_signal_in_a_json_line():
     assert texts(reader, "sentence") == ["n3 gets a signal to stop."]
 
 
-def test_if_nobody_can_write_the_second_failure_comes_before_a_restart_that_is_over():
+def test_the_other_findings_are_in_time_order_even_if_nobody_can_write():
     also = texts(outage("torn-35"), "also")[0]
 
-    assert also.index("n1 could not start") < also.index("n1 ended suddenly")
+    assert also.index("n1 ended suddenly") < also.index("n1 could not start")
 
 
 def test_a_node_without_a_log_file_says_so_in_its_own_row():
@@ -1871,7 +1882,7 @@ def test_files_from_a_field_that_has_disappeared_still_open():
 
     reader.send({"action": "on-files Choose files", "with": [[str(it) for it in (OUTAGES / "dead-35").iterdir()]]})
 
-    assert texts(reader, "h1") == ["n1 ended suddenly. raftlab can't tell why."]
+    assert texts(reader, "h1") == ["n1 ended suddenly. At the end of these files, n3 is down."]
 
 
 def test_the_card_and_the_table_of_nodes_cite_the_same_line_for_a_step():

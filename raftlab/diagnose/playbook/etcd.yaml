@@ -218,7 +218,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - {text: "If no other process has this ID, give raftlab the log files of all nodes. Each file must include the same 5 minutes.", is_fallback: true}
   empty-majority:
     - text: "{?rest_is_down}Keep {rest} stopped. Copy <rest:its|their> data <rest:directory|directories> to a safe place."
-      reason: &old-data-changes The new leader can send entries to each running node. These entries can change the node's old data, even if no client uses this node. To check your copy, run `grep -cF OLD_KEY member/snap/db` in it. OLD_KEY is the name of an old key. If the result is above 0, you can probably restore this key.
+      reason: &old-data-changes A leader without the old data can send entries to each running node. These entries can change the node's old data, even if no client uses this node. To check your copy, run `grep -cF OLD_KEY member/snap/db` in it. OLD_KEY is the name of an old key. If the result is above 0, you can probably restore this key.
     - text: "{?!rest_is_down}If {rest} still <rest:runs|run>, stop <rest:it|them> at once. Then copy <rest:its|their> data <rest:directory|directories> to a safe place."
       reason: *old-data-changes
     - text: Look for the old data on the machines of the empty nodes. Perhaps only `--data-dir` or a mount is wrong. If you find all old data, start the nodes with it, and skip the restore.
@@ -233,7 +233,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: Set `--initial-cluster-state=existing` on all nodes, so that this can't happen again.
   term-won-twice:
     - text: Stop the nodes that still have the old data, and copy their data directories. Don't delete any data.
-      reason: The new leader can send entries to each running node. These entries can change the node's old data, even if no client uses this node.
+      reason: A leader without the old data can send entries to each running node. These entries can change the node's old data, even if no client uses this node.
     - text: Also give raftlab the log files of the other nodes. These files show which nodes started without their old data.
   first-request-fails:
     - text: Compare the revisions of all nodes. Don't delete any data.

@@ -209,7 +209,7 @@ corrupt-alarm:
   about: cluster
   when: [alarm_stays]
   headline: "The nodes had different data (CORRUPT)."
-  effect: "etcd finds the difference at {time}, and turns on an alarm. While this alarm is on, nobody can write."
+  effect: "etcd finds the difference at {time}, and turns on an alarm."
   steps:
     first:
       - "{?hashes}{first} compares hashes (checksums) of the nodes' data, and finds a difference."
@@ -825,7 +825,7 @@ paused:
     - "{node} was paused for about {took}."
   effect: "From {time} to {end}, {node} sent no heartbeats. raftlab found no restart and no slow write to disk."
   steps:
-    first_begins: "{node} is paused. Its next heartbeat, at {first.time}, is {took} late. etcd can blame a slow disk for a late heartbeat, without measuring the disk."
+    first_begins: "{node} is paused. Its next heartbeat, at {first.time}, is {took} late."
     <<: *takeover
 paused-leader:
   sign: new-leader
@@ -877,7 +877,7 @@ killed:
   headline:
     - "Leader {node} ended suddenly, and {new_leader} replaced it."
     - "{?begins_later}{node} ended suddenly. Perhaps an older part of its log file shows why."
-    - "{node} ended suddenly. raftlab can't tell why."
+    - "{node} ended suddenly."
   effect:
     - "{?unseen}{node} ended between {alive.time} and {time}. It restarted at {back.time}."
     - "{?unseen}{node} ended between {alive.time} and {time}."

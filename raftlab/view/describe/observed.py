@@ -20,8 +20,8 @@ _SLOW_REQUESTS = ("process raft request (duration: ", "request stats (time spent
 _NAMES = {
     "status": tr_as("field", "status"), "role": tr_as("field", "role"), "term": tr_as("field", "term"),
     "vote": tr_as("field", "vote"), "leader": tr_as("field", "leader"), "commit": tr_as("field", "commit index"),
-    "applied": tr_as("field", "last applied entry"), "last_index": tr("last entry"), "last_term": tr("last term"),
-    "config": tr_as("field", "config"),
+    "applied": tr_as("field", "last applied entry"), "last_index": tr("last log entry"),
+    "last_term": tr("last log term"), "config": tr_as("field", "config"),
 }  # fmt: skip
 _FIELDS = {
     "term": (tr("term {term}"), ""),
@@ -29,7 +29,7 @@ _FIELDS = {
     "leader": (tr("leader {leader}"), tr("no leader")),
     "commit": (tr("commit index {commit}"), ""),
     "applied": (tr("last applied entry {applied}"), ""),
-    "last_index": (tr("last entry {last_index}"), ""),
+    "last_index": (tr("log ends at entry {last_index}"), ""),
 }
 """Each field has two texts. The second text is used if the value is None."""
 
@@ -51,13 +51,13 @@ def _observed(event: e.NodeObserved) -> str:
     unknown = ""
     if event.unknown:
         fields = listed(_NAMES.get(name, name) for name in event.unknown)
-        if not any(said):
-            text = tr("raftlab doesn't know {node}'s {fields} now: the files don't record every change")
-            return text.format(node=event.node, fields=fields)
-        unknown = tr("Unknown: {fields}", fields=fields)
+        text = tr("raftlab doesn't know {node}'s {fields} now: the files don't record every change")
+        unknown = text.format(node=event.node, fields=fields)
     if not (values := with_commas(*said)):
-        return tr("Recorded state of {node}", node=event.node)
-    return followed_by(tr("Recorded state of {node}: {values}", node=event.node, values=values), unknown)
+        return unknown or tr("The files mention {node}", node=event.node)
+    if len(said) == 1 and event.last_index is not UNKNOWN:
+        return followed_by(tr("{node}'s log ends at entry {index}", node=event.node, index=event.last_index), unknown)
+    return followed_by(tr("{node} is now in this state: {values}", node=event.node, values=values), unknown)
 
 
 def _noted(event: e.SourceNoted) -> str:

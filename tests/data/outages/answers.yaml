@@ -2,12 +2,12 @@
 # Each headline was compared with what was done to the cluster.
 addrepair-35:
 - Somebody added node 72b0ebd01a503979, but it didn't answer. n2 didn't answer either, so leader n3 lost its majority.
-- n2 ended suddenly. raftlab can't tell why.
+- n2 ended suddenly.
 addreturn-35:
 - Somebody added node 6933d48a1e26e548, but it didn't answer. n3 was stopped with a signal, so leader n1 lost its majority.
 addrestart-35:
 - Somebody added node 32d4bed68e6298d2, but it didn't answer. So leader n1 lost its majority.
-- n1 ended suddenly. raftlab can't tell why.
+- n1 ended suddenly.
 addtypo-35:
 - Somebody added node e0dc0bde8ac6a8f4, but it didn't answer. So leader n1 lost its majority.
 addwrongport-34:
@@ -26,11 +26,11 @@ clone-35:
 - n3 started with n2's ID, probably because it got a copy of n2's data.
 corrupt-35:
 - The nodes had different data (CORRUPT).
-- n1 ended suddenly. raftlab can't tell why.
+- n1 ended suddenly.
 db-34:
 - 'n3 could not start: its database file `member/snap/db` was damaged.'
 dead-35:
-- n1 ended suddenly. raftlab can't tell why. At the end of these files, n3 is down.
+- n1 ended suddenly. At the end of these files, n3 is down.
 - Leader n3 was stopped with a signal.
 disc-35:
 - n1 could not reach the DNS server at 10.255.255.53:53.
@@ -96,13 +96,13 @@ newips-35:
 - All 3 nodes ended suddenly. raftlab can't tell why.
 nodial-35:
 - n3 listened at http://10.99.0.3:2390, but other nodes looked for it at http://10.99.0.3:2380.
-- n1 ended suddenly. raftlab can't tell why.
+- n1 ended suddenly.
 nofile-34:
 - Leader n1 ran out of open files, and n3 replaced it.
 - n1 sent a heartbeat too late. Perhaps it was too busy.
 old-34:
 - n2 lost entries that it had confirmed, and could not start.
-- n2 ended suddenly. raftlab can't tell why.
+- n2 ended suddenly.
 oneway-35:
 - n2 could not hear leader n1, but its own messages reached n1 and n3.
 pause-34:
@@ -135,11 +135,11 @@ restore-35:
 rolling-34:
 - n1, n2 and n3 were restarted, one after the other.
 snapdefrag-35:
-- n1 ended suddenly. raftlab can't tell why.
+- n1 ended suddenly.
 starved-35:
 - "n1 sent heartbeats too late. Perhaps its CPU or its disk was overloaded."
 syn-35:
-- n3 ended suddenly. raftlab can't tell why.
+- n3 ended suddenly.
 term2-34:
 - n1 and n3 were down, so the cluster of 3 nodes lost its majority.
 tls-35:
@@ -153,7 +153,7 @@ toolarge-35:
 torn-35:
 - 'n2 could not start: its Raft log on disk (the WAL) had a damaged record. n1 also failed to start.'
 - 'n1 could not start: it didn''t find its Raft log on disk (the WAL).'
-- n1 ended suddenly. raftlab can't tell why.
+- n1 ended suddenly.
 upgrade-34:
 - 'n3 could not start because of a setting: `flag provided but not defined: -log-package-levels`.'
 - n1 and n2 were restarted, one after the other.
@@ -245,7 +245,7 @@ password-34:
 - etcd refused clients, because their login failed or they had no permission.
 forceback-35:
 - n3 was started with `--force-new-cluster`, and formed a cluster without the other nodes.
-- n3 ended suddenly. raftlab can't tell why.
+- n3 ended suddenly.
 - etcd refused a membership change, because the cluster could lose its majority.
 addressfixed-35:
 - n2 started with the address 127.0.0.1:24789, but n3 tried to connect to it at 127.0.0.1:24782.
@@ -261,14 +261,14 @@ forcereadd-35:
 - n3 lost its role as the leader. raftlab can't tell why.
 addlate-35:
 - Somebody added node 3d58d89fff6995b7, but it didn't answer. n1 was stopped with a signal, so leader n3 lost its majority.
-- n3 ended suddenly. raftlab can't tell why.
-- n2 ended suddenly. raftlab can't tell why.
+- n3 ended suddenly.
+- n2 ended suddenly.
 - n1, n2 and n3 could not reach 3d58d89fff6995b7.
 - n3 sent a heartbeat too late. Perhaps it was too busy.
 portdown-35:
 - 'An attempt to start n1 failed: another process was using 127.0.0.1:28651.'
 - n1 and n3 were down, so the cluster of 3 nodes lost its majority.
-- n2 ended suddenly. raftlab can't tell why.
+- n2 ended suddenly.
 tlslisten-35:
 - n1 expected TLS, but got connections without TLS. n2 and n3 could not connect to it.
 - n3 expected TLS, but got connections without TLS. n2 could not connect to it.
@@ -280,7 +280,7 @@ copy-34:
 - e2 started with e3's ID, probably because it got a copy of e3's data.
 copykill-34:
 - n3 started with n2's ID, probably because it got a copy of n2's data.
-- n1 ended suddenly. raftlab can't tell why.
+- n1 ended suddenly.
 - n2 sent heartbeats too late. Perhaps its CPU or its disk was overloaded.
 removedown-35:
 - e1 was removed and e3 was down, so the cluster lost its majority.
@@ -293,10 +293,10 @@ addghost-34:
 - Somebody added node 98fe54c5cd3f474, but it didn't answer. n3 was stopped with a signal, so leader n2 lost its majority.
 addleaderkill-34:
 - Somebody added voter 5004395e016e3021, but it didn't answer. Then leader n3 went down, and 2 of 4 voters were no majority.
-- n3 ended suddenly. raftlab can't tell why.
+- n3 ended suddenly.
 addkill-34:
 - Somebody added node 40cfea60cc3490d0, but it didn't answer. n1 didn't answer either, so leader n2 lost its majority.
-- n1 ended suddenly. raftlab can't tell why.
+- n1 ended suddenly.
 copyvote-34:
 - n2 started with n3's ID, probably because it got a copy of n3's data. Then n3 crashed.
 - n3 started elections although the cluster had a leader. n3's higher term made the leader step down.
@@ -313,7 +313,7 @@ timers-34:
 - n3 was stopped with a signal, and then restarted.
 addcrash-34:
 - Somebody added node f32f0b43437e3fe1, but it didn't answer. n3 didn't answer either, so leader n2 lost its majority.
-- n3 ended suddenly. raftlab can't tell why.
+- n3 ended suddenly.
 nofilestays-34:
 - n2 ran out of open files.
 - n3 could not reach n2.

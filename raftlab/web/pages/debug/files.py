@@ -19,7 +19,7 @@ from raftlab.core.screen_text import screen_text
 from raftlab.diagnose import diagnose_clusters
 from raftlab.diagnose.answer import history_of
 from raftlab.files import is_notes
-from raftlab.language import tr, tr_as, tr_count
+from raftlab.language import listed, tr, tr_as, tr_count
 from raftlab.session.opening import Opened, open_scenario, open_traces, scenario_names
 from raftlab.web.elements import Child, Element, button, header, marked, menu, tag
 from raftlab.web.finding import Findings, command, headline
@@ -50,6 +50,7 @@ class _Drop(NamedTuple):
     new: Sequence[str]
     is_added: bool = False
     error: Element | None = None
+    left_out: tuple[str, ...] = ()
 
 
 class Debug(Page):
@@ -165,9 +166,11 @@ class Debug(Page):
             return None
         if drop.error is not None:
             return drop.error
+        files = listed(drop.left_out) if drop.left_out else ""
+        left_out = bool(files) and (tag("b", tr("raftlab left out what it can't read: {files}.", files=files)), " ")
         if drop.is_added and self._names.keys().isdisjoint(drop.old):
             said = tr("The new files have all lines of the earlier files. So the new files replace them.")
-            return tag("p.dropped", said, role="status")
+            return tag("p.dropped", left_out, said, role="status")
         if drop.is_added:
             said = tr(
                 "The new files seem to be from the same cluster as the earlier files. "
@@ -179,7 +182,7 @@ class Debug(Page):
             offer = tag(
                 "button", tr("Open all files together"), on_click=lambda: self.take_files(_joined(drop.old, drop.new))
             )
-        return tag("p.dropped", said, " ", offer, role="status")
+        return tag("p.dropped", left_out, said, " ", offer, role="status")
 
     def _read(self, skip: float = 0) -> None:
         kind = _format_file(self._names)
@@ -282,8 +285,12 @@ class Debug(Page):
         )
 
     def _refuse(self, error: TraceError) -> None:
-        """Show the error. If the files were dropped on an open run, keep this run."""
+        """Show the error. After a drop on an open run, open the readable files. If there are none, keep this run."""
         name, rest = self._names.get(error.file or ""), [it for it in self._names if it != error.file]
+        if (drop := self._dropped) and name and not drop.is_added and (readable := _readable(rest)):
+            left_out = (short for path, short in self._names.items() if path not in readable)
+            self._take(readable, drop._replace(new=readable, left_out=(*drop.left_out, *left_out)))
+            return
         go_on = bool(name and rest) and button(tr("Continue without {name}", name=name), partial(self._drop, rest))
         if go_on and not _is_log(error.file or "") and 0 < len(logs := list(filter(_is_log, rest))) < len(rest):
             go_on = button(tr("Continue with only the files that raftlab knows"), partial(self._drop, logs))
@@ -304,8 +311,9 @@ class Debug(Page):
                 why = why.replace(path, short)
             title = tr("raftlab can't read {name}.", name=name) if name else tr("raftlab can't read these files.")
             why = tr("{text}.", text=screen_text(why).rstrip(".。"))
-        if drop := self._dropped:
-            note = tag("p.dropped", tag("b", title), " ", marked(why), " ", go_on, role="alert")
+        if drop:
+            still = tag("b", tr("This page still shows the earlier files."))
+            note = tag("p.dropped", tag("b", title), " ", marked(why), " ", still, role="alert")
             self._names, self._run, self._dropped = drop.old, drop.run, drop._replace(error=note)
             self._notice = self._empty()
         else:
@@ -344,12 +352,18 @@ def _format_file(paths: Iterable[str]) -> str | None:
     return next((it for it in paths if it.endswith((".yaml", ".yml")) and not is_notes(it)), None)
 
 
-def _bytes_to_read(paths: Sequence[str]) -> int:
-    """Estimate the unpacked size of the files. Leave out a file that raftlab will refuse because of its beginning."""
+def _readable(paths: Sequence[str]) -> Sequence[str]:
+    """Return the files, but leave out a file that raftlab will refuse because of its beginning."""
     from raftlab.importers.registry import can_open  # Importing here lets the page open faster.
-    from raftlab.importers.source import on_disk
 
-    known = paths if _format_file(paths) else filter(can_open, paths)
+    return paths if _format_file(paths) else list(filter(can_open, paths))
+
+
+def _bytes_to_read(paths: Sequence[str]) -> int:
+    """Estimate the unpacked size of the readable files."""
+    from raftlab.importers.source import on_disk  # Importing here lets the page open faster.
+
+    known = _readable(paths)
     # Compression shrinks a log file to about a tenth of its size.
     return sum(on_disk(Path(it)).stat().st_size * (10 if it.endswith(_COMPRESSED) else 1) for it in known)
 

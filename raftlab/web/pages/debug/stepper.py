@@ -454,6 +454,8 @@ class Stepper:
     def _raw(self, file: str, line: int, element: str = "p.raw", step: str = "") -> Child:
         text = screen_text(line_of(file, line, is_trusted=self._has_lines)[:_LONGEST_LINE])
         # The card has room for only 4 lines. So it leaves out the fields before the message of a line in JSON.
+        if element.startswith("blockquote"):
+            text = text.partition(',"stacktrace":')[0]
         start = text.find('"msg":') if element.startswith("blockquote") else 0
         words = f"… {_from_deciding_field(text[start:], step)}" if start > 0 else text
         if start < 0 and len(text) > _TWO_LINES and (parts := _PLAIN_ERROR.search(text)):
