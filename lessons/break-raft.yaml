@@ -24,7 +24,7 @@ symptoms:
 
 # Each harm must be possible in every run that breaks the guarantee. The symptom of Liveness is already its harm.
 harms:
-  Election Safety: A node checks only a sender's term, not who won the election. So it can obey both leaders. Then the nodes can get different data.
+  Election Safety: Even in correct Raft, a node checks only a sender's term, not who won the election. So it can obey both leaders. Then the nodes can get different data.
   Leader Completeness: A leader never fetches entries. The followers must copy its log, so this entry can get lost.
   Log Matching: The nodes don't notice the difference, so they can get different data.
   State Machine Safety: The nodes can then have different data, and give different answers.
@@ -84,7 +84,7 @@ rules:
     sentence: A node votes for only one candidate in a term.
     protects: Election Safety
     also_breaks: [Leader Completeness, Linearizable Read]
-    why: A winner needs votes from a majority. Two majorities always share a node. This node refuses the second candidate.
+    why: A winner needs votes from a majority. Two majorities always share a node. With the rule, this node refuses the second candidate.
     with_rule: n2 has already voted for n1, so it refuses to vote for n3. Term 1 has only one leader.
   forget-vote-at-restart:
     title: Remember the vote
@@ -297,9 +297,9 @@ experiments:
       2: *election
     surprises:
       5: &second-vote "**This vote breaks a rule.** n2 has already voted in term 1."
-    predict: n3 is still in term 0. So its own election will have term 1, too. A term must never have two leaders. With all rules on, does n2 vote for n3?
+    predict: n3 has got no message, and is still in term 0. So its own election will have term 1, too. A term must never have two leaders. With all rules on, does n2 vote for n3?
     answer: n2 has already voted in term 1, so only n1 wins. If n2 had voted again, n3 would have a majority, too. Then term 1 would have two leaders, and they could give the nodes different data.
-    harm: &obeys n2 checks only a sender's term, not who won the election. So n2 will obey both leaders. Then the nodes can get different data.
+    harm: &obeys Even in correct Raft, n2 checks only a sender's term, not who won the election. So n2 will obey both leaders. Then the nodes can get different data.
     finds: vote-twice
     danger: Without the rule, two leaders of a term can give the nodes different data.
     symptom: One term gets two leaders. A term is the number of an election.
