@@ -66,10 +66,14 @@ class Findings:
         return tag("section.finding", tag("div", story), advice, finding is main and test)
 
     def _list(self, findings: list[Finding]) -> list[Element]:
-        """Return links in time order. A long list has only the most important findings until you ask for all."""
+        """Return links in time order. If nobody can write, the most important link comes first instead.
+
+        A long list has only the most important findings until you ask for all.
+        """
         is_long = len(findings) > _MOST_OTHERS + 1
         visible = findings[:_MOST_OTHERS] if is_long and not self._shows_all else findings
-        links = [self._link(it) for it in sorted(visible, key=lambda it: it.main)]
+        ordered = visible if self.diagnosis.cannot_write else sorted(visible, key=lambda it: it.main)
+        links = [self._link(it) for it in ordered]
         words = tr("Show fewer") if self._shows_all else tr("and {more} more", more=len(findings) - _MOST_OTHERS)
         return [*links, tag("li", tag("button", words, on_click=self._toggle))] if is_long else links
 

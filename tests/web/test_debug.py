@@ -1852,10 +1852,10 @@ def test_the_card_has_a_sentence_for_the_signal_in_a_json_line():
     assert texts(reader, "sentence") == ["n3 gets a signal to stop."]
 
 
-def test_the_other_findings_are_in_time_order_even_if_nobody_can_write():
+def test_if_nobody_can_write_the_second_failure_comes_before_a_restart_that_is_over():
     also = texts(outage("torn-35"), "also")[0]
 
-    assert also.index("n1 ended suddenly") < also.index("n1 could not start")
+    assert also.index("n1 could not start") < also.index("n1 ended suddenly")
 
 
 def test_a_node_without_a_log_file_says_so_in_its_own_row():
