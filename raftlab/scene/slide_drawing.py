@@ -7,6 +7,7 @@ from typing import TYPE_CHECKING, Final
 
 from msgspec.structs import replace
 
+from raftlab.language import tr
 from raftlab.scene.drawing import Drawing, Frame, Painting, options_top
 from raftlab.scene.measure import size_to_fit, wrapped
 from raftlab.scene.picture import COLUMNS
@@ -21,6 +22,7 @@ if TYPE_CHECKING:
     from raftlab.scene.colours import Theme
     from raftlab.scene.drawing import Edges
     from raftlab.scene.picture import Picture
+    from raftlab.scene.places import Places
     from raftlab.scene.scene import Scene
     from raftlab.scene.slides import Slide
     from raftlab.scene.story.beat import Question
@@ -42,6 +44,8 @@ _TO_LEADER: Final = 168
 """A leader's middle has this x plus the options' width. With the smaller width, the leader stays in its place."""
 _SHORT_TABLE: Final = 6
 """A table with more rows leaves too little height for options beside the nodes."""
+_VALUES: Final = 140
+"""The column of values has this width."""
 _BOLD_WIDTH: Final = 1.06
 """A bold text is about this many times as wide as a regular text."""
 _READABLE: Final = 0.8
@@ -86,7 +90,7 @@ class SlideDrawing(Drawing):
         super().__init__(theme)
         self._nodes: Drawing | None = None
         self._room = (0.0, 0.0, 1.0)  # These are the top, the bottom and the scale of the area for the nodes.
-        self._options_width = 0.0
+        self._sides = (0.0, 0)  # These are the widths of the options and of the values.
         self._still: tuple[object, list[Shape]] = (None, [])
 
     def frame(self, scene: Scene) -> Frame:
@@ -106,10 +110,10 @@ class SlideDrawing(Drawing):
         middle = bottom - table * scale if nodes else top + 12
         column = _column(question, top + 28, middle - 12) if question and is_beside else None
         width = column[0][0][2] if column else 0
-        frame = self._nodes_in(top, middle, scale, width).nodes(scene)
+        frame = self._nodes_in(top, middle, scale, width, has_values=slide.values is not None).nodes(scene)
         left = WIDTH * (1 - scale) / 2
         if self._still[0] != (slide, frame.still):
-            still += moved(frame.still, left, 0, scale) + self._clusters(slide)
+            still += moved([*frame.still, *self._values(scene)], left, 0, scale) + self._clusters(slide)
             still += moved(draw_table(slide.sheet, self.theme, _ROOM, bottom - middle), 72, middle)
             self._still = (slide, frame.still), still
         words = [*self._header(scene), *(it for it in self._foot(scene) if slide.moment or it.key != "clock")]
@@ -132,18 +136,40 @@ class SlideDrawing(Drawing):
         row = next(it for it in picture.rows if it.name == name)
         return WIDTH * (1 - scale) / 2 + drawing.painting(picture).x(row) * scale
 
-    def _nodes_in(self, top: float, bottom: float, scale: float, options: float) -> Drawing:
+    def _nodes_in(self, top: float, bottom: float, scale: float, options: float, *, has_values: bool) -> Drawing:
         """Return a `Drawing` whose nodes fill the space from `top` to `bottom` after they are scaled by `scale`.
 
         `options` is the width of the options beside the nodes, or 0.
         """
         scale = max(0.1, scale)
         top, bottom = top / scale + _ABOVE, bottom / scale - _BELOW
-        if self._nodes is None or (self._room, self._options_width) != ((top, bottom, scale), options):
-            self._room, self._options_width = (top, bottom, scale), options
-            changes = {"top": top, "bottom": bottom} | ({"forward_x": options + _TO_LEADER} if options else {})
-            self._nodes = Drawing(self.theme, lambda columns: replace(wide(columns), **changes))
+        shift = _VALUES if has_values else 0
+
+        def places(columns: int) -> Places:
+            usual, left = wide(columns), shift * 0.7  # Narrower entries give the rest of the room.
+            return replace(
+                usual, top=top, bottom=bottom, forward_x=options + _TO_LEADER if options else usual.forward_x,
+                width=usual.width - shift, line_x=usual.line_x - left, log_x=usual.log_x - left,
+                column=usual.column - (shift - left) / max(3, columns),
+            )  # fmt: skip
+
+        if self._nodes is None or (self._room, self._sides) != ((top, bottom, scale), (options, shift)):
+            self._room, self._sides, self._nodes = (top, bottom, scale), (options, shift), Drawing(self.theme, places)
         return self._nodes
+
+    def _values(self, scene: SlideScene) -> list[Shape]:
+        """Draw the value of each node at the end of its row."""
+        if self._nodes is None or (values := scene.slide.values) is None:
+            return []
+        x, room, theme = WIDTH - 56 - _VALUES / 2, _VALUES - 16, self.theme
+        title = tr("`{key}` is", key=values.key)
+        size = size_to_fit(title, 38, room + 24)
+        found: list[Shape] = [Text("values", 1, x, self._room[0] - 14, title, size, theme.gold, "middle")]
+        for name, y in self._nodes.painting(scene.after).y.items():
+            text = values.of_node.get(name, "")
+            size = size_to_fit(text, 68 if text.isdecimal() else 40, room, bold=True)
+            found.append(Text(f"{name} value", 1, x, y + size * 0.36, text, size, theme.gold, "middle", bold=True))
+        return found
 
     def _words(self, slide: Slide, text: Sequence[str]) -> tuple[list[Shape], float]:
         """Return the shapes of a slide's text and titles, and the y at which they end."""

@@ -20,6 +20,13 @@ if TYPE_CHECKING:
     from raftlab.trace import Timeline
 
 
+class Values(Struct, frozen=True):
+    """The value of one key on each node. A slide shows these values in a column at the right of the logs."""
+
+    key: str
+    of_node: dict[str, str]
+
+
 class Slide(Struct, frozen=True):
     """A sheet with the paragraphs of `text` above its nodes. A paragraph that begins with spaces is a line of code.
 
@@ -29,6 +36,7 @@ class Slide(Struct, frozen=True):
         clusters: These pictures appear side by side with their titles, instead of the sheet's nodes.
         items: These texts belong to a question, such as sentences to put in order.
         waiting: These messages are on their way, and don't move.
+        lead_in: This sentence replaces the sheet's sentence while messages are on their way.
         is_still: If true, the slide doesn't continue the animation of the slide before.
     """
 
@@ -41,6 +49,8 @@ class Slide(Struct, frozen=True):
     question: Question | None = None
     waiting: tuple[Flying, ...] = ()
     is_still: bool = False
+    lead_in: str = ""
+    values: Values | None = None
 
 
 class SlideScene(Scene, frozen=True, kw_only=True):
@@ -57,7 +67,7 @@ class SlideShow(SheetShow):
         self.slides, self.style = slides, style
         self.terms = tuple(max((row.term or 0 for row in it.end.rows), default=0) for it in self._acts.values())
         for beat, slide in zip(self.beats, slides, strict=True):
-            beat.question = slide.question
+            beat.question, beat.facts["lead_in"] = slide.question, slide.lead_in
             beat.at_us = slide.moment[0].time_of(slide.moment[1]) if slide.moment else 0
 
     def moment(self, number: int) -> tuple[Timeline, int] | None:
@@ -82,7 +92,7 @@ class SlideShow(SheetShow):
         if self._goes_on(number) and at_ms < self.result_ms(number, by_key=by_key):
             before = self.sheets[number - 1]
             if len(before.rows) == len(slide.sheet.rows):  # The nodes must show the result first, and then the table.
-                slide = replace(slide, sheet=before)
+                slide = replace(slide, sheet=before, values=slide.values and self.slides[number - 1].values)
         scene = super().scene(number, at_ms, by_key=by_key, **answer)
         reason = scene.reason or (slide.sheet.reason if slide.question else "")
         return SlideScene(*astuple(replace(scene, reason=reason, flying=scene.flying + slide.waiting)), slide=slide)

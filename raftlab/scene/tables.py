@@ -67,10 +67,17 @@ def _sessions(table: Table, timeline: Timeline, position: int) -> Iterator[tuple
         yield _on_each_node(timeline.state(position), client, last_request)
 
 
+def of_each_node(
+    cluster: Cluster, name: str, read: Callable[[Machine, str], str | None] = lambda machine, key: machine.value(key)
+) -> dict[str, str]:
+    """Return what `read` finds for `name` on each node. By default, this is the value of the key `name`."""
+    nodes = (node for node in cluster.nodes.values() if node.status is not REMOVED)
+    return {it.name: _DOWN if it.status is CRASHED else read(it.machine, name) or _NONE for it in nodes}
+
+
 def _on_each_node(cluster: Cluster, name: str, read: Callable[[Machine, str], str | None]) -> tuple[Box, ...]:
-    nodes = [node for node in cluster.nodes.values() if node.status is not REMOVED]
-    found = [f"{it.name}: {_DOWN if it.status is CRASHED else read(it.machine, name) or _NONE}" for it in nodes]
-    width = 14 if len(nodes) < 5 else 8
+    found = [f"{node}: {text}" for node, text in of_each_node(cluster, name, read).items()]
+    width = 14 if len(found) < 5 else 8
     return (Box("  ".join(text + " " * (width - cells(text)) for text in found).rstrip(), "strong"),)
 
 

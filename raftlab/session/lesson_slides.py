@@ -14,10 +14,12 @@ from raftlab.core.widths import words_to_read
 from raftlab.language import sentences, tr
 from raftlab.scene.acts import Act
 from raftlab.scene.drawing import fits_one_line, fits_two_lines
+from raftlab.scene.picture import COLUMNS
 from raftlab.scene.sheet import Box, Sheet
-from raftlab.scene.slides import Slide
+from raftlab.scene.slides import Slide, Values
 from raftlab.scene.story import status
 from raftlab.scene.story.beat import LETTERS, Question
+from raftlab.scene.tables import of_each_node
 from raftlab.session.lesson_show import LessonShow, outcome
 from raftlab.session.presenter import Task
 from raftlab.tutor.lesson import Give
@@ -156,13 +158,18 @@ def _beat(show: LessonShow, cluster: int, number: int) -> Slide:
     """Return the slide for one beat of a cluster, with the step's tables."""
     play, lane, story = show.play, show.play.session.lanes[cluster], show.players[cluster].show
     beat, moment = story.beats[number], (story.timeline, min(story.last_of(number), lane.position))
-    tables = (it for it in play.step.tables if it.kind != "commits")  # The picture shows the commit indices.
+    act, values = story.act(number), None
+    tables = [it for it in play.step.tables if it.kind != "commits"]  # The picture shows the commit indices.
+    has_room = len(show.players) == 1 and not show.board and len(act.end.columns) <= COLUMNS
+    if has_room and (table := next((it for it in tables if it.kind == "values" and len(it.names) == 1), None)):
+        tables.remove(table)
+        values = Values(table.names[0], of_each_node(story.timeline.state(moment[1]), table.names[0]))
     rows = tuple(row for table in tables for row in table.rows(*moment, heading=True) if row)
     title = lane.title if len(show.players) > 1 or (show.board and show.board.sheet.act) else play.label
-    act = story.act(number)
     if beat.kind == "log.drop" and act.end.check:  # A hall must look at the conflict, and not at the check.
         act = replace(act, end=replace(act.end, check=None, lit=beat.facts["index"]))
-    return Slide(Sheet(beat.sentence, beat.reason, rows, act=act), title, moment)
+    sheet = Sheet(beat.sentence, beat.reason, rows, act=act)
+    return Slide(sheet, title, moment, lead_in=story.lead_in(number), values=values)
 
 
 def _page(show: LessonShow) -> Slide:
@@ -182,7 +189,7 @@ def _page(show: LessonShow) -> Slide:
         slide = replace(slide, sheet=replace(board, act=slide.sheet.act))
     act = slide.sheet.act and Act(slide.sheet.act.end, slide.sheet.act.end)
     waiting = show.players[0].show.waiting if slide.moment else ()
-    return replace(slide, sheet=replace(slide.sheet, act=act), waiting=waiting, is_still=True)
+    return replace(slide, sheet=replace(slide.sheet, act=act), waiting=waiting, is_still=True, lead_in="")
 
 
 def _repeats_nodes(table: Sheet, act: Act | None) -> bool:

@@ -283,3 +283,12 @@ def test_no_key_after_a_teachers_action_breaks_a_lesson(name: str) -> None:
             it.press(key)
             it.upcoming()
             assert it.view() is not None
+
+
+def test_a_slide_shows_each_price_in_its_row_and_no_commit_before_the_majority() -> None:
+    show = next(it for it in parts_of("why-logs") if it.name == "broken-cable").open().show
+    commit = next(at for at, it in enumerate(show.beats) if it.sentence == "n1 commits `tea=6`.")
+    found = {it.key: it for it in texts(View(show.scene(commit, show.duration_ms(commit))))}
+
+    assert [found[f"n{it} value"].text for it in (1, 2, 3)] == ["6", "4", "4"]
+    assert "commits" not in show.scene(commit, 0).sentence

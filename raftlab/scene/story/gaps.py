@@ -242,7 +242,7 @@ def _lost_requests(timeline: Timeline, action: int) -> str:
     winners = {(timeline.event(at).node, _term_at(timeline, at)) for at in timeline.postings("BecameLeader")}
     terms = {name: it.current_term for name, it in cluster.nodes.items() if it.role is CANDIDATE}
     losers = {name: term for name, term in terms.items() if runs(cluster, name) and (name, term) not in winners}
-    if not losers:
+    if not losers or len(cluster.leaders()) > 1:  # With two crowns, nobody looks at a candidate.
         return ""
     fates = {
         (it.node, it.to): it.fate
