@@ -129,7 +129,7 @@ rules:
     sentence: A follower stores an entry only if the previous entry matches.
     protects: Log Matching
     also_breaks: [Leader Completeness, Linearizable Read]
-    why: A follower can have an old leader's wrong entry. So it first checks the previous entry. If that entry differs, the leader repairs the log.
+    why: A follower can have an old leader's wrong entry. So it first checks the previous entry. If it differs, the leader sends the right entry again.
     with_rule: n1 refuses `x=3` at first, because its entry 1 differs. Then n3 sends both entries, and the two logs are the same.
   truncate-without-conflict:
     title: Delete only after a conflict
@@ -272,9 +272,9 @@ experiments:
       5: &commit "{commit} {dashed}"
       8: &old-leader n1 doesn't know about this election. {old_leader}
     surprises:
-      7: "**This vote breaks a rule.** n3's log is **behind**: it lacks n2's entry. But n2 votes for n3."
+      7: "**This vote breaks a rule.** n3's log is **behind**: n2's log ends with a newer entry. But n2 votes for n3."
     predict: n3 will now start an election. A node can refuse to vote, and `x=1` must never get lost. With all rules on, does n2 vote for n3?
-    answer: "n3's log is **behind**: it lacks n2's entry. So n3 can't win, and `x=1` isn't lost. n2 can win a later election. n1 still has a crown. But it can't commit new commands in term 1, because the other nodes are in term 2."
+    answer: "n3's log is **behind**: n2's log ends with a newer entry. So n3 can't win, and `x=1` isn't lost. n2 can win a later election. n1 still has a crown. But it can't commit new commands in term 1, because the other nodes are in term 2."
     finds: vote-without-comparing
     danger: Without the rule, a committed command can get lost.
     symptom: A node misses a command, but still becomes the leader.
