@@ -824,14 +824,18 @@ class _Writer:
         state = sentences(*dict.fromkeys((fill(SENTENCES, ending), fill(SPLIT, ending))))
         changes = leader_changes_in_shutdown(self.history)
         if alone := self.restored_alone():
-            return sentences(state, alone, self._later_win(findings[0])), writes
+            last_us, away = self.history.last_us, {*self.ending["down"], *self.history.gone()}
+            early = [it for it in self.history.files if it not in away and last_us[it] < last_us[ending["leader"]]]
+            return sentences(state, alone, self._later_win(findings[0]), self._ends_early(early)), writes
         leader = fill(LAST_LEADER, ending | {"is_first": not state, "changes": changes})
         is_open = writes == _WRITES_UNKNOWN and not ending["has_majority"] and len(self.voters) != 1
         doubt = fill(NO_PROOF, ending) if is_open else ""
-        if doubt and (early := ending["early"]):
-            time = self._time(max(self.history.last_us[it] for it in early))
-            doubt = sentences(doubt, fill(ENDS_EARLY, {"early": early, "time": time}))
+        doubt = doubt and sentences(doubt, self._ends_early(ending["early"]))
         return sentences(state, leader, leader and self._later_win(findings[0]), doubt), writes
+
+    def _ends_early(self, nodes: list[str]) -> str:
+        last_us = max((self.history.last_us[it] for it in nodes), default=0)
+        return fill(ENDS_EARLY, {"early": nodes, "time": self._time(last_us)})
 
     def _shows_majority(self) -> bool:
         """Return whether the ending says that a leader seems to lead a majority."""

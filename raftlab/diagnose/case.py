@@ -76,7 +76,7 @@ class Case:
             at_us = won.at_us + 1
         if new.node != old and not history.has_stepped_down(old, at_us):
             self.mark("new_leader", new)
-            self.mark("election", election_before(history, new, start_us))
+            self.mark("election", _first_election(history, new, start_us))
             self.mark("step_down", history.first("higher-term", old, new.at_us - SECOND, self.end_us + 3 * SECOND))
 
     def warning(self) -> Sign | None:
@@ -117,6 +117,15 @@ def election_before(history: ClusterHistory, new: Sign, start_us: int = -EVER) -
     election = history.last("election", new.node, start_us, new.at_us)
     won_term = new.values.get("term")
     return None if election and won_term and (election.values.get("term") or 0) > won_term else election
+
+
+def _first_election(history: ClusterHistory, new: Sign, start_us: int) -> Sign | None:
+    """Return the election with which the new leader began to ask for votes, from `start_us` on."""
+    last = election_before(history, new, start_us)
+    search = history.period("search", new.node, last.at_us) if last else None
+    if search and search.values["tries"] > 1:
+        return history.first("election", new.node, max(start_us, search.at_us))
+    return last
 
 
 def is_handover(history: ClusterHistory, new: Sign) -> bool:

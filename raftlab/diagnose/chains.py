@@ -133,6 +133,9 @@ def _add_to_stalls(search: Case, stalls: list[Case]) -> bool:
     stalled = {node for it in causes for node in (it.node, *it.values.get("quiet", ()))}
     if len(set(search.voters) - stalled) >= search.majority:
         return False
+    for cause in causes:
+        if cause.kind == "paused" and search.marks.get("first_try") is cause.marks.get("election"):
+            cause.values |= {key: search.values.get(key, 0) for key in ("tries", "silent")}
     # For a paused leader, `periods` measures the whole time in which nobody could write.
     for cause in (it for it in causes if it.kind != "paused"):
         if search.end_us - search.start_us >= cause.values.get("alone_for_us", 0):

@@ -46,6 +46,7 @@ class Period(Struct):
     A "quiet" period follows the last line of a node that can still be healthy. A "removed" one follows its removal.
     The kind "gap" has no node: it is a time without a leader.
     If `is_stall` is true, the gap begins with a pause of the leader, and no other node replaces it in this pause.
+    If `is_error` is true, a "crashed" node has logged a fatal error, as in a failed start.
     """
 
     kind: str
@@ -54,6 +55,7 @@ class Period(Struct):
     to_us: int
     term: int = 0
     is_stall: bool = False
+    is_error: bool = False
 
 
 def periods(history: ClusterHistory, findings: Sequence[Finding], end_us: int) -> list[Period]:
@@ -205,7 +207,7 @@ def _with_stall(history: ClusterHistory, pause: Period, leads: list[Period], gap
 
     If the leader steps down when it wakes up, the pause and the next gap become one gap.
     """
-    during = [it for it in leads if it.from_us < pause.to_us + MOMENT and pause.from_us < it.to_us]
+    during = [it for it in leads if it.from_us <= pause.to_us and pause.from_us < it.to_us]
     searches = history.all("search", "", pause.from_us, pause.to_us - MOMENT)
     is_only_leader = len(during) == 1 and during[0].node == pause.node and during[0].from_us <= pause.from_us
     if not (searches and is_only_leader):
@@ -459,7 +461,7 @@ def _silent(history: ClusterHistory, findings: Sequence[Finding], unsure: list[P
 def _stops(history: ClusterHistory, findings: Sequence[Finding], end_us: int) -> Iterator[Period]:
     for kind, end, back in _ends(history, findings):
         to_us = back.at_us if back else end_us
-        yield Period(kind, end.node, end.at_us, to_us)
+        yield Period(kind, end.node, end.at_us, to_us, is_error=end.values.get("how") == "fatal")
         # A start can fail before Raft runs. The node stays down, so only its fatal error shows this start.
         marked_us = end.at_us if kind == "crashed" else end.at_us - MOMENT
         if kind == "stopped":  # A stop can get its time from the error of the next start.
@@ -467,7 +469,7 @@ def _stops(history: ClusterHistory, findings: Sequence[Finding], end_us: int) ->
         for line in history.all("line", end.node, end.at_us, to_us):
             if line.values.get("fatal") and line.at_us > marked_us + MOMENT:
                 marked_us = line.at_us
-                yield Period("crashed", end.node, line.at_us, to_us)
+                yield Period("crashed", end.node, line.at_us, to_us, is_error=True)
     for pause in history.all("pause"):
         back = history.end_of_pause(pause)
         yield Period("paused", pause.node, pause.at_us, back.at_us if back else end_us)

@@ -60,7 +60,8 @@ class Condition:
         known = tuple(dict.fromkeys(nodes))
         self._meant = _spelled_out(self.text, known)
         # The typed predicate `leader is None` asks only about the state. The words "no leader" also mean the losses.
-        self._losses = losses if _says_no_leader(text) else _NOBODY
+        self._means_loss = _says_no_leader(text)
+        self._losses = losses if self._means_loss else _NOBODY
         criteria, predicate = _parts(self._meant, known)
         self._criteria = parse_criteria(criteria, known) if criteria else None
         self._query = checked_query(predicate, known) if predicate else None
@@ -106,6 +107,7 @@ class Condition:
         if self._each:
             return self._holds(cluster, event)
         held, self._held = self._held, self._holds(cluster, event)
+        held = held or (self._means_loss and position == 0)  # Before the first event, there was no leader to lose.
         return (self._held and not held) or position in self._losses
 
     def _holds(self, cluster: Cluster, event: Event) -> bool:

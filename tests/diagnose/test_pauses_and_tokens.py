@@ -2,6 +2,8 @@
 
 from pathlib import Path
 
+import pytest
+
 from tests.diagnose.test_outages import OUTAGES, diagnosed
 from tests.diagnose.test_short_outages import write_logs
 
@@ -41,3 +43,26 @@ def test_each_pause_of_the_leader_counts(tmp_path: Path) -> None:
     remarks = diagnosed(tmp_path / "logs").remarks
 
     assert remarks.startswith("Nobody could write in 2 periods. Together they last at least 28 s.")
+
+
+def test_a_node_is_not_cut_off_while_the_other_nodes_are_paused() -> None:
+    found = diagnosed(OUTAGES / "twofrozen-34")
+
+    (main,) = found.findings
+    assert "Perhaps n2 was paused, too" in main.headline
+    assert found.remarks == "Nobody could write for about 8 s, from 13:51:15 to 13:51:23."
+    assert main.steps[1].when == "13:51:16"
+    assert "no answer from n1 and n2" in main.steps[1].text
+
+
+@pytest.mark.parametrize(
+    "end",
+    [
+        "14 b connects c; 17 a connects b; 17 a is-late 7s; 17.2 c follows a 2",
+        "17 a connects b; 17.1 c asks 3; 17.2 c leads 3; 17.2 ab follows c 3",
+    ],
+)
+def test_a_silent_leader_does_not_count_as_working(end: str, tmp_path: Path) -> None:
+    write_logs(f"healthy; 11 c pre-asks 2; 13 c pre-asks 2; 15 c pre-asks 2; {end}", tmp_path / "logs")
+
+    assert all("continued" not in it.headline for it in diagnosed(tmp_path / "logs").findings)

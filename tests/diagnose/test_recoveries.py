@@ -56,3 +56,7 @@ def test_the_first_warning_or_failed_start_is_a_step(outage: str, line: int) -> 
 
 def test_connections_that_break_at_the_end_of_healthy_files_get_advice() -> None:
     assert "to n1. If you didn't stop n1, check whether it still runs." in diagnosed(OUTAGES / "toolarge-35").headline
+
+
+def test_the_ending_names_the_old_leader_whose_file_just_ends() -> None:
+    assert "The log file of n3 has no important line after 07:31:04." in diagnosed(OUTAGES / "emptyrepair-35").ending

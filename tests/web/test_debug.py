@@ -1999,3 +1999,24 @@ def test_the_card_and_the_list_of_all_events_cite_the_same_line():
 
     row = next(it for it in reader.view.walk() if it.attributes.get("data-centre"))
     assert texts(reader, "blockquote")[0].split()[0] == row.text.split()[-1]
+
+
+def test_the_time_scale_does_not_call_a_failed_start_a_crash(tmp_path):
+    write_logs("healthy; 10 c stops; 20 c fails something; 30 a connects b", tmp_path / "logs")
+
+    legend = texts(dropped(*sorted((tmp_path / "logs").iterdir())), "legend")[0]
+
+    assert "stopped with an error" in legend
+    assert "crashed" not in legend
+
+
+def test_no_leader_does_not_stop_at_the_empty_start(tmp_path):
+    write_logs("healthy; 30 a connects b", tmp_path / "logs")
+    reader = dropped(*sorted((tmp_path / "logs").iterdir()))
+    reader.use("Breakpoints")
+    reader.use("Where", "enter", "no leader")
+
+    reader.use("Run back")
+    reader.wait()
+
+    assert "No earlier event matches." in reader.view.text

@@ -342,6 +342,8 @@ def others_have_a_leader(case: Case) -> bool:
     name = leader.node if leader else lost.peer if lost else case.node
     if name == case.node or any(history.period(it, name, last.at_us, 2 * SECOND) for it in ("down", "search")):
         return False
+    if _is_away(case, name):
+        return False
     if leader and leader.at_us > case.start_us + 3 * SECOND:  # The other nodes had no leader either.
         return False
     if leader and history.has_stepped_down(name, max(last.at_us - SECOND, leader.at_us + 1)):
@@ -353,7 +355,18 @@ def others_have_a_leader(case: Case) -> bool:
         case.marks["new_leader"] = leader
     if back and back.peer == name and back.values.get("term") == (leader or last).values.get("term"):
         return True
+    # If no other node logs anything until the trouble ends, nothing shows that these nodes worked.
+    lines = (history.first("line", it, case.start_us - OLD_NEWS) for it in history.files if it != case.node)
+    if back and all(not it or it.at_us > back.at_us - SECOND for it in lines):
+        case.values["absent"] = True
     return history.last_us.get(name, -EVER) >= last.at_us - SECOND and not _is_asleep(case, name, last)
+
+
+def _is_away(case: Case, leader: str) -> bool:
+    """Return whether the leader is down or sends no heartbeats in the middle of the case."""
+    at_us = (case.start_us + case.end_us) // 2
+    late = case.history.first("heartbeat-late", leader, at_us)
+    return bool(case.history.period("down", leader, at_us) or (late and late.start_us < at_us - SECOND))
 
 
 def _is_asleep(case: Case, leader: str, last: Sign) -> bool:

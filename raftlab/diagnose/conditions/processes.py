@@ -94,7 +94,8 @@ def misses_a_step_down(case: Case) -> bool:
 def note_if_all_sleep(case: Case) -> bool:
     """Record which followers log nothing during a long pause of the leader. They may be paused too."""
     history, period = case.history, (case.start_us + MOMENT, case.end_us - SECOND)
-    if case.end_us - case.start_us > 5 * SECOND and "new_leader" not in case.marks:
+    new = case.marks.get("new_leader")
+    if case.end_us - case.start_us > 5 * SECOND and not (new and new.at_us < case.end_us):
         present = {it for it in case.voters if it in history.files and it != case.node}
         present -= {it for it in present if history.first("line", it, *period)}
         case.values["quiet"] = sorted(it for it in present if not history.period("down", it, case.end_us))

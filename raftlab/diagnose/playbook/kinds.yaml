@@ -782,7 +782,7 @@ slow-disk:
     first_begins: "{node} begins a slow write to disk. The log file shows this write when it ends, at {first.time}."
     <<: &takeover
       new_leader: *leads
-      election: "{election} hears nothing from a leader, and starts an election."
+      election: &starts-election "{election} hears nothing from a leader, and starts an election."
       step_down: "{node} sees a higher term and steps down."
     step_down: "{?!late}{node} sees a higher term and steps down."  # A finding has only 4 steps, and `late` matters more.
     late: "{node} sends a heartbeat too late."
@@ -820,13 +820,14 @@ paused:
   headline:
     - "{?unsure}{node} was probably paused for about {took}, so {new_leader} replaced it as the leader."
     - "{?unsure}{node} was probably paused for about {took}."
-    - "{node} was paused for about {took}, so {new_leader} replaced it as the leader."
     - "{node} was paused for about {took}. Perhaps {quiet} <quiet:was|were> paused, too: a running follower would have started an election."
+    - "{node} was paused for about {took}, so {new_leader} replaced it as the leader."
     - "{node} was paused for about {took}."
   effect: "From {time} to {end}, {node} sent no heartbeats. raftlab found no restart and no slow write to disk."
   steps:
     first_begins: "{node} is paused. Its next heartbeat, at {first.time}, is {took} late."
     <<: *takeover
+    election: ["{?elections}From this time on, {election} asks for votes at least {tries}, and gets no answer from {silent}.", *starts-election]
 paused-leader:
   sign: new-leader
   about: peer

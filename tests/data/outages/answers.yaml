@@ -318,3 +318,5 @@ nofilestays-34:
 - n2 ran out of open files.
 - n3 could not reach n2.
 - n3 was stopped with a signal, and then restarted.
+twofrozen-34:
+- "n1 was paused for about 7.8 s. Perhaps n2 was paused, too: a running follower would have started an election."

@@ -46,6 +46,7 @@ _KINDS: Final = {
     "removed": tr("removed"),
 }
 """The label for each kind of period. The periods are drawn in this order."""
+_ERROR: Final = tr("stopped with an error")
 
 
 class TimeScale:
@@ -155,6 +156,8 @@ class TimeScale:
         # An election and a leader's bar have the colour of their term. The legend shows the first of these colours.
         fills = {it.kind: f"--fill:{term_colour(it.term)}" for it in reversed(shown) if it.term or it.kind == "leads"}
         words = self._words
+        if any(errors := [it.is_error for it in shown if it.kind == "crashed"]):
+            words = words | {"crashed": _ERROR if all(errors) else tr("crashed, or stopped with an error")}
         if len(terms) > 1:
             words = words | {"lost": tr("tried to become the leader (the colour changes with each term)")}
         if len(led := sorted({it.term or 0 for it in shown if it.kind in ("leads", "unsure")})) > 1:
@@ -299,7 +302,7 @@ class TimeScale:
         style = f"--fill:{term_colour(term)};--on:{text_on_term(term)};--line:{term_line(term, self._browser.theme)}"
         if kind == "lost" and not term:
             style = ""
-        return tag(f"g.is-{kind}", tag("title", self._words[kind]), shapes, style=style)
+        return tag(f"g.is-{kind}", tag("title", _ERROR if period.is_error else self._words[kind]), shapes, style=style)
 
     def _pins(self, steps: Sequence[ProofStep], position: int, go: Callable[[int], None]) -> Iterator[Child]:
         """Yield a numbered pin for each visible step. Crowded pins move apart, but still point to their times."""
