@@ -24,7 +24,7 @@ symptoms:
 
 # Each harm must be possible in every run that breaks the guarantee. The symptom of Liveness is already its harm.
 harms:
-  Election Safety: Even in correct Raft, a node checks only a sender's term, not who won the election. So it can obey both leaders. Then the nodes can get different data.
+  Election Safety: Even in correct Raft, a node checks only a sender's term. It trusts that a term has one leader. So it can obey both leaders. Then the nodes can get different data.
   Leader Completeness: A leader never fetches entries. The followers must copy its log, so this entry can get lost.
   Log Matching: The nodes don't notice the difference, so they can get different data.
   State Machine Safety: The nodes can then have different data, and give different answers.
@@ -274,7 +274,7 @@ experiments:
     surprises:
       7: "**This vote breaks a rule.** n3's log is **behind**: n2's log ends with a newer entry. But n2 votes for n3."
     predict: n3 will now start an election. A node can refuse to vote, and `x=1` must never get lost. With all rules on, does n2 vote for n3?
-    answer: "n3's log is **behind**: n2's log ends with a newer entry. So n3 can't win, and `x=1` isn't lost. n2 can win a later election. n1 still has a crown. But it can't commit new commands in term 1, because the other nodes are in term 2."
+    answer: "n3's log is **behind**: n2's log ends with a newer entry. So n3 can't win, and `x=1` isn't lost. n2 can win a later election. n1 still has a crown. But it can't commit new commands, because nodes in term 2 refuse its messages."
     finds: vote-without-comparing
     danger: Without the rule, a committed command can get lost.
     symptom: A node misses a command, but still becomes the leader.
@@ -299,7 +299,7 @@ experiments:
       5: &second-vote "**This vote breaks a rule.** n2 has already voted in term 1."
     predict: n3 has got no message, and is still in term 0. So its own election will have term 1, too. A term must never have two leaders. With all rules on, does n2 vote for n3?
     answer: n2 has already voted in term 1, so only n1 wins. If n2 had voted again, n3 would have a majority, too. Then term 1 would have two leaders, and they could give the nodes different data.
-    harm: &obeys Even in correct Raft, n2 checks only a sender's term, not who won the election. So n2 will obey both leaders. Then the nodes can get different data.
+    harm: &obeys Even in correct Raft, n2 checks only a sender's term. It trusts that a term has one leader. So n2 will obey both leaders. Then the nodes can get different data.
     finds: vote-twice
     danger: Without the rule, two leaders of a term can give the nodes different data.
     symptom: One term gets two leaders. A term is the number of an election.

@@ -1644,7 +1644,7 @@ def test_the_story_says_why_a_leader_that_does_not_step_down_lacks_the_entry() -
     story = story_of(after_experiment("lead-on-in-higher-term", "5"))
 
     assert story[-2].endswith(
-        "stays the leader. n1 should be a follower now. Only followers accept entries, so it ignores `x=1`."
+        "stays the leader. n1 should be a follower now. But it still acts as a leader, so it ignores `x=1`."
     )
 
 

@@ -787,7 +787,7 @@ def _results(step: NodeStep) -> Iterator[Beat]:
     name, old, new = step.name, step.before, step.after
     if step.all(e.BecameLeader) and old.role is LEADER:
         entries = getattr(getattr(step.events[0], "message", None), "entries", ())
-        ignores = tr("{name} should be a follower now. Only followers accept entries, so it ignores {entries}.")
+        ignores = tr("{name} should be a follower now. But it still acts as a leader, so it ignores {entries}.")
         yield step.beat(
             tr("{name} moves to term {current_term}, but stays the leader.", name=name, current_term=new.current_term),
             *([ignores.format(name=name, entries=_named(entries))] if entries else []),
