@@ -1347,11 +1347,6 @@ def fits_one_line(sentence: str, reason: str) -> bool:
     return width_of(sentence, _LEAST_SENTENCE, bold=True) <= WIDTH - 144 and width_of(reason, 38) <= WIDTH - 144
 
 
-def fits_two_lines(reason: str) -> bool:
-    """Return whether a caption's reason fits into two lines."""
-    return len(wrapped(reason, 34, WIDTH - 144)) <= 2
-
-
 def options_top(question: Question) -> float:
     """Return the y of the first option, for the layout that has the options below the picture."""
     return 1000.0 - (len(question.options) + 1) // 2 * _LINE

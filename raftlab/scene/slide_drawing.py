@@ -12,7 +12,7 @@ from raftlab.scene.drawing import Drawing, Frame, Painting, options_top
 from raftlab.scene.measure import size_to_fit, wrapped
 from raftlab.scene.picture import COLUMNS
 from raftlab.scene.places import GAP, WIDTH, narrow, wide
-from raftlab.scene.shapes import Box, Shape, Text, moved
+from raftlab.scene.shapes import Box, Circle, Shape, Text, moved
 from raftlab.scene.sheet_drawing import ROW, draw_table
 from raftlab.scene.slides import SlideScene
 
@@ -178,10 +178,13 @@ class SlideDrawing(Drawing):
         most, gap = (44, 30) if is_alone and sum(len(wrapped(it, 44, _ROOM)) + 0.6 for it in text) < 15 else (38, 10)
         for paragraph in (*text, *slide.items):
             is_code = paragraph.startswith(" ")
-            for line in [paragraph] if is_code else wrapped(paragraph, most, _ROOM):
+            indent = most if paragraph.startswith("- ") else 0
+            if indent:
+                found.append(Circle(f"dot {len(found)}", 1, 82, y + most * 0.64 + 10, 8, self.theme.gold))
+            for line in [paragraph] if is_code else wrapped(paragraph.removeprefix("- "), most, _ROOM - indent):
                 y += most + (4 if is_code else 10)
-                size = size_to_fit(line, most, _ROOM, mono=is_code)
-                found.append(Text(f"text {len(found)}", 1, 72, y, line, size, self.theme.ink, mono=is_code))
+                size = size_to_fit(line, most, _ROOM - indent, mono=is_code)
+                found.append(Text(f"text {len(found)}", 1, 72 + indent, y, line, size, self.theme.ink, mono=is_code))
             y += 0 if is_code else gap
         titles = [title for title, _ in slide.clusters] or [slide.title]
         y += 52 * any(titles)

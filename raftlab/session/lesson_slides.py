@@ -13,7 +13,7 @@ from raftlab.core.commands import Propose
 from raftlab.core.widths import words_to_read
 from raftlab.language import sentences, tr
 from raftlab.scene.acts import Act
-from raftlab.scene.drawing import fits_one_line, fits_two_lines
+from raftlab.scene.drawing import fits_one_line
 from raftlab.scene.picture import COLUMNS
 from raftlab.scene.sheet import Box, Sheet
 from raftlab.scene.slides import Slide, Values
@@ -32,7 +32,6 @@ if TYPE_CHECKING:
 
 _RULE_WORDS: Final = 5
 """A bold text with this many words is a rule. Its sentence becomes the heading of a slide."""
-_REMINDER_WORDS: Final = 14
 _SENTENCE: Final = re.compile(
     r"""(?:`[^`]*`|"[^"]*"|“[^”]*”|\([^)]*\)|（[^）]*）|.)+?"""
     r"""(?:(?<=[.?!])(?= )|(?<=[.?!][")])(?= (?:[A-Z(]|n\d))|(?<=[。？！])|(?<=[。？！]）)|$)"""
@@ -138,12 +137,10 @@ def _told(page: Slide, text: str, *, title: str) -> list[Slide]:
 
 
 def _reminder(text: str) -> str:
-    """Return the end of a situation, for the room below its question. A short last paragraph isn't enough."""
-    found = [[it for it in _sentences_of(paragraph) if it[0] not in "(（"] for paragraph in paragraphs(text)]
-    parts = found[-1] if found else []
-    if words_to_read(sentences(*parts)) < _REMINDER_WORDS:
-        parts = [*(sentences(*it) for it in found[:-1]), *parts]
-    return next(filter(fits_two_lines, (sentences(*parts[first:]) for first in range(len(parts)))), "")
+    """Return the last sentences of a situation, as many as fit into the line below its question, or at least one."""
+    found = [it for paragraph in paragraphs(text) for it in _sentences_of(paragraph) if it[0] not in "(（"]
+    endings = [sentences(*found[first:]) for first in range(len(found))]
+    return next((it for it in endings if fits_one_line("", it)), "".join(endings[-1:]))
 
 
 def _sentences_of(paragraph: str) -> list[str]:

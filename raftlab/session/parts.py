@@ -12,7 +12,7 @@ from raftlab.core.errors import RaftlabError, ScenarioError
 from raftlab.core.scenario import StoryLine
 from raftlab.documents.lecture import read_lecture
 from raftlab.files import read_text_file
-from raftlab.language import tr
+from raftlab.language import sentences, tr
 from raftlab.scene.log_details import with_own_commits
 from raftlab.scene.scene import Show
 from raftlab.session.lane import Lane
@@ -137,7 +137,10 @@ def lesson_parts(name: str) -> list[Part]:
         # A Player needs a `Lane`, even if the step has only a board. Any `Lane` works: each slide has its own run.
         lane = play.session.lanes[0] if play.session.lanes else Lane(Timeline())
         title = plain(play.goal_text) or play.words.title
-        notes = "\n\n".join(paragraphs(play.text))
+        # The slides show the situation. So the teacher's notes have what comes after it.
+        answers = (it.question.options[it.question.right] for it in slides if it.question and it.question.options)
+        texts = [it.question.because for it in slides if it.question] + [*answers]
+        notes = "\n\n".join((sentences(*texts), *paragraphs(play.words.steps[play.step.id].right))).strip()
         # Leave out a step that shows the learner's result, because a lecture has no learner.
         if not any(isinstance(it, Result) for it in play.boards):
             found.append(Part(play.step.id, title, partial(Player, lane, show), notes=notes, task=task))

@@ -202,7 +202,7 @@ class Presenter:
         if self._black:
             self._black = False  # Any key brings the picture back.
         elif key in longer_numbers:
-            self._open([longer_numbers[key]], 0)
+            self._open([longer_numbers[key]], 0, again=True)
         elif self._listing:
             self._choose(key)
         elif key in BLACK:
@@ -233,6 +233,8 @@ class Presenter:
             self._previous_scene()
         elif key in BACK:
             self.show_title()
+        elif key in ("o", *dict(KEYS)) or key.isdecimal():
+            self._message = tr("begin the scene first")
 
     def _play(self, key: str) -> None:
         player, self._skipped = self.player, ""
@@ -367,7 +369,7 @@ class Presenter:
         elif key in ("enter", "f5") or (key in ("space", *BLACK) and not self._typed):
             self._open(found, self._chosen)  # A remote control has no Enter key.
         elif key in numbered:
-            self._open(found, int(key) - 1)
+            self._open(found, int(key) - 1, again=True)
             self._longer_numbers = {number[-1]: part for number, part in numbered.items() if number[:-1] == key}
         elif (len(key) == 1 and key != "?") or key == "space":  # The list always shows its keys.
             self._typed += " " if key == "space" else key
@@ -379,9 +381,10 @@ class Presenter:
         if 0 <= first < len(self._listed()):
             self._chosen = first
 
-    def _open(self, found: list[Part], number: int) -> None:
+    def _open(self, found: list[Part], number: int, *, again: bool = False) -> None:
+        """Close the list, and begin a scene. The current scene goes on, unless `again` is true."""
         self._listing, self._typed = False, ""
-        if number < len(found) and (found[number] is not self.part or self.shows_rules or self.slide):
+        if number < len(found) and (again or found[number] is not self.part or self.shows_rules or self.slide):
             if self._with_rule:
                 self._switch_rule_on()
                 self._message = ""
@@ -569,7 +572,7 @@ class Presenter:
         return (("End", tr("rules")), *_WATCHING_KEYS) if self._rules else _WATCHING_KEYS
 
     def _title_slide(self) -> View:
-        keys = self._watching_keys() if self._helping else ()
+        keys = self._watching_keys() if self._helping else (("PageDown", self._message),) if self._message else ()
         if self.slide == "lecture":
             return View(slide=self.part.lecture, keys=keys or (_WATCHING_KEYS[0], ("?", tr_as("keyboard", "Keys"))))
         if self.part.is_extra:
@@ -710,7 +713,7 @@ class Presenter:
         if task := self._open_task():
             player = self.player
             if player.has_acted and player.at_end and task.is_solved(player.lane.timeline, player.lane.position):
-                scene = replace(scene, reason=tr("You have reached the goal."))
+                scene = replace(scene, sentence=tr("You have reached the goal."), reason=scene.sentence)
             return View(scene, keys=self._task_keys(task), message=self._message)
         if self._needs_new_entry(scene):
             reason = tr("A new leader commits older entries only together with a new entry.")

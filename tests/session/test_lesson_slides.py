@@ -261,7 +261,7 @@ def test_a_teacher_hears_whether_a_task_is_solved_and_then_sees_the_solution(key
     while ("PageDown", "show a solution") not in it.view().keys:
         it.press("pagedown")
     it.player.finish()
-    assert (it.view().scene.reason == "You have reached the goal.") == is_solved
+    assert (it.view().scene.sentence == "You have reached the goal.") == is_solved
 
     it.press("pagedown")
 
@@ -292,3 +292,9 @@ def test_a_slide_shows_each_price_in_its_row_and_no_commit_before_the_majority()
 
     assert [found[f"n{it} value"].text for it in (1, 2, 3)] == ["6", "4", "4"]
     assert "commits" not in show.scene(commit, 0).sentence
+
+
+def test_a_teachers_notes_have_the_answer_and_its_reason() -> None:
+    notes = next(it for it in parts_of("log-replication") if it.name == "wrong-term").notes
+
+    assert re.match(r"The answer is \w\. It refuses the message\.\n\nn5's entry 4 is from another term", notes)

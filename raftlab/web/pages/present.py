@@ -49,7 +49,8 @@ def open_page(browser: Browser, address: Address) -> Page:
         return Lecture(browser, address, parts, lambda: "#/watch")
     from raftlab.tutor.library import lesson_names
 
-    if kind == "lesson" and name in lesson_names():  # A link must not open a folder on the disk.
+    name = address.name.removeprefix("lesson/")
+    if name in lesson_names():  # A link must not open a folder on the disk.
         return Lecture(browser, address, lesson_parts(name), lambda: f"#/learn/{name}")
     return Problem(tr("raftlab has no lecture or lesson with this name."))
 
