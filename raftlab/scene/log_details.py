@@ -14,6 +14,7 @@ from raftlab.core.widths import cut
 from raftlab.language import tr, tr_as
 from raftlab.scene.acts import ROUND_TRIP_MS, Act, Flight
 from raftlab.scene.picture import NO, Check, is_beyond_commit
+from raftlab.view.quorum import voters_of
 
 if TYPE_CHECKING:
     from collections.abc import Callable
@@ -71,6 +72,41 @@ def with_commit_indices(act: Act, beat: Beat, timeline: Timeline) -> Act:
         )
 
     return replace(act, start=marked(act.start), end=marked(act.end))
+
+
+def with_removed_nodes(act: Act, beat: Beat, timeline: Timeline) -> Act:
+    """Label each node that a committed list has removed, if the node's log ends before this list."""
+
+    def labelled(picture: Picture) -> Picture:
+        nodes = timeline.state(picture.position).nodes.values()
+        committed = [it for it in nodes if 0 < it.config_index <= it.commit_index]
+        removed = {
+            node.name
+            for node in nodes
+            for it in committed
+            if node.name in voters_of(node.config) and node.log.last_index < it.config_index
+            if node.name not in (*voters_of(it.config), *it.config.learners)
+        }
+        rows = (replace(it, remark=tr("removed")) if it.name in removed and it.log else it for it in picture.rows)
+        return replace(picture, rows=tuple(rows))
+
+    return replace(act, start=labelled(act.start), end=labelled(act.end))
+
+
+def with_snapshot_terms(act: Act, beat: Beat, timeline: Timeline) -> Act:
+    """Label a snapshot with its term if another log has a different term at the snapshot's last index."""
+
+    def labelled(picture: Picture) -> Picture:
+        entries = {(it.index, it.term) for row in picture.rows for it in row.log}
+        rows = (
+            replace(row, shows_snapshot_term=True)
+            if any(index == row.snapshot and term != row.snapshot_term for index, term in entries)
+            else row
+            for row in picture.rows
+        )
+        return replace(picture, rows=tuple(rows))
+
+    return replace(act, start=labelled(act.start), end=labelled(act.end))
 
 
 def with_own_commits(act: Act, beat: Beat, timeline: Timeline) -> Act:

@@ -86,12 +86,13 @@ def is_voter(cluster: Cluster, node: Node) -> bool:
     """Return whether a picture shows a node as a voter.
 
     The lists of the leaders and the newest candidates decide. Without them, the list from `configuration` decides.
-    But a node keeps its own list if it is cut off, or if its list comes later in the log.
+    But a node keeps its own list if this list comes later in the log, or if it is a voter there and is cut off.
     """
 
     def keeps_own_list(other: Node) -> bool:
         is_later = UNKNOWN not in (node.config_index, other.config_index) and node.config_index > other.config_index
-        return is_later or cluster.is_cut(other.name, node.name)
+        is_own_voter = node.name in voters_of(config_of(cluster, node.name))
+        return is_later or (is_own_voter and cluster.is_cut(other.name, node.name))
 
     own = node.config
     if own is not UNKNOWN and own.voters and all(it.config == own for it in cluster.nodes.values()):

@@ -173,8 +173,10 @@ def _round_trips(table: Table, timeline: Timeline, position: int) -> Iterator[tu
     cluster = timeline.state(position)
     leader = cluster.leader()
     for name, row in zip(table.names, _times(table, cluster, trip_us), strict=True):
-        leads = leader is not None and leader.name == name.partition(" ")[0]
-        yield (Box(tr("leader"), "strong"),) if leads else row
+        if leader is None:
+            yield (Box(tr("no leader"), "muted"),)
+        else:
+            yield (Box(tr("leader"), "strong"),) if leader.name == name.partition(" ")[0] else row
 
 
 def _keys(table: Table, timeline: Timeline, position: int) -> Iterator[tuple[Box, ...]]:

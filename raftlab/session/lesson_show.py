@@ -24,8 +24,10 @@ from raftlab.scene.log_details import (
     with_check,
     with_commit_indices,
     with_commit_news,
+    with_removed_nodes,
     with_request_numbers,
     with_short_commands,
+    with_snapshot_terms,
 )
 from raftlab.scene.reach import longer_logs, runs
 from raftlab.scene.scene import Flying, Show
@@ -575,6 +577,10 @@ def add_details(
         explain_late_votes(show.timeline, show.beats)
     if lesson.shows_commit_news:
         show.add_detail(with_commit_news)
+    if show.timeline.postings("SnapshotTaken"):
+        show.add_detail(with_snapshot_terms)
+    if any(it.kind == "voters" for it in step.tables):
+        show.add_detail(with_removed_nodes)
     if any(it.kind == "hears" for it in step.tables):
         show.add_detail(with_broken_links)
     if any(it.kind == "sessions" for it in step.tables):

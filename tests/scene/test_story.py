@@ -132,7 +132,7 @@ def test_a_part_of_a_run_knows_who_had_a_vote_before() -> None:
 
     changes = [beat.sentence for beat in Show(timeline, "members", start=600).beats if beat.kind == "conf.new"]
 
-    assert changes == ["n4 is a voter now, too.", "n1 removes n3 from its list of voters."]
+    assert changes == ["n1 now counts n4 as a voter.", "n1 removes n3 from its list of voters."]
 
 
 def test_a_cluster_of_one_node_asks_nobody() -> None:

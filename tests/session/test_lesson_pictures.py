@@ -33,6 +33,7 @@ from raftlab.scene.places import WIDE, fitted
 from raftlab.scene.reach import sides
 from raftlab.scene.shapes import SOLID, Box, Circle, Text
 from raftlab.scene.story import status, tell
+from raftlab.scene.tables import Table, _round_trips
 from raftlab.session.actions import next_value
 from raftlab.session.lesson_controls import LessonControls
 from raftlab.session.lesson_play import LessonPlay
@@ -1214,3 +1215,35 @@ def test_the_table_of_commit_indices_has_all_five_nodes() -> None:
 
 def test_the_table_says_that_a_log_is_empty() -> None:
     assert at("disks", 3).tables()[0][2].text == "empty log"
+
+
+def test_a_node_whose_vote_would_count_is_not_dashed_while_it_is_cut_off() -> None:
+    show = at("joint-consensus", 10)
+    show.solve()
+    story = show.players[0].show
+
+    assert not any(row.is_learner for beat in range(len(story.beats)) for row in story.act(beat).end.rows)
+
+
+def test_a_removed_node_keeps_its_label_when_it_starts_an_election() -> None:
+    show = at("joint-consensus", 8)
+    before = show.players[0].scene().after
+    show.solve()
+    show.finish()
+
+    for picture in (before, show.players[0].scene().after):
+        assert [row.remark for row in picture.rows] == ["removed", "removed", "", "", ""]
+
+
+@pytest.mark.parametrize(("step", "shows_term"), [(6, False), (7, True)])
+def test_a_snapshot_shows_its_term_if_a_log_has_a_conflict_with_it(step: int, shows_term: bool) -> None:
+    assert at("snapshots", step).players[0].scene().after.rows[0].shows_snapshot_term == shows_term
+
+
+def test_during_a_handover_the_round_trips_say_that_there_is_no_leader() -> None:
+    show = at("tuning", 6)
+    show.solve()
+    timeline = show.players[0].show.timeline
+    position = max(it for it in range(len(timeline)) if timeline.state(it).leader() is None)
+
+    assert [row[0].text for row in _round_trips(Table("round-trips", ("n1",)), timeline, position)] == ["no leader"]

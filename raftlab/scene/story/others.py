@@ -87,9 +87,10 @@ class Members:
             if not less:
                 text = (
                     tr_count(
-                        "{nodes} is a voter now, too.",
-                        "{nodes} are voters now, too.",
+                        "{node} now counts {nodes} as a voter.",
+                        "{node} now counts {nodes} as voters.",
                         len(more),
+                        node=event.node,
                         nodes=list_or_count(more),
                     )
                     if more
