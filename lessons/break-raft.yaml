@@ -24,7 +24,7 @@ symptoms:
 
 # Each harm must be possible in every run that breaks the guarantee. The symptom of Liveness is already its harm.
 harms:
-  Election Safety: Even in correct Raft, a node checks only a sender's term. It trusts that a term has one leader. So it can obey both leaders. Then the nodes can get different data.
+  Election Safety: Even in correct Raft, a node doesn't check who won an election. So it can accept commands from both leaders. Then the nodes can get different data.
   Leader Completeness: A leader never fetches entries. The followers must copy its log, so this entry can get lost.
   Log Matching: The nodes don't notice the difference, so they can get different data.
   State Machine Safety: The nodes can then have different data, and give different answers.
@@ -272,9 +272,9 @@ experiments:
       5: &commit "{commit} {dashed}"
       8: &old-leader n1 doesn't know about this election. {old_leader}
     surprises:
-      7: "**This vote breaks a rule.** n3's log is **behind**: n2's log ends with a newer entry. But n2 votes for n3."
+      7: "**This vote breaks a rule.** n3's log is empty, so it is **behind** n2's log. But n2 votes for n3."
     predict: n3 will now start an election. A node can refuse to vote, and `x=1` must never get lost. With all rules on, does n2 vote for n3?
-    answer: "n3's log is **behind**: n2's log ends with a newer entry. So n3 can't win, and `x=1` isn't lost. n2 can win a later election. n1 still has a crown. But it can't commit new commands, because nodes in term 2 refuse its messages."
+    answer: "n3's log is empty, so it is **behind** n2's log. So n3 can't win, and `x=1` isn't lost. n2 can win a later election. n1 still has a crown. But it can't commit new commands, because nodes in term 2 refuse its messages."
     finds: vote-without-comparing
     danger: Without the rule, a committed command can get lost.
     symptom: A node misses a command, but still becomes the leader.
@@ -297,9 +297,10 @@ experiments:
       2: *election
     surprises:
       5: &second-vote "**This vote breaks a rule.** n2 has already voted in term 1."
+      6: &two-crowns "**Now term 1 has two leaders.**"
     predict: n3 has got no message, and is still in term 0. So its own election will have term 1, too. A term must never have two leaders. With all rules on, does n2 vote for n3?
     answer: n2 has already voted in term 1, so only n1 wins. If n2 had voted again, n3 would have a majority, too. Then term 1 would have two leaders, and they could give the nodes different data.
-    harm: &obeys Even in correct Raft, n2 checks only a sender's term. It trusts that a term has one leader. So n2 will obey both leaders. Then the nodes can get different data.
+    harm: &obeys Even in correct Raft, a node doesn't check who won an election. So n2 will accept commands from each leader that reaches it. Then the nodes can get different data.
     finds: vote-twice
     danger: Without the rule, two leaders of a term can give the nodes different data.
     symptom: One term gets two leaders. A term is the number of an election.
@@ -307,7 +308,7 @@ experiments:
     damage_notes: &two-leaders
       - "{client} {set} {entry} {follower}"
       - *commit
-      - n1 is a leader, too, and knows nothing about `x=1`. n2 checks only a sender's term, so it obeys both leaders.
+      - n1 is a leader, too, and knows nothing about `x=1`. n2 accepts commands from each leader of its term.
       - n1's log was empty, so `x=2` becomes its entry 1.
       - "With one leader in a term, an entry's number and term are enough to recognise it. But term 1 has two leaders. So n2 wrongly tells n1: “I have your entry 1”."
       - n1 trusts n2's answer, and counts 2 copies of `x=2`. That looks like a majority.
@@ -329,6 +330,7 @@ experiments:
       4: "{candidate} {majority}"
     surprises:
       4: *second-vote
+      5: *two-crowns
     predict: n3 has missed n1's election, and is still in term 0. So its own election will have term 1, too. A term must never have two leaders. With all rules on, does n2 vote for n3?
     answer: n2 still knows its vote for n1, so it refuses to vote for n3. If n2 forgot this vote, it would vote for n3, too. Then term 1 would have two leaders, and they could give the nodes different data.
     harm: *obeys
@@ -395,7 +397,7 @@ experiments:
     damage_notes:
       - n1 still leads, so it has ignored `x=1`. But n2 is a follower, so it stores the entry.
       - *commit
-      - n1 is a leader, too, and knows nothing about `x=1`. n2 checks only a sender's term, so it obeys both leaders.
+      - n1 is a leader, too, and knows nothing about `x=1`. n2 accepts commands from each leader of its term.
       - n1's log was empty, so `x=2` becomes its entry 1.
       - "With one leader in a term, an entry's number and term are enough to recognise it. But term 2 has two leaders. So n2 wrongly tells n1: “I have your entry 1”."
       - n1 trusts n2's answer, and counts 2 copies of `x=2`. That looks like a majority.
