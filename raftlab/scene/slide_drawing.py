@@ -116,13 +116,24 @@ class SlideDrawing(Drawing):
             still += moved([*frame.still, *self._values(scene)], left, 0, scale) + self._clusters(slide)
             still += moved(draw_table(slide.sheet, self.theme, _ROOM, bottom - middle), 72, middle)
             self._still = (slide, frame.still), still
-        words = [*self._header(scene), *(it for it in self._foot(scene) if slide.moment or it.key != "clock")]
+        words = self._caption(scene)
         if question and column:
             cover = Box("options", 1, 0, top + 28, 76 + width, middle - top - 40, 0, self.theme.ground)
             words += [cover, *self._options(scene, question, *column)]  # The cover hides a partition line.
         elif question and question.options:
             words += self._question(scene, question, options_top(question))
         return Frame(self._still[1], words + moved(frame.moving, left, 0, scale))
+
+    def _caption(self, scene: SlideScene) -> list[Shape]:
+        """Draw the header and the progress bar. A call for hands replaces the bar, so that the situation stays."""
+        if scene.question and scene.lit is not None and not scene.is_revealed:
+            call = Text("reason hands", 1, 72, 1054, scene.reason, 54, self.theme.gold, bold=True)
+            return [*self._header(replace(scene, lit=None, reason=scene.slide.sheet.reason)), call]
+        has_clock = scene.slide.moment is not None and not scene.after.without_terms  # Beginners need no clock.
+        header, gold = self._header(scene), self.theme.gold
+        if scene.slide.is_bold:
+            header = [replace(it, colour=gold) if it.key.startswith("sentence") else it for it in header]
+        return [*header, *self._foot(replace(scene, shows_time=has_clock))]
 
     def row_of(self, picture: Picture, name: str) -> tuple[float, float]:
         if self._nodes is None:

@@ -37,6 +37,7 @@ class Slide(Struct, frozen=True):
         items: These texts belong to a question, such as sentences to put in order.
         waiting: These messages are on their way, and don't move.
         lead_in: This sentence replaces the sheet's sentence while messages are on their way.
+        is_bold: If true, the sentence is bold in the lesson. On the slide, it is golden.
         is_still: If true, the slide doesn't continue the animation of the slide before.
     """
 
@@ -49,6 +50,7 @@ class Slide(Struct, frozen=True):
     question: Question | None = None
     waiting: tuple[Flying, ...] = ()
     is_still: bool = False
+    is_bold: bool = False
     lead_in: str = ""
     values: Values | None = None
 

@@ -14,7 +14,9 @@ from raftlab.core.widths import words_to_read
 from raftlab.language import sentences, tr
 from raftlab.scene.acts import Act
 from raftlab.scene.drawing import fits_one_line
+from raftlab.scene.log_details import with_refusal
 from raftlab.scene.picture import COLUMNS
+from raftlab.scene.scene import STAYS_AT, Flying
 from raftlab.scene.sheet import Box, Sheet
 from raftlab.scene.slides import Slide, Values
 from raftlab.scene.story import status
@@ -30,8 +32,10 @@ if TYPE_CHECKING:
     from raftlab.trace import Timeline
     from raftlab.tutor.steps import LessonStep
 
-_RULE_WORDS: Final = 5
-"""A bold text with this many words is a rule. Its sentence becomes the heading of a slide."""
+_BOLD_WORDS: Final = 5
+"""If a bold text has this many words, its sentence becomes the heading of a slide."""
+_GOES_ON: Final = ("So ", "But ", "And ")  # not for people
+"""A sentence that begins with such a word needs the sentence before it."""
 _SENTENCE: Final = re.compile(
     r"""(?:`[^`]*`|"[^"]*"|“[^”]*”|\([^)]*\)|（[^）]*）|.)+?"""
     r"""(?:(?<=[.?!])(?= )|(?<=[.?!][")])(?= (?:[A-Z(]|n\d))|(?<=[。？！])|(?<=[。？！]）)|$)"""
@@ -120,27 +124,27 @@ def _told(page: Slide, text: str, *, title: str) -> list[Slide]:
     """
     if any(it.kind == "code" or it.mark for it in blocks(text)):
         return [replace(_with_caption(page, title), text=paragraphs(text))]
-    rules = [plain(it) for it in re.findall(r"\*\*(.+?)\*\*", text, re.DOTALL) if words_to_read(it) >= _RULE_WORDS]
+    bold = [plain(it) for it in re.findall(r"\*\*(.+?)\*\*", text, re.DOTALL) if words_to_read(it) >= _BOLD_WORDS]
     captions: list[tuple[str, str]] = []
     for paragraph in paragraphs(text):
         for place, sentence in enumerate(_sentences_of(paragraph)):
-            can_follow = place > 0 or (bool(captions) and words_to_read(paragraph) <= _RULE_WORDS)
+            can_follow = place > 0 or (bool(captions) and words_to_read(paragraph) <= _BOLD_WORDS)
             longer = sentences(captions[-1][1], sentence) if can_follow else ""
-            if can_follow and fits_one_line(captions[-1][0], longer) and not any(it in sentence for it in rules):
+            if can_follow and fits_one_line(captions[-1][0], longer) and not any(it in sentence for it in bold):
                 captions[-1] = captions[-1][0], longer
             elif sentence[0] + sentence[-1] in ("()", "（）"):
                 first, *rest = _sentences_of(sentence[1:-1])
                 captions.append((first, sentences(*rest)))
             else:
                 captions.append((sentence, ""))
-    return [_with_caption(page, *it) for it in captions]
+    return [replace(_with_caption(page, *it), is_bold=any(part in it[0] for part in bold)) for it in captions]
 
 
 def _reminder(text: str) -> str:
     """Return the last sentences of a situation, as many as fit into the line below its question, or at least one."""
     found = [it for paragraph in paragraphs(text) for it in _sentences_of(paragraph) if it[0] not in "(（"]
     endings = [sentences(*found[first:]) for first in range(len(found))]
-    return next((it for it in endings if fits_one_line("", it)), "".join(endings[-1:]))
+    return next((it for it in endings if fits_one_line("", it) and not it.startswith(_GOES_ON)), "".join(endings[-1:]))
 
 
 def _sentences_of(paragraph: str) -> list[str]:
@@ -165,6 +169,8 @@ def _beat(show: LessonShow, cluster: int, number: int) -> Slide:
     title = lane.title if len(show.players) > 1 or (show.board and show.board.sheet.act) else play.label
     if beat.kind == "log.drop" and act.end.check:  # A hall must look at the conflict, and not at the check.
         act = replace(act, end=replace(act.end, check=None, lit=beat.facts["index"]))
+    elif act.flights and (check := act.end.check) and check.node == act.end.rows[-1].name:  # Its arrows have room.
+        act = with_refusal(replace(act, flights=tuple(replace(it, stays=True) for it in act.flights)))
     sheet = Sheet(beat.sentence, beat.reason, rows, act=act)
     return Slide(sheet, title, moment, lead_in=story.lead_in(number), values=values)
 
@@ -184,8 +190,10 @@ def _page(show: LessonShow) -> Slide:
         slide = Slide(Sheet(rows=rows), clusters=clusters)
     if board and not board.act and not _repeats_nodes(board, slide.sheet.act):
         slide = replace(slide, sheet=replace(board, act=slide.sheet.act))
-    act = slide.sheet.act and Act(slide.sheet.act.end, slide.sheet.act.end)
-    waiting = show.players[0].show.waiting if slide.moment else ()
+    act, waiting = slide.sheet.act, show.players[0].show.waiting if slide.moment else ()
+    if act and act.end.check and any(it.stays for it in act.flights):  # The explanation is about these messages.
+        waiting = tuple(Flying(it, STAYS_AT) for it in act.flights)
+    act = act and Act(act.end, act.end)
     return replace(slide, sheet=replace(slide.sheet, act=act), waiting=waiting, is_still=True, lead_in="")
 
 

@@ -298,3 +298,11 @@ def test_a_teachers_notes_have_the_answer_and_its_reason() -> None:
     notes = next(it for it in parts_of("log-replication") if it.name == "wrong-term").notes
 
     assert re.match(r"The answer is \w\. It refuses the message\.\n\nn5's entry 4 is from another term", notes)
+
+
+def test_the_situation_stays_while_the_class_votes() -> None:
+    show = next(it for it in parts_of("why-logs") if it.name == "broken-cable").open().show
+    words = words_on(View(show.scene(question_of(show).beat, 0, lit=0, is_revealed=False)))
+
+    assert "Alice will change the price to 6." in words
+    assert "Hands up for A!" in words
