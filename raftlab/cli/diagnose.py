@@ -129,6 +129,6 @@ def _finding(finding: Finding, opened: Opened) -> dict[str, Any]:
 def _json_action(action: Action) -> dict[str, Any]:
     """Return an action for JSON, where the risk is the end of `reason`."""
     values = asdict(action)
-    del values["repair_first"], values["starts"], values["stops"]  # The text already names these nodes.
+    del values["repair_first"], values["starts"], values["stops"], values["needs_nothing"]  # The text says all this.
     values["reason"] = sentences(action.reason, values.pop("risk"))
     return values

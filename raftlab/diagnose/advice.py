@@ -447,6 +447,7 @@ def filled(advice: Action, values: dict[str, Any]) -> Action:
     code = f"{advice.command} DATA_DIR" if "DATA_DIR" in text else advice.command
     reason = sentences(*(fill(it, values) for it in _placeholder_notes(code, words)), fill(advice.reason, values))
     action = Action(text, fill(advice.command, words), reason, advice.is_fallback, risk=fill(advice.risk, values))
+    action = replace(action, needs_nothing=advice.needs_nothing)
     return replace(action, repair_first=tuple(values.get("to_repair", ()))) if "{to_repair}" in advice.text else action
 
 

@@ -77,6 +77,11 @@ _TEST_REQUEST: Final = tr("For example, run `etcdctl endpoint health --cluster`.
 _OLD_ETCD: Final = tr("This etcd is older than 3.4, so first run `export ETCDCTL_API=3`.")
 _NO_END: Final = tr("raftlab found no sign that this trouble has ended.")
 _END_UNKNOWN: Final = tr("raftlab can't tell whether that ended the trouble.")
+_OTHERS_DOWN: Final = (
+    tr("{back} restarted. <down:Another node|Other nodes>, {down}, <down:is|are> down at the end of these files."),
+    tr("{?has_node}<down:Another node|Other nodes>, {down}, <down:is|are> down at the end of these files."),
+    tr("At the end of these files, {down} <down:is|are> down."),
+)
 _WRITES_UNKNOWN: Final = tr("raftlab can't tell whether writes succeed.")
 _TWO_REMAIN: Final = tr("Only 2 voters remain: {voters}. If one of them fails, nobody can write.")
 WRITE_COMMAND: Final = "etcdctl lease grant 10 --endpoints=RUNNING_NODE"  # not for people
@@ -633,10 +638,13 @@ class _Writer:
         """If the first action starts a node that the headline doesn't name, add that this node is down."""
         if not self._shows_majority():  # Then the ending begins with the trouble, and not with a working leader.
             return main
-        named = {*main.nodes, *re.findall(r"(?a)[\w.+-]*[\w+]", main.headline)}
+        in_headline = {*re.findall(r"(?a)[\w.+-]*[\w+]", main.headline)}
+        named = {*main.nodes, *in_headline}
         down = [node for it in main.do_first[:1] for node in it.starts if node in self.ending["down"]]
-        text = tr("At the end of these files, {down} <down:is|are> down.")
-        return replace(main, headline=sentences(main.headline, fill(text, {"down": sorted({*down} - named)})))
+        stops = (self.history.last("down", it) for it in main.nodes if it not in self.ending["down"])
+        back = [it.node for it in stops if it and "back" in it.marks] if main.kind == "killed" else []
+        values = {"down": sorted({*down} - named), "back": back, "has_node": bool(in_headline & self.voters)}
+        return replace(main, headline=sentences(main.headline, fill(_OTHERS_DOWN, values)))
 
     def unused_voters(self) -> dict[str, str]:
         """Return each added voter that has never answered, with its first URL or ""."""

@@ -23,6 +23,7 @@ AFTER_MAIN: Final = tr("First follow the advice for the main finding.")
 """The advice for another finding begins with these words, because it can do harm while the main trouble goes on."""
 THEN: Final = tr("Then do this:")
 OVER: Final = tr("The trouble seems to be over. Next step:")
+"""These words come before the number of the first action, and replace its label."""
 _IN_FULL: Final = 3
 """The terminal shows the steps and the advice for at most this many findings."""
 
@@ -52,7 +53,7 @@ def as_text(diagnosis: Diagnosis, width: int = 100) -> str:
             add(f"{step.text}  ({place})", f"  {count}  {step.when}".rstrip() + "  ")
         lines.append("")
         order, actions = _advice(finding, diagnosis.findings[0])
-        add(order, "  ")
+        add(OVER if diagnosis.is_over and actions and not number else order, "  ")
         for count, (action, mark) in enumerate(numbered(actions)):
             head = f"  {mark}"
             below = " " * max(4, len(head))
@@ -76,9 +77,9 @@ def as_markdown(diagnosis: Diagnosis) -> str:
         steps = enumerate(zip(finding.steps, places, strict=True), 1)
         parts.append("\n".join(f"{count}. {it.when} {_escaped(it.text)} (`{place}`)" for count, (it, place) in steps))
         order, actions = _advice(finding, diagnosis.findings[0])
-        parts.append(order)
+        parts.append(OVER if diagnosis.is_over and actions and not number else order)
         for count, (action, head) in enumerate(numbered(actions)):
-            words = (head + _label(count, is_main=not number, is_over=diagnosis.is_over)).rstrip()
+            words = (head + _label(action, count, is_main=not number, is_over=diagnosis.is_over)).rstrip()
             parts.append((f"**{words}** " if words else "") + _escaped(action.text))
             risk, reason = _escaped(action.risk), _escaped(action.reason)
             parts += [_once(action.note, noted), risk, indent(action.command, " " * 4), reason]
@@ -112,16 +113,14 @@ def numbered(actions: Sequence[Action]) -> list[tuple[Action, str]]:
     ]
 
 
-def _label(count: int, *, is_main: bool, is_over: bool) -> str:
+def _label(action: Action, count: int, *, is_main: bool, is_over: bool) -> str:
     """Return the label of the main finding's first action, or else "". `count` is the number of earlier actions."""
-    if count or not is_main:
-        return ""
-    return OVER if is_over else tr("Do this first:")
+    return tr("Do this first:") if is_main and not (count or is_over or action.needs_nothing) else ""
 
 
 def labelled(action: Action, count: int, *, is_main: bool = True, is_over: bool = False) -> str:
     """Return the action's text after its label."""
-    return f"{_label(count, is_main=is_main, is_over=is_over)} {action.text}".replace("： ", "：", 1).lstrip()
+    return f"{_label(action, count, is_main=is_main, is_over=is_over)} {action.text}".replace("： ", "：", 1).lstrip()
 
 
 def _once(note: str, noted: set[str]) -> str:

@@ -132,8 +132,9 @@ def _advice(*actions: Action, to_main: Child = None, is_over: bool = False) -> E
         return tag("p", words, " ", tag("span.muted", _words(action.reason)))
 
     (first, number), *later = numbered(actions)
-    above = to_main or tag("p.muted", number + (OVER if is_over else tr("Do this first")))
-    title = tag("h2", number if to_main else "", _words(first.text))
+    label = OVER if is_over else number + ("" if first.needs_nothing else tr("Do this first"))
+    above = to_main or (bool(label) and tag("p.muted", label))
+    title = tag("h2", number if to_main or is_over else "", _words(first.text))
     return tag("aside", tag("div.first-advice", above, title, how(first)), (then(*it) for it in later))
 
 

@@ -49,7 +49,7 @@ def test_each_action_that_can_destroy_data_depends_on_the_end_of_the_files() -> 
     [
         (
             "replaced-35",
-            "(?s)^n2 could not start.*Next step: Check that all nodes are healthy",
+            "(?s)^n2 could not start.*Next step:\n  1. Check that all nodes are healthy",
             r"n2\+|is down|empty dir",
         ),
         ("certfixed-35", "at 07:39:42, n3 starts again. raftlab can't tell", "no sign"),

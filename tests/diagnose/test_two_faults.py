@@ -27,7 +27,8 @@ def test_the_fault_that_needs_no_replacement_comes_first(tmp_path: Path) -> None
     main, other = found.findings
     assert {Path(it.file).stem for it in main.steps} == {"c"}
     assert not any("10.0.0.2" in it.text for it in main.steps)
-    assert main.do_first[0].text.startswith("Repair b before you add a node")
+    assert main.do_first[0].text.startswith("Check c's `--data-dir`")  # This check can make the replacement needless.
+    assert main.do_first[1].text.startswith("Repair b before you add a node")
     assert not other.waits_for(main)
     assert "no sign that the trouble of b and c has ended" in found.ending
 

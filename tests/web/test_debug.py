@@ -1882,7 +1882,9 @@ def test_files_from_a_field_that_has_disappeared_still_open():
 
     reader.send({"action": "on-files Choose files", "with": [[str(it) for it in (OUTAGES / "dead-35").iterdir()]]})
 
-    assert texts(reader, "h1") == ["n1 ended suddenly. At the end of these files, n3 is down."]
+    assert texts(reader, "h1") == [
+        "n1 ended suddenly. n1 restarted. Another node, n3, is down at the end of these files."
+    ]
 
 
 def test_the_card_and_the_table_of_nodes_cite_the_same_line_for_a_step():
@@ -2020,3 +2022,23 @@ def test_no_leader_does_not_stop_at_the_empty_start(tmp_path):
     reader.wait()
 
     assert "No earlier event matches." in reader.view.text
+
+
+def test_the_card_keeps_a_whole_message_if_it_has_room():
+    assert '(message send to peer failed)", … "error":' in texts(outage("dead-35"), "blockquote")[0]
+
+
+def test_a_short_bar_of_the_last_leader_has_its_label_beside_it():
+    assert texts(outage("dead-35"), "beside") == ["term 3"]
+
+
+def test_a_quiet_follower_does_not_look_like_a_node_that_can_be_down():
+    reader = outage("frozen-35")
+
+    assert "normal for a healthy follower" in texts(reader, "legend")[0]
+    assert not texts(reader, "dots")
+
+
+def test_neither_a_status_nor_the_advice_to_do_nothing_looks_like_a_task():
+    assert "over. Next step:1. Look for" in texts(outage("away-35"), "first-advice")[0]
+    assert texts(outage("learner-35"), "first-advice")[0].startswith("Don't change anything.")

@@ -30,6 +30,7 @@ class Action(Struct, frozen=True, forbid_unknown_fields=True):
     If the text sends the user to the advice for other nodes first, `repair_first` has these nodes.
     If the text tells the user to start other nodes, `starts` has these nodes.
     If the text tells the user to stop or restart nodes one at a time, `stops` has these nodes.
+    If the text says that there is nothing to do, `needs_nothing` is true.
     """
 
     text: str
@@ -41,6 +42,7 @@ class Action(Struct, frozen=True, forbid_unknown_fields=True):
     repair_first: tuple[str, ...] = ()
     starts: tuple[str, ...] = ()
     stops: tuple[str, ...] = ()
+    needs_nothing: bool = False
 
 
 class Advice(Action, frozen=True):

@@ -163,7 +163,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       command: "etcdctl member remove {new}"
       reason: The cluster counts this voter when it calculates the majority.
   two-voters:
-    - text: Add a new node as the third voter. Start it with `--initial-cluster-state=existing`.
+    - text: Add a new node as the third voter. Its data directory must be empty. Start it with `--initial-cluster-state=existing`.
       command: etcdctl member add NAME --peer-urls=PEER_URL
       reason: Set `--initial-cluster` to the value that `etcdctl member add` printed.
   works-again:
@@ -242,6 +242,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: Give raftlab the complete log files of all nodes.
   empty-disk: &lost-data
     - text: &undo-directory "If {node}'s data is still in the old place, undo the change of `--{directory_flag}`. Start {node}, and skip the next steps."
+    - text: "{?!directory_flag}Check {node}'s `--data-dir` and its mount. If you find its newest data, start {node} with this data, and skip the next steps."
     - &repair
       - text: "{?too_few}The cluster has another problem: data is missing on {misplaced}. Look for the old data directory, with its folder `member/wal`. If you find it, correct `--data-dir` or the mount."
         reason: "With this data, the cluster can have a majority again. This step deletes nothing."
@@ -812,7 +813,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
   snapshot-fails: &smaller
     - {text: "Check the bandwidth, and make the database smaller with `etcdctl compact` and `etcdctl defrag`.", risk: "Risk: a node doesn't answer during its `defrag`."}
   snapshot-slow: *smaller
-  learner-not-ready: [{text: "Don't change anything. {node} became a voter at {promoted.time}, so it needs no repair."}, {text: "{?still_learner}Check that the learner is running. Promote it when its `RAFT INDEX` is almost the same as the leader's.", command: etcdctl endpoint status --cluster -w table}]
+  learner-not-ready: [{text: "Don't change anything. {node} became a voter at {promoted.time}, so it needs no repair.", needs_nothing: true}, {text: "{?still_learner}Check that the learner is running. Promote it when its `RAFT INDEX` is almost the same as the leader's.", command: etcdctl endpoint status --cluster -w table}]
   member-change-refused:
     - {text: "Wait 10 s, check all nodes, and try again.", command: etcdctl endpoint health --cluster, reason: Remove a broken node before you add a new one.}
   send-buffer-full: [{text: "Check that {peer} is running, and measure the network traffic.", command: sar -n DEV 1}]

@@ -220,7 +220,7 @@ no-space:
   about: cluster
   when: [alarm_stays]
   headline: ["{?defragmented}The database became full (NOSPACE). The NOSPACE alarm stayed on after a defragmentation.", "The database was full (NOSPACE)."]
-  effect: ["Nobody could write from {time} to {back.time}.", "etcd refuses writes at {time}. Nobody can write until you free some space and remove the alarm."]
+  effect: ["Nobody could write from {time} to {back.time}.", "etcd refuses writes at {time}."]
   steps:
     first: ["{first}'s database reaches its limit of {limit}. etcd then turns on an alarm.", "{owner}'s database reaches its limit.", "{first} reports a full database, but doesn't say on which node."]
     back: *disarmed

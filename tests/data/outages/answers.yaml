@@ -30,7 +30,7 @@ corrupt-35:
 db-34:
 - 'n3 could not start: its database file `member/snap/db` was damaged.'
 dead-35:
-- n1 ended suddenly. At the end of these files, n3 is down.
+- n1 ended suddenly. n1 restarted. Another node, n3, is down at the end of these files.
 - Leader n3 was stopped with a signal.
 disc-35:
 - n1 could not reach the DNS server at 10.255.255.53:53.

@@ -59,6 +59,7 @@ _LONGEST_LINE: Final = 4000
 _CARD_CHARACTERS: Final = 160
 _TWO_LINES: Final = 110
 """On a laptop, the card shows only this many characters of a log line."""
+_END_OF_ERROR: Final = 30
 _SHORT_VALUE: Final = 30
 _JSON_TEXT: Final = re.compile(r'"((?:\\.|[^"\\])*)"?(:"(?:\\.|[^"\\])*"?)?')
 """This matches a text in JSON, or a key and its text."""
@@ -761,7 +762,9 @@ def _from_deciding_field(line: str, step: str) -> str:
 
 
 def _with_end_of_error(message: str, label: str, error: str) -> str:
-    """Return the start of a message and the end of its error, in two lines. An error names its cause last."""
-    start = f"{shorten(message, _TWO_LINES // 2 - 10, placeholder='')} … {label}"
+    """Return a message, or its start, and the end of its error, in two lines. An error names its cause last."""
+    if len(message) + min(len(error), _END_OF_ERROR) + len(f" … {label}") > _TWO_LINES:
+        message = shorten(message, _TWO_LINES // 2 - 10, placeholder="")
+    start = f"{message} … {label}"
     room = _TWO_LINES - len(start)
     return start + (error if len(error) <= room else f"… {error[2 - room :].split(' ', 1)[-1]}")

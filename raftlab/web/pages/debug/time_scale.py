@@ -30,7 +30,7 @@ _TWO_COLUMNS: Final = 1200
 """From this width of the window on, debug.css puts the diagnosis beside the time scale."""
 _KINDS: Final = {
     "unknown": tr("perhaps not running: raftlab found no Raft line for this time"),
-    "quiet": tr("no more Raft lines"),
+    "quiet": tr("no more Raft lines (normal for a healthy follower)"),
     "first-line": tr("the node's first Raft line"),
     "silent": tr("perhaps already down"),
     "leads": tr("leader"),
@@ -274,13 +274,13 @@ class TimeScale:
                     ):
                         room = min(room, self._x(it.from_us) - x - 8)
                 words = next((it for it in texts if cells(it) * _LETTER < room), "")
-                shapes = bar, tag("text", words, x=x + 8, y=y)
+                shapes = bar, tag("text", words, x=x + 8, y=y) if words else self._beside(period, texts[-1])
             case "cut":  # Draw the line below the middle of the row, so it doesn't cross the text in a leader's bar.
                 shapes = tag("path", d=f"M{x} {y + 11}h{width}")
             case "unsure":
                 words = tr("term {term}", term=term) if term else ""
                 shapes = bar, tag("text", words if cells(words) * _LETTER + 24 < width else "", x=x + 8, y=y)
-            case "unknown" | "quiet":
+            case "unknown":
                 shapes = line, tag("path.dots", d=f"M{x} {y}h{width}")
             case "removed":  # The word is at the end of the row, where a removed node has no marks.
                 words = self._words[kind]
@@ -303,6 +303,14 @@ class TimeScale:
         if kind == "lost" and not term:
             style = ""
         return tag(f"g.is-{kind}", tag("title", _ERROR if period.is_error else self._words[kind]), shapes, style=style)
+
+    def _beside(self, lead: Period, words: str) -> Child:
+        """Return a label to the left of the last leader's short bar, if nothing else is there."""
+        right, width = self._x(lead.from_us) - 5, cells(words) * _LETTER
+        others = (it for it in self._shown() if it.node == lead.node and it is not lead)
+        is_free = right - width > self._left and all(self._x(it.to_us) + _CRASH < right - width for it in others)
+        is_last = all(it.from_us <= lead.from_us for it in self._periods if it.kind == "leads")
+        return is_free and is_last and tag("text.beside", words, x=right, y=self._y[lead.node])
 
     def _pins(self, steps: Sequence[ProofStep], position: int, go: Callable[[int], None]) -> Iterator[Child]:
         """Yield a numbered pin for each visible step. Crowded pins move apart, but still point to their times."""
