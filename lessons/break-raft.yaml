@@ -24,7 +24,7 @@ symptoms:
 
 # Each harm must be possible in every run that breaks the guarantee. The symptom of Liveness is already its harm.
 harms:
-  Election Safety: Even in correct Raft, a node doesn't check who won an election. So it can accept commands from both leaders. Then the nodes can get different data.
+  Election Safety: Raft relies on one leader in each term. So a node trusts both leaders, and can accept commands from both. Then the nodes can get different data.
   Leader Completeness: A leader never fetches entries. The followers must copy its log, so this entry can get lost.
   Log Matching: The nodes don't notice the difference, so they can get different data.
   State Machine Safety: The nodes can then have different data, and give different answers.
@@ -274,7 +274,7 @@ experiments:
     surprises:
       7: "**This vote breaks a rule.** n3's log is empty, so it is **behind** n2's log. But n2 votes for n3."
     predict: n3 will now start an election. A node can refuse to vote, and `x=1` must never get lost. With all rules on, does n2 vote for n3?
-    answer: "n3's log is empty, so it is **behind** n2's log. So n3 can't win, and `x=1` isn't lost. n2 can win a later election. n1 still has a crown. But it can't commit new commands, because nodes in term 2 refuse its messages."
+    answer: "n3's log is empty, so it is **behind** n2's log. So n3 can't win, and `x=1` isn't lost. n2 can win a later election. n1 still has a crown, but it can't commit new commands without a majority."
     finds: vote-without-comparing
     danger: Without the rule, a committed command can get lost.
     symptom: A node misses a command, but still becomes the leader.
@@ -300,7 +300,7 @@ experiments:
       6: &two-crowns "**Now term 1 has two leaders.**"
     predict: n3 has got no message, and is still in term 0. So its own election will have term 1, too. A term must never have two leaders. With all rules on, does n2 vote for n3?
     answer: n2 has already voted in term 1, so only n1 wins. If n2 had voted again, n3 would have a majority, too. Then term 1 would have two leaders, and they could give the nodes different data.
-    harm: &obeys Even in correct Raft, a node doesn't check who won an election. So n2 will accept commands from each leader that reaches it. Then the nodes can get different data.
+    harm: &obeys Raft relies on one leader in each term. So n2 trusts each leader of its term, and now there are two. They can give the nodes different data.
     finds: vote-twice
     danger: Without the rule, two leaders of a term can give the nodes different data.
     symptom: One term gets two leaders. A term is the number of an election.

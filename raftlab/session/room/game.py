@@ -352,7 +352,7 @@ class Game:
             # The result soon replaces the note of the last picture. Nobody could read a definition there.
             note = panel.note if is_over and is_last(player) else experiment.asides.get(player.beat, panel.note)
             if self.run.broken and not caption_waits(player) and (surprise := experiment.surprises.get(player.beat)):
-                panel, note = replace(panel, text="", look="bad"), sentences(surprise, note)
+                panel, note = replace(panel, text="" if note else text, look="bad"), sentences(surprise, note)
             panel = replace(panel, note=note, buttons=[next_button(player)])
         elif is_over:
             panel = self._with_result(panel, experiment)
