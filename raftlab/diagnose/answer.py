@@ -89,8 +89,9 @@ _WRITE_TEST: Final = tr("For a harmless test of writes, run `{command}`.", comma
 _WRITES_ALONE: Final = tr(
     "{leader} is the only voter in its cluster, and can accept writes that {gone} <gone:doesn't|don't> have."
 )
+SEEMS_OVER: Final = tr("The trouble seems to be over.")
 _QUIET: Final = tr(
-    "{quiet}'s log file has no important line after {quiet.time}. "
+    "raftlab can't tell whether {quiet} still runs after {quiet.time}. "
     "Perhaps the node or its machine hangs, or the file is incomplete."
 )
 _ALONE: Final = (
@@ -812,7 +813,7 @@ class _Writer:
         elif gone := self._left_behind():
             writes = fill(_WRITES_ALONE, {"leader": ending["leader"], "gone": gone})
         elif ending["has_majority"] and self._seems_over():
-            writes = tr("The trouble seems to be over.")
+            writes = SEEMS_OVER
         elif ending["shutdown"] and ending["leader"] and self._seems_over():
             writes = tr("The trouble seems to have ended before the shutdown.")
         elif ending["enough"] and not ending["shutdown"] and any(ending[it] for it in ("leader", "down")):

@@ -58,7 +58,7 @@ LAST_LEADER: Final = (
 )
 LEADS: Final = tr("Near the end of these files ({time}), {leader} seems to lead a majority.")
 NO_PROOF: Final = tr("raftlab found no proof that a majority still follows {leader}.")
-ENDS_EARLY: Final = tr("The log <early:file|files> of {early} <early:has|have> no important line after {time}.")
+ENDS_EARLY: Final = tr("raftlab can't tell whether {early} still <early:runs|run> after {time}.")
 OUTSIDE: Final = tr("{down} <down:is|are> down."), tr("{searching} <searching:knows|know> no leader.")
 """These sentences follow `LEADS`. They name the nodes that don't belong to the majority."""
 UNREACHED: Final = tr("Connections to <unreached:voter|voters> {unreached} fail.")

@@ -10,6 +10,7 @@ from textwrap import indent
 from typing import TYPE_CHECKING, Final
 
 from raftlab.core.widths import cells, wrap
+from raftlab.diagnose.answer import SEEMS_OVER
 from raftlab.language import sentences, tr
 
 if TYPE_CHECKING:
@@ -22,8 +23,6 @@ if TYPE_CHECKING:
 AFTER_MAIN: Final = tr("First follow the advice for the main finding.")
 """The advice for another finding begins with these words, because it can do harm while the main trouble goes on."""
 THEN: Final = tr("Then do this:")
-OVER: Final = tr("The trouble seems to be over. Next step:")
-"""These words come before the number of the first action, and replace its label."""
 _IN_FULL: Final = 3
 """The terminal shows the steps and the advice for at most this many findings."""
 
@@ -53,7 +52,7 @@ def as_text(diagnosis: Diagnosis, width: int = 100) -> str:
             add(f"{step.text}  ({place})", f"  {count}  {step.when}".rstrip() + "  ")
         lines.append("")
         order, actions = _advice(finding, diagnosis.findings[0])
-        add(OVER if diagnosis.is_over and actions and not number else order, "  ")
+        add(next_step(diagnosis) if diagnosis.is_over and actions and not number else order, "  ")
         for count, (action, mark) in enumerate(numbered(actions)):
             head = f"  {mark}"
             below = " " * max(4, len(head))
@@ -77,13 +76,20 @@ def as_markdown(diagnosis: Diagnosis) -> str:
         steps = enumerate(zip(finding.steps, places, strict=True), 1)
         parts.append("\n".join(f"{count}. {it.when} {_escaped(it.text)} (`{place}`)" for count, (it, place) in steps))
         order, actions = _advice(finding, diagnosis.findings[0])
-        parts.append(OVER if diagnosis.is_over and actions and not number else order)
+        parts.append(next_step(diagnosis) if diagnosis.is_over and actions and not number else order)
         for count, (action, head) in enumerate(numbered(actions)):
             words = (head + _label(action, count, is_main=not number, is_over=diagnosis.is_over)).rstrip()
             parts.append((f"**{words}** " if words else "") + _escaped(action.text))
             risk, reason = _escaped(action.risk), _escaped(action.reason)
             parts += [_once(action.note, noted), risk, indent(action.command, " " * 4), reason]
     return "\n\n".join(filter(None, parts)) or _escaped(diagnosis.headline)
+
+
+def next_step(diagnosis: Diagnosis) -> str:
+    """Return the words before the first action if the trouble is over. They don't repeat the ending."""
+    return (
+        sentences("" if SEEMS_OVER in diagnosis.ending else SEEMS_OVER, tr("Next step:")) if diagnosis.is_over else ""
+    )
 
 
 def _advice(finding: Finding, main: Finding) -> tuple[str, Sequence[Action]]:

@@ -11,7 +11,7 @@ from raftlab.core.screen_text import screen_text
 from raftlab.diagnose.answer import WRITE_COMMAND, Diagnosis
 from raftlab.diagnose.finding import Finding, ProofStep
 from raftlab.diagnose.playbook import Action
-from raftlab.diagnose.rendering import AFTER_MAIN, OVER, THEN, numbered
+from raftlab.diagnose.rendering import AFTER_MAIN, THEN, next_step, numbered
 from raftlab.language import tr
 from raftlab.web.elements import Child, Element, marked, tag
 
@@ -62,7 +62,7 @@ class Findings:
         to_main = finding.waits_for(main) and tag("p", link, " ", THEN)
         copy = tag("button", tr("Copy"), data_copy=WRITE_COMMAND)
         test = bool(diagnosis.write_test) and tag("p.muted.write-test", _words(diagnosis.write_test), " ", copy)
-        advice = bool(finding.do_first) and _advice(*finding.do_first, to_main=to_main, is_over=diagnosis.is_over)
+        advice = bool(finding.do_first) and _advice(*finding.do_first, to_main=to_main, over=next_step(diagnosis))
         return tag("section.finding", tag("div", story), advice, finding is main and test)
 
     def _list(self, findings: list[Finding]) -> list[Element]:
@@ -116,7 +116,7 @@ def command(text: str) -> Element:
     return tag("div.command", tag("pre", lines), tag("button", tr("Copy"), data_copy=text))
 
 
-def _advice(*actions: Action, to_main: Child = None, is_over: bool = False) -> Element:
+def _advice(*actions: Action, to_main: Child = None, over: str = "") -> Element:
     def how(action: Action) -> Child:
         return (
             bool(action.note) and tag("p.muted", _words(action.note)),
@@ -132,9 +132,9 @@ def _advice(*actions: Action, to_main: Child = None, is_over: bool = False) -> E
         return tag("p", words, " ", tag("span.muted", _words(action.reason)))
 
     (first, number), *later = numbered(actions)
-    label = OVER if is_over else number + ("" if first.needs_nothing else tr("Do this first"))
+    label = over or number + ("" if first.needs_nothing else tr("Do this first"))
     above = to_main or (bool(label) and tag("p.muted", label))
-    title = tag("h2", number if to_main or is_over else "", _words(first.text))
+    title = tag("h2", number if to_main or over else "", _words(first.text))
     return tag("aside", tag("div.first-advice", above, title, how(first)), (then(*it) for it in later))
 
 

@@ -65,8 +65,14 @@ def test_a_step_explains_how_a_node_came_to_lead_alone() -> None:
     assert (steps[1].when, steps[1].text) == (
         "07:23:45",
         "Now a second cause appears: n3 restarts without data, as a cluster of one node. "
-        "So its cluster ID changes to 80229157c04f4489.",
+        "So its cluster ID changes to 80229157c04f4489. Probably its `--initial-cluster` lists only n3.",
     )
+
+
+def test_the_advice_covers_a_start_alone_and_not_only_the_token() -> None:
+    advice = diagnosed(*sorted((OUTAGES / "cid-35").glob("n*"))).findings[0].do_first
+
+    assert any("Check n3's `--initial-cluster`" in it.text for it in advice)
 
 
 @pytest.mark.parametrize(

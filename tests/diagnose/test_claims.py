@@ -554,7 +554,7 @@ def test_files_that_end_before_the_trouble_prove_no_majority(tmp_path: Path) -> 
     ending = diagnosed(tmp_path / "x").ending
 
     assert "to lead a majority" not in ending
-    assert "The log files of a and b have no important line after 02:00:01." in ending
+    assert "raftlab can't tell whether a and b still run after 02:00:01." in ending
 
 
 def test_two_clusters_get_no_write_test_on_any_node() -> None:

@@ -275,3 +275,10 @@ def test_an_answer_has_no_sentence_that_points_the_wrong_way(path: str, words: s
 
     assert words in text
     assert confusing not in text
+
+
+def test_an_answer_says_only_once_that_the_trouble_is_over() -> None:
+    text = " ".join(as_text(diagnosed(OUTAGES / "killall-34")).split())
+
+    assert text.count("The trouble seems to be over.") == 1
+    assert "Next step:" in text

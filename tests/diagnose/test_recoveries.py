@@ -59,4 +59,4 @@ def test_connections_that_break_at_the_end_of_healthy_files_get_advice() -> None
 
 
 def test_the_ending_names_the_old_leader_whose_file_just_ends() -> None:
-    assert "The log file of n3 has no important line after 07:31:04." in diagnosed(OUTAGES / "emptyrepair-35").ending
+    assert "raftlab can't tell whether n3 still runs after 07:31:04." in diagnosed(OUTAGES / "emptyrepair-35").ending

@@ -244,7 +244,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: &undo-directory "If {node}'s data is still in the old place, undo the change of `--{directory_flag}`. Start {node}, and skip the next steps."
     - text: "{?!directory_flag}Check {node}'s `--data-dir` and its mount. If you find its newest data, start {node} with this data, and skip the next steps."
     - &repair
-      - text: "{?too_few}The cluster has another problem: data is missing on {misplaced}. Look for the old data directory, with its folder `member/wal`. If you find it, correct `--data-dir` or the mount."
+      - text: "{?too_few}The cluster has another problem: data is missing on {misplaced}. Look for the old data directory, with its folder `member/wal`. If you find it, correct `--data-dir` or the mount, and start {misplaced}."
         reason: "With this data, the cluster can have a majority again. This step deletes nothing."
       - text: "{?too_few}Without {to_repair}, the cluster has no majority. So repair {to_repair} first: this report has separate advice for that."
       - text: &start-others "{?too_few}The cluster needs a majority. If {to_start} <to_start:is|are> down and <to_start:has|have> good data, start <to_start:it|them>."
@@ -474,6 +474,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - <<: *compare-clusters
       text: "{?!token}Compare the data of the nodes before you delete anything."
       reason: Look at `cluster_id` and `revision`. Perhaps only a smaller cluster has the data that you need. To find the cause, compare `--initial-cluster` and `--initial-cluster-token` on all nodes. A different token or different URLs give a different cluster ID.
+    - text: "{?token}{?starts_alone}Check {node}'s `--initial-cluster`. If it lists only {node}, an empty {node} forms its own cluster, even with the right token."
     - text: "{?no_leader_yet}If the cluster is new and has no data, give all nodes the same `--initial-cluster` and `--initial-cluster-token`."
       wipes: true
       reason: Then start all nodes with empty data directories.

@@ -220,7 +220,7 @@ no-space:
   about: cluster
   when: [alarm_stays]
   headline: ["{?defragmented}The database became full (NOSPACE). The NOSPACE alarm stayed on after a defragmentation.", "The database was full (NOSPACE)."]
-  effect: ["Nobody could write from {time} to {back.time}.", "etcd refuses writes at {time}."]
+  effect: ["Nobody could write from {time} to {back.time}.", "etcd refuses writes from {time} on."]
   steps:
     first: ["{first}'s database reaches its limit of {limit}. etcd then turns on an alarm.", "{owner}'s database reaches its limit.", "{first} reports a full database, but doesn't say on which node."]
     back: *disarmed
@@ -273,7 +273,7 @@ restore-mistake:
       - "{first} has the cluster ID {own_cluster}. The node at {peer}'s address has {other_cluster}, so it ignores {first}. Perhaps the node at this address is not {peer}."
       - "{first} talks to a node with a different cluster ID. That node ignores {first}."
     starts_alone:
-      - "{?is_second_cause}Now a second cause appears: {node} restarts without data, as a cluster of one node. So its cluster ID changes to {new_cluster}."
+      - "{?is_second_cause}Now a second cause appears: {node} restarts without data, as a cluster of one node. So its cluster ID changes to {new_cluster}. Probably its `--initial-cluster` lists only {node}."
       - "{node} starts without data, as a cluster of one node. Its cluster ID is {new_cluster}."
       - "{node} starts without data, as a cluster of one node."
     start: "{node} starts from a restored snapshot."
@@ -502,7 +502,7 @@ discovery:
   until: works-again
   headline: "{node} could not use the discovery service."
   together: "{nodes} could not use the discovery service."
-  steps: &error-steps {first: ["{first} gets the error `{error}`.", *logs], last: *again}
+  steps: &error-steps {first: ["{first} gets this error: `{error}`.", *logs], last: *again}
 dns:
   until: works-again
   symptom: true
@@ -926,7 +926,7 @@ rolling-restart:  # chains.py makes this kind from several cases of `stopped`.
   headline:
     - "{nodes} were restarted. {changed} changed to etcd {version}, but {unchanged} did not."
     - "{nodes} were restarted, one after the other."
-  effect: "This lasted from {time} to {end}. The longest restart took {longest}."
+  effect: "This lasted from {time} to {end}. The longest time from a node's shutdown to its restart was {longest}."
   steps:
     first: "{first} gets a signal and begins to shut down."
     second: "{second} gets a signal and begins to shut down."
@@ -956,7 +956,7 @@ paused-follower:
     first: "{first} gets no answer from {node}."
     last: "{last} gets no answer from {node}."
     wakes:
-      - "{wakes} writes to its log file again. It has logged nothing important since {before_wakes.time}. A voter that is only cut off would have asked for votes. So {wakes} was probably paused."
+      - "{wakes} writes to its log file again. This is its first sign of life since {before_wakes.time}. A voter that is only cut off would have asked for votes. So {wakes} was probably paused."
       - "{wakes} writes to its log file again."
 paused-voter:
   sign: refused-lease
@@ -974,11 +974,11 @@ paused-together:  # chains.py makes this kind from several pauses that end toget
   steps:
     wakes:
       - "{?wakes_reads}{wakes} reads several vote requests from {wakes.peer} at the same time, and ignores them. While these requests waited, {wakes} started no election. A voter that is only cut off would have asked for votes. So {wakes} was probably paused."
-      - "{wakes} writes to its log file again. It has logged nothing important since {before_wakes.time}. A voter that is only cut off would have asked for votes. So {wakes} was probably paused."
+      - "{wakes} writes to its log file again. This is its first sign of life since {before_wakes.time}. A voter that is only cut off would have asked for votes. So {wakes} was probably paused."
       - "{wakes} writes to its log file again."
     also_wakes:
       - "{?also_wakes_reads}{also_wakes} reads several vote requests from {also_wakes.peer} at the same time. While these requests waited, {also_wakes} started no election either. So {also_wakes} was probably paused, too."
-      - "{also_wakes} writes to its log file again. It has logged nothing important since {before_also_wakes.time}. So {also_wakes} was probably paused, too."
+      - "{also_wakes} writes to its log file again. This is its first sign of life since {before_also_wakes.time}. So {also_wakes} was probably paused, too."
       - "{also_wakes} writes to its log file again."
     alone: ["{?alone_led}{alone} steps down, because no majority answers.", "{alone} finds no majority."]
     first: "{?error}{first} gets no answer from {peer}."
@@ -1075,7 +1075,7 @@ lookup-fails:
   when: [lookup_fails]
   headline: "{node} could not find {hosts} in DNS."
   effect: "From {time} to {end}, {node} can't connect to <hosts:this node|these nodes>."
-  steps: {lookup: "{node} gets the error `{lookup.error}`."}
+  steps: {lookup: "{node} gets this error: `{lookup.error}`."}
 cut-off:
   symptom: true
   sign: search
@@ -1178,7 +1178,7 @@ snapshot-fails:
   about: peer
   unless: [node]
   headline: ["{node} was behind and needed a snapshot, but the snapshot didn't arrive.", "A snapshot didn't arrive."]
-  steps: {first: ["{first} can't send the snapshot to {first.peer}: `{error}`.", "{first} gets the error `{error}`.", *logs], last: *again}
+  steps: {first: ["{first} can't send the snapshot to {first.peer}: `{error}`.", "{first} gets this error: `{error}`.", *logs], last: *again}
 learner-not-ready:
   about: peer
   when: [note_a_promotion]
@@ -1328,7 +1328,7 @@ connections-rejected:  # chains.py makes this kind from several cases of `connec
   each: address
   headline: "TLS connections from {sender} to {nodes} failed: `{error}`."
   steps:
-    first: "{first} gets the error `{error}`."
+    first: "{first} gets this error: `{error}`."
     second: "{second} gets the same error."
     last: "{last} refuses another connection from {last.address}."
 connection-broke:

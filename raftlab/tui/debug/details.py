@@ -14,7 +14,7 @@ from raftlab.core.events import CommandGiven, InvariantBroken
 from raftlab.core.log import UNKNOWN
 from raftlab.core.widths import padded
 from raftlab.diagnose.answer import id_warning
-from raftlab.diagnose.rendering import OVER, labelled, numbered
+from raftlab.diagnose.rendering import labelled, next_step, numbered
 from raftlab.language import sentences, tr, tr_as
 from raftlab.scene.cells import BOLD
 from raftlab.session.clock import full_time, row_time
@@ -68,7 +68,7 @@ def diagnosis(view: View, *, advice_first: bool = False) -> list[Line]:
         lines.append(())
         for number, (action, head) in enumerate(numbered(finding.do_first)):
             advice: list[Line] = [(Said(head + labelled(action, number, is_over=found.is_over), "gold_text", BOLD),)]
-            advice[:0] = _muted(OVER) if found.is_over and not number else []
+            advice[:0] = _muted(next_step(found)) if found.is_over and not number else []
             advice += _muted(action.note) if action.note else []
             advice += _muted(action.risk) if action.risk else []
             advice += [(Said(row, "ink", BOLD),) for row in action.command.splitlines()]
