@@ -101,7 +101,7 @@ class Hall:
             moving = [*self._rule_frame(), *moving]
         if view.heading:
             moving = [Text("title", 1, 72, 56, view.heading, 30, self.theme.muted), *moving]
-        has_text = any(shape.key == "text 0" for shape in frame.still)  # A slide's text leaves no room for a reason.
+        has_text = any(it.key.startswith("text ") for it in frame.still)  # A slide's text leaves no room for a reason.
         if view.message and not (has_text and view.keys):
             hidden, y = (("beat", "clock"), 1051) if has_text else (("reason",), 172)
             moving = [shape for shape in moving if not shape.key.startswith(hidden)]

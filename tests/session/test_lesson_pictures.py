@@ -1247,3 +1247,12 @@ def test_during_a_handover_the_round_trips_say_that_there_is_no_leader() -> None
     position = max(it for it in range(len(timeline)) if timeline.state(it).leader() is None)
 
     assert [row[0].text for row in _round_trips(Table("round-trips", ("n1",)), timeline, position)] == ["no leader"]
+
+
+def test_a_write_says_that_the_other_side_still_tries_to_elect_a_leader() -> None:
+    show = at("odd-node-sizing", 3)
+    show.do(Partition((("n1", "n3"), ("n2", "n4"))))
+    show.finish()
+    show.do(Propose("x=2"))
+
+    assert any("keeps trying to elect" in it.reason for player in show.players for it in player.show.beats)

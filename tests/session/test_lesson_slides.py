@@ -306,3 +306,12 @@ def test_the_situation_stays_while_the_class_votes() -> None:
 
     assert "Alice will change the price to 6." in words
     assert "Hands up for A!" in words
+
+
+def test_the_message_at_the_end_covers_no_line_of_the_summary() -> None:
+    it = Presenter(parts_of("why-logs")[-1:])
+    it.player.finish()
+    it.press("pagedown")
+
+    assert "This is the end" in words_on(it.view())
+    assert not any(covers(*pair) for pair in combinations(texts(it.view()), 2))

@@ -108,7 +108,8 @@ class RoomPage(Page):
             return self._element("button", button, button.label, data_look=button.look)
         keys = f"{button.key} right" if panel.goes_on else button.key  # not for people
         # These two attributes make app.js ignore a press that was meant for the button before the result.
-        pause = {"id": "go-on" if panel.goes_on else None, "data_leaves_reply": panel.look in ("good", "bad")}
+        is_result = panel.look in ("good", "bad") and not panel.goes_on
+        pause = {"id": "go-on" if panel.goes_on else None, "data_leaves_reply": is_result}
         label = marked(button.label)
         return self._element("button.main", button, label, data_focus=button.label, data_keys=keys, **pause)
 

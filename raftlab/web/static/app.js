@@ -335,6 +335,7 @@ addEventListener("keydown", (event) => {
   const { target } = event;
   const key = KEY_NAMES[event.key] ?? (event.key.length > 1 ? event.key.toLowerCase().replace("arrow", "") : event.key.normalize("NFKC"));
   if (event.repeat && key === "enter" && $("[data-leaves-reply]")) return event.preventDefault(); // A held key must not skip an explanation.
+  if (key === "t") pauseEnd = 0, pauseAtExplanation(); // Nobody presses the key of "Try again" to skip an animation.
   const isShortcut = key === "escape" || (target.inputMode === "numeric" && /^[a-z]$/.test(key));
   if (target.matches("input, textarea, select") && !isShortcut) {
     if (key === "enter") act(target, "on-enter", (target.entered = target.value));
