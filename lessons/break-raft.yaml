@@ -428,12 +428,12 @@ experiments:
       3: "{follower} Each entry keeps the term in which a leader created it."
       4: "{commit} {dashed}"
       7: n2 can't commit `y=3` yet, because n1's answer hasn't arrived.
-      8: n2 doesn't know that `x=2` was lost on its way to n3. To save time, it sends `y=3` without waiting for n3's answer.
+      8: n2 doesn't know that `x=2` was lost on its way to n3. So it sends only `y=3`.
     surprises:
       10: "n2's message also says: “Entry 1 is committed”. n2 means its `x=2`. But n3 wrongly marks its own `x=1` as committed."
     predict: Entry 1 is the **previous entry**, because it comes just before `y=3`. On n3, it is from term 1. With all rules on, does n3 notice the difference now?
     is_yes: true
-    verdict: With all rules on, n3 refuses the message, because the two entries have different terms.
+    verdict: With all rules on, n3 refuses the message, because the terms differ. One check is enough, because each earlier entry had its own check.
     ending:
       after: 10
       sentence: n2 tries again, and now sends `x=2` and `y=3` to n3.

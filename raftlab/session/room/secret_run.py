@@ -225,7 +225,7 @@ def _on_its_way(timeline: Timeline, beat: Beat) -> Iterator[Beat]:
         sentence=tr("The message also asks: “Is your entry {index} from term {term}, like mine?”").format(
             index=check.index, term=check.term
         ),
-        reason=tr("Entries from different terms are different entries."),
+        reason=tr("A term has one leader, so number and term identify an entry."),
     )
 
 
