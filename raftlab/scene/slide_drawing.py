@@ -34,6 +34,7 @@ _BELOW: Final = 48
 """The last node needs this much room below it, for the label of its majority bar."""
 _PLAIN_ROW: Final = 74
 _BAR: Final = 136
+"""A majority bar and its label need this height."""
 _ROW_WITH_TERMS: Final = 101
 """A lower row has no room for the word "term" on each entry."""
 _ROW_WITH_CHECK: Final = 140

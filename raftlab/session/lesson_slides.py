@@ -67,39 +67,55 @@ def solve_on_slides(play: LessonPlay) -> tuple[list[Slide], Task | None]:
     """Solve the current step with the lesson's own solution. Return the step's slides, and its task if it has one."""
     show, step, words = LessonShow(play), play.step, play.words.steps[play.step.id]
     is_summary = step is play.lesson.steps[-1] and step.kind == "read" and not play.goal_text
-    page, goal = Slide(Sheet()) if is_summary else _page(show), plain(words.goal)
-    slides = _told(page, words.text, title=play.words.title)
+    page, title = Slide(Sheet()) if is_summary else _page(show), plain(words.goal)
+    slides = _told(page, words.text, title=play.words.title) or [_with_caption(page, play.words.title)]
     if step is play.lesson.steps[0]:
         slides.insert(0, _with_caption(page, play.words.title, plain(play.words.summary)))
-    if step.allow:
-        slides.append(_with_caption(page, tr("Goal: {text}", text=goal)))
-    answer, task = "", _task(play, len(slides) - 1) if step.allow else None
+    task = _task(play, len(slides)) if step.allow else None
+    if task:
+        slides.append(_with_caption(page, tr("Goal: {text}", text=title)))
     if step.answer:
-        question = Question((), 0, tr("The answer is {answer}.", answer=step.spoken_answer))
-        if step.options:
-            options, right = tuple(plain(it.label) for it in play.choices), step.options.index(step.answer)
-            question = Question(options, right, tr("The answer is {answer}.", answer=LETTERS[right]))
-        items = paragraphs("\n\n".join(step.lines_for_a_hall(words.options, solved=False)))
+        question = _question(play)
         if step.options and not slides[-1].text:
-            asked = _with_caption(page, goal, _reminder(words.text))
+            asked = _with_caption(page, title, _reminder(words.text))
         else:
-            asked = replace(_with_caption(page, goal), text=paragraphs(words.text))
-        slides.append(replace(asked, question=question, items=items))
-        answer = question.because
-    resting = list(show.players)
+            asked = replace(_with_caption(page, title), text=paragraphs(words.text))
+        slides.append(replace(asked, question=question, items=_parts_of_question(play, solved=False)))
+        title = question.because
+    slides += _solution(show)
+    page = _page(show)
+    if solved := _parts_of_question(play, solved=True):
+        slides.append(replace(_with_caption(page, title), text=solved))
+    return slides + _told(page, words.right, title=title), task
+
+
+def _question(play: LessonPlay) -> Question:
+    step = play.step
+    if not step.options:
+        return Question((), 0, tr("The answer is {answer}.", answer=step.spoken_answer))
+    options, right = tuple(plain(it.label) for it in play.choices), step.options.index(step.answer)
+    return Question(options, right, tr("The answer is {answer}.", answer=LETTERS[right]))
+
+
+def _parts_of_question(play: LessonPlay, *, solved: bool) -> tuple[str, ...]:
+    """Return the lines that belong to a question, such as sentences to put in order."""
+    return paragraphs("\n\n".join(play.step.lines_for_a_hall(play.words.steps[play.step.id].options, solved=solved)))
+
+
+def _solution(show: LessonShow) -> list[Slide]:
+    """Solve the step, and return a slide for each thing that happens."""
+    play, resting, slides = show.play, list(show.players), list[Slide]()
     show.solve()
     if show.board is not None:
-        title = play.words.clusters[step.board] if show.players else ""
+        title = play.words.clusters[play.step.board] if show.players else ""
         slides += [Slide(replace(it, reason=plain(it.reason)), title) for it in show.board.show.sheets[1:]]
     for number, player in enumerate(show.players):
         if player is not resting[number]:
             slides += [_beat(show, number, beat) for beat in range(len(player.show.beats))]
-            if words.right and slides[-1].sheet.sentence.endswith(status(play.session.lanes[number].state())):
-                slides.pop()  # The slides below have the same picture, and say more.
-    page = _page(show)
-    if solved := paragraphs("\n\n".join(step.lines_for_a_hall(words.options, solved=True))):
-        slides.append(replace(_with_caption(page, answer), text=solved))
-    return slides + _told(page, words.right, title=answer or goal), task
+            is_status = slides[-1].sheet.sentence.endswith(status(play.session.lanes[number].state()))
+            if is_status and play.words.steps[play.step.id].right:
+                slides.pop()  # The explanation has the same picture, and says more.
+    return slides
 
 
 def _task(play: LessonPlay, last_slide: int) -> Task:
