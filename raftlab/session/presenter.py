@@ -483,6 +483,8 @@ class Presenter:
                 self._message = tr("There is nothing to undo.")
         elif not self.player.can_act:
             self._refuse()
+        elif key == "/" and len(self._names()) < 2:
+            self._message = tr("This cluster has only one node, so there is no network to cut.")
         elif key == "/":
             self._finish_step()
             self._cut, self._to_cut_off = max(1, len(self._names()) // 2), []

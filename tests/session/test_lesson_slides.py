@@ -315,3 +315,11 @@ def test_the_message_at_the_end_covers_no_line_of_the_summary() -> None:
 
     assert "This is the end" in words_on(it.view())
     assert not any(covers(*pair) for pair in combinations(texts(it.view()), 2))
+
+
+def test_a_single_node_has_no_network_to_cut() -> None:
+    it = Presenter([replace(parts_of("etcd-from-zero")[0], player=None)])
+
+    it.press("/")
+
+    assert "only one node" in words_on(it.view())
