@@ -792,8 +792,14 @@ class _Writer:
         )
         # A node that returns disturbs the cluster only until the next election.
         rest = (it for it in lasts if not (it.values.get("away") and "new_leader" in it.marks))
-        ended = ("back" in it.marks or it.kind == "paused" or self.outcomes[it].works_again for it in rest)
-        return not can_last and all(ended)
+        return not can_last and all(map(self._has_ended, rest))
+
+    def _has_ended(self, case: Case) -> bool:
+        if case.kind == "restored" and self.ending["all_restored"] and self.ending["all_follow"]:
+            # This restore is the repair of an earlier, incomplete restore.
+            return any(it.kind == "restore-mistake" and "restored_too" in it.marks for it in self.outcomes)
+        continues = case.kind == "paused" or (case.kind == "paused-follower" and "wakes" in case.marks)
+        return continues or "back" in case.marks or self.outcomes[case].works_again
 
     def _has_ending(self, main: Finding) -> bool:
         return not self.history.simulated and main.kind != "many-groups"  # Many groups have no single leader.

@@ -282,3 +282,13 @@ def test_an_answer_says_only_once_that_the_trouble_is_over() -> None:
 
     assert text.count("The trouble seems to be over.") == 1
     assert "Next step:" in text
+
+
+@pytest.mark.parametrize("name", ["longfreeze-35", "restore-35"])
+def test_a_second_finding_that_has_ended_does_not_hide_the_recovery(name: str) -> None:
+    assert diagnosed(OUTAGES / name).is_over
+
+
+@pytest.mark.parametrize(("name", "names_disk"), [("frozen-35", True), ("pause-34", False)])
+def test_a_pause_explains_the_slow_disk_only_if_the_log_line_names_it(name: str, names_disk: bool) -> None:
+    assert ("warning blames a slow disk" in diagnosed(OUTAGES / name).findings[0].steps[0].text) == names_disk

@@ -17,6 +17,8 @@ def logs_nothing_while_late(case: Case) -> bool:
     """Check that a heartbeat is more than 1 s late, and that the node logs nothing in this time."""
     lines = case.history.first("line", case.node, case.start_us + MOMENT, case.end_us - SECOND)
     case.values["unsure"] = not case.history.first("line", case.node, end_us=case.start_us + MOMENT)
+    # The importer gives the old and the new warning the same words. Only the new one has this field and names the disk.
+    case.values["blames_disk"] = "expected-duration" in case.first.values.get("text", "")
     return case.end_us - case.start_us > SECOND and not lines
 
 

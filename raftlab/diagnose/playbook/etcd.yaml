@@ -374,7 +374,6 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: *undo-directory
     - text: "Look for {node}'s data. If you find it, correct `--data-dir` or the mount, start {node}, and skip the next steps."
       command: "ls -la {directory}/member/wal; findmnt -T {directory}"
-      reason: "The flag `--initial-cluster-state=existing` is not enough: without its data, the node crashes."
     - *repair
   corrupt-alarm:
     - {text: Save a snapshot of each node. Use a different file for each node., command: etcdctl --endpoints=CLIENT_URL snapshot save FILE}

@@ -281,7 +281,7 @@ restore-mistake:
       - "{also_restored} <also_restored:has|have> now also started from a restored snapshot. {node} works with {partner} again."
       - "{node} has restarted. Its cluster ID now matches the cluster ID of another node."
     stop: *stops
-    last: "The files show this problem at least {times}."
+    last: "The files show different cluster IDs at least {times}."
 several-clusters:  # answer.py makes this kind from the traces of several clusters.
   headline: "These files are from {count} different clusters."
   effect: "The cluster IDs are {clusters}. Each cluster has its own data."
@@ -825,7 +825,9 @@ paused:
     - "{node} was paused for about {took}."
   effect: "From {time} to {end}, {node} sent no heartbeats. raftlab found no restart and no slow write to disk."
   steps:
-    first_begins: "{node} is paused. Its next heartbeat, at {first.time}, is {took} late."
+    first_begins:
+      - "{?blames_disk}{node} is paused. Its next heartbeat, at {first.time}, is {took} late. etcd's own warning blames a slow disk, but etcd says this about every late heartbeat."
+      - "{node} is paused. Its next heartbeat, at {first.time}, is {took} late."
     <<: *takeover
     election: ["{?elections}From this time on, {election} asks for votes at least {tries}, and gets no answer from {silent}.", *starts-election]
 paused-leader:
