@@ -24,7 +24,7 @@ symptoms:
 
 # Each harm must be possible in every run that breaks the guarantee. The symptom of Liveness is already its harm.
 harms:
-  Election Safety: Raft relies on one leader in each term. So a node trusts both leaders, and can accept commands from both. Then the nodes can get different data.
+  Election Safety: The other nodes don't expect this, so they obey both leaders. Then the nodes can get different data.
   Leader Completeness: A leader never fetches entries. The followers must copy its log, so this entry can get lost.
   Log Matching: The nodes don't notice the difference, so they can get different data.
   State Machine Safety: The nodes can then have different data, and give different answers.
@@ -298,9 +298,9 @@ experiments:
     surprises:
       5: &second-vote "**This vote breaks a rule.** n2 has already voted in term 1."
       6: &two-crowns "**Now term 1 has two leaders.**"
-    predict: n3 has got no message, and is still in term 0. So its own election will have term 1, too. A term must never have two leaders. With all rules on, does n2 vote for n3?
+    predict: n3 has received no message, and is still in term 0. So its own election will have term 1, too. A term must never have two leaders. With all rules on, does n2 vote for n3?
     answer: n2 has already voted in term 1, so only n1 wins. If n2 had voted again, n3 would have a majority, too. Then term 1 would have two leaders, and they could give the nodes different data.
-    harm: &obeys Raft relies on one leader in each term. So n2 trusts each leader of its term, and now there are two. They can give the nodes different data.
+    harm: &obeys n2 doesn't expect this, so it obeys both leaders. If both reach n2, they can give the nodes different data.
     finds: vote-twice
     danger: Without the rule, two leaders of a term can give the nodes different data.
     symptom: One term gets two leaders. A term is the number of an election.
