@@ -24,7 +24,7 @@ symptoms:
 
 # Each harm must be possible in every run that breaks the guarantee. The symptom of Liveness is already its harm.
 harms:
-  Election Safety: The other nodes don't expect this, so they obey both leaders. Then the nodes can get different data.
+  Election Safety: A node accepts commands from each leader of its term. So these two leaders can give the nodes different data.
   Leader Completeness: A leader never fetches entries. The followers must copy its log, so this entry can get lost.
   Log Matching: The nodes don't notice the difference, so they can get different data.
   State Machine Safety: The nodes can then have different data, and give different answers.
@@ -91,7 +91,7 @@ rules:
     sentence: A node still knows its vote after a restart.
     protects: Election Safety
     also_breaks: [Leader Completeness, Log Matching, State Machine Safety, Linearizable Read]
-    why: A node saves its vote on disk. Otherwise it could vote again after a restart. Then a term can get two leaders, and they can give the nodes different data.
+    why: A node saves its vote on disk. Otherwise it could restart, and vote again in the same term. Then this term can get two leaders, and they can give the nodes different data.
     with_rule: After its restart, n2 still knows its vote for n1. So it refuses to vote for n3, and term 1 has only one leader.
   count-vote-twice:
     title: Count each voter once
@@ -300,7 +300,7 @@ experiments:
       6: &two-crowns "**Now term 1 has two leaders.**"
     predict: n3 has received no message, and is still in term 0. So its own election will have term 1, too. A term must never have two leaders. With all rules on, does n2 vote for n3?
     answer: n2 has already voted in term 1, so only n1 wins. If n2 had voted again, n3 would have a majority, too. Then term 1 would have two leaders, and they could give the nodes different data.
-    harm: &obeys n2 doesn't expect this, so it obeys both leaders. If both reach n2, they can give the nodes different data.
+    harm: &obeys n2 accepts commands from each leader of its term. So n1 and n3 can give the nodes different data.
     finds: vote-twice
     danger: Without the rule, two leaders of a term can give the nodes different data.
     symptom: One term gets two leaders. A term is the number of an election.

@@ -283,7 +283,8 @@ def _with_name_notes(findings: tuple[Finding, ...], writer: _Writer) -> tuple[Fi
     """Explain each name such as "unnamed-1" in the first finding that uses it."""
     found = list(findings)
     for node, name in writer.history.picture_names().items():
-        note = tr("{name} is the node that wrote {file}.", name=name, file=node.removeprefix(UNNAMED))
+        file = node.removeprefix(UNNAMED)
+        note = tr("raftlab didn't find a node name in {file}, so it calls this node {name}.", name=name, file=file)
         for place, it in enumerate(found):
             if any(name in text for text in (it.headline, it.effect, *(step.text for step in it.steps))):
                 found[place] = replace(it, effect=sentences(it.effect, note))

@@ -61,7 +61,9 @@ NO_PROOF: Final = tr("raftlab found no proof that a majority still follows {lead
 ENDS_EARLY: Final = tr("raftlab can't tell whether {early} still <early:runs|run> after {time}.")
 OUTSIDE: Final = tr("{down} <down:is|are> down."), tr("{searching} <searching:knows|know> no leader.")
 """These sentences follow `LEADS`. They name the nodes that don't belong to the majority."""
-UNREACHED: Final = tr("Connections to <unreached:voter|voters> {unreached} fail.")
+UNREACHED: Final = tr(
+    "The last logged <unreached:attempt|attempts> to connect to <unreached:voter|voters> {unreached} failed."
+)
 COPY_COUNTS: Final = tr(
     "The majority includes {copy}. {copy} answers with {owner}'s ID, so {leader} counts it as {owner}."
 )

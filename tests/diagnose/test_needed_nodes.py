@@ -50,5 +50,5 @@ def test_a_node_that_is_down_starts_before_the_leader_restarts() -> None:
 def test_a_voter_that_nobody_reaches_comes_before_a_new_node() -> None:
     found = diagnosed(OUTAGES / "flags-35")
 
-    assert "Connections to voter n3 fail." in found.ending
+    assert "The last logged attempt to connect to voter n3 failed." in found.ending
     assert "Do this first: Check that n3 is running" in as_text(found, 500)

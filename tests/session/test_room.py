@@ -169,7 +169,7 @@ def after_experiment(secret: str, key: str) -> Room:
 
 
 @pytest.mark.parametrize(
-    ("key", "hint"), [("1", "Look for"), ("3", "2 shows the mistake more"), ("2", "Watch the end")]
+    ("key", "hint"), [("1", "At least one experiment"), ("3", "2 shows the mistake more"), ("2", "Watch the end")]
 )
 def test_a_hint_skips_what_the_player_has_found(key: str, hint: str) -> None:
     room = after_experiment("vote-twice", key)

@@ -494,7 +494,7 @@ def test_a_whole_new_set_of_files_replaces_a_single_open_file():
 def test_why_shows_a_step_of_the_diagnosis_only_in_the_words_of_the_diagnosis():
     text = dropped(*sorted((OUTAGES / "removed-35").glob("*.log*"))).view.text
 
-    assert "This event is a step of the diagnosis" in text
+    assert "It is one of these steps of the diagnosis" in text
     assert "is now in this state" not in text
 
 
@@ -505,7 +505,7 @@ def test_why_explains_the_lines_of_a_node_that_cannot_start():
     reader.use("Next event")
     reader.use("Next event")
 
-    assert "This event is a step of the diagnosis" in reader.view.text
+    assert "It is one of these steps of the diagnosis" in reader.view.text
 
 
 def test_a_step_shows_the_line_that_proves_it():
@@ -958,8 +958,8 @@ def test_a_node_without_a_name_has_one_name_in_both_pictures(tmp_path):
     reader = dropped(tmp_path / "a.log")
 
     assert "unnamed-1" in texts(reader, "time-scale")[0]
-    assert "unnamed-1 is the node that wrote a.log." in texts(reader, "stepper")[0]
-    assert "unnamed-1 is the node that wrote a.log." in texts(reader, "effect")[0]
+    assert "The circle U1 is unnamed-1, the node that wrote a.log." in texts(reader, "stepper")[0]
+    assert "in a.log, so it calls this node unnamed-1." in texts(reader, "effect")[0]
     assert "unnamed-1 steps down" in texts(reader, "finding")[0]
     assert "node in a.log" not in reader.view.text
 

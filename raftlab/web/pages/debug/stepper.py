@@ -432,8 +432,9 @@ class Stepper:
         if self._has_two_clusters() and any(is_etcd_id(it) for it in self._now.cluster.nodes):
             text = tr("A node can have a different ID in each cluster. So the picture can show the same node twice.")
             return tag("p.muted", text)
-        text = tr("{node} is the node that wrote {file}. raftlab didn't find the node's real name.")
-        return [tag("p.muted", screen_text(text.format(node=node, file=file))) for node, file in self.unnamed.items()]
+        text = tr("The circle {sign} is {node}, the node that wrote {file}.")
+        notes = (text.format(sign=short_name(node), node=node, file=file) for node, file in self.unnamed.items())
+        return [tag("p.muted", screen_text(it)) for it in notes]
 
     def _proof(self) -> tuple[Element, Child] | None:
         """Return the log line that proves the current step of the diagnosis, unless it is the event's own line."""
@@ -521,7 +522,8 @@ class Stepper:
         ongoing = next((it for it in newest if asked.at_us <= it.to_us + 10_000), None)
         remark = len(causes) == 1 and tr("The trace names no earlier event as the cause of this event.")
         if steps := next(chains, {}) if remark else {}:
-            causes, remark = {}, self._asked in steps and tr("This event is a step of the diagnosis:")
+            text = tr("raftlab found no direct cause of this event. It is one of these steps of the diagnosis:")
+            causes, remark = {}, self._asked in steps and text
         elif remark and ongoing and isinstance(asked, SourceNoted):
             remark = tr("The diagnosis for this time: {headline}", headline=screen_text(ongoing.headline))
         elif remark and isinstance(self.lane.timeline.event(next(iter(causes))), CommandGiven):
