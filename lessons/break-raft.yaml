@@ -265,7 +265,7 @@ experiments:
       cut n3: "{crown} {majority} The next step cuts off n3, so that n3 misses the command."
       write n1: "{client} {set}"
       cut n1: "{commit} {dashed} The next step reconnects n3 and cuts off n1."
-      elect n3: With all rules on, n2 refuses, because n3 reports an empty log. n2 has an entry, and a dashed entry counts, too.
+      elect n3: A candidate describes its log when it asks for votes. With all rules on, n2 refuses, because n2 has an entry and n3 has none. A dashed entry counts, too.
     asides:
       1: &election "{candidate} {higher_term}"
       4: &copies "{entry} {follower}"
@@ -283,7 +283,7 @@ experiments:
       - n3's log was empty, so `y=2` becomes its entry 1. But n1 has already committed `x=1` as entry 1.
       - A follower always makes its log match the leader's log. That is safe only if the leader has all committed entries.
       - A majority has `y=2`, so n3 commits it. Only n1 still has `x=1`.
-      - "{apply} n1 committed `x=1`, and told the client “done”. But the new leader has no `x`, so this command is lost. Repairing the network doesn't help, because n1 must then copy n3's log."
+      - "{apply} n1 committed `x=1`, and told the client “done”. But the new leader has no `x`, so this command is lost. Repairing the network doesn't help, because a leader never fetches entries from other nodes."
     hint: Look at the logs of n2 and n3. Should n2 vote for n3?
   - title: Two candidates
     question: n2 votes for n1. What does n2 do when n3 asks, too?
@@ -433,7 +433,7 @@ experiments:
       10: "n2's message also says: “Entry 1 is committed”. n2 means its `x=2`. But n3 wrongly marks its own `x=1` as committed."
     predict: Entry 1 is the **previous entry**, because it comes just before `y=3`. On n3, it is from term 1. With all rules on, does n3 notice the difference now?
     is_yes: true
-    verdict: With all rules on, n3 refuses the message, because the terms differ. One check is enough, because each earlier entry had its own check.
+    verdict: With all rules on, n3 refuses the message, because the terms differ.
     ending:
       after: 10
       sentence: n2 tries again, and now sends `x=2` and `y=3` to n3.

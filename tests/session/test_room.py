@@ -2050,16 +2050,34 @@ async def test_the_terminal_says_in_a_whole_sentence_that_the_rule_is_on() -> No
         assert "This rule is on The rule: A leader or candidate" in " ".join(words_on(app).split())
 
 
-def test_an_own_experiment_says_when_the_player_cannot_act_and_that_leaving_deletes_it() -> None:
+def test_an_own_experiment_says_when_the_player_cannot_act() -> None:
     room = game_with("lead-on-in-higher-term")
     press(room, "7")
     for node in ("n1", "n2"):
         room.game.give(SetTimer(node, 0))
 
     assert room.panel().text == "First watch what your last action does."
-    assert "Discard this experiment" in [it.label for it in room.panel().buttons]
     room.game.hold()
     assert room.panel().text == 'To act again, use "Undo my last action".'
+
+
+@pytest.mark.parametrize("first", ["7", "2"])
+def test_own_actions_stay_until_the_player_starts_again(first: str) -> None:
+    room = game_with("vote-twice")
+    press(room, first)
+    room.game.give(SetTimer("n2", 0))
+
+    press(room, "escape", "1", "escape", "7")
+    assert room.game.run.commands == [SetTimer("n2", 0)]
+    press(room, "t", "escape", "7")
+    assert room.game.run.commands == []
+
+
+def test_the_red_box_has_only_the_broken_rule() -> None:
+    room = after_experiment("lead-on-in-higher-term", "5")
+    room.game.run.player.go(6)
+
+    assert "still on its way" not in room.panel().note
 
 
 @pytest.mark.parametrize(("key", "beat", "reason"), [("1", 7, "no: my log is newer"), ("3", 4, "no: already voted")])

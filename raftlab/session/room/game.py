@@ -92,6 +92,7 @@ class Game:
         self._results: dict[Experiment, str] = {}
         self._wrong: set[str] = set()
         self._bad_run: SecretRun | None = None
+        self._own_run: SecretRun | None = None
         self._hints, self._is_restored, self._is_won = 0, False, False
         self._try(_OWN)
         self._show(self._experiments)
@@ -180,11 +181,19 @@ class Game:
         self._show(self._running)
 
     def _choose(self, experiment: Experiment) -> None:
-        """Continue the last experiment if the player has left it in the middle. Otherwise start the experiment."""
-        if experiment is self._experiment and (self._moves_left() or self.run.is_paused) and not self.run.broken:
+        """Continue the experiment if the player has left it in the middle. Otherwise start the experiment."""
+        if experiment is _OWN and self._own_run:
+            self._try(self._own_run.experiment or _OWN)
+            self.run = self._own_run
+        elif experiment is self._experiment and (self._moves_left() or self.run.is_paused) and not self.run.broken:
             self._show(self._running)
         else:
             self._try(experiment)
+
+    def _leave(self) -> None:
+        if self._moves_left() is None:
+            self._own_run = self.run
+        self._show(self._experiments)
 
     def _predict(self, *, is_yes: bool) -> None:
         self._is_right = is_yes == self._experiment.is_yes
@@ -305,9 +314,6 @@ class Game:
     def _hint_button(self) -> Button:
         return Button(tr("Hint"), self._hint, "h")
 
-    def _back_button(self) -> Button:
-        return Button(tr("Experiments"), partial(self._show, self._experiments), "escape")
-
     def _previous_button(self) -> Button:
         return Button(tr("Previous picture"), self.run.player.back, "left", look="previous")
 
@@ -352,7 +358,8 @@ class Game:
             # The result soon replaces the note of the last picture. Nobody could read a definition there.
             note = panel.note if is_over and is_last(player) else experiment.asides.get(player.beat, panel.note)
             if self.run.broken and not caption_waits(player) and (surprise := experiment.surprises.get(player.beat)):
-                panel, note = replace(panel, text="" if note else text, look="bad"), sentences(surprise, note)
+                aside = self._with_definitions(note, experiment)
+                panel, note = replace(panel, text=aside or text, look="bad"), surprise
             panel = replace(panel, note=note, buttons=[next_button(player)])
         elif is_over:
             panel = self._with_result(panel, experiment)
@@ -371,11 +378,10 @@ class Game:
             buttons.append(self._guess_button())
         if player.beat or len(self.run.commands) > len(self._experiment.prepared_moves):
             buttons.append(self._previous_button())
-        back = self._back_button()
         if left is None and self.run.commands:
             buttons.append(Button(tr("Undo my last action"), self._undo, "u"))
-            back = replace(back, label=tr("Discard this experiment"))
-        buttons += [self._hint_button(), back]
+            buttons.append(Button(tr("Start again"), partial(self._try, _OWN), "t"))
+        buttons += [self._hint_button(), Button(tr("Experiments"), self._leave, "escape")]
         note = (experiment is _OWN and self._new_words()) or panel.note
         hides_note = panel.news or (self._open_hint and not panel.asks)
         note = "" if hides_note else self._with_definitions(note, experiment)
@@ -421,7 +427,7 @@ class Game:
         main, cause = replace(self._guess_button(), key="enter n"), self._cause(experiment)
         if not self.run.broken:
             news = paragraphs(tr("**Nothing went wrong.** {answer}", answer=experiment.answer), cause)
-            another = Button(tr("Try another experiment"), self._back_button().then, "enter")
+            another = Button(tr("Try another experiment"), self._leave, "enter")
             return replace(panel, news=news, buttons=[main if cause else another], look="good")
         advice = cause or sentences(self.run.stop_note, tr("The previous pictures show how the problem began."))
         if not cause and (number := experiment.compare_with):
