@@ -78,7 +78,7 @@ _OLD_ETCD: Final = tr("This etcd is older than 3.4, so first run `export ETCDCTL
 _NO_END: Final = tr("raftlab found no sign that this trouble has ended.")
 _END_UNKNOWN: Final = tr("raftlab can't tell whether that ended the trouble.")
 _OTHERS_DOWN: Final = (
-    tr("{back} restarted. <down:Another node|Other nodes>, {down}, <down:is|are> down at the end of these files."),
+    tr("{back} restarted. But another problem remains: {down} <down:is|are> down at the end of these files."),
     tr("{?has_node}<down:Another node|Other nodes>, {down}, <down:is|are> down at the end of these files."),
     tr("At the end of these files, {down} <down:is|are> down."),
 )
@@ -941,7 +941,8 @@ class _Writer:
             one = tr("The files show no leader for at least {length}, from {time} or earlier to {end}.")
         if stalls:
             one = tr("Nobody could write for about {length}, from {time} to {end}.")
-        if gaps[-1].to_us >= self.history.end_us and not (stalls and leads[-1].to_us >= gaps[-1].to_us):
+        is_over = any((it.to_us if stalls else it.from_us) >= gaps[-1].to_us for it in leads[-1:])
+        if gaps[-1].to_us >= self.history.end_us and not is_over:
             one = tr("From {time} on, the files show no leader for at least {length}.")
         several = tr(
             "The files show {count} periods without a leader. Together they last at least {length}. "

@@ -140,14 +140,17 @@ def lifetimes(history: ClusterHistory, timeline: Timeline) -> tuple[dict[str, in
 
 
 def last_lines(history: ClusterHistory, timeline: Timeline, times: Sequence[Period]) -> list[Period]:
-    """Return the removals, and the "quiet" time after each node's last line, unless one of `times` covers it."""
+    """Return the removals, and the time after each node's last line, unless one of `times` covers it."""
     found, gone = [], history.gone()
     for node in history.files if timeline.header.unit == "clock" else ():
         lasting = (it for it in times if it.node == node and it.to_us >= history.end_us and it.kind != "lost")
         if node in gone and (removal := history.first("removed", node)):
             found.append(Period("removed", node, removal.at_us, timeline.end_us))
         elif history.last_us[node] + _START_TAKES < history.end_us and not any(lasting):
-            found.append(Period("quiet", node, history.last_us[node], timeline.end_us))
+            # A healthy follower logs an election soon after it loses its leader.
+            last_us, gaps = history.last_us[node], (it for it in times if it.kind == "gap")
+            is_odd = any(it.to_us - max(it.from_us, last_us) > _START_TAKES for it in gaps)
+            found.append(Period("unknown" if is_odd else "quiet", node, last_us, timeline.end_us))
     return found
 
 

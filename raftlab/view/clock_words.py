@@ -69,7 +69,8 @@ def clock_note(header: TraceHeader) -> str:
     if header.has_unreliable_times:
         return tr("times can be wrong")
     wrong = *header.clocks.items(), *header.clock_jumps.items()
-    told = (f"{node} {'+' if offset > 0 else '−'}{_offset(offset)}" for node, offset in wrong)
+    ahead, behind = tr("{node} was {time} ahead"), tr("{node} was {time} behind")
+    told = ((ahead if offset > 0 else behind).format(node=node, time=_offset(offset)) for node, offset in wrong)
     return tr("corrected clocks: {offsets}", offsets=", ".join(told)) if wrong else ""
 
 

@@ -32,6 +32,6 @@ def test_ahead_and_behind() -> None:
         "n1's clock is 1 h ahead of the other clocks. raftlab corrects the times of n1.",
         "n2's clock is 5 s behind the other clocks. raftlab corrects the times of n2.",
     ]
-    assert clock_note(header) == "corrected clocks: n1 +1 h, n2 −5 s"
+    assert clock_note(header) == "corrected clocks: n1 was 1 h ahead, n2 was 5 s behind"
     assert clock_note(TraceHeader(1)) == ""
     assert clock_note(TraceHeader(1, times_contradict=True)) == "times can be wrong"

@@ -494,7 +494,7 @@ def test_a_whole_new_set_of_files_replaces_a_single_open_file():
 def test_why_shows_a_step_of_the_diagnosis_only_in_the_words_of_the_diagnosis():
     text = dropped(*sorted((OUTAGES / "removed-35").glob("*.log*"))).view.text
 
-    assert "It is one of these steps of the diagnosis" in text
+    assert "This event is a step of this diagnosis: " in text
     assert "is now in this state" not in text
 
 
@@ -505,7 +505,7 @@ def test_why_explains_the_lines_of_a_node_that_cannot_start():
     reader.use("Next event")
     reader.use("Next event")
 
-    assert "It is one of these steps of the diagnosis" in reader.view.text
+    assert "This event is a step of this diagnosis: " in reader.view.text
 
 
 def test_a_step_shows_the_line_that_proves_it():
@@ -1386,7 +1386,7 @@ def test_a_note_explains_the_stripes_that_replace_the_bar_of_a_snapshot():
 def test_a_short_id_does_not_look_like_a_number():
     short = run._short_names({"4587a0c8d9ee1f04", "5b6620c8d9ee1f04", "6587001234ee1f04"})
 
-    assert sorted(short.values()) == ["458…", "5b6", "658…"]
+    assert sorted(short.values()) == ["4587a", "5b6", "6587001234e"]
 
 
 def test_a_note_gives_the_name_in_raft_for_the_message_in_a_log_line():
@@ -1883,7 +1883,7 @@ def test_files_from_a_field_that_has_disappeared_still_open():
     reader.send({"action": "on-files Choose files", "with": [[str(it) for it in (OUTAGES / "dead-35").iterdir()]]})
 
     assert texts(reader, "h1") == [
-        "n1 ended suddenly. n1 restarted. Another node, n3, is down at the end of these files."
+        "n1 ended suddenly. n1 restarted. But another problem remains: n3 is down at the end of these files."
     ]
 
 
@@ -2042,3 +2042,10 @@ def test_a_quiet_follower_does_not_look_like_a_node_that_can_be_down():
 def test_neither_a_status_nor_the_advice_to_do_nothing_looks_like_a_task():
     assert "over. Next step:1. Look for" in texts(outage("away-35"), "first-advice")[0]
     assert texts(outage("learner-35"), "first-advice")[0].startswith("Don't change anything.")
+
+
+def test_followers_that_are_silent_without_a_leader_do_not_look_healthy():
+    legend = texts(outage("frozenfollowers-35"), "legend")[0]
+
+    assert "healthy" not in legend
+    assert "perhaps not running" in legend

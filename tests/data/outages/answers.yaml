@@ -30,7 +30,7 @@ corrupt-35:
 db-34:
 - 'n3 could not start: its database file `member/snap/db` was damaged.'
 dead-35:
-- n1 ended suddenly. n1 restarted. Another node, n3, is down at the end of these files.
+- "n1 ended suddenly. n1 restarted. But another problem remains: n3 is down at the end of these files."
 - Leader n3 was stopped with a signal.
 disc-35:
 - n1 could not reach the DNS server at 10.255.255.53:53.
@@ -67,6 +67,8 @@ forcenew-35:
 - n3 was started with `--force-new-cluster`, and formed a cluster without the other nodes.
 frozen-35:
 - n2 was paused for about 5.8 s, so n3 replaced it as the leader.
+frozenfollowers-35:
+- "Leader n3 lost its majority: n1 and n2 didn't answer."
 full-34:
 - The database was full (NOSPACE).
 full-35:

@@ -204,8 +204,9 @@ class RunView:
 
 
 def _short_id(node: str) -> str:
-    """Return the start of an ID, as in the picture. Digits get "…", or they would look like a number."""
-    return re.sub(r"^\d+\b", r"\g<0>…", short_name(node))
+    """Return the start of an ID, as in the picture. Go on to the first letter, or the ID would look like a number."""
+    start = re.match(r"\d{3,}[a-f]?", node)
+    return start[0] + node.removeprefix(original_name(node)) if start else short_name(node)
 
 
 def _short_names(nodes: set[str]) -> dict[str, str]:

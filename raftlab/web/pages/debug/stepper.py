@@ -509,35 +509,33 @@ class Stepper:
         effects = [self._row(it, self._visit) for it in explained.effects]
         causes = explained.causes
         asked = self.lane.timeline.event(self._asked)
+        finding = next((it for it in self.findings() if any(step.event == self._asked for step in it.steps)), None)
         # A step can point to a later event than its proof. Show the step's text at the proof.
-        chains = (
-            {self.proofs[it]: it for it in finding.steps}
-            for finding in self.findings()
-            if any(it.event == self._asked for it in finding.steps)
-        )
+        steps = {self.proofs[it]: it for it in finding.steps} if finding else {}
         # A node logs one warning for each other node, at slightly different times. So add 10 ms around a finding.
         begun = [it for it in self.findings() if it.from_us - 10_000 <= asked.at_us]
         # If several findings are about the same nodes, only the newest one can explain a warning.
         newest = (it for it in begun if not any(new.nodes == it.nodes and new.from_us > it.from_us for new in begun))
         ongoing = next((it for it in newest if asked.at_us <= it.to_us + 10_000), None)
         remark = len(causes) == 1 and tr("The trace names no earlier event as the cause of this event.")
-        if steps := next(chains, {}) if remark else {}:
-            text = tr("raftlab found no direct cause of this event. It is one of these steps of the diagnosis:")
-            causes, remark = {}, self._asked in steps and text
+        if remark and finding:
+            text = tr("This event is a step of this diagnosis: {headline}", headline=screen_text(finding.headline))
+            causes, remark = dict.fromkeys(steps, ""), self._asked in steps and text
         elif remark and ongoing and isinstance(asked, SourceNoted):
             remark = tr("The diagnosis for this time: {headline}", headline=screen_text(ongoing.headline))
         elif remark and isinstance(self.lane.timeline.event(next(iter(causes))), CommandGiven):
             remark = False
         numbers = [at for it in self.findings()[:1] for at, step in enumerate(it.steps, 1) if step.event == self._asked]
-        if len(causes) > 1 and numbers:  # The last event of the chain can differ from the step's text.
+        if is_chain := len(explained.causes) > 1:  # Only a quoted log line needs the plainer words of its step.
+            steps = {at: it for at, it in steps.items() if isinstance(self.lane.timeline.event(at), SourceNoted)}
+        if is_chain and numbers:  # The last event of the chain can differ from the step's text.
             remark = tr("Step {number} of the diagnosis is part of this chain of events:", number=numbers[0])
-        elif len(causes) > 1:
+        elif is_chain:
             result = screen_text(self._now.words_at(max(causes)))
             remark = tr("The chain of events below ends here: {quotation}", quotation=result)
         rows = self._list(
             remark and tag("p.muted", marked(remark)),
-            (self._row(position, self._visit, words) for position, words in causes.items()),
-            (self._row(position, self._visit, step=step) for position, step in steps.items()),
+            (self._row(position, self._visit, words, step=steps.get(position)) for position, words in causes.items()),
             bool(effects) and tag("p.muted", tr("It led to")),
             effects,
         )
