@@ -379,7 +379,7 @@ experiments:
     asides:
       2: *election
       5: "{client} {set} {entry}"
-      6: n3 has also sent a copy to n2. This copy is still on its way.
+      6: n3 has sent `x=1` to both nodes. n1 gets its copy first.
     surprises:
       6: "**This breaks a rule.** n1 hasn't won term 2, but it keeps its crown."
     predict: n3 will get the command `x=1`, and send n1 a copy. So n1 will see term 2. With all rules on, does n1 **step down** (stop being a leader)?
@@ -428,7 +428,7 @@ experiments:
       3: "{follower} Each entry keeps the term in which a leader created it."
       4: "{commit} {dashed}"
       7: n2 can't commit `y=3` yet, because n1's answer hasn't arrived.
-      8: n2 doesn't know that `x=2` was lost on its way to n3. So it sends only `y=3`.
+      8: n2's message with `x=2` never reached n3. But n2 doesn't wait for an answer before it sends the next entry. So it now sends only `y=3`.
     surprises:
       10: "n2's message also says: “Entry 1 is committed”. n2 means its `x=2`. But n3 wrongly marks its own `x=1` as committed."
     predict: Entry 1 is the **previous entry**, because it comes just before `y=3`. On n3, it is from term 1. With all rules on, does n3 notice the difference now?

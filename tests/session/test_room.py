@@ -2077,7 +2077,8 @@ def test_the_red_box_has_only_the_broken_rule() -> None:
     room = after_experiment("lead-on-in-higher-term", "5")
     room.game.run.player.go(6)
 
-    assert "still on its way" not in room.panel().note
+    assert "gets its copy first" in room.panel().text
+    assert "copy" not in room.panel().note
 
 
 @pytest.mark.parametrize(("key", "beat", "reason"), [("1", 7, "no: my log is newer"), ("3", 4, "no: already voted")])
@@ -2129,3 +2130,11 @@ def test_an_experiment_goes_on_where_the_player_has_left_it() -> None:
 
     assert commands
     assert room.game.run.commands == commands
+
+
+def test_the_number_of_pictures_does_not_tell_which_rule_is_off() -> None:
+    rooms = [game_with(it) for it in suspects()]
+    for room in rooms:
+        press(room, "1")
+
+    assert len({room.panel().pictures_to_come for room in rooms}) == 1

@@ -385,7 +385,7 @@ class Game:
         note = (experiment is _OWN and self._new_words()) or panel.note
         hides_note = panel.news or (self._open_hint and not panel.asks)
         note = "" if hides_note else self._with_definitions(note, experiment)
-        to_come = None if left is None else _picture_count(self._secret, experiment) - len(player.show.beats)
+        to_come = None if left is None else max(0, _picture_count(experiment) - len(player.show.beats)) * (not is_over)
         return replace(panel, buttons=buttons, hint=self._open_hint, note=note, player=player, pictures_to_come=to_come)
 
     def _new_words(self) -> str:
@@ -552,8 +552,9 @@ def _whole_run(variant: str, experiment: Experiment, *, is_solved: bool = False)
 
 
 @cache
-def _picture_count(variant: str, experiment: Experiment) -> int:
-    return len(_whole_run(variant, experiment).player.show.beats)
+def _picture_count(experiment: Experiment) -> int:
+    """Return how many pictures the experiment has with all rules on. The real number could reveal the secret."""
+    return len(_whole_run("", experiment).player.show.beats)
 
 
 def _run(variant: str, commands: list[AnyCommand], experiment: Experiment, **options: bool) -> SecretRun:
