@@ -283,7 +283,7 @@ class Adviser:
         why = tr("By default, etcd refuses to add a voter while it can't reach another voter.")
         unseen = sorted(set(unreached).difference(finding.nodes, repair, remove))
         if unseen and self.ending["has_majority"]:
-            text = tr("Check that {nodes} <nodes:is|are> running, and that the other nodes can reach <nodes:it|them>.")
+            text = tr("Before you add a node, {nodes} must be running and reachable. Check this.")
             finding = _with_action(finding, place, Action(fill(text, {"nodes": unseen}), "", why))
         if remove:
             text = tr(

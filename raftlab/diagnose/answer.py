@@ -77,8 +77,10 @@ _TEST_REQUEST: Final = tr("For example, run `etcdctl endpoint health --cluster`.
 _OLD_ETCD: Final = tr("This etcd is older than 3.4, so first run `export ETCDCTL_API=3`.")
 _NO_END: Final = tr("raftlab found no sign that this trouble has ended.")
 _END_UNKNOWN: Final = tr("raftlab can't tell whether that ended the trouble.")
+_STILL_DOWN: Final = tr(
+    "{down} <down:is|are> down at the end of these files. There was also another problem: {headline} {back} restarted."
+)
 _OTHERS_DOWN: Final = (
-    tr("{back} restarted. But another problem remains: {down} <down:is|are> down at the end of these files."),
     tr("{?has_node}<down:Another node|Other nodes>, {down}, <down:is|are> down at the end of these files."),
     tr("At the end of these files, {down} <down:is|are> down."),
 )
@@ -646,7 +648,8 @@ class _Writer:
         stops = (self.history.last("down", it) for it in main.nodes if it not in self.ending["down"])
         back = [it.node for it in stops if it and "back" in it.marks] if main.kind == "killed" else []
         values = {"down": sorted({*down} - named), "back": back, "has_node": bool(in_headline & self.voters)}
-        return replace(main, headline=sentences(main.headline, fill(_OTHERS_DOWN, values)))
+        down_first = fill(_STILL_DOWN, {**values, "headline": main.headline})
+        return replace(main, headline=down_first or sentences(main.headline, fill(_OTHERS_DOWN, values)))
 
     def unused_voters(self) -> dict[str, str]:
         """Return each added voter that has never answered, with its first URL or ""."""

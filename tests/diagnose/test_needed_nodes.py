@@ -51,4 +51,4 @@ def test_a_voter_that_nobody_reaches_comes_before_a_new_node() -> None:
     found = diagnosed(OUTAGES / "flags-35")
 
     assert "The last logged attempt to connect to voter n3 failed." in found.ending
-    assert "Do this first: Check that n3 is running" in as_text(found, 500)
+    assert "Do this first: Before you add a node, n3 must be running" in as_text(found, 500)

@@ -24,7 +24,7 @@ def test_two_paused_nodes_give_one_duration_and_advice_about_both(tmp_path: Path
 def test_different_tokens_explain_different_cluster_ids() -> None:
     main = diagnosed(OUTAGES / "cid-35").findings[0]
 
-    assert "`--initial-cluster-token=other`, but n2 started with `t-cid-35`" in main.effect
+    assert "`--initial-cluster-token=other`, but n2 started with `--initial-cluster-token=t-cid-35`" in main.effect
     assert "To find the cause" not in str(main.do_first)
 
 

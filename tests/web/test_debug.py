@@ -1883,7 +1883,7 @@ def test_files_from_a_field_that_has_disappeared_still_open():
     reader.send({"action": "on-files Choose files", "with": [[str(it) for it in (OUTAGES / "dead-35").iterdir()]]})
 
     assert texts(reader, "h1") == [
-        "n1 ended suddenly. n1 restarted. But another problem remains: n3 is down at the end of these files."
+        "n3 is down at the end of these files. There was also another problem: n1 ended suddenly. n1 restarted."
     ]
 
 
@@ -2035,7 +2035,7 @@ def test_a_short_bar_of_the_last_leader_has_its_label_beside_it():
 def test_a_quiet_follower_does_not_look_like_a_node_that_can_be_down():
     reader = outage("frozen-35")
 
-    assert "normal for a healthy follower" in texts(reader, "legend")[0]
+    assert "this alone doesn't show a problem" in texts(reader, "legend")[0]
     assert not texts(reader, "dots")
 
 
@@ -2047,5 +2047,5 @@ def test_neither_a_status_nor_the_advice_to_do_nothing_looks_like_a_task():
 def test_followers_that_are_silent_without_a_leader_do_not_look_healthy():
     legend = texts(outage("frozenfollowers-35"), "legend")[0]
 
-    assert "healthy" not in legend
+    assert "doesn't show a problem" not in legend
     assert "perhaps not running" in legend

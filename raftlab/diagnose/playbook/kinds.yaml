@@ -313,8 +313,8 @@ cluster-id-mismatch:
     - "{node} talked to nodes that had a different cluster ID."
   together: "{nodes} talked to nodes that had a different cluster ID."
   effect:
-    - "{node} was not in the same cluster as {strangers}. {node} started with `--initial-cluster-token={token}`, but {token_peer} started with `{other_token}`. Different tokens give different cluster IDs."
-    - "{node} started with `--initial-cluster-token={token}`, but {token_peer} started with `{other_token}`. Different tokens give different cluster IDs."
+    - "{node} was not in the same cluster as {strangers}. {node} started with `--initial-cluster-token={token}`, but {token_peer} started with `--initial-cluster-token={other_token}`. Different tokens give different cluster IDs."
+    - "{node} started with `--initial-cluster-token={token}`, but {token_peer} started with `--initial-cluster-token={other_token}`. Different tokens give different cluster IDs."
     - "{?one_moment}At {time}, the cluster IDs differ."
     - "{?defaults}From {time} until at least {end}, the cluster IDs are different."
     - "From {time} until at least {end}, the cluster IDs are different. {node} was not in the same cluster as {strangers}."
@@ -927,6 +927,7 @@ stopped:
 rolling-restart:  # chains.py makes this kind from several cases of `stopped`.
   headline:
     - "{nodes} were restarted. {changed} changed to etcd {version}, but {unchanged} did not."
+    - "{nodes} were restarted, one after the other. {changed} changed to etcd {version}."
     - "{nodes} were restarted, one after the other."
   effect: "This lasted from {time} to {end}. The longest time from a node's shutdown to its restart was {longest}."
   steps:

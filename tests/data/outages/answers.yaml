@@ -30,7 +30,7 @@ corrupt-35:
 db-34:
 - 'n3 could not start: its database file `member/snap/db` was damaged.'
 dead-35:
-- "n1 ended suddenly. n1 restarted. But another problem remains: n3 is down at the end of these files."
+- "n3 is down at the end of these files. There was also another problem: n1 ended suddenly. n1 restarted."
 - Leader n3 was stopped with a signal.
 disc-35:
 - n1 could not reach the DNS server at 10.255.255.53:53.
@@ -158,7 +158,7 @@ torn-35:
 - n1 ended suddenly.
 upgrade-34:
 - 'n3 could not start because of a setting: `flag provided but not defined: -log-package-levels`.'
-- n1 and n2 were restarted, one after the other.
+- n1 and n2 were restarted, one after the other. n1 and n2 changed to etcd 3.5.1.
 wipe-34:
 - n3 lost its data and could not start.
 wipenew-35:
