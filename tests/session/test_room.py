@@ -169,7 +169,7 @@ def after_experiment(secret: str, key: str) -> Room:
 
 
 @pytest.mark.parametrize(
-    ("key", "hint"), [("1", "At least one experiment"), ("3", "2 shows the mistake more"), ("2", "Watch the end")]
+    ("key", "hint"), [("1", "Look for"), ("3", "2 shows the mistake more"), ("2", "Watch the end")]
 )
 def test_a_hint_skips_what_the_player_has_found(key: str, hint: str) -> None:
     room = after_experiment("vote-twice", key)
@@ -480,7 +480,7 @@ async def test_experiment_6_explains_its_moves_and_its_end_in_a_small_terminal()
             go_on(room)
         app.screen.update_views()
         await pilot.pause()
-        assert all(it in words_on(app) for it in ("first problem", "esc Experiments"))
+        assert all(it in words_on(app) for it in ("stops here", "esc Experiments"))
         await pilot.press("n", "5")
         await pilot.pause()
         assert all(it in words_on(app) for it in ("It says: A follower", "keep different data.", "L Leave the game"))
@@ -1704,8 +1704,8 @@ def test_on_the_site_a_hint_is_not_in_the_box_of_the_result() -> None:
 
     result, hint = (it.text for it in reader.view.walk() if it.attributes.get("class") == "news")
     assert "Nothing went wrong" in result
-    assert "Hint:" not in result
-    assert "Hint:" in hint
+    assert "Look for this problem" not in result
+    assert "Look for this problem" in hint
 
 
 def test_on_the_site_the_focus_goes_to_the_first_untried_experiment() -> None:

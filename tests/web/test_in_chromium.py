@@ -708,6 +708,14 @@ def test_the_rotated_files_of_a_dropped_folder_belong_to_one_node(visit, tmp_pat
     assert "unnamed" not in page.inner_text("#run")
 
 
+def test_on_a_phone_an_experiment_opens_at_its_title(visit):
+    page = visit("#/break/game", 390, 800, reduced_motion="reduce")
+    page.get_by_text("An entry that an old leader left").click()
+    page.wait_for_selector(".card.playing")
+
+    assert page.locator("h1").bounding_box()["y"] > -1
+
+
 def test_enter_goes_forwards_after_a_click_on_previous_picture(visit):
     page = visit("#/break/game", reduced_motion="reduce")
     page.get_by_text("Two candidates").click()
@@ -749,6 +757,7 @@ def test_all_buttons_fit_a_laptop_at_the_end_of_an_experiment(visit, title):
         before = page.inner_text("main")
         page.locator(".onward .main, .onward [data-look=answer]").first.click()
         page.wait_for_function("before => document.querySelector('main').innerText != before", arg=before)
+        page.wait_for_selector("body[data-state=still]")  # The result appears only after the animation.
 
     bottoms = page.locator(".onward .button").evaluate_all("all => all.map(it => it.getBoundingClientRect().bottom)")
     assert max(bottoms) + page.evaluate("scrollY") <= 768

@@ -210,7 +210,7 @@ class Game:
         if self._experiment is _OWN and self.panel == self._running:
             symptom = sentences(symptom, experiment.own_hint)
         hints = (
-            tr("**Hint:** At least one experiment shows this problem. {symptom}", symptom=symptom),
+            tr("**Look for this problem in the experiments:** {symptom}", symptom=symptom),
             tr("**Hint:** Experiment {number} shows the mistake more clearly. Try it, too.", number=number)
             if any(self._results.values())
             else tr("**Hint:** Try experiment {number}.", number=number),

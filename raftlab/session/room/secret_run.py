@@ -225,7 +225,9 @@ def _on_its_way(timeline: Timeline, beat: Beat) -> Iterator[Beat]:
         sentence=tr("The message also asks: “Is your entry {index} from term {term}, like mine?”").format(
             index=check.index, term=check.term
         ),
-        reason=tr("A term has one leader, so number and term identify an entry."),
+        reason=tr("A term's leader creates only one entry {index}. So equal terms mean equal entries.").format(
+            index=check.index
+        ),
     )
 
 
@@ -269,12 +271,12 @@ def _stop_note(command: AnyCommand, timeline: Timeline, start: int, stop: int) -
     if isinstance(command, Propose):
         shown, later = timeline.events(start, stop), timeline.events(stop)
         if {it.node for it in shown if isinstance(it, EntryAppended | EntriesAppended)} == {command.node}:
-            text = tr("The experiment stops at the first problem, before another node stores `{text}`.")
+            text = tr("The experiment stops here, before another node stores `{text}`.")
             return text.format(text=command.text)
         if any(isinstance(it, CommitAdvanced) and it.node == command.node for it in later):
-            text = tr("The experiment stops at the first problem, before {node} commits `{text}`.")
+            text = tr("The experiment stops here, before {node} commits `{text}`.")
             return text.format(node=command.node, text=command.text)
-    return tr("The experiment stops at the first problem.")
+    return tr("The experiment stops here, because you can see the problem.")
 
 
 def _for_players(act: Act, beat: Beat, timeline: Timeline) -> Act:

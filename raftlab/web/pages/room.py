@@ -77,7 +77,7 @@ class RoomPage(Page):
             self._browser.storage["game"] = saved
         panel = self.room.panel()
         has_main = any("enter" in it.key for it in panel.buttons) or _next_experiment(panel)
-        title = tag("h1", panel.title, tabindex=-1, data_focus=not has_main and panel.id)
+        title = tag("h1", panel.title, tabindex=-1, data_focus=not has_main and panel.id, data_reveal=panel.title)
         intro = (title, panel.switch and _rule(*panel.switch), prose(panel.text))
         buttons = tag("div.row", (self._button(it, panel) for it in panel.buttons if it.look != "previous"))
         if panel.id != "entrance":
@@ -111,7 +111,9 @@ class RoomPage(Page):
         is_result = panel.look in ("good", "bad") and not panel.goes_on
         pause = {"id": "go-on" if panel.goes_on else None, "data_leaves_reply": is_result}
         label = marked(button.label)
-        return self._element("button.main", button, label, data_focus=button.label, data_keys=keys, **pause)
+        return self._element(
+            "button.main", button, label, data_focus=button.label, data_keys=keys, data_opens_in_place=True, **pause
+        )
 
     def _options(self, *offers: Button, focused: Button | None = None) -> Element:
         tiles = (
