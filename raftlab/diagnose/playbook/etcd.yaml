@@ -183,7 +183,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
   swapped:
     - text: "Stop {nodes}. Start each one with its own data directory and its own address."
       reason: Check the mounts and `--data-dir`. Don't remove a node, and don't delete any data.
-      risk: &stops-writes "Risk: if writes still work, this step can stop them until a majority runs again."
+      risk: &stops-writes "Risk: after this step, perhaps nobody can write until a majority runs again."
   second-process:
     - text: "Run only one process for {node}. Keep the process whose address is in the output of this command. Don't remove {node}."
       command: etcdctl member list -w table
@@ -722,7 +722,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: "{?not_back}Do this only if the earlier steps have failed, and there is still no leader after 5 minutes. Stop all nodes, and copy {node}'s data. Start {node} with `--force-new-cluster`. Use this flag for only one start."
       wipes: true
       command: *force
-      risk: "Risk: you lose all changes that {node} doesn't have. The flag also removes all other nodes from the cluster. Later, add them again one by one, each with an empty data directory. Next time, use `--learner` when you add a node."
+      risk: "Risk: you lose all changes that {node} doesn't have. The flag also removes all other nodes from the cluster. Later, add them again one by one, each with an empty data directory."
   late-answers: &measure-delay
     - text: "{?back}In your monitoring system, look at the network delay from shortly before {time} until {end}."
       reason: "The elections have ended, so perhaps the network is fast again. A test shows only the current delay."
