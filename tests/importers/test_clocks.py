@@ -322,4 +322,4 @@ def test_an_offset_of_almost_8_hours_is_called_8_hours() -> None:
     header = TraceHeader(raftlab_trace=1, clocks={"n3": 8 * 3_600_000_000 - 600_000})
 
     assert "is 8 h ahead" in clock_sentences(header)[0]
-    assert clock_note(header).endswith("+8 h")
+    assert clock_note(header).endswith("was 8 h ahead")
