@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from functools import partial
 from math import inf
 from textwrap import shorten
@@ -81,6 +81,8 @@ _LEVELS: Final = {
 _MESSAGE_NAMES: Final = {"MsgVote": "RequestVote", "MsgPreVote": "PreVote", "MsgApp": "AppendEntries"}
 _OTHER_GROUP: Final = re.compile(r"in another group \((?P<group>.+?); raftlab shows (?P<chosen>.+?)\): (?P<text>.*)")
 _TIME: Final = re.compile(r"\d\d?:\d\d(:[\d.]+)?|[\d.]+m?s")
+_Causes = tuple[str, Mapping[int, str], dict[int, ProofStep]]
+"""A remark, the words for each listed event, and the steps of the diagnosis that replace some of these words."""
 
 
 class Stepper:
@@ -505,41 +507,47 @@ class Stepper:
         if self._is_named_by_step:  # The current event doesn't match the step, so its causes would mislead.
             proof = (self._row(self.proofs[it], self.seek, step=it) for it in self.findings()[0].steps)
             return self._list(tag("p.muted", tr("These are the steps of the diagnosis:")), proof)
-        explained, here = self._explained, self.lane.position
-        effects = [self._row(it, self._visit) for it in explained.effects]
-        causes = explained.causes
-        asked = self.lane.timeline.event(self._asked)
-        finding = next((it for it in self.findings() if any(step.event == self._asked for step in it.steps)), None)
-        # A step can point to a later event than its proof. Show the step's text at the proof.
-        steps = {self.proofs[it]: it for it in finding.steps} if finding else {}
-        # A node logs one warning for each other node, at slightly different times. So add 10 ms around a finding.
-        begun = [it for it in self.findings() if it.from_us - 10_000 <= asked.at_us]
-        # If several findings are about the same nodes, only the newest one can explain a warning.
-        newest = (it for it in begun if not any(new.nodes == it.nodes and new.from_us > it.from_us for new in begun))
-        ongoing = next((it for it in newest if asked.at_us <= it.to_us + 10_000), None)
-        remark = len(causes) == 1 and tr("The trace names no earlier event as the cause of this event.")
-        if remark and finding:
-            text = tr("This event is a step of this diagnosis: {headline}", headline=screen_text(finding.headline))
-            causes, remark = dict.fromkeys(steps, ""), self._asked in steps and text
-        elif remark and ongoing and isinstance(asked, SourceNoted):
-            remark = tr("The diagnosis for this time: {headline}", headline=screen_text(ongoing.headline))
-        elif remark and isinstance(self.lane.timeline.event(next(iter(causes))), CommandGiven):
-            remark = False
-        numbers = [at for it in self.findings()[:1] for at, step in enumerate(it.steps, 1) if step.event == self._asked]
-        if is_chain := len(explained.causes) > 1:  # Only a quoted log line needs the plainer words of its step.
-            steps = {at: it for at, it in steps.items() if isinstance(self.lane.timeline.event(at), SourceNoted)}
-        if is_chain and numbers:  # The last event of the chain can differ from the step's text.
-            remark = tr("Step {number} of the diagnosis is part of this chain of events:", number=numbers[0])
-        elif is_chain:
-            result = screen_text(self._now.words_at(max(causes)))
-            remark = tr("The chain of events below ends here: {quotation}", quotation=result)
+        remark, causes, steps = self._chain() if len(self._explained.causes) > 1 else self._without_chain()
+        effects = [self._row(it, self._visit) for it in self._explained.effects]
         rows = self._list(
-            remark and tag("p.muted", marked(remark)),
+            bool(remark) and tag("p.muted", marked(remark)),
             (self._row(position, self._visit, words, step=steps.get(position)) for position, words in causes.items()),
             bool(effects) and tag("p.muted", tr("It led to")),
             effects,
         )
+        here = self.lane.position
         return rows, here != self._asked and tag("div", button(tr("Explain this event"), partial(self.seek, here)))
+
+    def _chain(self) -> _Causes:
+        """Return the content of "Why?" for an event that has a chain of causes."""
+        causes, timeline = self._explained.causes, self.lane.timeline
+        # Only a quoted log line needs the plainer words of its step.
+        steps = {at: it for at, it in self._own_finding()[1].items() if isinstance(timeline.event(at), SourceNoted)}
+        numbers = [at for it in self.findings()[:1] for at, step in enumerate(it.steps, 1) if step.event == self._asked]
+        if numbers:  # The last event of the chain can differ from the step's text.
+            remark = tr("Step {number} of the diagnosis is part of this chain of events:", number=numbers[0])
+        else:
+            result = screen_text(self._now.words_at(max(causes)))
+            remark = tr("The chain of events below ends here: {quotation}", quotation=result)
+        return remark, causes, steps
+
+    def _without_chain(self) -> _Causes:
+        """Return the content of "Why?" for an event without a known cause. The diagnosis can still explain it."""
+        causes, (finding, steps) = self._explained.causes, self._own_finding()
+        if finding:
+            remark = tr("This event is a step of this diagnosis: {headline}", headline=screen_text(finding.headline))
+            return remark if self._asked in steps else "", dict.fromkeys(steps, ""), steps
+        asked = self.lane.timeline.event(self._asked)
+        if isinstance(asked, SourceNoted) and (ongoing := _finding_at(self.findings(), asked.at_us)):
+            return tr("The diagnosis for this time: {headline}", headline=screen_text(ongoing.headline)), causes, {}
+        is_command = isinstance(asked, CommandGiven)
+        return "" if is_command else tr("The trace names no earlier event as the cause of this event."), causes, {}
+
+    def _own_finding(self) -> tuple[Finding | None, dict[int, ProofStep]]:
+        """Return the finding in which the explained event is a step, and this finding's steps by their positions."""
+        finding = next((it for it in self.findings() if any(step.event == self._asked for step in it.steps)), None)
+        # A step can point to a later event than its proof. Show the step's text at the proof.
+        return finding, {self.proofs[it]: it for it in finding.steps} if finding else {}
 
     def _why_down(self) -> Child:
         """Return a note if the current log line comes from a node that the picture shows as down."""
@@ -660,6 +668,15 @@ class Stepper:
             tag("div.scrolls.short", tag("p.muted", marked(hint)), tag("ul.items", map(item, breakpoints.all))),
             tag("div.row", runs),
         )
+
+
+def _finding_at(findings: Sequence[Finding], at_us: int) -> Finding | None:
+    """Return the finding that can explain a warning at this time."""
+    # A node logs one warning for each other node, at slightly different times. So add 10 ms around a finding.
+    begun = [it for it in findings if it.from_us - 10_000 <= at_us]
+    # If several findings are about the same nodes, only the newest one can explain a warning.
+    newest = (it for it in begun if not any(new.nodes == it.nodes and new.from_us > it.from_us for new in begun))
+    return next((it for it in newest if at_us <= it.to_us + 10_000), None)
 
 
 def _snapshot_note(shown: Picture) -> Child:
