@@ -45,6 +45,18 @@ def test_three_etcd_logs_that_are_dropped_on_the_home_page_get_their_diagnosis(v
     question.value.dismiss()
 
 
+def test_files_open_although_the_page_has_changed_behind_the_file_dialog(visit):
+    page = visit("", reduced_motion="reduce")
+    with page.expect_file_chooser() as dialog:
+        page.locator("input[type=file]").first.press("Space")
+    page.evaluate("location.hash = '#/learn'")
+    page.get_by_text("0 of 3 done").first.wait_for()
+
+    dialog.value.set_files(sorted(data_path("lessons", "22-a-real-outage", "outage").glob("*.gz")))
+
+    page.get_by_text("Do this first").wait_for(timeout=60_000)
+
+
 def test_deeply_nested_input_does_not_end_python(visit, tmp_path):
     deep = '{"a":' * 20_000 + "1" + "}" * 20_000
     (tmp_path / "deep.json").write_text(deep + "\n")

@@ -254,11 +254,14 @@ addEventListener("click", ({ target, clientX, clientY, detail }) => {
 // A node can move while the mouse button is down. The click must still go to this node.
 addEventListener("pointerdown", ({ target, pointerId }) => target.matches("button.node") && target.setPointerCapture(pointerId));
 
-addEventListener("input", ({ target }) => {
-  if (!target.files) return act(target, "on-input", target.value);
-  send({ action: target.given["on-files"], files: [...target.files] });
+function takeFiles({ target }) {
+  if (target.files.length) send({ action: target.given["on-files"], files: [...target.files] });
   target.value = "";
-});
+}
+
+addEventListener("input", (event) => (event.target.files ? takeFiles(event) : act(event.target, "on-input", event.target.value)));
+// The page can change while the file dialog is open. If the field is gone then, its event doesn't reach the window.
+addEventListener("click", ({ target }) => target.files && target.addEventListener("input", takeFiles));
 
 addEventListener("dragover", (event) => event.preventDefault());
 addEventListener("drop", async (event) => {
