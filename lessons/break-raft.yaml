@@ -24,7 +24,7 @@ symptoms:
 
 # Each harm must be possible in every run that breaks the guarantee. The symptom of Liveness is already its harm.
 harms:
-  Election Safety: A node trusts each leader of its term. So these two leaders can give the nodes different data.
+  Election Safety: The other nodes accept commands from both leaders. So the nodes can get different data.
   Leader Completeness: A leader never fetches entries. The followers must copy its log, so this entry can get lost.
   Log Matching: The nodes don't notice the difference, so they can get different data.
   State Machine Safety: The nodes can then have different data, and give different answers.
@@ -239,7 +239,7 @@ definitions:
   empty_entry: An **empty entry** has no command. A new leader doesn't always know which old entries are committed. When it commits the empty entry, all earlier entries are committed, too. Then its data is up to date.
   term: A **term** is the number of an election. Each node shows its term, and each term has its own colour.
   crown: A crown marks a leader.
-  old_leader: An old leader's crown is grey. Two leaders are allowed only while their terms differ. Nodes in the higher term refuse the old leader's messages.
+  old_leader: An old leader's crown is grey. Two leaders are allowed if their terms differ. Nodes in the higher term refuse the old leader's messages.
   candidate: A **candidate** adds 1 to its term, votes for itself, and asks the other nodes for their votes. To win, it needs 2 votes. Each vote fills a box.
   majority: A **majority** is at least 2 of 3 nodes.
   higher_term: A node that sees a higher term takes this term.
@@ -300,7 +300,7 @@ experiments:
       6: &two-crowns "**Now term 1 has two leaders.**"
     predict: n3 has received no message, and is still in term 0. So its own election will have term 1, too. A term must never have two leaders. With all rules on, does n2 vote for n3?
     answer: n2 has already voted in term 1, so only n1 wins. If n2 had voted again, n3 would have a majority, too. Then term 1 would have two leaders, and they could give the nodes different data.
-    harm: &obeys n2 trusts each leader of its term. So n1 and n3 can give the nodes different data.
+    harm: &obeys n1 and n3 have the same term, so n2 accepts commands from both. Then the nodes can get different data.
     finds: vote-twice
     danger: Without the rule, two leaders of a term can give the nodes different data.
     symptom: One term gets two leaders. A term is the number of an election.
@@ -308,7 +308,7 @@ experiments:
     damage_notes: &two-leaders
       - "{client} {set} {entry} {follower}"
       - *commit
-      - n1 is a leader, too, and knows nothing about `x=1`. n2 trusts each leader of its term.
+      - n1 is a leader, too, and knows nothing about `x=1`. n2 accepts commands from both leaders.
       - n1's log was empty, so `x=2` becomes its entry 1.
       - "With one leader in a term, an entry's number and term are enough to recognise it. But term 1 has two leaders. So n2 wrongly tells n1: “I have your entry 1”."
       - n1 trusts n2's answer, and counts 2 copies of `x=2`. That looks like a majority.
@@ -397,7 +397,7 @@ experiments:
     damage_notes:
       - n1 still leads, so it has ignored `x=1`. But n2 is a follower, so it stores the entry.
       - *commit
-      - n1 is a leader, too, and knows nothing about `x=1`. n2 trusts each leader of its term.
+      - n1 is a leader, too, and knows nothing about `x=1`. n2 accepts commands from both leaders.
       - n1's log was empty, so `x=2` becomes its entry 1.
       - "With one leader in a term, an entry's number and term are enough to recognise it. But term 2 has two leaders. So n2 wrongly tells n1: “I have your entry 1”."
       - n1 trusts n2's answer, and counts 2 copies of `x=2`. That looks like a majority.

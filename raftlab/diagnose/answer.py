@@ -77,9 +77,6 @@ _TEST_REQUEST: Final = tr("For example, run `etcdctl endpoint health --cluster`.
 _OLD_ETCD: Final = tr("This etcd is older than 3.4, so first run `export ETCDCTL_API=3`.")
 _NO_END: Final = tr("raftlab found no sign that this trouble has ended.")
 _END_UNKNOWN: Final = tr("raftlab can't tell whether that ended the trouble.")
-_STILL_DOWN: Final = tr(
-    "{down} <down:is|are> down at the end of these files. There was also another problem: {headline} {back} restarted."
-)
 _OTHERS_DOWN: Final = (
     tr("{?has_node}<down:Another node|Other nodes>, {down}, <down:is|are> down at the end of these files."),
     tr("At the end of these files, {down} <down:is|are> down."),
@@ -232,6 +229,7 @@ def _diagnosis(timeline: Timeline, name: str, history: ClusterHistory) -> Diagno
     findings = _with_name_notes(findings, writer)
     group = _group_note(timeline.header.group, findings)
     if findings:
+        findings = writer.down_nodes_first(findings)
         findings = writer.with_third_voter(findings[0]), *findings[1:]
         findings = writer.adviser.completed(findings, writer.missing, writer.unused_voters(), writer.unreached())
         main = writer.with_other_failed_starts(writer.with_other_stop(findings[0]))
@@ -520,7 +518,7 @@ class _Writer:
         """Return a sentence with the earliest time."""
         if self.timeline.header.unit == "step":
             return ""
-        return fill(tr("The files first show this at {time}."), {"time": self._time(min(times_us))})
+        return fill(tr("The files show the first symptom at {time}."), {"time": self._time(min(times_us))})
 
     def with_changes(self, finding: Finding, last: Case) -> Finding:
         """Add recent changes, such as a new flag, to the steps of a finding. Then sort the steps by time.
@@ -645,11 +643,15 @@ class _Writer:
         in_headline = {*re.findall(r"(?a)[\w.+-]*[\w+]", main.headline)}
         named = {*main.nodes, *in_headline}
         down = [node for it in main.do_first[:1] for node in it.starts if node in self.ending["down"]]
-        stops = (self.history.last("down", it) for it in main.nodes if it not in self.ending["down"])
-        back = [it.node for it in stops if it and "back" in it.marks] if main.kind == "killed" else []
-        values = {"down": sorted({*down} - named), "back": back, "has_node": bool(in_headline & self.voters)}
-        down_first = fill(_STILL_DOWN, {**values, "headline": main.headline})
-        return replace(main, headline=down_first or sentences(main.headline, fill(_OTHERS_DOWN, values)))
+        values = {"down": sorted({*down} - named), "has_node": bool(in_headline & self.voters)}
+        return replace(main, headline=sentences(main.headline, fill(_OTHERS_DOWN, values)))
+
+    def down_nodes_first(self, findings: tuple[Finding, ...]) -> tuple[Finding, ...]:
+        """If the main finding is only a crash of a node that runs again, begin with the nodes that are still down."""
+        down = set(self.ending["down"])
+        if findings[0].kind != "killed" or down.intersection(findings[0].nodes) or not self._shows_majority():
+            return findings
+        return tuple(sorted(findings, key=lambda it: it.kind not in ("killed", "stopped") or down.isdisjoint(it.nodes)))
 
     def unused_voters(self) -> dict[str, str]:
         """Return each added voter that has never answered, with its first URL or ""."""

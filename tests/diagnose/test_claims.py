@@ -132,8 +132,8 @@ def test_no_text_of_the_diagnosis_says_that_the_files_lack_an_answer() -> None:
         ("nofile-34", "^Leader n1 ran out of open files, and n3 replaced it", "^n1 ran"),
         (
             "dead-35",
-            r"(?s)^n3 is down.*n1 ended.* for 15.3 s.*first: If n3 is still down.*"
-            r"Leader n3 was stopped.*transfer its leadership to n2.*n2 leads term 3",
+            r"(?s)^Leader n3 was stopped.*transfer its leadership to n2.*n2 leads term 3.*"
+            r"first: If n3 is still down.*Also found: n1 ended.* for 15.3 s",
             "n3 is down from",
         ),
         ("dead-35/n3.log.gz", "Before the shutdown, the last known leader is n3", "these files, the last known"),

@@ -212,7 +212,7 @@ def test_an_old_leader_that_lacks_an_entry_has_no_red_label() -> None:
 def test_two_leaders_get_a_reason_in_words_that_the_player_knows(number: int) -> None:
     news = after_experiment(content().experiments[number - 1].finds, str(number)).panel().news
 
-    assert "trusts each leader of its term" in news
+    assert "commands from both" in news
     assert not any(word in news for word in ("entry", "commit", "follower"))
 
 

@@ -1882,9 +1882,7 @@ def test_files_from_a_field_that_has_disappeared_still_open():
 
     reader.send({"action": "on-files Choose files", "with": [[str(it) for it in (OUTAGES / "dead-35").iterdir()]]})
 
-    assert texts(reader, "h1") == [
-        "n3 is down at the end of these files. There was also another problem: n1 ended suddenly. n1 restarted."
-    ]
+    assert texts(reader, "h1") == ["Leader n3 was stopped with a signal."]
 
 
 def test_the_card_and_the_table_of_nodes_cite_the_same_line_for_a_step():
@@ -2025,7 +2023,9 @@ def test_no_leader_does_not_stop_at_the_empty_start(tmp_path):
 
 
 def test_the_card_keeps_a_whole_message_if_it_has_room():
-    assert '(message send to peer failed)", … "error":' in texts(outage("dead-35"), "blockquote")[0]
+    reader = dropped(*(OUTAGES / "dead-35").glob("n[12].*"))
+
+    assert '(message send to peer failed)", … "error":' in texts(reader, "blockquote")[0]
 
 
 def test_a_short_bar_of_the_last_leader_has_its_label_beside_it():

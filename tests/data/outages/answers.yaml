@@ -30,8 +30,8 @@ corrupt-35:
 db-34:
 - 'n3 could not start: its database file `member/snap/db` was damaged.'
 dead-35:
-- "n3 is down at the end of these files. There was also another problem: n1 ended suddenly. n1 restarted."
 - Leader n3 was stopped with a signal.
+- n1 ended suddenly.
 disc-35:
 - n1 could not reach the DNS server at 10.255.255.53:53.
 - n1 could not use the discovery service.
