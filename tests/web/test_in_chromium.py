@@ -49,8 +49,8 @@ def test_files_open_although_the_page_has_changed_behind_the_file_dialog(visit):
     page = visit("", reduced_motion="reduce")
     with page.expect_file_chooser() as dialog:
         page.locator("input[type=file]").first.press("Space")
-    page.evaluate("location.hash = '#/learn'")
-    page.get_by_text("0 of 3 done").first.wait_for()
+    page.evaluate("location.hash = '#/watch'")
+    page.wait_for_selector("input[type=file]", state="detached")
 
     dialog.value.set_files(sorted(data_path("lessons", "22-a-real-outage", "outage").glob("*.gz")))
 
