@@ -6,8 +6,11 @@ import fcntl
 import gc
 import os
 import signal
+from collections import defaultdict
 from collections.abc import Iterator
+from math import ceil
 from uuid import uuid4
+from zlib import crc32
 
 import pytest
 from hypothesis import settings
@@ -40,6 +43,19 @@ def pytest_make_collect_report(collector: pytest.Collector) -> Iterator[None]:
     with collector.path.open() as file:
         fcntl.flock(file, fcntl.LOCK_EX)
         return (yield)
+
+
+@pytest.hookimpl(tryfirst=True)
+def pytest_collection_modifyitems(items: list[pytest.Function]) -> None:
+    """Leave most cases of a test with the mark `sample` to `make soak`. `make test` always runs the same quarter."""
+    cases = defaultdict(list)
+    for it in items:
+        if it.get_closest_marker("sample") and not it.get_closest_marker("soak"):
+            cases[it.function].append(it)
+    for alike in cases.values():
+        # In the order of the parameters, each fourth case would often have the same value, such as "phone".
+        for it in sorted(alike, key=lambda it: crc32(it.name.encode()))[ceil(len(alike) / 4) :]:
+            it.add_marker("soak")
 
 
 def pytest_collection_finish() -> None:

@@ -81,6 +81,7 @@ def test_a_mistake_gets_advice(words, advice) -> None:
 
 
 @pytest.mark.parametrize("stop", [signal.SIGINT, signal.SIGTERM, signal.SIGQUIT, None])
+@pytest.mark.sample
 def test_no_process_is_left_after_a_signal_or_a_hang(stop) -> None:
     os.mkfifo("alive")
     script = "trap '' INT TERM; (echo up; sleep 45; echo left) > alive & wait"

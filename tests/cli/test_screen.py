@@ -96,6 +96,7 @@ def start(*arguments: str, **more: str) -> subprocess.Popen[bytes]:
 
 @pytest.mark.parametrize("arguments", [[], ["--help"], ["rules"], ["scenarios"], ["lessons"], ["diagnose", *LOGS]])
 @pytest.mark.parametrize("encoding", ["latin-1", "ascii"])
+@pytest.mark.sample
 def test_a_terminal_without_unicode_gets_plain_letters(arguments: list[str], encoding: str, tmp_path: Path) -> None:
     ran = start(*arguments, PYTHONIOENCODING=encoding, RAFTLAB_STATE_DIR=str(tmp_path))
     output, errors = ran.communicate()
@@ -111,6 +112,7 @@ def test_json_is_utf_8_on_every_terminal(hostile: str) -> None:
 
 
 @pytest.mark.parametrize("name", [None, *COMMANDS])
+@pytest.mark.sample
 def test_a_reader_who_leaves_during_the_help_is_no_error(name: str | None) -> None:
     ran = start(*([name] if name else []), "--help")
     assert ran.stdout is not None
@@ -134,6 +136,7 @@ def test_a_reader_who_leaves_during_the_help_is_no_error(name: str | None) -> No
     ],
     ids=lambda it: it[0],
 )
+@pytest.mark.sample
 def test_a_closed_pipe_does_not_look_like_a_good_verdict(
     arguments: list[str], tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:

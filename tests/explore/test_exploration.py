@@ -454,7 +454,12 @@ def test_a_found_run_can_go_on_from_each_event() -> None:
             "n2's heartbeat tells n1: “Entry 1 is committed”. The heartbeat has no entries. Its previous index is 0",
         ),
         ("--off acknowledge-before-fsync", 1, "n2 confirms `x=1` without waiting for its disk.\n  Here n2 makes a"),
-        ("--off truncate-without-conflict --reach n1.commit>n1.last_index", 0, "as entry 1.\n  Here n1 makes a"),
+        pytest.param(
+            "--off truncate-without-conflict --reach n1.commit>n1.last_index",
+            0,
+            "as entry 1.\n  Here n1 makes a",
+            marks=pytest.mark.soak,
+        ),
         ("--off no-check-quorum --off no-pre-vote", 1, "with a correct cluster that has `pre-vote: true`"),
         ("--off listen-to-anybody", 1, "in n2's message and steps down.\n  Here n1 makes a mistake."),
         ("--off config-from-commit", 1, "n2 stores an empty entry 4. It needs an entry of its own term"),
@@ -715,7 +720,9 @@ def test_figure_8_says_why_the_old_leader_still_leads_and_why_it_steps_down() ->
         (["--reach", "n1 crashes"], "A condition can't use events"),
         (["--reach", "n1.role=='candidate'", "--limit", "elections=won"], "try `elections=any`"),
         (["--limit", "step=message terms=1 depth=2"], "In each run, n1 starts the first election."),
-        (["--off", "lease-without-drift", "--off", "same-timeout"], "Its timer ran out first"),
+        pytest.param(
+            ["--off", "lease-without-drift", "--off", "same-timeout"], "Its timer ran out first", marks=pytest.mark.soak
+        ),
         (["--off", "same-timeout"], "In total, raftlab has simulated"),
     ],
 )

@@ -77,6 +77,7 @@ def run(words: str) -> Result:
 
 
 @pytest.mark.parametrize("question", QUESTIONS)
+@pytest.mark.sample
 def test_workers_and_a_checkpoint_change_nothing(question: Question, others: list[Executor], tmp_path: Path) -> None:
     alone, path = in_batches(question), str(tmp_path / "saved")
     alone.advance(8)
@@ -104,6 +105,7 @@ def test_workers_and_a_checkpoint_change_nothing(question: Question, others: lis
         Question(reach="two leaders at once"),
     ],
 )
+@pytest.mark.sample
 def test_batches_find_the_same_states_in_the_same_order(question: Question) -> None:
     def parents(search: Search) -> tuple[object, ...]:
         facts, places = finished(search), {state: place for place, state in enumerate(search.parents)}
@@ -121,6 +123,7 @@ class SlowWorker(ThreadPoolExecutor):
 
 
 @pytest.mark.parametrize("question", QUESTIONS)
+@pytest.mark.sample
 def test_a_slow_worker_changes_nothing(question: Question) -> None:
     with closing(shared.SharedSearch(question.search(), question, [SlowWorker()])) as search:
         assert finished(search) == finished(question.search())

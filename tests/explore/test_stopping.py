@@ -93,6 +93,7 @@ def saved_search(folder: Path, name: str = "saved") -> int:
         "paused worker, time limit",
     ],
 )
+@pytest.mark.sample
 def test_a_stopped_search_is_saved(action: str, code: int, tmp_path: Path) -> None:
     ended, output, errors = stopped(action, tmp_path)
 

@@ -63,6 +63,7 @@ def accounted(imported: Imported) -> bool:
 
 @RECORDINGS
 @ENVELOPES
+@pytest.mark.sample
 def test_a_wrapped_file_for_each_node(recording: Path, wrap: Wrapper, tmp_path: Path) -> None:
     paths = []
     for log in logs(recording):
@@ -79,6 +80,7 @@ def test_a_wrapped_file_for_each_node(recording: Path, wrap: Wrapper, tmp_path: 
 
 @RECORDINGS
 @pytest.mark.parametrize("wrap", [it for it in WRAPPERS if it not in NAMELESS], ids=lambda wrap: wrap.__name__)
+@pytest.mark.sample
 def test_all_nodes_in_one_file_told_apart_by_their_envelopes(recording: Path, wrap: Wrapper, tmp_path: Path) -> None:
     path = interleaved(recording, tmp_path / "all.log", [wrap])
 

@@ -75,6 +75,7 @@ def _read(number: int, how: str) -> Imported:
     return read([*(logs(folder) if how == "joined" else []), *wals])
 
 
+@pytest.mark.sample
 def test_every_entry_is_told_as_the_wal_holds_it(imported: Imported, recorded: tuple[Path, list[Path]]) -> None:
     wals = _wals(recorded)
     final = state_of(imported)
@@ -154,6 +155,7 @@ def test_roles_terms_leaders_and_all_votes_agree_with_the_live_members(
 
 
 @pytest.mark.parametrize("observed", ["", "status.jsonl"])
+@pytest.mark.sample
 def test_a_commit_index_is_right_or_left_out(recorded: tuple[Path, list[Path]], observed: str) -> None:
     folder, wals = recorded
     others = sorted(folder.glob(f"{observed}*")) if observed else []
@@ -183,6 +185,7 @@ def test_a_commit_index_is_right_or_left_out(recorded: tuple[Path, list[Path]], 
     assert known > 0.9 * samples or not (observed or "commits" in imported.knows)
 
 
+@pytest.mark.sample
 def test_with_messages_and_polls_too_every_entry_is_told_as_the_wal_holds_it(
     recorded: tuple[Path, list[Path]],
 ) -> None:

@@ -231,6 +231,7 @@ def test_a_clock_that_is_hours_off_changes_nothing_but_stamps(tmp_path: Path, wh
 @pytest.mark.parametrize(
     "recording", [it for it in RECORDINGS if (it / "wal").exists()] or [COPY], ids=lambda it: it.name
 )
+@pytest.mark.sample
 def test_with_the_wals_all_is_one_story(recording: Path) -> None:
     wal = recording / "wal" if (recording / "wal").exists() else COPY.parent / "part_leader3-wal"
 

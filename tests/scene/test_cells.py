@@ -52,6 +52,7 @@ def moments(story: Show) -> Iterator[Scene]:
 
 
 @pytest.mark.parametrize("name", scenario_names())
+@pytest.mark.sample
 def test_no_text_leaves_the_canvas_or_covers_another_one(
     name: str, full: bool, monkeypatch: pytest.MonkeyPatch
 ) -> None:

@@ -38,6 +38,7 @@ def covers(one: Text, other: Text) -> bool:
 
 @pytest.mark.parametrize("layout", WIDTHS)
 @pytest.mark.parametrize("name", scenario_names())
+@pytest.mark.sample
 def test_no_text_leaves_the_picture_or_covers_another_one(name: str, layout: str) -> None:
     places, width = WIDTHS[layout]
     drawing, story = Drawing(DARK, places), show(name)

@@ -140,6 +140,7 @@ def assert_no_step_back(show: Show, first: Picture | None = None) -> None:
 
 
 @pytest.mark.parametrize("name", parts())
+@pytest.mark.sample
 def test_at_each_step_an_action_meets_the_state_on_the_screen(name: str) -> None:
     for step in steps(name):
         it = at_step(parts()[name], step)
@@ -149,6 +150,7 @@ def test_at_each_step_an_action_meets_the_state_on_the_screen(name: str) -> None
 
 
 @pytest.mark.parametrize("name", parts())
+@pytest.mark.sample
 def test_after_random_actions_the_picture_never_goes_back_in_time(name: str, full: bool) -> None:
     for step in steps(name)[:: 1 if full else 3]:
         it, dice = at_step(parts()[name], step), Random(f"{name} {step}")
@@ -528,6 +530,7 @@ def test_after_the_leaders_crash_the_node_with_the_shortest_timer_starts_the_ele
 
 
 @pytest.mark.parametrize("keys", ["1c", "1/", "2c", "3c", "5c", "5/", "1c2c", "1c3c", "1c4r"])
+@pytest.mark.sample
 def test_the_shortest_arc_never_belongs_to_a_timer_that_restarts_or_runs_out_later(keys: str) -> None:
     name = "5-crash-any-node"
     for step in steps(name):

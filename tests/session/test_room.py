@@ -428,6 +428,7 @@ def test_the_room_credits_two_leaders_if_a_node_answers_before_it_saves() -> Non
 
 
 @pytest.mark.parametrize("variant", content().rules)
+@pytest.mark.sample
 def test_no_run_breaks_a_guarantee_that_the_room_calls_safe(variant: str) -> None:
     for guarantee in [name for it in content().safe if variant in it.rules for name in it.guarantees]:
         assert guarantee not in VARIANTS[variant].breaks
@@ -869,6 +870,7 @@ WITH_THE_RULE = {
 
 
 @pytest.mark.parametrize("variant", content().rules)
+@pytest.mark.sample
 def test_the_same_run_with_the_rule_on_differs_and_breaks_no_guarantee(variant: str) -> None:
     room = at_the_end(variant, "1")
     bad = story_of(room)

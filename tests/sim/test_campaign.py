@@ -13,6 +13,7 @@ from raftlab.sim.chaos import campaign
 
 
 @pytest.mark.parametrize("first", range(0, 120, 20))
+@pytest.mark.sample
 def test_random_runs_are_safe_and_live(first: int, full: bool) -> None:
     for seed in range(first, first + (20 if full else 8)):
         assert play(campaign(seed)).problems == (), f"seed {seed}"

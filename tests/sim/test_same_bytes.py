@@ -55,6 +55,7 @@ def test_whatever_the_hash_seed(hash_seed: str) -> None:
 
 
 @pytest.mark.parametrize("python", other_pythons() or [None])
+@pytest.mark.soak
 def test_on_every_python(python: str | None, tmp_path: Path) -> None:
     if python is None:
         pytest.skip("this machine has no other Python >= 3.11")

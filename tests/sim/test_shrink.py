@@ -391,6 +391,7 @@ def whole(scenario: Scenario) -> tuple[Any, ...]:
         ("back_off", nothing, NO_COMMIT, 9),
     ],
 )
+@pytest.mark.sample
 def test_a_dead_cluster_is_dead_for_its_rule_alone(
     rule: str, function: Callable[..., Any], problem: str, seed: int
 ) -> None:

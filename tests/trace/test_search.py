@@ -134,6 +134,7 @@ STATEFUL = [
 
 @pytest.mark.parametrize("text", STATEFUL)
 @pytest.mark.parametrize("events", [EVENTS, OTHERS], ids=["run", "another"])
+@pytest.mark.sample
 def test_a_predicate_about_the_state_matches_where_it_holds(text: str, events: list[Event]) -> None:
     query, timeline = Query(text), timeline_of(events[:1200])
     holds = []

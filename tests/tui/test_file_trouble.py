@@ -55,6 +55,7 @@ def assert_has_each_event_once(following: Following) -> None:
 
 @pytest.mark.parametrize("at_start", ["missing", "empty", "written"])
 @pytest.mark.parametrize("moved_to", ["away", "f/n2.log.old", "f/n2.1.log", "f/old.gz", "f/n2.log.1"])
+@pytest.mark.sample
 def test_rotation_to_any_name_loses_no_event_and_repeats_none(at_start: str, moved_to: str) -> None:
     first = 400 if at_start == "written" else 0
     if at_start != "missing":
@@ -74,6 +75,7 @@ def test_rotation_to_any_name_loses_no_event_and_repeats_none(at_start: str, mov
 
 @pytest.mark.parametrize("old", ["f/n2.log.old", "f/n2.1.log", "f/n2.log.1"])
 @pytest.mark.parametrize("is_emptied", [False, True])
+@pytest.mark.sample
 def test_rotation_can_replace_an_older_file_just_after_the_node_has_written(old: str, is_emptied: bool) -> None:
     write(0, 300, old)
     write(300, 400)
@@ -111,6 +113,7 @@ def assert_is_like_a_fresh_open(following: Following) -> None:
     ids=["packed at once", "written after the move", "short log"],
 )
 @pytest.mark.parametrize("half_line", [0, 40])
+@pytest.mark.sample
 def test_the_last_lines_of_a_rotated_file_come_once_and_in_order(
     how: str, seen: int, late: int, half_line: int
 ) -> None:
@@ -149,6 +152,7 @@ def test_a_new_log_with_the_same_greeting_is_no_rotated_file() -> None:
 
 
 @pytest.mark.parametrize("seed", range(12))
+@pytest.mark.sample
 def test_random_rotations_give_the_events_of_a_fresh_open(seed: int) -> None:
     chance = random.Random(seed)
     # A fresh open can differ if rotation splits one step of a node. So we cut only where the time changes.

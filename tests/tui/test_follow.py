@@ -161,6 +161,7 @@ async def test_the_screen_goes_along_only_at_the_end(at_end: bool, tmp_path: Pat
 
 @pytest.mark.parametrize("in_folder", [False, True])
 @pytest.mark.parametrize("how", ["moved", "renamed", "emptied", "zeros", "overlap", "replaced"])
+@pytest.mark.sample
 def test_log_rotation_loses_no_event_and_repeats_none(
     how: str, in_folder: bool, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:

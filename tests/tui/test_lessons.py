@@ -81,6 +81,7 @@ async def pictures_appear(pilot: Pilot[None], screen: LearnScreen) -> bool:
 
 @pytest.mark.parametrize("size", [pytest.param(WIDE, marks=pytest.mark.soak), SMALL], ids=["140x45", "80x24"])
 @pytest.mark.parametrize("name", lesson_names())
+@pytest.mark.sample
 async def test_a_lesson_can_be_played_to_its_end(name: str, size: tuple[int, int]) -> None:
     async with showing(lambda: learn_screen(name), size) as (app, pilot):
         assert isinstance(app.screen, LearnScreen)

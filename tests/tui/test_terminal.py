@@ -66,6 +66,7 @@ def test_without_a_terminal_learn_lists_the_course() -> None:
 
 
 @pytest.mark.parametrize("how", ["q", "ctrl-c", "SIGINT", "SIGTERM", "SIGQUIT"])
+@pytest.mark.sample
 def test_however_it_ends_the_terminal_is_given_back(trace: Path, how: str) -> None:
     terminal = Terminal(["debug", str(trace)], 100, 30)
     assert terminal.read_until(b"A cluster of"), terminal.output[-2000:]

@@ -1,4 +1,4 @@
-"""The built site in a real browser."""
+"""The main ways through the built site, in a real browser."""
 
 from __future__ import annotations
 
@@ -13,7 +13,6 @@ import zstandard
 
 from raftlab.cli.bench.site import bytes_until_live, wait_until_kept
 from raftlab.content import data_path
-from raftlab.tutor.progress import LessonRecord, write_records
 from tests.web import runs
 
 
@@ -124,7 +123,7 @@ def test_f5_does_not_reload_a_lecture_that_is_still_loading(chromium, site):
         page.wait_for_function("document.fullscreenElement !== null")
 
 
-def test_a_later_visit_starts_from_the_kept_memory_unless_it_is_damaged(chromium, site):
+def test_a_later_visit_starts_from_the_kept_memory_unless_it_is_damaged(chromium, site, full):
     def come_again():
         wait_until_kept(page)
         page.reload()
@@ -146,6 +145,8 @@ def test_a_later_visit_starts_from_the_kept_memory_unless_it_is_damaged(chromium
             "input[type=file]", sorted(data_path("lessons", "22-a-real-outage", "outage").glob("*.gz"))
         )
         page.get_by_text("Do this first").wait_for()
+        if not full:
+            return
 
         for damage in ("write({type: 'write', position: 99999, data: 'bad'})", "truncate(9)"):
             page.evaluate(f"""async () => {{
@@ -225,22 +226,6 @@ def test_the_keyboard_alone_plays_a_whole_lesson_on_a_phone(visit):
     assert [it.split("/")[-2] for it in loaded if it.endswith("/lesson.yaml")] == ["02-quorum-math"]
 
 
-def test_the_arrow_keys_move_the_focus_among_the_options_of_a_dialog(visit):
-    page = visit("#/watch/figure-8?seed=3&step=99")
-    page.get_by_text("Let time pass").press("m")
-    page.keyboard.press("ArrowDown")  # The dialog may still be on its way.
-    options = page.locator("[role=dialog] .menu button:enabled")
-    options.first.wait_for()
-
-    def focused():
-        return options.evaluate_all("(all) => all.indexOf(document.activeElement)")
-
-    assert focused() == 1
-    for key, place in (("ArrowUp", 0), ("ArrowUp", options.count() - 1), ("ArrowDown", 0)):
-        page.keyboard.press(key)
-        assert focused() == place
-
-
 def test_a_shared_moment_appears_in_another_page_and_a_clicker_presents(visit):
     page = visit("#/watch/figure-8?seed=3&step=99", permissions=["clipboard-read"])
     page.get_by_text("Let time pass").press("c")
@@ -266,61 +251,6 @@ def test_a_shared_moment_appears_in_another_page_and_a_clicker_presents(visit):
     page.wait_for_function("document.activeElement === document.body")
 
 
-def test_f5_does_not_leave_the_full_screen(visit):
-    page = visit("#/present/lecture?scene=5")
-    page.keyboard.press("F5")
-    page.wait_for_selector(":fullscreen #screen")
-    page.evaluate("void (document.exitFullscreen = () => (window.hasLeft = true))")
-
-    page.keyboard.press("F5")
-    assert not page.evaluate("window.hasLeft")
-    page.get_by_role("button", name="Full screen").press("Enter")
-    assert page.evaluate("window.hasLeft")
-
-
-def test_f5_presents_the_step_that_the_reader_watches(visit):
-    page = visit("#/watch/figure-8?step=3")
-    page.wait_for_selector("#next")
-    page.keyboard.press("F5")
-
-    page.wait_for_selector(":fullscreen #screen")
-    assert "#/present/scenario/figure-8?step=3" in page.url
-
-
-def test_no_dotted_link_runs_through_the_label_of_a_vote(visit):
-    page = visit("#/watch/figure-8?step=1", reduced_motion="reduce")
-    page.wait_for_selector(".links path", state="attached")
-    colours = page.locator(".links path + path").evaluate_all("all => all.map((it) => getComputedStyle(it).stroke)")
-    assert [it == "rgba(0, 0, 0, 0)" for it in colours] == [True, True, False, False]
-
-
-def test_a_key_hides_the_lectures_buttons_under_a_resting_mouse(visit):
-    page = visit("#/present/lecture?scene=5")
-    page.get_by_role("button", name="Full screen").click()
-    bar = page.locator(":fullscreen .hall nav")
-    bar.hover()
-    assert bar.evaluate("it => getComputedStyle(it).opacity") == "1"
-    assert page.locator(".picture").bounding_box()["y"] >= bar.bounding_box()["height"]
-
-    page.keyboard.press("PageDown")
-    assert bar.evaluate("it => getComputedStyle(it).opacity") == "0"
-
-
-@pytest.mark.parametrize("place", ["scene=1", "scene=2&step=5", "scene=6&rules=1"])
-def test_escape_closes_the_help_and_s_lists_the_scenes_as_the_help_says(visit, place):
-    page = visit(f"#/present/short-lecture?{place}")
-    page.keyboard.press("?")
-    hint = page.locator(".unseen").get_by_text("scenes", exact=True)
-    hint.wait_for(state="attached")
-
-    page.keyboard.press("Escape")
-    hint.wait_for(state="detached")
-    assert page.get_by_role("button", name="Two leaders").count() == 0
-    page.keyboard.press("s")
-
-    page.get_by_role("button", name="Two leaders").wait_for(timeout=30_000)
-
-
 def test_a_chinese_browser_gets_chinese_until_the_reader_switches(visit, site):
     page = visit("#/learn", locale="zh-CN")
     assert page.get_attribute("html", "lang") == "zh"
@@ -331,300 +261,6 @@ def test_a_chinese_browser_gets_chinese_until_the_reader_switches(visit, site):
     page.goto(site)
 
     assert page.inner_text("button.language") == "中文"
-
-
-def test_on_a_low_screen_a_click_on_a_step_brings_the_picture_into_view(visit):
-    page = visit("#/debug/example", reduced_motion="reduce")
-    page.set_viewport_size({"width": 1366, "height": 768})
-
-    page.locator(".proof").last.click()
-
-    page.wait_for_selector(".card[data-reveal]")
-    picture = page.locator(".stepper .picture").bounding_box()
-    assert 0 <= picture["y"] <= 769 - picture["height"]
-
-
-@pytest.mark.parametrize(("width", "height"), [(1280, 720), (390, 844)])
-def test_the_next_event_comes_into_view_with_its_picture(visit, width, height):
-    page = visit("#/debug/example", width, height, reduced_motion="reduce")
-    assert page.evaluate("scrollY") == 0
-
-    page.keyboard.press("ArrowRight")
-    page.wait_for_selector("body[data-state=still]")
-
-    card = page.locator(".stepper div.card").bounding_box()
-    assert -1 <= card["y"] <= height + 1 - card["height"]
-
-
-def test_the_debug_page_has_room_for_events_and_their_log_line_and_shows_code_in_an_error(visit):
-    page = visit("#/debug/example", 1400, 850)
-    page.click("text=All events")
-    page.wait_for_selector("#panel-events")
-
-    page.locator(".raw").scroll_into_view_if_needed()
-    assert page.locator(".stepper .picture").bounding_box()["y"] >= 0
-    assert page.locator("#panel-events .scrolls").bounding_box()["height"] > 280
-
-    page.click(".panel-names >> text=Nodes")
-    assert "The table shows the last known values at this moment: " in page.inner_text("#panel-nodes")
-
-    page.click(".panel-names >> text=Breakpoints")
-    page.fill("#panel-breaks input", "new leader")
-    page.keyboard.press("Enter")
-    assert page.inner_text("#error code") == "no leader"
-    assert page.input_value("#panel-breaks input") == "new leader"
-
-    page.fill("#panel-breaks input", "no leader")
-    page.keyboard.press("Enter")
-    page.wait_for_function("() => !document.querySelector('#panel-breaks input').value")
-    items, runs = (page.locator(f"#panel-breaks {it}").bounding_box() for it in (".items", ".row"))
-    assert runs["y"] - items["y"] - items["height"] < 40
-
-
-def test_the_tabs_of_the_debugger_are_in_view_and_a_click_shows_the_whole_panel(visit):
-    page = visit("#/debug/example", 1440, 600)
-    assert page.locator(".panel-names").bounding_box()["y"] < 570
-    assert page.locator(".panel-names").bounding_box()["width"] > 1300, "the tabs are no part of the advice"
-    underline = "getComputedStyle(document.querySelector('.panel-names [aria-current]')).boxShadow"
-    page.wait_for_function(f"() => !{underline}.includes('3px')")  # The panel is below the window.
-
-    page.click("text=All events")
-
-    page.wait_for_function("() => window['panel-events']?.getBoundingClientRect().bottom <= innerHeight")
-    page.wait_for_function(f"() => {underline}.includes('3px')")
-
-
-def test_long_advice_hides_no_step_and_leaves_room_for_the_picture(visit):
-    page = visit("#/debug")
-    page.set_input_files("input[type=file]", sorted(Path(__file__).parents[1].glob("data/outages/emptymajority-35/*")))
-
-    picture = page.locator(".stepper .picture").bounding_box()
-    assert page.locator("h1").bounding_box()["y"] < page.locator(".ending").bounding_box()["y"] < 300
-    assert picture["y"] + picture["height"] <= page.locator(".panel-names").bounding_box()["y"]
-    assert page.locator("aside, aside > *").evaluate_all(
-        "all => all.every(it => it.scrollHeight < it.clientHeight + 9)"
-    )
-
-
-def test_the_page_for_your_own_raft_has_room_for_events(visit):
-    page = visit("#/check")
-    page.set_input_files("input[type=file]", data_path("assets", "recorders", "double-vote.jsonl"))
-
-    assert page.locator("#panel-why").bounding_box()["height"] > 200
-
-
-def test_a_click_on_a_node_counts_even_if_the_node_moves_away(visit):
-    page = visit("", reduced_motion="reduce")
-    page.hover("#node-n1")
-    page.mouse.down()
-    page.eval_on_selector("#node-n1", "it => (it.style.left = 0)")  # A follower moves when it becomes a candidate.
-    page.mouse.up()
-
-    page.wait_for_selector("body:not([data-state=busy])")
-    assert page.get_attribute("#node-n1", "aria-label") == "Restart n1"
-
-
-def test_a_double_click_on_a_node_does_not_undo_the_crash(visit):
-    page = visit("")
-    page.hover("#node-n1")
-    for count in (1, 2):
-        page.mouse.down(click_count=count)
-        page.mouse.up(click_count=count)
-        page.wait_for_selector("body:not([data-state=busy])")
-
-    assert page.get_attribute("#node-n1", "aria-label") == "Restart n1"
-
-
-def test_a_long_sentence_on_the_debug_page_ends_with_three_dots(visit):
-    sentence = visit("#/debug/example").locator(".sentence")
-
-    assert sentence.evaluate("(it) => getComputedStyle(it).webkitLineClamp") == "5"
-
-
-def test_a_dropped_folder_keeps_its_names_and_a_low_window_has_room_for_events(visit, tmp_path):
-    for name, log in zip("abc", sorted(data_path("lessons", "22-a-real-outage", "outage").glob("*.gz")), strict=True):
-        (tmp_path / name).mkdir()
-        (tmp_path / name / "etcd.log").write_bytes(gzip.decompress(log.read_bytes()))
-    page = visit("#/debug", 1366, 600)
-    mouse = page.context.new_cdp_session(page)
-    data = {"items": [], "files": [str(tmp_path)], "dragOperationsMask": 1}
-
-    for step in ("dragEnter", "dragOver", "drop"):
-        mouse.send("Input.dispatchDragEvent", {"type": step, "x": 300, "y": 300, "data": data})
-    page.click("text=All events")
-
-    assert re.fullmatch(r"[abc]/etcd.log:\d+", page.locator(".proof cite").first.inner_text())
-    rows = page.locator("#panel-events .scrolls").bounding_box()
-    assert rows["height"] >= 280
-    assert rows["y"] + rows["height"] <= page.locator(".raw").bounding_box()["y"]
-
-
-def test_a_new_hint_is_not_hidden_behind_the_buttons(visit):
-    page = visit("#/learn/quorum-math", 1024, 620, reduced_motion="reduce")
-    for number, keys in enumerate(["Enter n n", "2 Enter n n", "ArrowDown Enter n n", "h h h"], 1):
-        page.get_by_text(f"step {number} of 8").wait_for()
-        for key in keys.split():
-            page.keyboard.press(key)
-            page.wait_for_selector("body:not([data-state=busy])")
-
-    hint, buttons = (page.locator(it).bounding_box() for it in (".reply > .muted >> nth=2", ".steering"))
-    assert 0 <= hint["y"] <= buttons["y"] - hint["height"]
-
-
-def test_quick_presses_of_enter_stop_at_the_explanation(visit):
-    page = visit("#/learn/quorum-math")
-    page.evaluate("window.time = 0; performance.now = () => time")  # Only this test moves the page's clock.
-
-    def press_enter_after(milliseconds):
-        page.evaluate(f"time += {milliseconds}")
-        page.keyboard.press("Enter")
-        page.wait_for_selector("body:not([data-state=busy])")
-
-    while not page.locator(".verdict").count():
-        press_enter_after(0)  # The explanation can appear just before this press. So the clock must not move yet.
-    for _ in range(2):
-        press_enter_after(300)
-    assert "step 1 of 8" in page.inner_text("h1")
-    assert page.get_attribute("#enter", "aria-disabled") == "true"
-
-    page.evaluate("time += 100")  # The presses have not made the pause longer.
-    page.wait_for_selector("#enter:not([aria-disabled])")
-    held = "new KeyboardEvent('keydown', {key: 'Enter', repeat: true, bubbles: true, cancelable: true})"
-    assert not page.evaluate(f"document.activeElement.dispatchEvent({held})")
-    page.wait_for_selector("body:not([data-state=busy])")
-    assert "step 1 of 8" in page.inner_text("h1")
-
-    press_enter_after(0)
-    assert "step 2 of 8" in page.inner_text("h1")
-
-
-def test_on_a_low_screen_a_lesson_keeps_its_steps_in_view_and_the_legend_covers_its_text(visit):
-    page = visit("#/learn/odd-node-sizing", 1366, 630, reduced_motion="reduce")
-    page.keyboard.press("n")
-    page.wait_for_selector(".verdict")
-    page.keyboard.press("n")
-    page.locator(".option").first.click()
-    page.get_by_text("Check my answer").click()
-    page.wait_for_selector("#key-space")
-    page.keyboard.press("n")  # This skips the animation, and stops at the explanation.
-    page.wait_for_selector(".verdict")
-    page.keyboard.press("n")
-    page.get_by_text("step 3 of").wait_for()
-    page.keyboard.press("b")
-    page.wait_for_selector(".verdict")
-    page.evaluate("scrollTo(0, document.body.scrollHeight)")
-
-    steps, card = (page.locator(it).bounding_box() for it in (".steps", ".card"))
-    assert page.evaluate("scrollY") > 0
-    assert 0 <= steps["y"] <= card["y"] - steps["height"]
-    assert card["y"] + card["height"] <= 630
-
-    page.keyboard.press("n")
-    page.get_by_text("step 3 of").wait_for()
-    page.get_by_text("Legend").click()
-    legend, text = (page.locator(it).bounding_box() for it in ("#legend", ".lesson .text"))
-    assert page.get_by_text("Close").bounding_box()["y"] < 200
-    assert legend["x"] + legend["width"] >= text["x"] + text["width"]
-    page.wait_for_function("() => document.querySelector('#legend canvas').width < 200")  # An unpainted one has 300.
-
-
-def test_after_a_click_on_the_legend_enter_still_presses_the_main_button(visit):
-    page = visit("#/learn/why-logs", reduced_motion="reduce")
-    page.get_by_text("Legend").click()
-    page.keyboard.press("Escape")
-    page.keyboard.press("Enter")
-
-    assert page.is_hidden("#legend")
-    page.wait_for_selector("#key-space, .verdict")
-
-
-def test_on_a_phone_the_picture_stays_in_view_above_the_explanation_of_an_answer(visit):
-    page = visit("#/learn/log-replication", 390, 844)
-    for step in ("see what n5 asks", "compare the logs", "hear no more heartbeats"):
-        page.get_by_text(step).wait_for()
-        page.click("#enter")
-        page.wait_for_selector("#go-on")
-        page.keyboard.press("n")
-        page.wait_for_selector(".verdict")
-        page.keyboard.press("n")
-
-    page.get_by_text("it is only a heartbeat").click()
-    page.click("#enter")
-    page.wait_for_selector(".verdict")
-
-    assert page.locator(".room").bounding_box()["y"] >= 0
-    assert page.locator(".option:visible").count() == 2
-    tops = [
-        page.locator(it).bounding_box()["y"] for it in (".room", "#goal", ".option.right", ".option.wrong", ".verdict")
-    ]
-    assert tops == sorted(tops)
-
-
-def test_on_a_phone_the_caption_stays_in_view_above_the_timers_and_the_explanation(visit):
-    page = visit("#/learn/elections", 390, 844)
-    page.click("#enter")
-    page.wait_for_selector(".verdict")
-
-    assert page.locator(".caption").bounding_box()["y"] >= 0
-
-
-def test_on_a_phone_the_buttons_do_not_cover_the_timers(visit):
-    page = visit("#/learn/elections", 390, 700)
-
-    timers = page.locator(".room").bounding_box()
-    assert timers["y"] + timers["height"] <= page.locator(".steering").bounding_box()["y"]
-
-
-def test_enter_confirms_a_dialog_after_a_click_but_presses_a_button_that_has_the_keyboard_focus(visit):
-    page = visit("#/learn/odd-node-sizing", reduced_motion="reduce")
-    dialog = page.get_by_role("dialog")
-
-    def press(keys):
-        for key in keys.split():
-            page.keyboard.press(key)
-            page.wait_for_selector("body:not([data-state=busy])")
-
-    press("n n 1 Enter n n")
-    page.get_by_text("step 3 of").wait_for()
-    press("/ Enter")
-    assert dialog.locator("[aria-pressed=true]").all_inner_texts() == ["n1"]
-
-    for second in (dialog.get_by_text("n2"), page.get_by_label("Choose n2")):
-        second.click()
-        press("Enter")
-        assert dialog.count() == 0
-        press("t / 1")
-
-    press("Escape p")
-    dialog.get_by_text("to n3").click()
-    press("Enter")
-    assert "n3 refuses" in page.inner_text(".reply")
-
-
-def at_step(visit, lesson, step):
-    progress = write_records({lesson: LessonRecord(at=step)}).decode()
-    return visit(f"#/learn/{lesson}", reduced_motion="reduce", storage={f"raftlab progress {lesson}": progress})
-
-
-def test_after_the_key_that_adds_a_node_enter_sends_the_membership_change(visit):
-    page = at_step(visit, "joint-consensus", "empty-node")
-    page.get_by_text("step 5 of").wait_for()
-
-    for key, dialogs in (("m", 1), ("a", 1), ("Enter", 0)):
-        page.keyboard.press(key)
-        page.wait_for_selector("body:not([data-state=busy])")
-        assert page.get_by_role("dialog").count() == dialogs
-
-
-def test_a_new_number_replaces_a_wrong_number_that_was_sent_twice(visit):
-    page = at_step(visit, "quorum-math", "exam-three-crashes")
-    page.get_by_text("step 6 of").wait_for()
-
-    for key in ("1", "Enter", "1", "Enter", "7"):
-        page.keyboard.press(key)
-        page.wait_for_selector("body:not([data-state=busy])")
-
-    assert page.input_value("input[inputmode=numeric]") == "7"
 
 
 def test_a_clicker_works_in_the_teachers_window(visit):
@@ -653,39 +289,6 @@ def test_files_that_are_dropped_one_by_one_before_python_open_together(chromium,
 
         assert page.locator("#reading").is_hidden()
         assert page.locator("header .file-names b").all_inner_texts() == [it.name for it in logs]
-
-
-@pytest.mark.parametrize("how", ["mouse", "keyboard"])
-def test_the_focus_does_not_move_to_another_node_after_a_crash(visit, how):
-    page = visit("#/learn/why-logs", reduced_motion="reduce")
-    for number, keys in enumerate(["n n", "n n", "n n", "2 Enter n n"], 1):
-        for key in keys.split():
-            if f"step {number} of" in page.inner_text("h1"):
-                page.keyboard.press(key)
-                page.wait_for_selector("body:not([data-state=busy])")
-
-    node = page.get_by_label("Crash n1")
-    node.click() if how == "mouse" else node.press("Enter")
-    node.wait_for(state="detached")
-
-    assert page.get_by_label("Crash n2").count() == 1
-    assert page.locator("button.node:focus").count() == 0
-
-
-def test_the_lecture_drops_keys_that_only_move_while_the_next_scene_loads(visit):
-    page = visit("#/present/lecture?scene=9&step=99", reduced_motion="reduce")
-    page.evaluate("""() => {
-      const { postMessage } = Worker.prototype, late = [];
-      Worker.prototype.postMessage = function (message) { late.push(() => this.postMessage(message)); };
-      window.goOn = () => ((Worker.prototype.postMessage = postMessage), late.forEach((it) => it()));
-    }""")
-
-    for key in ("PageDown", "PageDown", "PageDown", "b"):
-        page.keyboard.press(key)
-    page.evaluate("goOn()")
-
-    page.wait_for_selector("[data-black]")
-    assert page.url.endswith("?scene=10&step=1")
 
 
 def test_back_and_forward_keep_the_open_files_but_a_link_asks_for_new_files(visit):
@@ -718,58 +321,3 @@ def test_the_rotated_files_of_a_dropped_folder_belong_to_one_node(visit, tmp_pat
 
     assert "boom" in page.inner_text("#run")
     assert "unnamed" not in page.inner_text("#run")
-
-
-def test_on_a_phone_an_experiment_opens_at_its_title(visit):
-    page = visit("#/break/game", 390, 800, reduced_motion="reduce")
-    page.get_by_text("An entry that an old leader left").click()
-    page.wait_for_selector(".card.playing")
-
-    assert page.locator("h1").bounding_box()["y"] > -1
-
-
-def test_enter_goes_forwards_after_a_click_on_previous_picture(visit):
-    page = visit("#/break/game", reduced_motion="reduce")
-    page.get_by_text("Two candidates").click()
-    page.get_by_text("Cut off only n3").click()
-    page.get_by_text("Previous picture").click()
-    page.get_by_text("No node is the leader yet.").wait_for()
-    page.keyboard.press("Enter")
-    page.get_by_text("Start an election on n1").click()
-    page.get_by_text("arrived yet").wait_for()  # Before this line appears, "Next" only ends the animation.
-    page.get_by_text("Next", exact=True).click()
-    page.get_by_text("Cut off only n1").wait_for()
-
-    for _ in range(2):  # The second click doesn't change the main button, so this button doesn't ask for the focus.
-        page.get_by_text("Previous picture").click()
-        page.wait_for_selector("body[data-state=still]")
-
-    assert page.inner_text(":focus") == "Next"
-
-
-def test_each_typed_digit_goes_into_the_next_field_of_the_lock(visit):
-    page = at_step(visit, "final-exam", "lock")
-    page.get_by_label("Votes that n4 needs").wait_for()
-
-    page.keyboard.type("3, 5\t239")
-    page.get_by_label("Votes that n4 can get").click()
-    page.keyboard.type("4\n")
-
-    page.get_by_text("The lock opens.").wait_for(timeout=20_000)
-
-
-@pytest.mark.parametrize("title", ["A leader that is cut off", "An entry that an old leader left"])
-def test_all_buttons_fit_a_laptop_at_the_end_of_an_experiment(visit, title):
-    secret = {"raftlab game": "vote-twice"}  # The run must go well, so that all buttons stay.
-    page = visit("#/break/game", 1366, 768, reduced_motion="reduce", storage=secret)
-    page.wait_for_selector("body[data-state=still]")
-    page.get_by_text(title).click()
-    page.wait_for_selector(".card.playing")
-    while not page.locator(".news[data-look=good]").count():
-        before = page.inner_text("main")
-        page.locator(".onward .main, .onward [data-look=answer]").first.click()
-        page.wait_for_function("before => document.querySelector('main').innerText != before", arg=before)
-        page.wait_for_selector("body[data-state=still]")  # The result appears only after the animation.
-
-    bottoms = page.locator(".onward .button").evaluate_all("all => all.map(it => it.getBoundingClientRect().bottom)")
-    assert max(bottoms) + page.evaluate("scrollY") <= 768

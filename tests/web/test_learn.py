@@ -21,6 +21,7 @@ def at(name, step, **browser):
 
 
 @pytest.mark.parametrize("name", ["reads", "a-real-outage", "raft-and-paxos", "etcd-from-zero"])
+@pytest.mark.sample
 def test_the_buttons_lead_through_a_lesson_and_to_the_next_one(name):
     learner, names = Learner(name), list(lesson_folders())
     learner.finish_lesson()
