@@ -11,8 +11,8 @@ words:
   - "Followers **confirm** an entry: “I have it”. To **apply** it means to run its command."
   - Nodes identify an entry only by its term and its **index** (its number). A log is **behind** if its last entry has a lower term. In a tie, the shorter log is behind.
   - A **heartbeat** is a leader's message without entries. If a follower hears no leader, its **timer** runs out, and it starts an election.
-  - An **old leader** has missed a new leader's election. Its crown is grey. A ring alone marks a candidate.
-  - All nodes together are the **cluster**. A **run** is one order of events. A **guarantee** must hold in every run.
+  - An **old leader** has missed a new leader's election. Its crown is grey. A candidate has a ring, but no crown.
+  - All nodes together are the **cluster**. A **run** is one order of events. A **guarantee** is a promise of Raft, such as “a term never has two leaders”.
 
 symptoms:
   Election Safety: One term gets two leaders.
@@ -239,7 +239,7 @@ definitions:
   empty_entry: An **empty entry** has no command. A new leader doesn't always know which old entries are committed. When it commits the empty entry, all earlier entries are committed, too. Then its data is up to date.
   term: A **term** is the number of an election. Each node shows its term, and each term has its own colour.
   crown: A crown marks a leader.
-  old_leader: An old leader's crown is grey. Two leaders are allowed if their terms differ. Nodes in the higher term refuse the old leader's messages.
+  old_leader: An old leader's crown is grey. Nodes in the higher term refuse its messages, so Raft allows these two leaders.
   candidate: A **candidate** adds 1 to its term, votes for itself, and asks the other nodes for their votes. To win, it needs 2 votes. Each vote fills a box.
   majority: A **majority** is at least 2 of 3 nodes.
   higher_term: A node that sees a higher term takes this term.
@@ -352,7 +352,7 @@ experiments:
       cut n1: "{client} {set} {term} {crown}"
       elect n2: &without-n1 "{majority} n2 and n3 are a majority, so they can elect a new leader without n1."
       write n2: n1 doesn't know about this election. {old_leader} The next step changes `x` on n2, and n1 won't notice this.
-      read n1: "With all rules on, n1 first asks the others: “Do you still follow me?” It doesn't answer, because nobody replies."
+      read n1: "With all rules on, n1 first asks the others: “Do you still follow me?” The client gets no answer, because no other node hears this question."
     asides:
       2: *election
       4: *copies
@@ -428,7 +428,7 @@ experiments:
       3: "{follower} Each entry keeps the term in which a leader created it."
       4: "{commit} {dashed}"
       7: n2 can't commit `y=3` yet, because n1's answer hasn't arrived.
-      8: n2's message with `x=2` never reached n3. But n2 doesn't wait for an answer before it sends the next entry. So it now sends only `y=3`.
+      8: n2's message with `x=2` never reached n3. n2 doesn't know that yet, so it now sends only the next entry, `y=3`. This is normal in Raft.
     surprises:
       10: "n2's message also says: “Entry 1 is committed”. n2 means its `x=2`. But n3 wrongly marks its own `x=1` as committed."
     predict: Entry 1 is the **previous entry**, because it comes just before `y=3`. On n3, it is from term 1. With all rules on, does n3 notice the difference now?

@@ -480,13 +480,20 @@ class _Writer:
         outcomes = [self.outcomes[it] for it in cases]
         starts = [start for it in cases if (start := later_start(it, self.outcomes[it]))]
         if not starts and not outcomes[-1].works_again:
-            return _NO_END if outcomes[-1].state is State.NO_SIGN_OF_AN_END else ""
+            return self._no_end(cases) if outcomes[-1].state is State.NO_SIGN_OF_AN_END else ""
         last = max(starts, key=lambda it: it.at_us, default=None)
         nodes = {it.node for it in starts}.union(*(it.nodes for it in outcomes if not it.works_again))
         later = self._later_starts(last, nodes) if last else ""
         if outcomes[-1].works_again:
             return sentences(later, self._proven_end(cases))
         return sentences(later, self._removal(cases[-1], starts[-1]), _END_UNKNOWN)
+
+    def _no_end(self, cases: list[Case]) -> str:
+        """Say that the trouble goes on. If its nodes are down, name them, because the other nodes can still work."""
+        nodes = sorted({node for it in cases for node in it.nodes})
+        if nodes and set(nodes) <= set(self.ending["down"]):
+            return fill(tr("raftlab found no sign that {nodes} <nodes:works|work> again."), {"nodes": nodes})
+        return _NO_END
 
     def _proven_end(self, cases: list[Case]) -> str:
         """Return a sentence that says when the nodes of these cases work again."""

@@ -148,7 +148,7 @@ def test_no_text_of_the_diagnosis_says_that_the_files_lack_an_answer() -> None:
         ("frozen-35/n1.log.gz", r"nc -vz [\d.]+ \d+", "RAFT_HOST"),
         ("restore-35", "n1 and n2 have now also started from a restored snapshot", "n3 has restarted"),
         ("restore-35", "07:24:33  n. starts with the data of the snapshot", "n3 has restarted"),
-        ("slowbeat-35", "When all nodes are running, restart the changed nodes", "If another node"),
+        ("slowbeat-35", "When all nodes are running, restart them", "If another node"),
         ("away-35/n1.log.gz", "n1 could not hear leader n3", "other nodes continued"),
         ("restore-35/n3.log.gz", "can't tell whether the cluster has a leader", "last known leader is n2"),
         ("wipenew-35/n2.log.gz", "At 07:24:14, it starts without these errors", "was removed from"),
@@ -399,7 +399,7 @@ def test_the_first_advice_for_rare_heartbeats_is_the_repair() -> None:
     finding = diagnosed(OUTAGES / "slowbeat-35").findings[0]
 
     assert finding.do_first[0].text.startswith(
-        "Give n2 and all other nodes the same `--heartbeat-interval` and `--election-timeout` as n1."
+        "Give all nodes the same `--heartbeat-interval` and `--election-timeout`. If in doubt, use the default values."
     )
     assert "was set to send a heartbeat only every 5 s" in finding.headline
 

@@ -81,7 +81,7 @@ def test_each_action_that_can_destroy_data_depends_on_the_end_of_the_files() -> 
         ("copyvote-34", "2  01:35:51  The process at n2's address starts", "The process has"),
         ("copyrun-34", "The process at n3's address starts", "The process has"),
         ("addkill-34", r"3  01:35:55  n\d loses contact with n1", "give raftlab"),
-        ("torn-35", "raftlab found no sign that this trouble has ended", "already repaired"),
+        ("torn-35", "raftlab found no sign that n. works again", "already repaired"),
     ],
 )
 def test_the_answer_fits_the_end_of_the_files(name: str, true: str, false: str) -> None:

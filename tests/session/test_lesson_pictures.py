@@ -310,10 +310,10 @@ def test_the_check_goes_back_until_an_entry_matches() -> None:
 
 
 @pytest.mark.parametrize("step", [7, 11])
-def test_a_deletion_highlights_the_checked_entry_and_no_second_one(step: int) -> None:
+def test_a_deletion_highlights_the_conflict_and_still_shows_the_check(step: int) -> None:
     show = at("log-replication", step)
     ends = [show.players[0].scene().after for _ in results(show)]
-    assert {(it.lit, it.check.index) for it in ends if it.check} == {(2, 2)}
+    assert {(it.lit, it.check.index) for it in ends if it.check} == {(3, 2)}
 
 
 def test_a_deletion_shows_the_check_at_the_node_that_deletes() -> None:

@@ -1024,6 +1024,26 @@ def test_the_site_keeps_the_game_after_a_reload() -> None:
     assert "Which rule is off?" in Reader("#/break/game", storage={"game": "nonsense 99"}).view.text
 
 
+@pytest.mark.parametrize("title", ["Your own experiment", "An entry that an old leader left"])
+def test_the_site_keeps_the_own_experiment_after_a_reload(title: str) -> None:
+    reader = Reader("#/break/game")
+    reader.use(title)
+    game = reader.host.page.room.game
+    game.give(SetTimer("n1", 0))
+    reader.use("Hint")
+
+    again = Reader("#/break/game", storage=dict(reader.host.browser.storage))
+    again.use("Your own experiment")
+
+    assert again.host.page.room.game.cluster().nodes["n1"].current_term > 0
+    assert again.host.page.room.game.run.commands == game.run.commands
+
+
+@pytest.mark.parametrize("own", ["[", "[99,[]]", '[6,[{"type":"Crash","node":"n9"}]]'])
+def test_a_damaged_own_experiment_does_not_end_the_game(own: str) -> None:
+    assert "went wrong" in Reader("#/break/game", storage={"game": f"vote-twice 2\n{own}"}).view.text
+
+
 def test_the_site_offers_only_reads_behind_the_button_for_a_read() -> None:
     reader = Reader("#/break/game")
     reader.use("Your own experiment")
@@ -1291,7 +1311,8 @@ def test_the_bar_of_an_experiment_has_all_its_pictures_from_the_start() -> None:
         counts += [len(it.children) for it in reader.view.walk() if it.attributes.get("class") == "beat-marks"]
 
     assert counts[0] == counts[1] >= 6
-    assert f"Picture 2 of {counts[0]}" in reader.view.text
+    assert "Picture 2" in reader.view.text
+    assert "Picture 2 of" not in reader.view.text  # A broken rule can still change the number.
 
 
 def test_an_own_experiment_has_no_known_end_and_so_no_bar() -> None:

@@ -353,12 +353,10 @@ advice:  # A list inside a list is a group of actions that several kinds share.
   aborted:
     - {text: "Find out where the signal came from: a person, a watchdog, or a bug in the program."}
     - text: "{?not_back}Start {node} with its old data."
-  short-timeout:
-    - text: Give all nodes the same `--heartbeat-interval` and `--election-timeout`. When all nodes are running, restart them one by one. Wait until each node is healthy before you restart the next node.
-      reason: &default-timers By default, the interval is 100 ms and the timeout is 1000 ms. The timeout should be at least 10 times as long as a round trip between two nodes.
-  rare-heartbeats:
-    - text: "Give {node} and all other nodes the same `--heartbeat-interval` and `--election-timeout` as {asks}. When all nodes are running, restart the changed nodes one by one."
-      reason: *default-timers
+  short-timeout: &same-timers
+    - text: Give all nodes the same `--heartbeat-interval` and `--election-timeout`. If in doubt, use the default values. When all nodes are running, restart them one by one. Wait until each node is healthy before you restart the next node.
+      reason: By default, the interval is 100 ms and the timeout is 1000 ms. The timeout should be at least 10 times as long as a round trip between two nodes.
+  rare-heartbeats: *same-timers
   access-denied:
     - text: Give the client the current password. Check the client's user name and roles. Ask your team whether somebody has turned on authentication.
       command: etcdctl --user root user get USER --detail

@@ -570,6 +570,7 @@ already-running:
     - "{?first.fatal}An attempt to start {node} failed: another process had locked a file that {node} needed."
     - "{node} waited for its database file. Perhaps another process had locked this file."
   together: "{nodes} could not start: another process was using {address}."
+  effect: "{?!stop}The files show this at {time}. If {node} was already running, the other process can be {node} itself."
   steps:
     first:
       - "{?stop.seen}{?attempt}{?!start}{?!retry}During this new start, {first} logs this message: `{text}`."
@@ -647,7 +648,7 @@ rare-heartbeats:
   when: [followers_lose_patience]
   headline: "Leader {node} was set to send a heartbeat only every {setting}, and {asks} started an election."
   effect: ["For this reason, followers asked for votes at least {rounds} times. The first time was at {asks.time}.", "This election begins at {asks.time}."]
-  steps: {first: "{node} starts with a heartbeat interval of {setting}.", timeout: "{timeout} starts with an election timeout of {timeout.value} ms. That is shorter than {node}'s heartbeat interval.", asks: "{asks} asks for votes.", new_leader: *leads, leads: "{node} becomes the leader.", stop: *stops}
+  steps: {asks: "{asks} asks for votes.", first: "{node} starts with a heartbeat interval of {setting}.", timeout: "{timeout} starts with an election timeout of {timeout.value} ms. That is shorter than {node}'s heartbeat interval.", new_leader: *leads, leads: "{node} becomes the leader.", stop: *stops}
 term-won-twice:
   until: unknown
   sign: started
@@ -1146,7 +1147,7 @@ log-behind:
   unless: [any]
   headline:
     - "{node} forced {moved} to move to term {term}. But {node} could not win the election: its log was behind."
-    - "The files show no winner of the last election: {callers} could not reach {unreached}, and {node}'s log was behind."
+    - "The files show no winner of the last election. {node} could not win: its log was behind. {callers} could not reach {unreached}."
     - "{node} could not become the leader: its log was behind."
   effect:
     - "After that, the cluster had no leader for {leaderless}. It had a leader again at {new_leader.time}."

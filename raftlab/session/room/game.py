@@ -3,9 +3,11 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Sequence
+from contextlib import suppress
 from functools import cache, partial
 from typing import Final, Literal
 
+from msgspec import DecodeError, json
 from msgspec.structs import replace
 
 from raftlab.core.commands import AnyCommand, Crash, Heal, Partition, Propose, Read, Restart, SetTimer
@@ -107,14 +109,22 @@ class Game:
             self._begin()
 
     def saved(self) -> str:
-        """Return the secret, the finished experiments and the wrong guesses. Return "" if there is nothing to keep."""
+        """Return the secret, the finished experiments and the wrong guesses. Return "" if there is nothing to keep.
+
+        A second line has the player's own experiment.
+        """
         numbers = [str(number) for number, it in enumerate(content().experiments, 1) if it in self._results]
-        has_begun = self._is_restored or self._results or self._hints or self._wrong
-        return " ".join([self._secret, *numbers, *sorted(self._wrong)]) if has_begun and not self._is_won else ""
+        saved = " ".join([self._secret, *numbers, *sorted(self._wrong)])
+        own = self.run if self.panel == self._running and self._moves_left() is None else self._own_run
+        if own and own.commands:
+            saved += "\n" + json.encode((_all_experiments().index(own.experiment or _OWN), own.commands)).decode()
+        has_begun = self._is_restored or self._results or self._hints or self._wrong or (own and own.commands)
+        return saved if has_begun and not self._is_won else ""
 
     def restore(self, saved: str) -> None:
         """Continue the game that `saved` has returned. Ignore any other text."""
-        secret, *words = saved.split(" ")
+        results, _, own = saved.partition("\n")
+        secret, *words = results.split(" ")
         if secret in self._secrets:
             self._secrets.sort(key=lambda it: it != secret)
             self._begin()
@@ -122,6 +132,10 @@ class Game:
             self._wrong = set(words) & set(self._secrets) - {secret}
             done = (it for number, it in enumerate(content().experiments, 1) if str(number) in words)
             self._results = {it: _whole_run(secret, it).broken for it in done}
+            with suppress(DecodeError, IndexError, CommandError):
+                place, commands = json.decode(own, type=tuple[int, list[AnyCommand]])
+                self._own_run = _run(secret, commands, _all_experiments()[place])
+                self._own_run.player.go(len(self._own_run.player.show.beats))
 
     def skip_definitions(self, words: Sequence[str]) -> None:
         """Leave out the definitions of `words` from now on, because the player has read them elsewhere."""
@@ -319,7 +333,7 @@ class Game:
 
     def _experiments(self) -> Panel:
         options = []
-        for number, experiment in enumerate([*content().experiments, _OWN], 1):
+        for number, experiment in enumerate(_all_experiments(), 1):
             button = partial(
                 Button, experiment.title, partial(self._choose, experiment), str(number), experiment.question
             )
@@ -561,6 +575,10 @@ def _run(variant: str, commands: list[AnyCommand], experiment: Experiment, **opt
     """Return the run of the commands. If the player adds an action to the experiment, the run has all its pictures."""
     ending = experiment.ending if commands == _commands(experiment) else None
     return SecretRun(variant, commands, experiment, only="", ending=ending, **options)
+
+
+def _all_experiments() -> list[Experiment]:
+    return [*content().experiments, _OWN]
 
 
 def _experiment_for(variant: str) -> tuple[int, Experiment]:

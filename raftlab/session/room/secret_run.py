@@ -225,9 +225,9 @@ def _on_its_way(timeline: Timeline, beat: Beat) -> Iterator[Beat]:
         sentence=tr("The message also asks: “Is your entry {index} from term {term}, like mine?”").format(
             index=check.index, term=check.term
         ),
-        reason=tr("A term's leader creates only one entry {index}. So equal terms mean equal entries.").format(
-            index=check.index
-        ),
+        reason=tr(
+            "A term's leader creates only one entry {index}. So the same term means the same entry {index}."
+        ).format(index=check.index),
     )
 
 
