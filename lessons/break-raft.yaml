@@ -236,10 +236,10 @@ famous:
 
 # A note in the game can contain one of these definitions, such as {term}. A player gets each definition only once.
 definitions:
-  empty_entry: An **empty entry** has no command. A new leader doesn't always know which old entries are committed. When it commits the empty entry, all earlier entries are committed, too. Then its data is up to date.
+  empty_entry: An **empty entry** has no command. A new leader doesn't always know which old entries are committed. When it commits the empty entry, all earlier entries are committed, too. Only then can it answer a read.
   term: A **term** is the number of an election. Each node shows its term, and each term has its own colour.
   crown: A crown marks a leader.
-  old_leader: An old leader's crown is grey. Nodes in the higher term refuse its messages, so Raft allows these two leaders.
+  old_leader: "An old leader's crown is grey. Two leaders are allowed if their terms differ: nodes in the higher term refuse the old leader's messages."
   candidate: A **candidate** adds 1 to its term, votes for itself, and asks the other nodes for their votes. To win, it needs 2 votes. Each vote fills a box.
   majority: A **majority** is at least 2 of 3 nodes.
   higher_term: A node that sees a higher term takes this term.
@@ -416,7 +416,7 @@ experiments:
         why: Then n3 crashed. No other node got this entry.
       - moves: [restart n3, elect n2]
         sentence: n3 restarts, and n2 becomes the leader of term 2.
-        why: n1 lacks `x=1`, too, so it votes for n2. With 2 of 3 votes, n2 doesn't need n3's vote.
+        why: n1 lacks `x=1`, too, so it votes for n2. That is allowed here, because `x=1` has never reached a majority.
     moves: [cut n3, write n2, heal all, write n2 y=3]
     purposes:
       cut n3: "{crown} {majority} The next step cuts off n3, so that n3 misses the next command."

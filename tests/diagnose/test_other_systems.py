@@ -113,7 +113,7 @@ def test_the_advice_for_tikv_names_the_region_and_explains_the_numbers(tmp_path:
     action = of_lines(tmp_path, [line]).findings[0].do_first[0]
 
     assert action.command == "pd-ctl region 393"
-    assert "Peer 396 is one copy of this region" in action.reason
+    assert "A peer, such as 396, is one copy of this region" in action.reason
     assert "`down_peers`" in action.reason
 
 

@@ -116,7 +116,7 @@ def test_a_late_error_about_a_lost_leader_belongs_to_the_loss_of_this_leader(tmp
 
     (finding,) = diagnosed(tmp_path / "logs").findings
 
-    assert "b replaced it" in finding.headline
+    assert "Then b became the leader" in finding.headline
     assert "02:00:20" in finding.effect
 
 

@@ -29,7 +29,7 @@ def test_a_timeout_has_its_own_time_and_explains_an_election_just_before_it(tmp_
 
     (main,) = diagnosed(tmp_path / "logs").findings
 
-    assert main.headline == "b could not reach leader a, and c replaced it."
+    assert main.headline == "b could not reach leader a. Then c became the leader."
     assert [second(it.at_us) for it in main.steps] == ["38", "41", "41.5"]
     assert f"at {main.steps[1].when}." in main.effect
 

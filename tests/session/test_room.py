@@ -567,7 +567,7 @@ def test_after_a_repair_the_game_says_why_two_leaders_do_not_talk(secret: str, c
     for it in (SetTimer("n1", 0), Partition((("n1",), ("n2", "n3"))), SetTimer("n2", 0), Heal()):
         room.game.give(it)
     assert "nothing happens until you act" in room.panel().note
-    assert "the nodes send nothing until you act" in room.game.run.player.show.beats[-1].reason
+    assert "only with your next action" in room.game.run.player.show.beats[-1].reason
 
     room.game.give(command)
 

@@ -502,7 +502,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       reason: With this flag, the node removes all other nodes from its cluster at each restart.
     - text: "{?only_one}{?some_left}Remove `--force-new-cluster`. If other nodes still run with their old data, stop {node} at once."
       risk: *stops-writes
-      reason: While both clusters accept requests, their data becomes more and more different.
+      reason: While both clusters accept requests, their data becomes more and more different. After the stop, {node}'s keys are still in its data directory.
     - text: "{?only_one}{?no_side_chosen}If {node} is still running, save its keys in a file."
       command: etcdctl --endpoints=CLIENT_URL get "" --prefix -w json > keys.json
       reason: "Perhaps clients have written to {node} since {time}. If you choose the old cluster, you can copy the missing keys from `keys.json`. This file has the keys and values in Base64."

@@ -1000,7 +1000,7 @@ late-answers:
     - "{?one_moment}{node} stepped down at {gave_up.time}."
     - "{?one_moment}At {time}, {node} finds no leader."
     - "{node} stepped down at {gave_up.time}. Until at least {end}, it found no new leader."
-    - "From {time} until at least {end}, {node} finds no leader."
+    - "{node} asks for votes at {time}, and finds no leader until at least {end}."
   steps:
     late:
       - "{node} ignores {late.peer}'s answer: {node} is already in a higher term. The answer came at least {wait} after the request."
@@ -1195,7 +1195,7 @@ mute-leader:
   about: odd-one
   when: [is_the_writer, others_go_on]
   unless: [node]
-  headline: "Leader {node} could not reach {others}, and {new_leader} replaced it."
+  headline: "Leader {node} could not reach {others}. Then {new_leader} became the leader."
   effect: "{new_leader} is the leader from {new_leader.time} on."
   steps: {first: "{node} gets no answer from {peer}.", <<: *takeover}
 learner-missing:
@@ -1242,7 +1242,7 @@ unreachable:
   about: peer
   when: [should_answer, find_lost_connection, find_other_id, since_the_error]
   unless: [node]
-  headline: ["{others} could not reach leader {node}, and {new_leader} replaced it.", "{others} could not reach {node}."]
+  headline: ["{others} could not reach leader {node}. Then {new_leader} became the leader.", "{others} could not reach {node}."]
   effect:
     - "{?tls}The files show a connection problem at {time}. The error comes from TLS."
     - "{?other_id}The files show a connection problem at {time}. The process at {node}'s address had another ID."
@@ -1340,7 +1340,7 @@ connection-broke:
   about: peer
   when: [is_not_the_end]
   unless: [any]
-  headline: ["{others} lost the connection to leader {node}, and {new_leader} replaced it.", "{others} suddenly lost the connection to {node}."]
+  headline: ["{others} lost the connection to leader {node}. Then {new_leader} became the leader.", "{others} suddenly lost the connection to {node}."]
   steps: {first: "{first}'s connection to {node} breaks.", new_leader: *leads}
 many-elections:
   symptom: true

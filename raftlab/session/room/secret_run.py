@@ -225,9 +225,7 @@ def _on_its_way(timeline: Timeline, beat: Beat) -> Iterator[Beat]:
         sentence=tr("The message also asks: “Is your entry {index} from term {term}, like mine?”").format(
             index=check.index, term=check.term
         ),
-        reason=tr(
-            "A term's leader creates only one entry {index}. So the same term means the same entry {index}."
-        ).format(index=check.index),
+        reason=tr("A term has only one leader. So an entry's number and term are enough to recognise it."),
     )
 
 
@@ -386,7 +384,7 @@ def _beat(lane: Lane, sentence: str, reason: str = "", client_waits_at: str = ""
 def _quiet_reason(command: AnyCommand, before: Cluster) -> str:
     """Return the second line for a command that causes no beat, or ""."""
     if isinstance(command, Heal):  # A heartbeat here would end experiments 5 and 6 before their last move.
-        return tr("In this game, the nodes send nothing until you act.")
+        return tr("In this game, the next messages come only with your next action.")
     if isinstance(command, Partition):
         node = min(command.groups, key=len)[0]
         if any(it.name == node for it in before.leaders()):
