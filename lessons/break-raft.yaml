@@ -239,7 +239,7 @@ definitions:
   empty_entry: An **empty entry** has no command. A new leader doesn't always know which old entries are committed. When it commits the empty entry, all earlier entries are committed, too. Only then can it answer a read.
   term: A **term** is the number of an election. Each node shows its term, and each term has its own colour.
   crown: A crown marks a leader.
-  old_leader: "An old leader's crown is grey. Two leaders are allowed if their terms differ: nodes in the higher term refuse the old leader's messages."
+  old_leader: An old leader's crown is grey. Two leaders are allowed if their terms differ. Nodes in the higher term refuse the old leader's messages.
   candidate: A **candidate** adds 1 to its term, votes for itself, and asks the other nodes for their votes. To win, it needs 2 votes. Each vote fills a box.
   majority: A **majority** is at least 2 of 3 nodes.
   higher_term: A node that sees a higher term takes this term.
@@ -274,7 +274,7 @@ experiments:
     surprises:
       7: "**This vote breaks a rule.** n3's log is empty, so it is **behind** n2's log. But n2 votes for n3."
     predict: n3 will now start an election. A node can refuse to vote, and `x=1` must never get lost. With all rules on, does n2 vote for n3?
-    answer: "n3's log is empty, so it is **behind** n2's log. So n3 can't win, and `x=1` isn't lost. n2 can win a later election. n1 still has a crown, but it can't commit new commands without a majority."
+    answer: "n3's log is empty, so it is **behind** n2's log. So n3 can't win, and `x=1` isn't lost. n2 only takes the higher term, and can win a later election. n1 still has a crown, but it can't commit new commands without a majority."
     finds: vote-without-comparing
     danger: Without the rule, a committed command can get lost.
     symptom: A node misses a command, but still becomes the leader.
@@ -416,7 +416,7 @@ experiments:
         why: Then n3 crashed. No other node got this entry.
       - moves: [restart n3, elect n2]
         sentence: n3 restarts, and n2 becomes the leader of term 2.
-        why: n1 lacks `x=1`, too, so it votes for n2. That is allowed here, because `x=1` has never reached a majority.
+        why: n1's log is empty, too, so it votes for n2. Only n3 has `x=1`, so this entry isn't safe.
     moves: [cut n3, write n2, heal all, write n2 y=3]
     purposes:
       cut n3: "{crown} {majority} The next step cuts off n3, so that n3 misses the next command."

@@ -217,6 +217,7 @@ def _diagnosis(timeline: Timeline, name: str, history: ClusterHistory) -> Diagno
         repeated.setdefault((case.kind, *case.nodes, case.values.get(kinds()[case.kind].each)), []).append(case)
     alike: dict[object, list[list[Case]]] = {}
     for key, cases in repeated.items():
+        cases.sort(key=lambda it: it.first.position)  # `find_cases` can put a finished case after a later one.
         headline = fill(kinds()[cases[-1].kind].together, {**cases[-1].values, "nodes": "…"})
         outcome = outcomes[cases[-1]]
         ends = "back" in cases[-1].marks, outcome.works_again, outcome.state is State.NO_SIGN_OF_AN_END
@@ -811,6 +812,8 @@ class _Writer:
         if case.kind == "restored" and self.ending["all_restored"] and self.ending["all_follow"]:
             # This restore is the repair of an earlier, incomplete restore.
             return any(it.kind == "restore-mistake" and "restored_too" in it.marks for it in self.outcomes)
+        if case.kind == "leaders-killed" and self.history.end_us - case.last.at_us < case.last.at_us - case.first.at_us:
+            return False  # The files end too soon to show that the series has stopped.
         continues = case.kind == "paused" or (case.kind == "paused-follower" and "wakes" in case.marks)
         return continues or "back" in case.marks or self.outcomes[case].works_again
 
@@ -957,7 +960,7 @@ class _Writer:
         if gaps[-1].to_us >= self.history.end_us and not is_over:
             one = tr("From {time} on, the files show no leader for at least {length}.")
         several = tr(
-            "The files show {count} periods without a leader. Together they last at least {length}. "
+            "The files show {count} periods of 1 s or more without a leader. Together they last at least {length}. "
             "The files show the first period at {time}, and the last at {last}."
         )
         if stalls == gaps:

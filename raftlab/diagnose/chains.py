@@ -257,6 +257,11 @@ def _lasts(case: Case) -> bool:
     return "back" not in case.marks and (case.first.name in ("down", "search") or "ends" in case.marks)
 
 
+def _is_over(case: Case) -> bool:
+    """Return whether the cluster has recovered from this case without a repair."""
+    return not (_lasts(case) or kinds()[case.kind].until) and not case.marks.keys().isdisjoint(("back", "new_leader"))
+
+
 def _matters_more(other: Case, case: Case) -> bool:
     """Return whether `other` must come before `case` in the diagnosis.
 
@@ -274,6 +279,8 @@ def _matters_more(other: Case, case: Case) -> bool:
         return True  # The majority is still lost, and this matters more than the stop of one node.
     if other.kind == "majority-lost" and _lasts(other) and case.nodes and {*case.nodes}.isdisjoint(other.voters):
         return True  # Only a voter can end the outage, so the trouble of other nodes can wait.
+    if other.kind in _STOP_WRITES and _lasts(other) and _is_over(case) and case.end_us < other.start_us:
+        return True  # The advice for finished trouble can't end the outage.
     if case.kind in _RESTARTS and other.kind == "first-request-fails":
         return "back" in case.marks
     if case.kind in ("restored", "all-ended") and other.kind in ("not-listening", "other-address", "other-addresses"):

@@ -1,5 +1,11 @@
 # Outages caused on purpose on real etcd clusters (3.5 with zap, 3.4 mostly with capnslog), and their headlines.
 # Each headline was compared with what was done to the cluster.
+addlater-34:
+- Somebody added node 30889a40c994c89e, but it didn't answer. n3 didn't answer either, so leader n2 lost its majority.
+- n3 ended suddenly.
+- n1 had a higher term and made the leader step down.
+killloop-34:
+- At least 3 times in a row, the leader ended suddenly.
 addrepair-35:
 - Somebody added node 72b0ebd01a503979, but it didn't answer. n2 didn't answer either, so leader n3 lost its majority.
 - n2 ended suddenly.
