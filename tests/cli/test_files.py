@@ -209,6 +209,7 @@ def test_no_command_waits_for_a_pipe(arguments: list[str], tmp_path: Path) -> No
         ("show zero.yaml --storyboard new.png", 0, "written"),
     ],
 )
+@pytest.mark.sample
 def test_a_slip_in_the_shell_loses_nothing(line: str, code: int, said: str, trace: Path, tmp_path: Path) -> None:
     log = Path(LOGS[0]).read_bytes()
     files = {

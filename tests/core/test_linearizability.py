@@ -409,6 +409,7 @@ STORES: dict[str, dict[str, Any]] = {
 
 
 @pytest.mark.parametrize("name", STORES)
+@pytest.mark.sample
 def test_what_a_sequential_store_answers_is_linearizable(name: str, full: bool) -> None:
     for seed in range(5 if full else 1):
         history = register_history(seed, 2000, **STORES[name])

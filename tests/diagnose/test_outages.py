@@ -168,6 +168,7 @@ def test_one_file_proves_nothing_about_the_whole_cluster(name: str) -> None:
         ("syn-35", "lost its data|majority"),
     ],
 )
+@pytest.mark.sample
 def test_files_that_are_cut_off_give_no_false_headline(name: str, false: str, tmp_path: Path) -> None:
     logs = {it.stem: gzip.decompress(it.read_bytes()).splitlines(keepends=True) for it in (OUTAGES / name).iterdir()}
     for start, end in ((0, 55), (0, 80), (55, 100), (75, 100), (90, 100)):

@@ -601,6 +601,7 @@ def test_a_found_run_can_go_on_from_each_event() -> None:
         ("--limit colour=1", 2, "no limit 'colour'"),
     ],
 )
+@pytest.mark.sample
 def test_the_command_answers(arguments: str, code: int, text: str) -> None:
     exit_code, output = answer_to(arguments)
 

@@ -53,6 +53,7 @@ def test_a_short_frame_becomes_a_whole_message() -> None:
     assert (wire.term, wire.log_term, wire.index, wire.commit, stored.index) == (5, 5, 128, 128, 129)
 
 
+@pytest.mark.sample
 def test_the_timeline_agrees_with_etcd_through_faults(etcd: Path) -> None:
     with faults.keeping_polls(LiveEtcd(etcd=etcd, flags=faults.FAST)) as live:
         for fault in faults.QUICK:

@@ -59,6 +59,7 @@ def _all(frame: Frame) -> list[Shape]:
 
 
 @pytest.mark.parametrize("name", ["healthy-cluster", "figure-8", "symmetric-partition", "joint-consensus"])
+@pytest.mark.sample
 def test_nothing_jumps_from_one_frame_to_the_next(name: str) -> None:
     """In a thirtieth of a second, a shape that stays visible moves at most 90 of 1920 units."""
     drawing, story = Drawing(DARK), show(name)

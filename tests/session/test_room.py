@@ -242,6 +242,7 @@ def test_a_wrong_guess_cites_the_experiment_without_a_restart_if_the_player_has_
 
 
 @pytest.mark.parametrize("secret", suspects())
+@pytest.mark.sample
 def test_the_reason_against_a_guess_is_true_in_each_experiment_that_goes_wrong(secret: str) -> None:
     for number, experiment in enumerate(content().experiments, 1):
         room = after_experiment(secret, str(number))
@@ -382,6 +383,7 @@ def test_the_end_of_a_run_repeats_the_prediction_and_judges_it(variant: str, gue
                                      "lead-on-in-higher-term", "vote-without-comparing", "append-without-comparing",
                                      pytest.param("truncate-without-conflict", marks=pytest.mark.soak),
                                      pytest.param("count-vote-twice", marks=pytest.mark.soak)])  # fmt: skip
+@pytest.mark.sample
 def test_a_search_finds_each_other_problem_that_the_room_credits(variant: str) -> None:
     assert content().rules[variant].also_breaks
     for guarantee in [it for it in content().rules[variant].also_breaks if (variant, it) not in RUNS]:
@@ -409,6 +411,7 @@ def test_a_search_finds_different_logs_if_a_node_answers_before_it_saves() -> No
 
 
 @pytest.mark.parametrize("guarantee", ["Election Safety", "Log Matching"])
+@pytest.mark.sample
 def test_the_room_credits_other_problems_of_the_membership_bug(guarantee: str) -> None:
     off = ("change-before-own-commit",)
     trial = Room(off[0]).trial
@@ -1242,6 +1245,7 @@ def test_only_one_experiment_shows_each_opening_election() -> None:
 
 
 @pytest.mark.parametrize("secret", suspects())
+@pytest.mark.sample
 def test_no_caption_says_of_only_one_node_that_it_applies_entries(secret: str) -> None:
     for key in "123456":
         assert "applies" not in " ".join(story_of(after_experiment(secret, key)))
@@ -1603,6 +1607,7 @@ def test_the_second_hint_keeps_the_first_hint() -> None:
 
 
 @pytest.mark.parametrize("key", "123456")
+@pytest.mark.sample
 async def test_a_small_terminal_never_splits_a_button(key: str) -> None:
     room = game_with("vote-twice")
     press(room, key)

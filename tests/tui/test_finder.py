@@ -52,6 +52,7 @@ async def test_scenarios_stand_under_their_topics(size: tuple[int, int]) -> None
 
 
 @pytest.mark.parametrize("size", [SMALL])
+@pytest.mark.soak
 async def test_whoever_the_cursor_is_on_can_be_read_in_full(size: tuple[int, int]) -> None:
     async with showing(HomeScreen, size) as (app, pilot):
         await press(pilot, "w")

@@ -68,6 +68,7 @@ def line(app: RaftlabApp, text: str) -> str:
         ("remove", ("5",), Remove("n5")),
     ],
 )
+@pytest.mark.sample
 async def test_an_action_ends_in_its_command(action: str, keys: tuple[str, ...], command: object) -> None:
     async with showing(watching) as (app, pilot):
         await pilot.press("m", *PLACES[action])
