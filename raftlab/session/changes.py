@@ -104,8 +104,9 @@ def parameter_change(parameters: Parameters, word: str, text: str) -> SetParamet
     if word == "election-timeout" and changed.election_timeout_min_us <= changed.heartbeat_interval_us:
         raise CommandError(
             tr(
-                "The shortest timeout must be longer than {interval}, the time between heartbeats. "
+                "Your shortest timeout is {shortest}. It must be longer than {interval}, the time between heartbeats. "
                 "Otherwise followers can start elections although the leader works.",
+                shortest=span(changed.election_timeout_min_us),
                 interval=span(changed.heartbeat_interval_us),
             )
         )

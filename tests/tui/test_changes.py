@@ -32,6 +32,7 @@ def task(allow: str) -> LearnScreen:
         ("o 3 o 3", [SetParameters({"pre_vote": True}), SetParameters({"pre_vote": False})]),
     ],
 )
+@pytest.mark.sample
 async def test_keys_end_in_their_commands(keys: str, commands: list[object]) -> None:
     async with showing(watching) as (app, pilot):
         await pilot.press(*keys.split())
@@ -117,6 +118,6 @@ async def test_a_command_can_be_typed_in_full_width_letters() -> None:
 
 def test_a_timeout_that_is_too_short_is_refused_in_plain_words() -> None:
     with pytest.raises(
-        CommandError, match=r"The shortest timeout must be longer than 50 ms, the time between .* Otherwise"
+        CommandError, match=r"timeout is .* It must be longer than 50 ms, the time between .* Otherwise"
     ):
         parameter_change(Parameters(), "election-timeout", "50-300ms")
