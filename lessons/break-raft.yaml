@@ -24,7 +24,7 @@ symptoms:
 
 # Each harm must be possible in every run that breaks the guarantee. The symptom of Liveness is already its harm.
 harms:
-  Election Safety: The other nodes accept commands from both leaders. So the nodes can get different data.
+  Election Safety: The other nodes would accept commands from both leaders. So the nodes can get different data.
   Leader Completeness: A leader never fetches entries. The followers must copy its log, so this entry can get lost.
   Log Matching: The nodes don't notice the difference, so they can get different data.
   State Machine Safety: The nodes can then have different data, and give different answers.
@@ -248,7 +248,7 @@ definitions:
   entry: A node stores each command as an **entry** in its **log**, a numbered list. Dots join a leader to its log.
   follower: The leader sends copies to the other nodes, its **followers**.
   commit: When the leader hears that a majority has a new entry, it **commits** the entry. Now the entry must never get lost.
-  dashed: An entry is dashed until its node knows of the commit.
+  dashed: An entry is dashed until its node knows of the commit. This news can come much later.
   apply: To **apply** a committed entry means to run its command.
   heartbeat: A **heartbeat** is a leader's message without entries.
   step_down: A leader that **steps down** becomes a follower.
@@ -300,7 +300,7 @@ experiments:
       6: &two-crowns "**Now term 1 has two leaders.**"
     predict: n3 has received no message, and is still in term 0. So its own election will have term 1, too. A term must never have two leaders. With all rules on, does n2 vote for n3?
     answer: n2 has already voted in term 1, so only n1 wins. If n2 had voted again, n3 would have a majority, too. Then term 1 would have two leaders, and they could give the nodes different data.
-    harm: &obeys n1 and n3 have the same term, so n2 accepts commands from both. Then the nodes can get different data.
+    harm: &obeys n1 and n3 have the same term, so n2 would accept commands from both. Then the nodes can get different data.
     finds: vote-twice
     danger: Without the rule, two leaders of a term can give the nodes different data.
     symptom: One term gets two leaders. A term is the number of an election.

@@ -680,6 +680,14 @@ class _Writer:
         text = tr("{node} is still a voter, but no connection to it works. If one more node fails, nobody can write.")
         return fill(text, {"node": unused[0]})
 
+    def _lasting_disconnection(self) -> Sign | None:
+        """Return the first sign that a voter without log lines has lost a connection, and doesn't get it back."""
+        history = self.history
+        connected_us = {it.peer: it.at_us for it in history.all("connected")}
+        peers = set(self.missing) - {it.peer for it in history.all("connection-broke")}  # Those have their own remark.
+        losses = (it for it in history.all("disconnected", end_us=history.end_us - OLD_NEWS) if it.peer in peers)
+        return next((it for it in losses if it.at_us > connected_us.get(it.peer, 0)), None)
+
     def without_findings(self) -> Diagnosis:
         """Return the diagnosis if no trouble was found.
 
@@ -702,6 +710,12 @@ class _Writer:
                     tr("raftlab can't tell whether the cluster is healthy. {node} logs this message: `{text}`."), values
                 )
             ]
+        elif gap := self._lasting_disconnection():
+            text = tr(
+                "{node} lost its connection to {peer} at {time}, and the files show no new one. "
+                "Check whether {peer} is running, and read its log file."
+            )
+            said = [fill(text, {"node": gap.node, "peer": gap.peer, "time": self._time(gap.at_us)})]
         elif self.timeline.cut_short:
             said = [tr("raftlab can't tell whether the cluster is healthy: the files are incomplete or damaged.")]
         else:

@@ -60,6 +60,7 @@ LINES = {
     "removes": "I | etcdserver/membership: removed member {0} from cluster f",
     "updates": "I | etcdserver/membership: updated member {0} [http://{1}:1] in cluster f",
     "connects": "I | rafthttp: peer {0} became active",
+    "disconnects": "I | rafthttp: peer {0} became inactive (message send to peer failed)",
     "reads-eof": "E | rafthttp: failed to read {0} on stream Message (unexpected EOF)",
     "has-no-result": FAILS + "<nil>",
     "times-out": FAILS + "read tcp {0}:1: i/o timeout",

@@ -131,3 +131,13 @@ def test_a_crash_stays_if_the_node_learns_of_its_removal_just_after_its_restart(
     assert [(it.from_us // 10**6 % 60, it.to_us // 10**6 % 60) for it in found if it.kind == "crashed"] == [
         (10, second)
     ]
+
+
+@pytest.mark.parametrize(("later", "is_reported"), [("30 a connects b", True), ("30 a connects c", False)])
+def test_a_voter_that_stays_disconnected_is_no_all_clear(later: str, is_reported: bool, tmp_path: Path) -> None:
+    write_logs(f"0 a voters 10 11 12; 1 a leads 2; 2 a connects c; 9 a disconnects c; {later}", tmp_path / "logs")
+
+    headline = diagnosed(tmp_path / "logs").headline
+
+    assert headline.startswith("a lost its connection to c at 02:00:09") == is_reported
+    assert ("no trouble" in headline) != is_reported

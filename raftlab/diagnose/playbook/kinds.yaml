@@ -647,7 +647,7 @@ short-timeout:
 rare-heartbeats:
   when: [followers_lose_patience]
   headline: "Leader {node} was set to send a heartbeat only every {setting}, and {asks} started an election."
-  effect: ["For this reason, followers asked for votes at least {rounds} times. The first time was at {asks.time}.", "This election begins at {asks.time}."]
+  effect: ["At least {rounds} times, a follower asked for votes for this reason. The first time was at {asks.time}.", "This election begins at {asks.time}."]
   steps: {asks: "{asks} asks for votes.", first: "{node} starts with a heartbeat interval of {setting}.", timeout: "{timeout} starts with an election timeout of {timeout.value} ms. That is shorter than {node}'s heartbeat interval.", new_leader: *leads, leads: "{node} becomes the leader.", stop: *stops}
 term-won-twice:
   until: unknown
