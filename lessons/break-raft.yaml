@@ -379,7 +379,7 @@ experiments:
     asides:
       2: *election
       5: "{client} {set} {entry}"
-      6: n3 has sent `x=1` to both nodes. n1 gets its copy first.
+      6: n3 has sent `x=1` to both nodes. n1 gets its copy first, while n2's copy is still on its way.
     surprises:
       6: "**This breaks a rule.** n1 hasn't won term 2, but it keeps its crown."
     predict: n3 will get the command `x=1`, and send n1 a copy. So n1 will see term 2. With all rules on, does n1 **step down** (stop being a leader)?
@@ -416,7 +416,7 @@ experiments:
         why: Then n3 crashed. No other node got this entry.
       - moves: [restart n3, elect n2]
         sentence: n3 restarts, and n2 becomes the leader of term 2.
-        why: n1's log is empty, too, so it votes for n2. Only n3 has `x=1`, so this entry isn't safe.
+        why: n1 and n2 both have an empty log, so n1 votes for n2. Only n3 has `x=1`, so this entry isn't safe.
     moves: [cut n3, write n2, heal all, write n2 y=3]
     purposes:
       cut n3: "{crown} {majority} The next step cuts off n3, so that n3 misses the next command."
