@@ -230,7 +230,6 @@ def _diagnosis(timeline: Timeline, name: str, history: ClusterHistory) -> Diagno
     findings = _with_name_notes(findings, writer)
     group = _group_note(timeline.header.group, findings)
     if findings:
-        findings = writer.down_nodes_first(findings)
         findings = writer.with_third_voter(findings[0]), *findings[1:]
         findings = writer.adviser.completed(findings, writer.missing, writer.unused_voters(), writer.unreached())
         main = writer.with_other_failed_starts(writer.with_other_stop(findings[0]))
@@ -654,13 +653,6 @@ class _Writer:
         values = {"down": sorted({*down} - named), "has_node": bool(in_headline & self.voters)}
         return replace(main, headline=sentences(main.headline, fill(_OTHERS_DOWN, values)))
 
-    def down_nodes_first(self, findings: tuple[Finding, ...]) -> tuple[Finding, ...]:
-        """If the main finding is only a crash of a node that runs again, begin with the nodes that are still down."""
-        down = set(self.ending["down"])
-        if findings[0].kind != "killed" or down.intersection(findings[0].nodes) or not self._shows_majority():
-            return findings
-        return tuple(sorted(findings, key=lambda it: it.kind not in ("killed", "stopped") or down.isdisjoint(it.nodes)))
-
     def unused_voters(self) -> dict[str, str]:
         """Return each added voter that has never answered, with its first URL or ""."""
         missing = (it for it in self.surely_missing() if it in self.ending["unreached"] and is_etcd_id(it))
@@ -681,10 +673,10 @@ class _Writer:
         return fill(text, {"node": unused[0]})
 
     def _lasting_disconnection(self) -> Sign | None:
-        """Return the first sign that a voter without log lines has lost a connection, and doesn't get it back."""
+        """Return the first lost connection to a voter without log lines, if no new connection follows."""
         history = self.history
         connected_us = {it.peer: it.at_us for it in history.all("connected")}
-        peers = set(self.missing) - {it.peer for it in history.all("connection-broke")}  # Those have their own remark.
+        peers = set(self.missing) - {it.peer for it in history.all("connection-broke")}  # Another remark names them.
         losses = (it for it in history.all("disconnected", end_us=history.end_us - OLD_NEWS) if it.peer in peers)
         return next((it for it in losses if it.at_us > connected_us.get(it.peer, 0)), None)
 

@@ -287,8 +287,6 @@ def _matters_more(other: Case, case: Case) -> bool:
         return other.start_us > case.start_us and "back" not in other.marks
     if "back" not in case.marks and "took" not in case.values:
         return False
-    if case.kind == "killed" and other.kind == "stopped" and other.history.end_us - other.start_us < OLD_NEWS:
-        return False  # The files end too soon to tell this stop from a planned restart.
     if _lasts(other) and (case.kind in _RESTARTS or ("ends" in case.marks and "ends" in other.marks)):
         return True
     if case.kind in ("stopped", "rolling-restart"):

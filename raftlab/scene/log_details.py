@@ -46,7 +46,7 @@ def with_check(act: Act, beat: Beat, timeline: Timeline) -> Act:
     done = replace(asked, matches=asked.index < log.snapshot_index or log.term_at(asked.index) == asked.term)
     flights = tuple(replace(it, stays=False) for it in act.flights)  # The check shows what the message has said.
     start, end = (replace(it, lit=asked.index, also_lit=()) for it in (act.start, act.end))
-    conflict = min((it.index for _, it in end.deleted), default=end.lit)  # The conflict deletes, and not the check.
+    conflict = min((it.index for _, it in end.deleted), default=end.lit)  # Highlight the cause of a deletion.
     return Act(replace(start, check=asked), replace(end, check=done, lit=conflict), flights)
 
 

@@ -82,7 +82,7 @@ _MESSAGE_NAMES: Final = {"MsgVote": "RequestVote", "MsgPreVote": "PreVote", "Msg
 _OTHER_GROUP: Final = re.compile(r"in another group \((?P<group>.+?); raftlab shows (?P<chosen>.+?)\): (?P<text>.*)")
 _TIME: Final = re.compile(r"\d\d?:\d\d(:[\d.]+)?|[\d.]+m?s")
 _Causes = tuple[str, Mapping[int, str], dict[int, ProofStep]]
-"""A remark, the words for each listed event, and the steps of the diagnosis that replace some of these words."""
+"""This tuple has a remark, the words for each event, and the steps of the diagnosis that replace some words."""
 
 
 class Stepper:
