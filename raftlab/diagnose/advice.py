@@ -43,6 +43,7 @@ _START: Final = tr(
     "If {also_down} <also_down:is|are> still down, start <also_down:it|them> with <also_down:its|their> old data."
 )
 RUNNING_NODE: Final = tr("RUNNING_NODE is the client URL of any running node, such as `http://HOST:2379`.")
+EACH_NODE: Final = tr("EACH_NODE lists the client URLs of all nodes, with commas between them.")
 _STOPS_WRITES: Final = (
     tr("Risk: if you do this before {away} <away:works|work> again, nobody can write during this step."),
     tr("Risk: the majority needs every voter. While a voter is down, nobody can write."),
@@ -56,7 +57,7 @@ _PLACEHOLDERS: Final = {
     "DATA_DIR": tr("DATA_DIR is the node's data directory."),
     "DIRECTORY": tr("DIRECTORY is the node's data directory."),
     "DISCOVERY_URL": tr("DISCOVERY_URL is the value of `--discovery`."),
-    "EACH_NODE": tr("EACH_NODE lists the client URLs of all nodes, with commas between them."),
+    "EACH_NODE": EACH_NODE,
     "FILE": tr("FILE is the snapshot file."),
     "FLAGS": tr("FLAGS are the node's usual flags."),
     "GROUP": tr("GROUP is the number of the region."),
@@ -157,7 +158,7 @@ class Adviser:
             return finding
         first, *rest = suspects
         text = tr(
-            "Look at what happens at {time}: {change} Ask your team whether this change was a mistake.",
+            "Ask your team whether the change at {time} was a mistake: {change}",
             time=time_text(first.sign.at_us),
             change=fill(first.text, first.values),
         )
@@ -305,7 +306,9 @@ class Adviser:
         main, *rest = findings
         text = tr("Start {nodes} with <nodes:its|their> old data.")
         if quick := self._quick_repair(findings, missing):
-            reason = tr("A signal stopped {nodes}. With {nodes}, a majority is running again, even without {troubled}.")
+            reason = tr(
+                "A signal stopped {nodes}. After this start, a majority will be running, even without {troubled}."
+            )
             start = replace(filled(Action(text, "", reason), quick), starts=tuple(quick["nodes"]))
             main = _with_action(main, 0, start)
             rest = [_with_action(it, 0, start) if it.kind == "majority-lost" else it for it in rest]
@@ -337,8 +340,8 @@ class Adviser:
 
     def _with_early_start(self, main: Finding, nodes: list[str]) -> Finding:
         """Advise to start `nodes` first, unless one of the first two actions already starts them."""
-        reason = tr("With {nodes}, a majority is running again.")
-        start = replace(filled(Action(_START, "", reason), {"also_down": nodes, "nodes": nodes}), starts=tuple(nodes))
+        reason = tr("After this start, a majority will be running.")
+        start = replace(filled(Action(_START, "", reason), {"also_down": nodes}), starts=tuple(nodes))
         own = main.nodes if main.kind in ("majority-lost", "stopped", "killed") else ()
         if not set(nodes).difference(own, *(it.starts for it in main.do_first[:2])):
             return main

@@ -28,6 +28,7 @@ from raftlab.diagnose.advice import (
 from raftlab.diagnose.case import Case, is_handover
 from raftlab.diagnose.chains import find_cases
 from raftlab.diagnose.changes import Change, changes_before, has_returned, is_added_again, is_correction, never_answered
+from raftlab.diagnose.client_urls import ClientUrls
 from raftlab.diagnose.ending import (
     ALL_RESTORED,
     COPY_COUNTS,
@@ -83,8 +84,8 @@ _OTHERS_DOWN: Final = (
 )
 _WRITES_UNKNOWN: Final = tr("raftlab can't tell whether writes succeed.")
 _TWO_REMAIN: Final = tr("Only 2 voters remain: {voters}. If one of them fails, nobody can write.")
-WRITE_COMMAND: Final = "etcdctl lease grant 10 --endpoints=RUNNING_NODE"  # not for people
-_WRITE_TEST: Final = tr("For a harmless test of writes, run `{command}`.", command=WRITE_COMMAND)
+_WRITE_COMMAND: Final = "etcdctl lease grant 10 --endpoints=RUNNING_NODE"  # not for people
+_WRITE_TEST: Final = tr("For a harmless test of writes, run `{command}`.", command=_WRITE_COMMAND)
 _WRITES_ALONE: Final = tr(
     "{leader} is the only voter in its cluster, and can accept writes that {gone} <gone:doesn't|don't> have."
 )
@@ -122,6 +123,8 @@ _OTHER_LENGTH: Final = ("paused-leader", "killed", "stopped")
 """In the effects of these kinds, `length` says only how long one node was away."""
 _ABOUT_NO_LEADER: Final = ("new-voter-missing", "no-majority")
 """The effect of these kinds says since when there is no leader."""
+_REFUSED_CLIENTS: Final = ("access-denied", "request-too-large", "request-failed", "client-expired")
+"""With these kinds of trouble, our test of writes can succeed while the clients' requests fail."""
 _ALARMS: Final = ("no-space", "corrupt-alarm")
 _COMMAND_SIGNS: Final = ("voters", "removed", "address-updated")
 _OLD_RAFT_STAMP: Final = re.compile(r"\d{4}-\d\d-\d\d \d\d:\d\d:\d\d\.\d{6}")
@@ -148,7 +151,8 @@ class Diagnosis(Struct, frozen=True):
     endangers_data: bool = False
     """At the end, the cluster seems to lack its old data or its old majority, or there seem to be separate clusters."""
     write_test: str = ""
-    """If `ending` can't tell whether writes succeed, this text names `WRITE_COMMAND`, which tests it."""
+    """If `ending` can't tell whether writes succeed, this text names `write_command`, which tests it."""
+    write_command: str = ""
     lacks_leader: bool = False
     """At the end, nodes find no leader, and no file shows that a majority still works."""
     is_over: bool = False
@@ -242,13 +246,18 @@ def _diagnosis(timeline: Timeline, name: str, history: ClusterHistory) -> Diagno
         endangers_data = writer.ending["is_split"] or writer.lacks_old_data() or writer.lacks_old_majority(findings)
         can_test = history.is_etcd and writes == _WRITES_UNKNOWN and not endangers_data
         can_test = can_test and not writer.restored_alone()  # The test could write to the wrong cluster.
+        can_test = can_test and not any(it.kind in _REFUSED_CLIENTS for it in findings)
         ending = sentences(state, writer.other_trouble(findings))
-        is_worst = writer.has_alarm() or writer.lacks_old_data()
+        is_verdict = writer.has_alarm() or writer.lacks_old_data() or writes == SEEMS_OVER
+        nodes = writer.voters | ({*history.files} - history.gone()) if writer.voters else set()
+        urls = ClientUrls(timeline.header.client_urls, nodes, writer.ending["majority"], findings)
+        write_test = urls.in_text(writer.write_test(findings[0])) if can_test else ""
+        findings = tuple(map(urls.in_finding, findings))
         return Diagnosis(
             False, findings[0].headline, findings, sentences(*remarks, cut), writer.surely_missing(),
-            ending=sentences(writes, ending) if is_worst else sentences(ending, writes),
+            ending=sentences(writes, ending) if is_verdict else sentences(ending, writes),
             cannot_write=writer.ending["too_few"] or writer.has_alarm(), endangers_data=endangers_data,
-            write_test=writer.write_test(findings[0]) if can_test else "", lacks_leader=writer.lacks_leader(),
+            write_test=write_test, write_command=urls.in_text(_WRITE_COMMAND), lacks_leader=writer.lacks_leader(),
             is_over=writer.is_over() and not endangers_data,
         )  # fmt: skip
     found = writer.without_findings()
@@ -645,7 +654,7 @@ class _Writer:
 
     def with_nodes_to_start(self, main: Finding) -> Finding:
         """If the first action starts a node that the headline doesn't name, add that this node is down."""
-        if not self._shows_majority():  # Then the ending begins with the trouble, and not with a working leader.
+        if not (self._shows_majority() or self.ending["too_many_down"]):
             return main
         in_headline = {*re.findall(r"(?a)[\w.+-]*[\w+]", main.headline)}
         named = {*main.nodes, *in_headline}
@@ -966,8 +975,8 @@ class _Writer:
         if gaps[-1].to_us >= self.history.end_us and not is_over:
             one = tr("From {time} on, the files show no leader for at least {length}.")
         several = tr(
-            "The files show {count} periods of 1 s or more without a leader. Together they last at least {length}. "
-            "The files show the first period at {time}, and the last at {last}."
+            "The cluster had no leader {count} times, for at least {length} in total. "
+            "The files show this first at {time}, and last at {last}. raftlab doesn't count gaps below 1 s."
         )
         if stalls == gaps:
             several = tr(
@@ -1029,7 +1038,7 @@ class _Writer:
             return ""
         one = tr("At {time}, {old} transferred its leadership to {new}.")
         several = tr(
-            "The files show {count} leadership transfers. "
+            "The files show {count} leadership transfers that no shutdown explains. "
             "The first was at {time}: {old} transferred its leadership to {new}. The last was at {last}. "
             "If you didn't expect these transfers, find out who or what asked for them."
         )
@@ -1135,6 +1144,8 @@ class _Writer:
         if owner := history.node_at(address):  # The sender can also be a client on the node's machine.
             values["sender"] = tr("{node}'s address {address}", node=node_words(owner), address=address)
         values["setting"] = re.sub(r"^([\d.]+)(m?s)$", r"\1 \2", values.get("setting", ""))
+        # etcd reads its flags before it writes time stamps. Such an error gets the time of the line before it.
+        values["is_untimed"] = bool(re.search("for flag -|flag provided", values.get("error", "")))
         values["not_fatal"] = "ends" not in case.marks
         values["one_try"] = case.values.get("tries") == 1
         values["elections"] = len(case.nodes) == 1 and case.values.get("tries", 0) > 1 and case.values["tries"]

@@ -95,6 +95,7 @@ class Imported(Struct):
     times_contradict: bool = False
     unclear_gaps: dict[str, int] = {}
     peer_urls: dict[str, str] = {}
+    client_urls: dict[str, str] = {}
     plain_clients: bool = False
     listen_urls: dict[str, str] = {}
     cluster_tokens: dict[str, str] = {}

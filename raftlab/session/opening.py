@@ -185,6 +185,7 @@ def _open(
         unclear_gaps=imported.unclear_gaps,
         peer_urls=imported.peer_urls,
         listen_urls=imported.listen_urls,
+        client_urls=imported.client_urls,
         plain_clients=imported.plain_clients,
         cluster_tokens=imported.cluster_tokens,
         times_contradict=imported.times_contradict,

@@ -73,6 +73,8 @@ class TraceHeader(Struct, frozen=True, omit_defaults=True):
     """This field has the length, in microseconds, of a gap in a node's log file that can also be a clock jump."""
     peer_urls: dict[str, str] = {}
     """This field has the first known peer URLs of each node of etcd, with commas between them."""
+    client_urls: dict[str, str] = {}
+    """This field has a node's `--advertise-client-urls`, if they never change in the files."""
     plain_clients: bool = False
     """This is True if the log files show client URLs of etcd, and none of these URLs uses TLS."""
     listen_urls: dict[str, str] = {}

@@ -8,7 +8,7 @@ from functools import partial
 from typing import Final
 
 from raftlab.core.screen_text import screen_text
-from raftlab.diagnose.answer import WRITE_COMMAND, Diagnosis
+from raftlab.diagnose.answer import Diagnosis
 from raftlab.diagnose.finding import Finding, ProofStep
 from raftlab.diagnose.playbook import Action
 from raftlab.diagnose.rendering import AFTER_MAIN, THEN, next_step, numbered
@@ -60,7 +60,7 @@ class Findings:
         )
         link = tag("button", AFTER_MAIN, on_click=partial(self._choose, main))
         to_main = finding.waits_for(main) and tag("p", link, " ", THEN)
-        copy = tag("button", tr("Copy"), data_copy=WRITE_COMMAND)
+        copy = tag("button", tr("Copy"), data_copy=diagnosis.write_command)
         test = bool(diagnosis.write_test) and tag("p.muted.write-test", _words(diagnosis.write_test), " ", copy)
         advice = bool(finding.do_first) and _advice(*finding.do_first, to_main=to_main, over=next_step(diagnosis))
         return tag("section.finding", tag("div", story), advice, finding is main and test)

@@ -143,7 +143,7 @@ def test_each_wiping_action_of_a_repair_has_its_own_mark() -> None:
         ("forcenew-35", "Risk: you lose the changes that only the other cluster has"),
         ("forcenew-35", "stop n3, and keep a copy"),
         ("emptymajority-35", "even if no client uses this node"),
-        ("wipe-34", "`http://HOST:2379`"),
+        ("wipe-34", "client URL in the log files"),
         ("tls-35", "`--peer-trusted-ca-file` and `--peer-client-cert-auth`"),
     ],
 )

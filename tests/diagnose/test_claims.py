@@ -150,7 +150,7 @@ def test_no_text_of_the_diagnosis_says_that_the_files_lack_an_answer() -> None:
         ("frozen-35/n1.log.gz", r"nc -vz [\d.]+ \d+", "RAFT_HOST"),
         ("restore-35", "n1 and n2 have now also started from a restored snapshot", "n3 has restarted"),
         ("restore-35", "07:24:33  n. starts with the data of the snapshot", "n3 has restarted"),
-        ("slowbeat-35", "When all nodes are running, restart them", "If another node"),
+        ("slowbeat-35", "When all nodes are running, restart the changed", "If another node"),
         ("away-35/n1.log.gz", "n1 could not hear leader n3", "other nodes continued"),
         ("restore-35/n3.log.gz", "can't tell whether the cluster has a leader", "last known leader is n2"),
         ("wipenew-35/n2.log.gz", "At 07:24:14, it starts without these errors", "was removed from"),
@@ -347,7 +347,9 @@ RARE_HEARTBEATS = (
 def test_if_there_is_no_trouble_the_answer_begins_with_the_transfers(tmp_path: Path) -> None:
     write_logs("healthy; 20 a hands-over b; 21 b leads 3; 23 b hands-over c; 24 c leads 4", tmp_path / "logs")
 
-    assert diagnosed(tmp_path / "logs").headline.startswith("The files show 2 leadership transfers.")
+    assert diagnosed(tmp_path / "logs").headline.startswith(
+        "The files show 2 leadership transfers that no shutdown explains."
+    )
 
 
 def test_the_advice_expects_no_majority_if_too_few_nodes_have_good_data() -> None:
@@ -387,7 +389,7 @@ def test_of_several_transfers_the_diagnosis_names_the_first_and_the_last(tmp_pat
 
     remarks = diagnosed(tmp_path / "logs").remarks
 
-    assert "2 leadership transfers. The first was at 02:00:10" in remarks
+    assert "2 leadership transfers that no shutdown explains. The first was at 02:00:10" in remarks
     assert "The last was at 02:00:20." in remarks
 
 

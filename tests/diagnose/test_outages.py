@@ -244,7 +244,7 @@ def test_the_remarks_explain_a_surprising_leader(name: str, words: str) -> None:
 @pytest.mark.parametrize(
     ("name", "words", "cannot_write"),
     [
-        ("switch-35", "seems to lead a majority. The trouble seems to be over.", False),
+        ("switch-35", "The trouble seems to be over. Near the end", False),
         ("slowfollowers-35", "seems to lead a majority. raftlab can't tell whether writes", False),
         ("latency-35", "a majority. raftlab can't tell whether writes succeed.", False),
         ("dead-35", "n3 is down. If one more node fails, nobody can write. raftlab can't tell whether writes", False),
@@ -266,7 +266,7 @@ def test_the_ending_says_only_what_the_files_show(name: str, words: str, cannot_
     ("path", "words", "confusing"),
     [
         ("frozen-35", "is 5.8 s late.", "blame a slow disk"),
-        ("exp-35", "1  07:27:38  At first, n2 refuses n3's certificate for this reason", "Look at what happens"),
+        ("exp-35", "1  07:27:38  At first, n2 refuses n3's certificate for this reason", "whether the change at"),
         ("away-35/n3.log.gz", "to n1 and n2. If you didn't stop n1 and n2, check whether they still run.", "to n2."),
         ("full-35", "Nobody can write, because an alarm is on.", "to lead a majority"),
     ],

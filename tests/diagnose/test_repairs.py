@@ -70,8 +70,8 @@ def test_each_action_that_can_destroy_data_depends_on_the_end_of_the_files() -> 
             r"n2\+",
         ),
         ("torn-35", "(?s)etcd FLAGS --force-new-cluster", "already repaired"),
-        ("wipe-34", "is the client URL", "already repaired"),
-        ("wipe-34", "RUNNING_NODE is the client URL", "ONE_NODE"),
+        ("wipe-34", "client URL", "already repaired"),
+        ("wipe-34", "client URL in the log files", "ONE_NODE"),
         (
             "copyvote-34",
             "main finding. Then do this:\n  (1. )?Turn on PreVote.*\n.*all nodes are running",
@@ -103,8 +103,8 @@ def test_each_command_for_a_full_database_is_one_action_and_the_placeholder_is_e
     text = as_text(found, 500)
 
     assert [len(it.command.splitlines()) for it in found.findings[0].do_first[:5]] == [1] * 5
-    assert text.count("client URL of any running node") == 1
-    assert text.index("RUNNING_NODE is") < text.index("\n  2. ")
+    assert text.count("client URL in the log files") == 1
+    assert text.index("client URL in") < text.index("\n  2. ")
 
 
 def findings_of(outage: str, folder: Path) -> tuple[Finding, ...]:

@@ -30,7 +30,7 @@ def test_the_time_without_a_leader_is_named_whatever_the_cause_is() -> None:
     remarks = diagnosed(OUTAGES / "slowvotes-35").remarks
 
     assert re.search(
-        r"3 periods of 1 s or more without a leader\. Together .* the first period at 07:45:27, and the last at",
+        r"no leader 3 times, for at least .* first at 07:45:27, and last at",
         remarks,
     )
 

@@ -22,8 +22,8 @@ signs:
   address-updated: ['^updated member \(updated-remote-peer-id: {peer}…(?P<url>https?://(?P<address>[\w.-]+:\d+))']
   signal: ['^received signal']
   lost-leader: ['^lost leader {peer}']
-  short-timeout: ['^election = {setting}']
-  rare-heartbeats: ['^heartbeat = {setting}']
+  short-timeout: ['^(raftlab found a risky setting: )?election = {setting}']
+  rare-heartbeats: ['^(raftlab found a risky setting: )?heartbeat = {setting}']
   harmless:  # These lines show no trouble, but the patterns below would match them.
     - 'leadership transfer failed|failed to transfer leadership|skipped revision in compaction hash'
     - 'discovery token (is )?ignored|failed to get file descriptor (limit|usage)(?!.*too many)'
@@ -354,11 +354,11 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - {text: "Find out where the signal came from: a person, a watchdog, or a bug in the program."}
     - text: "{?not_back}Start {node} with its old data."
   short-timeout: &same-timers
-    - text: Give all nodes the same `--heartbeat-interval` and `--election-timeout`. If in doubt, use the default values. When all nodes are running, restart them one by one. Wait until each node is healthy before you restart the next node.
+    - text: Give all nodes the same `--heartbeat-interval` and `--election-timeout`. If in doubt, use the default values. When all nodes are running, restart the changed nodes one by one. Wait until each node is healthy before you restart the next node.
       reason: By default, the interval is 100 ms and the timeout is 1000 ms. The timeout should be at least 10 times as long as a round trip between two nodes.
   rare-heartbeats: *same-timers
   access-denied:
-    - text: Give the client the current password. Check the client's user name and roles. Ask your team whether somebody has turned on authentication.
+    - text: Give the client the current password. Check the client's user name and roles.
       command: etcdctl --user root user get USER --detail
   request-failed: [{text: "Read the failed request in the log file. Find the client that sends this request."}]
   cleanup-fails: [{text: "Check {node}'s free disk space, and the size of its database.", command: df -h; etcdctl --endpoints=CLIENT_URL endpoint status -w table}]

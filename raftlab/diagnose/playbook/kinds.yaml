@@ -123,6 +123,8 @@ empty-disk:
   effect: &start-fails
     - "{node} fails to start at {as_new.time}, and again at {first.time}. At {back.time}, it starts without these errors."
     - "{node} fails to start at {as_new.time}, and again at {first.time}."
+    - "{?is_untimed}{node} logs the error at {first.time} or later. At {back.time}, it starts without this error."
+    - "{?is_untimed}{node} logs the error at {first.time} or later: etcd writes this line without a time."
     - "{node} logs the error at {first.time}. At {back.time}, it starts without this error."
     - "{node} logs the error at {first.time}."
   steps:
@@ -647,7 +649,7 @@ short-timeout:
 rare-heartbeats:
   when: [followers_lose_patience]
   headline: "Leader {node} was set to send a heartbeat only every {setting}, and {asks} started an election."
-  effect: ["At least {rounds} times, a follower asked for votes for this reason. The first time was at {asks.time}.", "This election begins at {asks.time}."]
+  effect: ["The rare heartbeats made followers ask for votes at least {rounds} times. The first time was at {asks.time}.", "This election begins at {asks.time}."]
   steps: {asks: "{asks} asks for votes.", first: "{node} starts with a heartbeat interval of {setting}.", timeout: "{timeout} starts with an election timeout of {timeout.value} ms. That is shorter than {node}'s heartbeat interval.", new_leader: *leads, leads: "{node} becomes the leader.", stop: *stops}
 term-won-twice:
   until: unknown

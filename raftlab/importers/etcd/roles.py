@@ -52,7 +52,10 @@ def settings(builder: Builder, member: Member, fact: Fact, first: int = 0) -> st
     _end_old_process(builder, member, fact)
     for text in fact.args[first:]:
         values = (builder.names.settings.get((text[2:].partition("=")[0], it), ()) for it in ("", member.id))
-        if not text.startswith("--") or max(map(len, values)) > 1:
+        if not text.startswith("--"):
+            note = stored("raftlab found a risky setting: {setting}", setting=text)
+            builder.trace.emit(e.SourceNoted, member.name, text=note)
+        elif max(map(len, values)) > 1:
             builder.trace.emit(e.SourceNoted, member.name, text=_NO_FLAG.sub("", text))
         if text.startswith("--data-dir="):  # A repair can need the node's data directory and URL.
             place = _place_note(text.partition("=")[2], builder.names.urls(member.id))

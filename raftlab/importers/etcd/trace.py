@@ -116,6 +116,8 @@ def build_trace(streams: Sequence[Stream], names: Names, reports: list[FileRepor
     for (flag, node), values in names.settings.items():
         if flag == "listen-peer-urls" and node and len(values) == 1 and names.urls(node) not in values:
             imported.listen_urls[names.key(node)] = min(values)
+        if flag == "advertise-client-urls" and node and len(values) == 1:
+            imported.client_urls[names.key(node)] = min(values)
     for start in (it for facts in ordered for it in facts if it.form == "process_started" and it.node):
         if token := re.search(r"initial-cluster-token: ([\w.-]+)\)", "".join(start.args[1:2])):
             imported.cluster_tokens.setdefault(names.key(start.node), token[1])

@@ -274,7 +274,7 @@ addlate-35:
 - n1, n2 and n3 could not reach 3d58d89fff6995b7.
 - n3 sent a heartbeat too late. Perhaps it was too busy.
 portdown-35:
-- 'An attempt to start n1 failed: another process was using 127.0.0.1:28651.'
+- 'An attempt to start n1 failed: another process was using 127.0.0.1:28651. Another node, n3, is down at the end of these files.'
 - n1 and n3 were down, so the cluster of 3 nodes lost its majority.
 - n2 ended suddenly.
 tlslisten-35:

@@ -211,7 +211,7 @@ class Stepper:
     def _is_stopped(self, row: Row) -> bool:
         """Return whether a node is down, and the time scale shows no crash for it."""
         ends = (it for it in self.ends if it.node == row.name and it.from_us <= self._now.now_us)
-        last = max(ends, key=lambda it: it.from_us, default=None)
+        last = max(ends, key=lambda it: (it.from_us, it.is_error), default=None)
         return row.status == "crashed" and not row.never_ran and last is not None and last.kind != "crashed"
 
     def _caption(self) -> str:

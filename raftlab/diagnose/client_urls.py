@@ -1,0 +1,60 @@
+"""Put the client URLs from the log files into the commands of a diagnosis, so that the user can run them at once."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Collection, Sequence
+from typing import Final
+
+from msgspec.structs import replace
+
+from raftlab.diagnose.advice import EACH_NODE, RUNNING_NODE
+from raftlab.diagnose.filling import fill
+from raftlab.diagnose.finding import Finding
+from raftlab.language import tr
+
+_HARMLESS: Final = re.compile(r"https?://(?!0\.0\.0\.0)[\w.-]+:\d+", re.ASCII)
+"""Users copy commands into a shell. So a URL from a log file must contain no special characters."""
+_DATA_CAN_DIFFER: Final = frozenset({
+    "second-process", "swapped", "wrong-id", "empty-majority", "inconsistent-data", "corrupt-alarm", "each-alone",
+    "restored-differently", "restore-mistake", "several-clusters", "forced-new-cluster", "different-snapshots",
+    "not-restored", "restored-too-few", "term-won-twice", "two-leaders", "broken-rule",
+})  # fmt: skip
+"""After these kinds of trouble, only the user can tell which node has the right data."""
+
+
+class ClientUrls:
+    """Replaces the placeholders RUNNING_NODE and EACH_NODE, and the sentences that explain them.
+
+    `logged` has each node's client URLs. `majority` has the nodes that work together at the end, the leader first.
+    If raftlab isn't sure about a URL, the placeholder stays.
+    """
+
+    def __init__(
+        self, logged: dict[str, str], nodes: Collection[str], majority: Sequence[str], findings: Sequence[Finding]
+    ) -> None:
+        firsts = {node: logged.get(node, "").partition(",")[0] for node in sorted(nodes)}
+        # If all nodes log `localhost:2379`, this URL names no particular node.
+        urls = {node: it for node, it in firsts.items() if _HARMLESS.fullmatch(it) and [*firsts.values()].count(it) < 2}
+        self._replacements: dict[str, str] = {}
+        if any(it.kind in _DATA_CAN_DIFFER for it in findings):
+            return
+        if len(urls) == len(nodes) > 1:
+            self._replacements[EACH_NODE] = fill(tr("The command has the client URLs of {nodes}."), {"nodes": [*urls]})
+            self._replacements["EACH_NODE"] = ",".join(urls.values())
+        troubled = {node for it in findings if it.kind != "no-space" for node in it.nodes}
+        if node := next((it for it in majority if it in urls and it not in troubled), None):
+            note = tr("`{url}` is {node}'s client URL in the log files.")
+            self._replacements[RUNNING_NODE] = fill(note, {"url": urls[node], "node": node})
+            self._replacements["RUNNING_NODE"] = urls[node]
+
+    def in_text(self, text: str) -> str:
+        """Return a command or a sentence with the known URLs."""
+        for old, new in self._replacements.items():
+            text = text.replace(old, new)
+        return text
+
+    def in_finding(self, finding: Finding) -> Finding:
+        """Return the finding with the known URLs in its advice."""
+        new = (replace(it, command=self.in_text(it.command), reason=self.in_text(it.reason)) for it in finding.do_first)
+        return replace(finding, do_first=tuple(new))

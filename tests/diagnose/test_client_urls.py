@@ -1,0 +1,43 @@
+"""A command names a real client URL only if that is safe."""
+
+import gzip
+import re
+from pathlib import Path
+
+import pytest
+
+from raftlab.diagnose import as_text
+from tests.diagnose.test_outages import OUTAGES, diagnosed
+
+
+def test_the_test_of_writes_goes_to_a_node_that_runs() -> None:
+    found = diagnosed(OUTAGES / "dead-35")
+
+    assert re.fullmatch(r"etcdctl lease grant 10 --endpoints=http://10.99.0.2:\d+", found.write_command)
+    assert "is n2's client URL" in found.write_test
+
+
+def test_the_advice_has_the_url_and_explains_it_once() -> None:
+    text = as_text(diagnosed(OUTAGES / "full-35"), 500)
+
+    assert "RUNNING_NODE" not in text
+    assert text.count("'s client URL") == 1
+
+
+@pytest.mark.parametrize("outage", ["copy-34", "swap-34", "force-34", "emptymajority-35", "corrupt-35"])
+def test_raftlab_chooses_no_node_if_the_nodes_can_have_different_data(outage: str) -> None:
+    assert "'s client URL in" not in as_text(diagnosed(OUTAGES / outage), 500)
+
+
+@pytest.mark.parametrize("url", ["http://localhost:2379", r"http://0.0.0.0:\1", r"http://a:\1;reboot"])
+def test_a_url_that_is_shared_or_harmful_stays_out_of_the_commands(url: str, tmp_path: Path) -> None:
+    for file in (OUTAGES / "full-35").iterdir():
+        text = gzip.decompress(file.read_bytes()).decode()
+        (tmp_path / file.stem).write_text(re.sub(r'(?<=advertise-client-urls":\[")http://[\d.]+:(\d+)', url, text))
+
+    assert "alarm disarm --endpoints=RUNNING_NODE" in as_text(diagnosed(tmp_path), 500)
+
+
+@pytest.mark.parametrize("outage", ["login-34", "rbac-35", "toolarge-35"])
+def test_refused_clients_get_no_test_that_could_succeed(outage: str) -> None:
+    assert not diagnosed(OUTAGES / outage).write_test
