@@ -6,7 +6,7 @@ tour:
   - In an **election**, a **candidate** adds 1 to its term, and votes for itself. It asks each node for a **vote**. A node that sees a higher term takes this term.
   - A **majority** is more than half of the nodes. A candidate with a majority becomes the **leader**, and gets a crown. The others are its **followers**.
   - A **client** sends **commands**, such as `x=1`, to the leader. Each node stores a command as an **entry** in its **log**, a numbered list. Dots join a leader to its log.
-  - When the leader hears that a majority has a new entry, it **commits** the entry. Now the entry must never get lost. The leader's dashed entry becomes filled. Its next message will tell the followers.
+  - When the leader hears that a majority has a new entry, it **commits** the entry. Now the entry must never get lost. The leader's dashed entry becomes filled. The followers hear of this later.
 words:
   - "Followers **confirm** an entry: “I have it”. To **apply** it means to run its command."
   - Nodes identify an entry only by its term and its **index** (its number). A log is **behind** if its last entry has a lower term. In a tie, the shorter log is behind.
@@ -129,7 +129,7 @@ rules:
     sentence: A follower stores an entry only if the previous entry matches.
     protects: Log Matching
     also_breaks: [Leader Completeness, Linearizable Read]
-    why: A follower can have an old leader's wrong entry. So it first checks the previous entry. If it differs, the leader sends the right entry again.
+    why: A follower can have an old leader's wrong entry. The check makes this follower refuse. So the leader sends the right entry again.
     with_rule: n1 refuses `x=3` at first, because its entry 1 differs. Then n3 sends both entries, and the two logs are the same.
   truncate-without-conflict:
     title: Delete only after a conflict
@@ -274,10 +274,10 @@ experiments:
     surprises:
       7: "**This vote breaks a rule.** n3's log is empty, so it is **behind** n2's log. But n2 votes for n3."
     predict: n3 will now start an election. A node can refuse to vote, and `x=1` must never get lost. With all rules on, does n2 vote for n3?
-    answer: "n3's log is empty, so it is **behind** n2's log. So n3 can't win, and `x=1` isn't lost. n2 only takes the higher term, and can win a later election. n1 still has a crown, but it can't commit new commands without a majority."
+    answer: "n3's log is empty, so it is **behind** n2's log. So n3 can't win, and `x=1` isn't lost. n2 has `x=1`, so n2 can win a later election. n1 still has a crown, but it can't commit new commands without a majority."
     finds: vote-without-comparing
     danger: Without the rule, a committed command can get lost.
-    symptom: A node misses a command, but still becomes the leader.
+    symptom: The nodes have saved a command. But after an election, the new leader doesn't have it.
     damage: [write n3 y=2]
     damage_notes:
       - n3's log was empty, so `y=2` becomes its entry 1. But n1 has already committed `x=1` as entry 1.
@@ -416,7 +416,7 @@ experiments:
         why: Then n3 crashed. No other node got this entry.
       - moves: [restart n3, elect n2]
         sentence: n3 restarts, and n2 becomes the leader of term 2.
-        why: n1 and n2 both have an empty log, so n1 votes for n2. Only n3 has `x=1`, so this entry isn't safe.
+        why: All nodes take term 2. n2 doesn't need n3's vote. n1 has an empty log, too, and votes for n2.
     moves: [cut n3, write n2, heal all, write n2 y=3]
     purposes:
       cut n3: "{crown} {majority} The next step cuts off n3, so that n3 misses the next command."
@@ -433,7 +433,7 @@ experiments:
       10: "n2's message also says: “Entry 1 is committed”. n2 means its `x=2`. But n3 wrongly marks its own `x=1` as committed."
     predict: Entry 1 is the **previous entry**, because it comes just before `y=3`. On n3, it is from term 1. With all rules on, does n3 notice the difference now?
     is_yes: true
-    verdict: With all rules on, n3 refuses the message, because the terms differ.
+    verdict: With all rules on, n3 refuses the message, because its entry 1 isn't from term 2.
     ending:
       after: 10
       sentence: n2 tries again, and now sends `x=2` and `y=3` to n3.
@@ -441,7 +441,7 @@ experiments:
     answer: n3 has a different entry 1, so it refuses the first message. n2's second message has both entries, so the logs become the same. n3 can delete `x=1`, because no leader has committed it.
     finds: append-without-comparing
     danger: Without the rule, the nodes can keep different data.
-    symptom: A node keeps a wrong entry that an old leader left. An entry is a stored command.
+    symptom: Two nodes have stored different commands, and no node repairs this.
     own_hint: In your own experiment, give two nodes different first entries. Then elect one of them.
     harm: n3 will answer “OK”, so n2 will believe that their logs match. But n3 keeps `x=1`, which the leader doesn't have.
     damage_notes:

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from pathlib import Path
+
 from msgspec.structs import replace
 
 from raftlab.core.events import Event
@@ -9,6 +11,9 @@ from raftlab.core.invariants import Checker
 from raftlab.core.scenario import Scenario
 from raftlab.sim import Simulation
 from raftlab.sim.chaos import campaign
+
+BUSY_CRASH = str(Path(__file__).parent / "data" / "leader-crash.yaml")
+"""In this scenario, the leader crashes while a client sends many commands."""
 
 
 def faulted(seed: int, end_us: int = 3_000_000) -> Scenario:

@@ -28,7 +28,7 @@ from raftlab.language import tr
 
 _OPTIONAL: Final = (
     "scenario", "trace", "minutes", "rule", "notes", "long_notes", "only", "live", "without", "beats_without", "hide",
-    "own_commits",
+    "commit_news",
     "cuts",
 )  # fmt: skip
 
@@ -40,7 +40,7 @@ class LectureScene(Struct, frozen=True):
     `beats_without` has the beats of the run without this rule. If it is empty, raftlab chooses the beats.
     `only` is "long" or "extra". It is empty if all versions of the lecture show the scene.
     The teacher gets `long_notes` before `notes`, but not in the short version.
-    With `own_commits`, an entry stays dashed until its own node knows of the commit.
+    With `commit_news`, a node has a label until it knows of a commit.
     """
 
     title: str
@@ -56,7 +56,7 @@ class LectureScene(Struct, frozen=True):
     only: str = ""
     is_live: bool = False
     hide: tuple[str, ...] = ()
-    own_commits: bool = False
+    commit_news: bool = False
     cuts: tuple[tuple[str, range], ...] = ()
 
 
@@ -97,7 +97,7 @@ def _scene(item: Reader) -> LectureScene:
         only=fields["only"].choice(("long", "extra")) if "only" in fields else "",
         is_live="live" in fields and fields["live"].boolean(),
         hide=fields["hide"].texts() if "hide" in fields else (),
-        own_commits="own_commits" in fields and fields["own_commits"].boolean(),
+        commit_news="commit_news" in fields and fields["commit_news"].boolean(),
         cuts=tuple(map(_cut, fields["cuts"].items())) if "cuts" in fields else (),
     )
 

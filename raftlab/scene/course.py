@@ -87,7 +87,8 @@ class Course:
         last = max(earlier.last, director.after(max(beat.position, beat.facts.get("last", 0))))
         if beat.kind == "down.term" and following and following.kind == "log.drop" and following.facts["start"] <= last:
             # One message makes the leader step down and delete entries. The next beat shows the deletion.
-            rows = tuple(replace(row, log=(start.row(row.name) or row).log) for row in self._moved(act.end, last).rows)
+            pairs = ((start.row(row.name) or row, row) for row in self._moved(act.end, last).rows)
+            rows = tuple(replace(new, log=old.log, last=old.last, has_newer=old.has_newer) for old, new in pairs)
             shown = max(earlier.shown, director.before(beat.position))
             return Stop(Act(start, replace(act.end, rows=rows), act.flights), last, shown)
         if beat.is_about(*_SENDING):

@@ -495,6 +495,8 @@ class Painting:
             found += self._snapshot(row, y)
         elif self.columns and self.columns[0] > 1 and (row.log or row.snapshot):
             found += self._older(row, y)
+        if row.has_newer and row.log and row.log[-1].index in self.columns[-1:]:
+            found += self._newer(row, y)
         log, found = [faded(it, _DIM_ENTRY) for it in found] if row.is_dim else found, []
         if row.name in marked.compared:
             found += self._compared(row, y)
@@ -644,13 +646,16 @@ class Painting:
         x += 36 if used else 0  # The time must not look like a part of the words "empty log".
         if self._has_times_at_nodes():
             x = self.x(row) + self._reach(row) + 48
+        clock: list[Shape] = []
+        if self.has_pills:  # A low node has no room for its clock.
+            clock, x = moved(self._timer(row, 0, 0), x + 16, y + 2, 0.8), x + 52
         if used and self.places.right - x < 330:  # The long text would be too small to read.
             text = tr("{left} left", left=row.time_left)
         size = size_to_fit(text, 40, self.places.right - x, bold=row.runs_out_next)
         colour = self.theme.muted if self._has_times_at_nodes() and not row.runs_out_next else self.theme.ink
         timer = Text(f"{row.name} time left", 1, x, y + size * 0.35, text, size, colour, bold=row.runs_out_next)
         is_empty = used and not row.log and row.name not in self.picture.marked.compared
-        return [timer, *(self._compared(row, y) if is_empty else ())]
+        return [*clock, timer, *(self._compared(row, y) if is_empty else ())]
 
     def _beside(self, row: Row, key: str, text: str, colour: str) -> list[Shape]:
         """Write a text at the right of a leader or candidate. The lowest row has it below the dots, to avoid arrows."""
@@ -935,6 +940,15 @@ class Painting:
         return [
             Box(f"{row.name} older 0", 0.75, x - 12, top + 4, 5, height - 8, 2, term_colour(term)),
             Box(f"{row.name} older 1", 0.45, x - 21, top + 10, 5, height - 20, 2, term_colour(term)),
+        ]
+
+    def _newer(self, row: Row, y: float) -> list[Shape]:
+        """Draw two thin stripes at the right of a log, to show that it has newer entries."""
+        x, height = self.places.log_x + len(self.columns) * self.places.column, self.cell_height
+        top, colour = y - height / 2, term_colour(row.log[-1].term)
+        return [
+            Box(f"{row.name} newer 0", 0.75, x - 3, top + 4, 5, height - 8, 2, colour),
+            Box(f"{row.name} newer 1", 0.45, x + 6, top + 10, 5, height - 20, 2, colour),
         ]
 
     # -- nodes ----------------------------------------------------------------------------------------------------

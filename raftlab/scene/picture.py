@@ -98,6 +98,7 @@ class Row(Struct, frozen=True):
         group: In a lecture about a membership change, this text says whether the node is an old or a new voter.
         remark: This text follows the node's last entry, such as "voted for n1".
         fault: This red text beside a leader says why the node must not lead, such as "never won term 2".
+        has_newer: If true, the log goes on after the last visible entry.
     """
 
     name: str
@@ -129,6 +130,7 @@ class Row(Struct, frozen=True):
     lost_way: str = ""
     remark: str = ""
     fault: str = ""
+    has_newer: bool = False
 
     @property
     def label(self) -> str:
@@ -473,7 +475,7 @@ class Stage:
             is_role_unknown=node.role is UNKNOWN and status == "up",
             is_passed_candidate=node.role in (CANDIDATE, PRE_CANDIDATE) and status == "up" and role == "follower",
             is_pre_candidate=node.role is PRE_CANDIDATE and status == "up",
-            unlisted_by=unlisted_by(cluster, node),
+            unlisted_by=unlisted_by(cluster, node), has_newer=bool(cells) and cells[-1].index < log.last_index,
         )  # fmt: skip
 
     def columns(self, cluster: Cluster, lit: int = 0) -> tuple[int, ...]:

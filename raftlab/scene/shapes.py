@@ -83,7 +83,7 @@ class Text(Shape, frozen=True):
 def between(before: Sequence[Shape], after: Sequence[Shape], part: float) -> list[Shape]:
     """Return the shapes at a moment of the change from `before` to `after`. `part` goes from 0 to 1."""
     old = {shape.key: shape for shape in before}
-    new = {shape.key for shape in after}
+    new = {shape.key: shape for shape in after}
     leaving = max(0.0, 1 - 2 * part)
     coming = max(0.0, 2 * part - 1)
     # A shape that fades out keeps its place in the order of drawing. Otherwise its background would cover it.
@@ -93,19 +93,28 @@ def between(before: Sequence[Shape], after: Sequence[Shape], part: float) -> lis
         if shape.key in new:
             below = shape.key
         elif leaving:
-            above.setdefault(below, []).append(faded(shape, leaving))
+            above.setdefault(below, []).append(faded(_carried(shape, old, new, part), leaving))
     found = above.pop(None, [])
     for shape in after:
         was = old.get(shape.key)
         if was is None or type(was) is not type(shape):
             if coming:
-                found.append(faded(shape, coming))
+                found.append(faded(_carried(shape, new, old, 1 - part), coming))
         elif was == shape:
             found.append(shape)
         else:
             found.append(_mixed(was, shape, part))
         found += above.pop(shape.key, ())
     return found
+
+
+def _carried(shape: Shape, own: dict[str, Shape], other: dict[str, Shape], part: float) -> Shape:
+    """Let a sign that only the picture `own` has move with its node, by this part of the way to the `other` picture."""
+    node, _, sign = shape.key.partition(" ")
+    start, end = own.get(f"{node} disc"), other.get(f"{node} disc")  # not for people
+    if sign.startswith(("badge", "ring", "crown")) and isinstance(start, Circle | Box) and type(end) is type(start):
+        return moved([shape], (end.x - start.x) * part, (end.y - start.y) * part)[0]
+    return shape
 
 
 def faded(shape: Shape, part: float) -> Shape:

@@ -13,7 +13,7 @@ from raftlab.core.scenario import StoryLine
 from raftlab.documents.lecture import read_lecture
 from raftlab.files import read_text_file
 from raftlab.language import sentences, tr
-from raftlab.scene.log_details import with_own_commits
+from raftlab.scene.log_details import with_commit_news
 from raftlab.scene.scene import Show
 from raftlab.session.lane import Lane
 from raftlab.session.opening import open_scenario, open_traces, scenario_names
@@ -174,8 +174,8 @@ def _scene(scene: LectureScene, folder: Path) -> Part:
             lane = recorded(scenario())
         lines = (*scene.beats, StoryLine(say=scene.rule)) if scene.rule else scene.beats
         show = Show(lane.timeline, lines=lines, only_lines=True, hidden=scene.hide, cuts=scene.cuts, is_lecture=True)
-        if scene.own_commits:
-            show.add_detail(with_own_commits)
+        if scene.commit_news:
+            show.add_detail(with_commit_news)
         if scene.rule:
             show.show_all_nodes(len(show.beats) - 1)
         return Player(lane, show, is_live=scene.is_live)

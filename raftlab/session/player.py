@@ -15,7 +15,7 @@ from raftlab.core.events import CommandGiven
 from raftlab.core.model import CRASHED
 from raftlab.core.scenario import StoryLine
 from raftlab.language import tr
-from raftlab.scene.log_details import with_own_commits
+from raftlab.scene.log_details import with_commit_news
 from raftlab.scene.reach import members, reached, runs
 from raftlab.scene.scene import Show
 from raftlab.scene.story.after_action import (
@@ -363,7 +363,7 @@ class Player:
         if most_events:
             lane.run_limited(until_us, most_events)
         lane.move_to(until_us)
-        is_lecture, has_own_commits = self.show.is_lecture, self.show.has_detail(with_own_commits)
+        is_lecture, has_commit_news = self.show.is_lecture, self.show.has_detail(with_commit_news)
         self._before.append((self.lane, self.show, self.beat, command))
         self._ahead.clear()
         self.lane = lane
@@ -383,8 +383,8 @@ class Player:
             self.show = Show(lane.timeline, beats=beats, start=position + 1, stop=stop, is_lecture=is_lecture)
         if is_lecture:
             self.show.simplify_commits()
-        if has_own_commits:
-            self.show.add_detail(with_own_commits)
+        if has_commit_news:
+            self.show.add_detail(with_commit_news)
         if any(client.workload for client in lane.state().clients.values()):
             own = [it.text for _, it in self.actions if isinstance(it, Propose)]
             name_other_client(lane.timeline, self.show.beats, own, self._seen())

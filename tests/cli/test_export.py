@@ -10,12 +10,13 @@ import pytest
 
 from raftlab.content import data_path
 from tests.cli.test_contract import LOGS, document, raftlab
+from tests.runs import BUSY_CRASH
 
 
 @pytest.fixture(scope="module")
 def trace(tmp_path_factory: pytest.TempPathFactory) -> str:
     path = tmp_path_factory.mktemp("export") / "run.trace"
-    raftlab("run", "leader-crash", "-o", str(path), "--until", "3s")
+    raftlab("run", BUSY_CRASH, "-o", str(path), "--until", "3s")
     return str(path)
 
 

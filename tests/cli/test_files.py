@@ -19,12 +19,13 @@ from raftlab.core.errors import RaftlabError
 from raftlab.session import Lane, open_traces
 from raftlab.trace import Timeline
 from tests.cli.test_contract import LOGS, raftlab
+from tests.runs import BUSY_CRASH
 
 
 @pytest.fixture(scope="module")
 def trace(tmp_path_factory: pytest.TempPathFactory) -> Path:
     path = tmp_path_factory.mktemp("files") / "run.trace"
-    raftlab("run", "leader-crash", "-o", str(path), "--until", "1s")
+    raftlab("run", BUSY_CRASH, "-o", str(path), "--until", "1s")
     return path
 
 
@@ -68,7 +69,7 @@ def test_no_command_writes_over_its_input(
 def test_a_killed_run_leaves_the_old_trace(number: signal.Signals, trace: Path, tmp_path: Path) -> None:
     old = tmp_path / "run.trace"
     old.write_bytes(trace.read_bytes())
-    command = [sys.executable, "-m", "raftlab", "run", "leader-crash", "--until", "9h", "-o", str(old)]
+    command = [sys.executable, "-m", "raftlab", "run", BUSY_CRASH, "--until", "9h", "-o", str(old)]
     heed = partial(signal.signal, number, signal.SIG_DFL)  # Under `nohup`, a child would ignore SIGHUP.
     with subprocess.Popen(command, stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True, preexec_fn=heed) as ran:
         while len(os.listdir(tmp_path)) == 1 and old.stat().st_size == trace.stat().st_size and ran.poll() is None:
@@ -91,7 +92,7 @@ def test_a_full_disk_is_one_message_and_the_old_trace_is_still_there(
         raise OSError(errno.ENOSPC, "No space left on device")
 
     monkeypatch.setattr(os, "fsync", full)
-    said = raftlab("run", "leader-crash", "--until", "1s", "-o", str(old), code=2)
+    said = raftlab("run", BUSY_CRASH, "--until", "1s", "-o", str(old), code=2)
 
     assert said.output == f"raftlab: {old}: the disk is full: free some space, or write to another disk\n"
     assert old.read_bytes() == trace.read_bytes()
@@ -134,7 +135,7 @@ def test_an_old_trace_without_a_number_of_events_is_whole(trace: Path, tmp_path:
 
 @pytest.mark.parametrize("output", ["-", "/dev/stdout"])
 def test_a_trace_goes_through_a_pipe_without_other_words_in_it(output: str) -> None:
-    command = [sys.executable, "-m", "raftlab", "run", "leader-crash", "--until", "100ms", "-o", output]
+    command = [sys.executable, "-m", "raftlab", "run", BUSY_CRASH, "--until", "100ms", "-o", output]
     ran = subprocess.run(command, capture_output=True, check=True)
 
     assert raftlab("events", "-", stdin=ran.stdout.decode()).stderr == ""
@@ -250,7 +251,7 @@ def test_a_refused_number_of_nodes_causes_no_errors_about_their_names(tmp_path: 
     [
         (["learn", "--lessons", "loop"], "loop"),
         (["export", "late.trace", "-o", "late.svg"], "has an impossible time"),
-        (["run", "leader-crash", "--until", "9" * 5000], "isn't a time"),
+        (["run", BUSY_CRASH, "--until", "9" * 5000], "isn't a time"),
     ],
 )
 def test_strange_input_is_refused(trace: Path, tmp_path: Path, arguments: list[str], words: str) -> None:
@@ -274,7 +275,7 @@ def test_a_diagnosis_with_findings_says_that_its_trace_is_cut(tmp_path: Path) ->
 @pytest.mark.parametrize("kind", ["TimerFired", "MessageSent"])
 def test_a_trace_with_a_damaged_last_time_is_not_continued(kind: str, tmp_path: Path) -> None:
     path = tmp_path / "run.trace"
-    raftlab("run", "leader-crash", "--until", "1s", "-o", str(path))
+    raftlab("run", BUSY_CRASH, "--until", "1s", "-o", str(path))
     header, *lines = path.read_text().splitlines(keepends=True)
     last = next(it for it in reversed(range(len(lines))) if f'"kind":"{kind}"' in lines[it])
     lines[last] = re.sub(r'"at_us":\d+', '"at_us":300000000', lines[last], count=1)

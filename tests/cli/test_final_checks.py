@@ -11,6 +11,7 @@ from msgspec.structs import replace
 
 from raftlab.cli import final_checks, main
 from raftlab.core.linearizability import CheckOutcome, Verdict, check
+from tests.runs import BUSY_CRASH
 
 
 def run(*arguments: str, code: int = 0) -> Result:
@@ -25,7 +26,7 @@ def broken(*arguments: str, code: int = 1) -> list[dict[str, Any]]:
 
 
 def test_client_histories_are_checked_and_said() -> None:
-    assert "client histories: linearizable (24 operations)" in run("leader-crash").stdout
+    assert "client histories: linearizable (24 operations)" in run(BUSY_CRASH).stdout
 
 
 def test_a_stale_answer_is_a_finding_at_its_event() -> None:
@@ -80,7 +81,7 @@ def test_a_cluster_that_doesnt_live_is_a_finding() -> None:
 
 
 def test_a_cluster_that_lives_though_the_rule_is_out_is_none() -> None:
-    said = run("leader-crash", "--off", "no-pre-vote").stdout
+    said = run(BUSY_CRASH, "--off", "no-pre-vote").stdout
 
     assert "Liveness: clients sent" in said
     assert "BROKEN" not in said

@@ -19,6 +19,7 @@ from raftlab.trace import Timeline, TraceHeader
 from raftlab.trace.codec import VERSION
 from raftlab.view.palette import LIGHT
 from tests.exports.ranges import LOGS, run
+from tests.runs import BUSY_CRASH
 
 NAMESPACE = "{http://www.w3.org/2000/svg}"
 
@@ -40,7 +41,7 @@ def story(*events: e.Event, nodes: tuple[str, ...] = ("n1", "n2", "n3"), unit: s
 
 
 def crash_and_election() -> str:
-    timeline = run("leader-crash")
+    timeline = run(BUSY_CRASH)
     crash = timeline.postings("NodeCrashed")[0]
     leads = timeline.postings("BecameLeader")[1]
     return space_time_svg(timeline, crash - 12, leads + 40)
@@ -154,7 +155,7 @@ def test_a_longer_time_has_a_wider_gap_but_not_for_ever() -> None:
 
 
 def test_too_much_is_refused_with_what_would_do(monkeypatch: pytest.MonkeyPatch) -> None:
-    timeline = run("leader-crash")
+    timeline = run(BUSY_CRASH)
 
     monkeypatch.setattr(svg, "MOST_ROWS", 30)
     with pytest.raises(TraceError, match=r"rows, but .* only 30 rows. Choose fewer .* --from 0 --to \d+$") as found:
@@ -167,7 +168,7 @@ def test_too_much_is_refused_with_what_would_do(monkeypatch: pytest.MonkeyPatch)
 
 
 def test_noise_is_left_out_and_counted() -> None:
-    said = texts(space_time_svg(run("leader-crash"), 0, 120))
+    said = texts(space_time_svg(run(BUSY_CRASH), 0, 120))
 
     assert "ok 0" not in said
     assert any("routine events hidden" in text for text in said)

@@ -696,7 +696,6 @@ def test_the_lonely_nodes_step_says_why_n3_asks() -> None:
 @pytest.mark.parametrize(
     ("lesson", "fact", "before"),
     [
-        ("01-why-logs", "**pale**", "## two-people"),
         ("01-why-logs", "**applies** the entry", "## two-people"),
         ("02-quorum-math", "`x=2` sets the value `x` to 2", "Both entries are committed"),
         ("04-elections", "The candidate will get a ring", "## two-candidates"),

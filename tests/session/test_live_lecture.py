@@ -14,6 +14,7 @@ from raftlab.content import data_path
 from raftlab.core.model import Workload
 from raftlab.core.scenario import StoryLine
 from raftlab.scene.colours import DARK
+from raftlab.scene.drawing import Drawing
 from raftlab.scene.hall import Hall, View
 from raftlab.scene.picture import YES
 from raftlab.scene.scene import Show
@@ -22,6 +23,7 @@ from raftlab.session.opening import open_scenario
 from raftlab.session.parts import lecture_parts, recorded, scenario_part
 from raftlab.session.player import Player
 from raftlab.session.presenter import Part, Presenter
+from tests.runs import BUSY_CRASH
 from tests.session.test_presenter import given, press
 
 if TYPE_CHECKING:
@@ -93,12 +95,12 @@ def nodes_in(picture: Picture, other: Picture) -> dict[str, object]:
     }
 
 
-def test_an_action_does_not_fill_the_entries_of_followers_that_have_not_heard_of_the_commit() -> None:
+def test_an_action_keeps_the_label_of_followers_that_have_not_heard_of_the_commit() -> None:
     it = at_step(parts()["3-ann-buys"], 3)
 
     press(it, "1", "c")
 
-    assert [row.log[0].state for row in scene_of(it).after.rows[1:3]] == ["untold"] * 2
+    assert [row.remark for row in scene_of(it).after.rows[1:3]] == ["doesn't know of the commit"] * 2
 
 
 def assert_action_meets_the_screen(it: Presenter, key: str) -> None:
@@ -131,8 +133,7 @@ def assert_no_step_back(show: Show, first: Picture | None = None) -> None:
             cells = {(it.index, it.term): it.state for it in after.log}
             for cell in (it for it in before.log if it.index in new.columns and follows_rules):
                 state = cells.get((cell.index, cell.term))
-                # A restarted node forgets its commit index. Only a scene with `own_commits` shows this.
-                assert cell.state != "committed" or state in ("committed", "untold"), sentence
+                assert cell.state != "committed" or state == "committed", sentence
                 is_replaced = any(it.index <= cell.index and it.term > cell.term for it in after.log)
                 assert state or is_replaced or cell.state == "lost", sentence
     clocks = [show.scene(number, show.result_ms(number)).at_us for number in range(len(show.beats))]
@@ -1133,7 +1134,7 @@ def false_confirmations(show: Show) -> list[tuple[str, str]]:
     ("name", "step", "keys"),
     [
         ("symmetric-partition", 9, "1 w 4 c n x n n n n / 1 3 enter w"),  # n1 must delete first.
-        ("leader-crash", 9, "5 z n n 2 / / 3 5 enter 3 w"),  # n4 must catch up first.
+        (BUSY_CRASH, 9, "5 z n n 2 / / 3 5 enter 3 w"),  # n4 must catch up first.
     ],
 )
 def test_a_follower_with_another_log_does_not_confirm_too_early(name: str, step: int, keys: str) -> None:
@@ -1188,3 +1189,38 @@ def test_a_scenario_names_a_live_write_before_the_election_that_comes_first() ->
     press(it, "x", "2", "c", "w")
 
     assert scene_of(it).sentence == "You send `z=6` to n1."
+
+
+def _after_the_new_leader_returns() -> Show:
+    lane = recorded(open_scenario(BUSY_CRASH))
+    show = Show(lane.timeline)
+    it = at_step(Part("busy", "Busy", lambda: Player(lane, show)), [it.kind for it in show.beats].index("entry.can"))
+    for key in ("5", "/", "w", *["pagedown"] * 4, "x"):
+        press(it, key)
+        it.player.finish()
+    return it.player.show
+
+
+def test_a_leader_that_steps_down_keeps_the_label_of_its_log() -> None:
+    show = _after_the_new_leader_returns()
+
+    picture = show.act([it.kind for it in show.beats].index("down.term")).end
+
+    assert picture.row("n5").last
+
+
+def test_a_log_shows_that_it_goes_on_after_the_visible_entries() -> None:
+    show = _after_the_new_leader_returns()
+
+    picture = show.act([it.kind for it in show.beats].index("log.drop")).end
+
+    assert "n1 newer 0" in {it.key for it in Drawing(DARK).painting(picture).shapes()}
+
+
+def test_the_cross_of_a_crashed_leader_moves_with_its_node() -> None:
+    it = at_first("who-leads", "fault")
+    scene = replace(scene_of(it), before=it.player.show.shown_before(it.player.beat), change=0.6)
+
+    shapes = {shape.key: shape for shape in Drawing(DARK).nodes(scene).still}
+
+    assert shapes["n3 badge"].x - shapes["n3 disc"].x < shapes["n3 disc"].radius

@@ -18,6 +18,7 @@ from raftlab.session import open_scenario, parts
 from raftlab.session.parts import lecture_parts, recorded, scenario_part, sequel_of, trace_part
 from raftlab.session.presenter import Presenter
 from raftlab.trace.writer import TraceWriter
+from tests.runs import BUSY_CRASH
 from tests.session.talks import lecture, played, player
 
 
@@ -756,7 +757,7 @@ def test_the_key_o_says_so_if_a_scene_has_no_rule_to_switch_off() -> None:
 
 
 def test_the_logs_are_clear_if_the_caption_of_an_election_names_an_entry() -> None:
-    scene = scene_of(scenario_at("leader-crash", 8))
+    scene = scene_of(scenario_at(BUSY_CRASH, 8))
 
     assert "`x=6`" in scene.reason
     assert not any(row.is_dim for row in scene.after.rows)

@@ -325,7 +325,7 @@ async def test_all_words_fit_in_a_small_terminal_and_the_experiment_waits() -> N
         assert "A node is one computer" in words_on(app)
         assert all(
             it in words_on(app)
-            for it in ("heartbeat", "confirm", "identify", "for itself", "is grey", "dashed", "tell the followers.")
+            for it in ("heartbeat", "confirm", "identify", "for itself", "is grey", "dashed", "this later.")
         )
         await pilot.press("escape")
         await pilot.pause()
@@ -1258,10 +1258,9 @@ def test_an_experiment_says_before_its_last_move_what_to_expect(number: int) -> 
     assert "With all rules on" in (experiment.verdict or experiment.purposes[experiment.moves[-1]])
 
 
-def test_the_first_hint_for_different_logs_names_the_wrong_entry() -> None:
+def test_the_problem_for_different_logs_needs_no_word_of_raft() -> None:
     room = game_with("append-without-comparing")
-    press(room, "h")
-    assert "a wrong entry that an old leader left" in room.panel().news
+    assert "different commands" in room.panel().text
 
 
 def test_a_hint_says_why_two_elections_do_not_show_the_missing_check() -> None:
@@ -1601,9 +1600,20 @@ def test_a_commit_names_its_command_if_other_nodes_have_another_entry_at_this_in
 def test_the_second_hint_keeps_the_first_hint() -> None:
     room = game_with("vote-twice")
 
-    press(room, "h", "h")
+    press(room, "1", "h", "h")
 
-    assert all(it in room.panel().news for it in ("One term gets two leaders", "Try experiment 2"))
+    assert all(it in room.panel().hint for it in ("One term gets two leaders", "Try experiment 2"))
+
+
+def test_the_actions_do_not_reveal_that_an_experiment_will_go_wrong() -> None:
+    room = game_with("vote-twice")
+    press(room, "2")
+    while not room.game.run.broken:
+        go_on(room)
+
+    room.game.hold()
+
+    assert room.panel().can_act
 
 
 @pytest.mark.parametrize("key", "123456")
@@ -1705,12 +1715,10 @@ def test_the_picture_of_a_read_has_a_client_and_names_the_lost_heartbeats() -> N
     assert show.act(len(show.beats) - 2).end.client
 
 
-def test_the_first_hint_for_step_down_does_not_point_at_two_candidates() -> None:
+def test_the_problem_for_step_down_does_not_point_at_two_candidates() -> None:
     room = game_with("lead-on-in-higher-term")
 
-    press(room, "h")
-
-    assert "never won" in room.panel().news
+    assert "never won" in room.panel().text
 
 
 def site_after_a_good_experiment() -> Reader:

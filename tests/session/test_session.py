@@ -13,6 +13,7 @@ from raftlab.core.model import CRASHED, UP, Cluster
 from raftlab.core.scenario import Scenario
 from raftlab.session import Lane, Session, open_scenario, open_traces
 from raftlab.session.session import SPEEDS
+from tests.runs import BUSY_CRASH
 
 DATA = Path(__file__).parents[1] / "data" / "etcd" / "part_leader3-zap"
 
@@ -51,7 +52,7 @@ def test_a_command_happens_now() -> None:
 
 
 def test_a_command_in_the_past_leaves_the_recorded_future_behind() -> None:
-    scenario = open_scenario("leader-crash")
+    scenario = open_scenario(BUSY_CRASH)
     lane = Lane.begin(scenario)
     lane.move_to(scenario.end_us or 0)
     session = Session([lane])
@@ -118,7 +119,7 @@ def test_a_foreign_trace_says_why_it_can_not_fork() -> None:
 
 
 def test_a_live_timelines_keyframes_are_the_fold_of_its_events() -> None:
-    lane = Lane.begin(open_scenario("leader-crash"))
+    lane = Lane.begin(open_scenario(BUSY_CRASH))
     lane.move_to(4_000_000)
     session = Session([lane])
     session.move_to(1_800_000)
@@ -133,7 +134,7 @@ def test_a_live_timelines_keyframes_are_the_fold_of_its_events() -> None:
 
 
 def test_a_session_stops_at_its_end_and_at_its_fastest() -> None:
-    session = Session([Lane.begin(open_scenario("leader-crash"))], speed=1.0)
+    session = Session([Lane.begin(open_scenario(BUSY_CRASH))], speed=1.0)
     session.end_us = 1_000
     session.move_to(5_000)
     assert session.now_us == 1_000
@@ -152,7 +153,7 @@ def test_the_speed_changes_by_one_notch() -> None:
 
 
 def test_a_refused_command_leaves_the_position_in_the_past() -> None:
-    session = Session([Lane.begin(open_scenario("leader-crash"))])
+    session = Session([Lane.begin(open_scenario(BUSY_CRASH))])
     session.move_to(1_000_000)
     session.seek(10)
 
@@ -228,7 +229,7 @@ def test_the_speed_has_a_lowest_and_a_highest_notch() -> None:
 
 
 def test_the_lane_in_focus_steps_and_the_others_follow_its_time() -> None:
-    session = Session([recording(), Lane.begin(open_scenario("leader-crash"))])
+    session = Session([recording(), Lane.begin(open_scenario(BUSY_CRASH))])
     session.lanes[1].move_to(2_000_000)
     session.focus = 0
     session.seek(49)
@@ -252,7 +253,7 @@ def test_a_command_in_a_lane_that_is_ahead_happens_at_its_own_time() -> None:
 
 
 def test_a_lane_without_its_script_does_only_what_it_is_told() -> None:
-    recorded = Lane.begin(open_scenario("leader-crash"))
+    recorded = Lane.begin(open_scenario(BUSY_CRASH))
     recorded.move_to(4_000_000)
     for scripted in (True, False):
         lane = Lane(recorded.timeline)

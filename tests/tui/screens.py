@@ -24,13 +24,14 @@ from raftlab.tui.app import RaftlabApp
 from raftlab.tui.debug import DebugScreen
 from raftlab.tui.scene_view import SceneView
 from raftlab.tui.watch import WatchScreen
+from tests.runs import BUSY_CRASH
 
 WIDE = (140, 45)
 SMALL = (80, 24)
 
 
 @lru_cache(maxsize=8)
-def recorded(name: str = "leader-crash", until_us: int = 6_000_000) -> Timeline:
+def recorded(name: str = BUSY_CRASH, until_us: int = 6_000_000) -> Timeline:
     """The timeline of a scenario that has been run; shared, so not to be appended to."""
     lane = Lane.begin(open_scenario(name))
     lane.move_to(until_us)

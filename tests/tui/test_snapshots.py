@@ -13,6 +13,7 @@ from raftlab.tui.home import HomeScreen
 from raftlab.tui.learn import LearnScreen
 from raftlab.tutor.course import Entry, Group
 from raftlab.tutor.progress import Progress, StepRecord
+from tests.runs import BUSY_CRASH
 from tests.tui.screens import debugger, recorded
 from tests.tutor.small import play
 
@@ -31,7 +32,7 @@ def test_debugger_in_a_partition(snap_compare: Compare) -> None:
 
 
 def test_debugger_with_breakpoints(snap_compare: Compare) -> None:
-    app = RaftlabApp(lambda: debugger(recorded("leader-crash", 6_000_000)))
+    app = RaftlabApp(lambda: debugger(recorded(BUSY_CRASH, 6_000_000)))
 
     async def settle_all(pilot: Pilot[None]) -> None:
         screen = app.screen

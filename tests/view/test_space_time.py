@@ -23,7 +23,7 @@ from raftlab.view.space_time.moments import lane_of
 from raftlab.view.space_time.order import Relation, relation_of, relations
 from raftlab.view.space_time.window import EVERYTHING, REACH, Window, taking_part, window_at, window_between
 from raftlab.view.space_time.words import moment_sign, moment_words
-from tests.runs import faulted, record
+from tests.runs import BUSY_CRASH, faulted, record
 
 NODES = ("n1", "n2", "n3")
 VOTE = RequestVote(1, 0, 0)
@@ -40,7 +40,7 @@ def timeline_of(*events: e.Event) -> Timeline:
 
 
 @cache
-def run(name: str = "leader-crash") -> Timeline:
+def run(name: str = BUSY_CRASH) -> Timeline:
     scenario = open_scenario(name)
     timeline = Timeline(header_of(scenario))
     for event in record(scenario)[0]:

@@ -95,11 +95,11 @@ def test_playing_stops_at_a_question_until_the_reader_answers():
 
 def test_another_run_has_its_own_address_and_none_of_the_authors_sentences():
     reader = Reader("#/watch/figure-8?step=99")
-    assert "the leader's own term" in reader.view.text
+    assert "an entry of its own term on" in reader.view.text
     reader.use("Change the seed")
     reader.use("seed", "enter", "3")
     reader.send({"key": "end"})
-    assert "the leader's own term" not in reader.view.text
+    assert "an entry of its own term on" not in reader.view.text
     reader.use("Break a rule")
     reader.use("made for this scenario")
     assert reader.now["address"] == "#/watch/figure-8?seed=3&off=commit-old-term-by-counting"
@@ -387,8 +387,8 @@ def test_the_keys_of_the_hall_say_how_to_crash_and_restart_a_node():
 
 
 def test_a_menu_names_no_leader_that_the_picture_does_not_show_yet():
-    reader = Reader("#/watch/leader-crash?step=7")
-    assert "n2 and n3 vote for n5." in reader.view.text
+    reader = Reader("#/watch/leader-crash?step=8")
+    assert "n1 and n2 vote for n5." in reader.view.text
 
     reader.use("Crash a node")
 

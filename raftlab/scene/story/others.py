@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from itertools import islice
 from typing import TYPE_CHECKING, Any
 
@@ -528,7 +529,8 @@ class Others:
         elif len(wrong) == 1 and event.invariant == "Liveness":
             because = tr("A rule is off, so this happens: {sentence}", sentence=wrong[0].sentence)
         elif cluster.off:
-            because = tr("A rule of Raft is off in this run.")
+            text, *details = re.split(r"(?<=\.) |(?<=。)(?=.)", text)  # A hall can't read two sentences in one line.
+            because = sentences(*details, tr("A rule of Raft is off in this run."))
         elif event.invariant == "Linearizable Read" and cluster.parameters.read_mode == "lease":
             because = tr("A lease is safe only if all clocks run at about the same speed.")
         self.walk.note("broken", node=event.node, text=text, because=because)

@@ -153,10 +153,13 @@ class Game:
 
     def hold(self) -> None:
         """Go to the last beat, because the next command acts on the cluster at that moment."""
-        self.run.player.go(len(self.run.player.show.beats))
+        if not (self.run.broken and self.panel().can_act and not self._is_won):  # `give` refuses in this case.
+            self.run.player.go(len(self.run.player.show.beats))
 
     def give(self, command: AnyCommand) -> None:
         """Run a command. If it isn't possible, raise CommandError and leave the run as it was."""
+        if self.run.broken and not is_last(self.run.player):
+            raise CommandError(tr("First watch what your last action does."))
         if self.run.broken:
             raise CommandError(tr("This run has already gone wrong. Try another experiment."))
         timeline = self.run.player.lane.timeline
@@ -217,10 +220,13 @@ class Game:
         self.run = _run(self._secret, self.run.commands[:-1], self._experiment)
         self.hold()
 
+    def _symptom(self) -> str:
+        return _experiment_for(self._secret)[1].symptom or content().symptoms[content().rules[self._secret].protects]
+
     def _hint(self) -> None:
         number, experiment = _experiment_for(self._secret)
         guarantee = content().rules[self._secret].protects
-        symptom = experiment.symptom or content().symptoms[guarantee]
+        symptom = self._symptom()
         if self._experiment is _OWN and self.panel == self._running:
             symptom = sentences(symptom, experiment.own_hint)
         hints = (
@@ -230,7 +236,8 @@ class Game:
             else tr("**Hint:** Try experiment {number}.", number=number),
             tr("**Hint:** Watch the end of experiment {number}. {hint}", number=number, hint=experiment.hint),
         )
-        first_useful = 2 if self._results.get(experiment) else int(guarantee in self._results.values())
+        knows_symptom = guarantee in self._results.values() or self.panel == self._experiments
+        first_useful = 2 if self._results.get(experiment) else int(knows_symptom)
         position = max(self._hints % (len(hints) + 1), first_useful)
         self._hints, self._reply = position + 1, ""
         if position == len(hints):
@@ -344,7 +351,8 @@ class Game:
         text = paragraphs(
             "" if self.saved() else self.welcome,
             tr("In this game, all 3 nodes ignore the same rule of Raft. Which one?"),
-            tr("1. Try experiments until one goes wrong.\n2. Look at what the nodes did.\n3. Name the rule."),
+            tr("**The problem:** {symptom}", symptom=self._symptom()),
+            tr("Choose an experiment that could show this problem. Watch the nodes, and then name the rule."),
             "" if self.saved() or self._defined_at else tr('New to Raft? First look at the pictures in "Raft words".'),
         )
         buttons, heading = [self._guess_button(), self._hint_button(), _LEAVE], tr("Choose an experiment")
@@ -365,7 +373,8 @@ class Game:
         elif experiment is _OWN and self.run.broken:
             undo = tr('To act again, use "Undo my last action".')
             text = undo if has_ended(player) else tr("First watch what your last action does.")
-        can_act = not (self.run.broken or self.run.is_paused)
+        # If the actions disappeared before the last picture, they would reveal that this run goes wrong.
+        can_act = not (self.run.broken and (experiment is _OWN or is_last(player)))
         panel = Panel("running", _numbered(experiment), text, note=experiment.about * can_act, can_act=can_act)
         is_over = self.run.broken or (left == [] and not self.run.is_paused)
         if not (has_ended(player) if is_over else is_last(player)) or caption_waits(player):
@@ -472,7 +481,7 @@ class Game:
         seen = [f"- {symptom_of(name)} ({_numbered(it)})" for it, name in self._results.items() if name]
         text = tr("No experiment has gone wrong yet.")
         if seen:
-            text = paragraphs(tr("Your experiments have shown:"), "\n".join(seen))
+            text = paragraphs(tr("Your experiments lead to this:"), "\n".join(seen))
         if good := [str(at) for at, it in enumerate(content().experiments, 1) if self._results.get(it) == ""]:
             went_well = tr_count(
                 "Experiment {numbers} went well.", "Experiments {numbers} went well.", len(good), numbers=listed(good)
@@ -516,7 +525,7 @@ class Game:
         panel = Panel("won", tr("You found it!"), buttons=buttons, player=player)
         if shows_damage and (pictures_left := len(player.show.beats) - player.beat) <= len(experiment.damage_notes):
             text = tr(
-                "We continue experiment {number}. The rule **{title}** is still off.",
+                "This is how experiment {number} goes on. The rule **{title}** is still off.",
                 number=number,
                 title=rule.title,
             )

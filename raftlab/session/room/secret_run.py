@@ -225,7 +225,7 @@ def _on_its_way(timeline: Timeline, beat: Beat) -> Iterator[Beat]:
         sentence=tr("The message also asks: “Is your entry {index} from term {term}, like mine?”").format(
             index=check.index, term=check.term
         ),
-        reason=tr("A term's leader uses each number only once. So entries with the same number and term are equal."),
+        reason=tr("If both entries are from the same term, the same leader created them. Then they are equal."),
     )
 
 

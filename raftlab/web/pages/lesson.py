@@ -123,8 +123,7 @@ class LessonPage(Page):
         )
         self._has_moved |= self._show.telling
         card = tag(
-            ("section.card" if self._has_moved or self._show.board else "section.card.still")
-            + (".timed" if self._show.has_only_timers else ""),
+            "section.card" if self._has_moved or self._show.board else "section.card.still",
             tag("p.label", play.label),
             tag("div.figures" if self._lacks_room else "div.figures.wide", self._figures()),
             len(play.step.show) == 1 and self._tables(0),
