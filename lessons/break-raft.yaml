@@ -272,12 +272,12 @@ experiments:
       5: &commit "{commit} {dashed}"
       8: &old-leader n1 doesn't know about this election. {old_leader}
     surprises:
-      7: "**This vote breaks a rule.** n3's log is empty, so it is **behind** n2's log. But n2 votes for n3."
+      7: "**This vote breaks a rule.** Compare the entries of n2 and n3. What has n2 overlooked?"
     predict: n3 will now start an election. A node can refuse to vote, and `x=1` must never get lost. With all rules on, does n2 vote for n3?
     answer: "n3's log is empty, so it is **behind** n2's log. So n3 can't win, and `x=1` isn't lost. n2 has `x=1`, so n2 can win a later election. n1 still has a crown, but it can't commit new commands without a majority."
     finds: vote-without-comparing
     danger: Without the rule, a committed command can get lost.
-    symptom: The nodes have saved a command. But after an election, the new leader doesn't have it.
+    symptom: A leader has promised that a command is safe. But the next leader doesn't have this command.
     damage: [write n3 y=2]
     damage_notes:
       - n3's log was empty, so `y=2` becomes its entry 1. But n1 has already committed `x=1` as entry 1.

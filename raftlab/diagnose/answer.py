@@ -125,6 +125,7 @@ _ABOUT_NO_LEADER: Final = ("new-voter-missing", "no-majority")
 """The effect of these kinds says since when there is no leader."""
 _REFUSED_CLIENTS: Final = ("access-denied", "request-too-large", "request-failed", "client-expired")
 """With these kinds of trouble, our test of writes can succeed while the clients' requests fail."""
+_ONLY_AT_A_START: Final = ("wrong-flags", "already-running")
 _ALARMS: Final = ("no-space", "corrupt-alarm")
 _COMMAND_SIGNS: Final = ("voters", "removed", "address-updated")
 _OLD_RAFT_STAMP: Final = re.compile(r"\d{4}-\d\d-\d\d \d\d:\d\d:\d\d\.\d{6}")
@@ -644,7 +645,7 @@ class _Writer:
     def with_other_failed_starts(self, main: Finding) -> Finding:
         """If nobody can write because several voters fail to start, name all of them in the headline."""
         cases = (it for it in self.outcomes if it.node in self.voters and it.node in self.ending["down"])
-        failed = [it for it in cases if stays_down(it) and "attempt" in it.marks]
+        failed = [it for it in cases if stays_down(it) and ("attempt" in it.marks or it.kind in _ONLY_AT_A_START)]
         if not (self.ending["too_many_down"] and any(it.kind == main.kind and it.node in main.nodes for it in failed)):
             return main
         others = fill(

@@ -57,7 +57,13 @@ LAST_LEADER: Final = (
     tr("{?enough}The last known leader is {leader}."),
 )
 LEADS: Final = tr("Near the end of these files ({time}), {leader} seems to lead a majority.")
-NO_PROOF: Final = tr("raftlab found no proof that a majority still follows {leader}.")
+NO_PROOF: Final = (
+    tr(
+        "{half_cut} began to follow {leader}, although {leader}'s attempts to connect fail. "
+        "A connection from one side is enough for etcd, so {leader} perhaps still has a majority."
+    ),
+    tr("raftlab found no proof that a majority still follows {leader}."),
+)
 ENDS_EARLY: Final = tr("raftlab can't tell whether {early} still <early:runs|run> after {time}.")
 OUTSIDE: Final = tr("{down} <down:is|are> down."), tr("{searching} <searching:knows|know> no leader.")
 """These sentences follow `LEADS`. They name the nodes that don't belong to the majority."""
@@ -238,6 +244,19 @@ def _supporters(history: ClusterHistory, leader: Sign, end_us: int) -> set[str]:
     return found if leader.node in found else set()
 
 
+def _follows_despite_errors(history: ClusterHistory, node: str) -> bool:
+    """Return whether the leader can't connect to the node, both before and after the node begins to follow it.
+
+    This happens if only the node can open connections. Messages then still flow in both directions.
+    """
+    if not (follows := history.last("follows", node)):
+        return False
+    news = (it for name in _CONNECTION_NEWS for it in history.all(name, "", follows.at_us - 2 * OLD_NEWS))
+    own = [it for it in news if {it.node, it.peer} == {node, follows.peer}]
+    only_errors = all(it.name == "unreachable" and it.peer == node for it in own if it.at_us >= follows.at_us)
+    return history.is_etcd and only_errors and any(it.name == "unreachable" and it.at_us < follows.at_us for it in own)
+
+
 def _misses_trouble(history: ClusterHistory, nodes: set[str], failed: str) -> bool:
     """Return whether the files of all `nodes` end before the voter `failed` stops or begins to look for a leader.
 
@@ -307,6 +326,8 @@ def state_at_the_end(history: ClusterHistory) -> dict[str, Any]:
         up & _supporters(history, leader, at_us) if leader and not is_split else set[str]()
         for at_us in (history.end_us, history.end_us - SECOND // 2)
     )
+    followers = up & _supporters(history, leader, 0) if leader and not is_split else set()
+    half_cut = sorted(it for it in followers - supporters if _follows_despite_errors(history, it))
     is_old = any(_misses_trouble(history, supporters | earlier, it) for it in voters - up)
     early = sorted(supporters) if is_old and len(supporters) > 1 and is_majority(supporters, voters) else []
     if early:
@@ -326,6 +347,7 @@ def state_at_the_end(history: ClusterHistory) -> dict[str, Any]:
         "other_lost": other_lost,
         "just_cut": sorted(earlier - supporters) if had_majority and not (has_majority or borrowed) else [],
         "early": early,
+        "half_cut": half_cut if is_majority(supporters.union(half_cut), voters) else [],
         "copy": copy,
         "owner": borrowed.get(copy, ""),
         "has_majority": has_majority,

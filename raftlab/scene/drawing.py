@@ -1098,6 +1098,11 @@ class Painting:
                 found += self._bar(bar, place, y, step * 0.76, title, beside=250)
             return found
         if self.places.bars_on_top:
+            if len({it.node for it in bars}) > 1:  # These bars are far from their nodes, so they need names.
+                named = tr("{node}: {quotation}")
+                bars = tuple(
+                    replace(it, label=it.label and named.format(node=it.node, quotation=it.label)) for it in bars
+                )
             for place, bar in enumerate(bars):
                 found += self._bar(bar, place, 130 + 200 * place, 84, bar.title)
             return found

@@ -46,7 +46,18 @@ def with_timers(picture: Picture, timeline: Timeline) -> Picture:
     cluster = timeline.state(picture.position)
     # The arrows of old votes would touch the clocks.
     picture = replace(picture, bars=tuple(replace(it, has_votes=False) for it in picture.bars))
-    return with_details(picture, cluster, cluster.nodes, next_to_time_out(timeline, picture.position))
+    picture = with_details(picture, cluster, cluster.nodes, next_to_time_out(timeline, picture.position))
+    if any(len(row.log) > 1 or row.last for row in picture.rows):
+        return picture
+    rows = (replace(it, time_left=_in_ms(cluster, it.name)) if it.timer else it for it in picture.rows)
+    return replace(picture, rows=tuple(rows))
+
+
+def after_timeout(picture: Picture, earlier: Picture) -> Picture:
+    """Return the picture with the clocks of the `earlier` picture, at the moment when the first timer runs out."""
+    passed = min((row.timer for row in earlier.rows if row.runs_out_next), default=0)
+    left = {row.name: max(0.001, row.timer - passed) for row in earlier.rows if row.timer and passed}  # 0 has no clock.
+    return replace(picture, rows=tuple(replace(row, timer=left.get(row.name, 0)) for row in picture.rows))
 
 
 def next_to_time_out(timeline: Timeline, position: int) -> set[str]:

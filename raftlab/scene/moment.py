@@ -18,7 +18,7 @@ from raftlab.core.origin import OWN_RAFT
 from raftlab.language import tr
 from raftlab.scene.acts import Flight
 from raftlab.scene.evidence import evidence, first_proven
-from raftlab.scene.picture import NO, UNTOLD, Bar, Picture, Row, Stage, side_by_side
+from raftlab.scene.picture import ASK, NO, UNTOLD, Bar, Picture, Row, Stage, side_by_side
 from raftlab.scene.reach import config_of, groups, own_copy, share_of, sides
 from raftlab.scene.scene import Flying, Scene
 from raftlab.view.new_ids import id_label
@@ -273,7 +273,7 @@ def _flying(event: Event, picture: Picture) -> tuple[Flying, ...]:
 def _look_of(message: m.Message, node: str) -> tuple[str, str]:
     """Return the `kind` and the `text` of the `Flight` that shows a message."""
     if isinstance(message, m.RequestVote | m.PreVote):
-        return "ask", "?"
+        return "ask", ASK
     if isinstance(message, m.RequestVoteReply | m.PreVoteReply):
         return ("vote", node) if message.granted else ("no", NO)
     if isinstance(message, m.AppendEntries) and message.entries:

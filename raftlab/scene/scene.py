@@ -17,6 +17,7 @@ from raftlab.language import listed, sentences, tr
 from raftlab.scene.acts import SOON_US, Act, Director, Flight, landed
 from raftlab.scene.course import ARRIVED_US, Course
 from raftlab.scene.lecture_details import (
+    after_timeout,
     next_to_time_out,
     racing_followers,
     voter_groups,
@@ -315,6 +316,8 @@ class Show:
                 act = with_refusal(with_check(act, self.beats[number], self.timeline))
         elif self.beats[number].has_timers:
             act = replace(act, start=with_timers(act.start, self.timeline), end=with_timers(act.end, self.timeline))
+        if number and self.beats[number - 1].has_timers and self.beats[number].is_about("elect.start", "elect.two"):
+            act = replace(act, start=after_timeout(act.start, self.act(number - 1).end))
         for detail in self._details:
             act = detail(act, self.beats[number], self.timeline)
         if self._details and number and self.beats[number].is_about("entry.yes", "stays", *_COMMITS):

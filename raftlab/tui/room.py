@@ -99,7 +99,7 @@ class RoomScreen(Acting):
         self._clock = Clock(self, room.is_moving, self._tick)
         self._cursors: dict[str, int] = {}
         self._rows: dict[int, int] = {}
-        self._saved = room.game.saved()
+        self._saved = ""
         self._refusal = ""  # This text says why the last key did nothing.
         self._keys = KeyLine(id="keys", is_tight=True)
         self._pause = ReadingPause(self._keys, self.update_views, tr("Read the result. Then press enter again."))
@@ -162,7 +162,7 @@ class RoomScreen(Acting):
         self._clock.follow()
 
     def _save_game(self) -> None:
-        if self._saved != (saved := self.room.game.saved()):
+        if self.room.name == "game" and self._saved != (saved := self.room.game.saved()):
             self._saved = saved
             with suppress(OSError, RaftlabError):  # The player can go on without a file.
                 _game_file().parent.mkdir(parents=True, exist_ok=True)

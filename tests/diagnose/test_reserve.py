@@ -78,3 +78,11 @@ def test_the_effect_names_the_time_of_a_fatal_error_only_once(tmp_path: Path) ->
 
 def test_if_only_two_voters_remain_the_advice_adds_a_third_one() -> None:
     assert diagnosed(OUTAGES / "removed-35").findings[0].do_first[0].text.startswith("Add a new node as the third")
+
+
+@pytest.mark.parametrize(("before", "can_work"), [("18 b is-refused c; ", True), ("", False)])
+def test_a_node_can_follow_a_leader_that_cannot_connect_to_it(before: str, can_work: bool, tmp_path: Path) -> None:
+    outage = f"healthy; {before}20 a stops; 21 b leads 3; 21 c follows b 3; 28 b is-refused c; 38 b is-refused c"
+    write_logs(outage, tmp_path / "logs")
+
+    assert ("b perhaps still has a majority" in diagnosed(tmp_path / "logs").ending) == can_work

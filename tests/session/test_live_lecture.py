@@ -1224,3 +1224,20 @@ def test_the_cross_of_a_crashed_leader_moves_with_its_node() -> None:
     shapes = {shape.key: shape for shape in Drawing(DARK).nodes(scene).still}
 
     assert shapes["n3 badge"].x - shapes["n3 disc"].x < shapes["n3 disc"].radius
+
+
+def test_the_clock_of_a_candidate_runs_down_before_it_disappears() -> None:
+    show = scenario_part("leader-crash").begin().show
+    number = [it.kind for it in show.beats].index("elect.start")
+
+    before, after = show.shown_before(number), show.act(number).start
+
+    assert 0 < after.row("n5").timer < 0.01 < after.row("n1").timer < before.row("n1").timer
+
+
+def test_a_reader_hears_what_happens_if_the_old_leader_steps_down() -> None:
+    it = at_step(list(parts().values())[6], 3)
+
+    press(it, "x")
+
+    assert "refuses Dan's read" in it.player.show.beats[1].reason

@@ -714,7 +714,7 @@ def scenario_at(name: str, step: int) -> Presenter:
     return it
 
 
-@pytest.mark.parametrize(("step", "lost"), [(10, "term 3"), (17, "term 4")])
+@pytest.mark.parametrize(("step", "lost"), [(10, "term 3"), (16, "term 4")])
 def test_figure_8_names_the_term_that_a_winner_has_lost_before(step: int, lost: str) -> None:
     assert lost in scene_of(scenario_at("figure-8", step)).sentence
 
@@ -873,7 +873,7 @@ def test_the_first_picture_agrees_with_its_sentence_and_the_next_key_goes_on(key
 
 
 def test_figure_8_shows_the_lost_election_as_a_step_of_its_own() -> None:
-    lost, won = (scene_of(scenario_at("figure-8", step)).after.rows[4] for step in (17, 18))
+    lost, won = (scene_of(scenario_at("figure-8", step)).after.rows[4] for step in (16, 18))
 
     assert [(lost.role, lost.term), (won.role, won.term)] == [("candidate", 4), ("leader", 5)]
 

@@ -1314,8 +1314,7 @@ def test_the_bar_of_an_experiment_has_all_its_pictures_from_the_start() -> None:
         counts += [len(it.children) for it in reader.view.walk() if it.attributes.get("class") == "beat-marks"]
 
     assert counts[0] == counts[1] >= 6
-    assert "Picture 2" in reader.view.text
-    assert "Picture 2 of" not in reader.view.text  # A broken rule can still change the number.
+    assert f"Picture 2 of {counts[0]}" in reader.view.text
 
 
 def test_an_own_experiment_has_no_known_end_and_so_no_bar() -> None:
@@ -1899,7 +1898,7 @@ def test_experiment_6_asks_while_the_message_is_on_its_way(secret: str) -> None:
     assert [(it.flight.text, it.flight.target) for it in scene.flying] == [("y=3", "n3")]
     assert scene.after.check == Check("n3", 1, 2)
     assert room.game.run.player.show.act(scene.beat).start.check == scene.after.check  # The question needs it at once.
-    assert not room.game.saved()  # The list of experiments must not tell the result yet.
+    assert "6" not in room.game.saved()  # The list of experiments must not tell the result yet.
 
 
 def test_a_winner_can_watch_how_a_wrong_entry_gives_a_node_a_wrong_value() -> None:
@@ -2168,9 +2167,20 @@ def test_an_experiment_goes_on_where_the_player_has_left_it() -> None:
     assert room.game.run.commands == commands
 
 
-def test_the_number_of_pictures_does_not_tell_which_rule_is_off() -> None:
-    rooms = [game_with(it) for it in suspects()]
-    for room in rooms:
-        press(room, "1")
+def test_the_number_of_pictures_is_right_from_the_start() -> None:
+    room = game_with("vote-without-comparing")
+    press(room, "1")
+    count = 1 + room.panel().pictures_to_come
 
-    assert len({room.panel().pictures_to_come for room in rooms}) == 1
+    while not room.game.run.broken:
+        go_on(room)
+
+    assert len(room.panel().player.show.beats) == count
+
+
+def test_a_game_keeps_its_problem_even_before_the_first_result() -> None:
+    first, second = game_with("vote-twice"), Room("game")
+
+    second.game.restore(first.game.saved())
+
+    assert second.game.saved() == "vote-twice"

@@ -387,7 +387,7 @@ def test_the_keys_of_the_hall_say_how_to_crash_and_restart_a_node():
 
 
 def test_a_menu_names_no_leader_that_the_picture_does_not_show_yet():
-    reader = Reader("#/watch/leader-crash?step=8")
+    reader = Reader("#/watch/leader-crash?step=9")
     assert "n1 and n2 vote for n5." in reader.view.text
 
     reader.use("Crash a node")

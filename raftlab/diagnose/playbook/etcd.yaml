@@ -497,7 +497,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: "{?several_forced}Stop the clients, and keep the data of all nodes. Remove `--force-new-cluster` on all nodes."
       reason: "Each cluster can have keys that the other clusters don't have."
     - text: "{?only_one}{?gone}Keep the data of {old_nodes}, even if etcd tells you to delete this data. Stop the clients until you have finished the repair."
-      reason: "This data can contain changes that {node} doesn't have."
+      reason: "The data of {old_nodes} can contain changes that {node} doesn't have."
     - text: "{?only_one}{?all_gone}Remove `--force-new-cluster` from {node}'s flags."
       reason: With this flag, the node removes all other nodes from its cluster at each restart.
     - text: "{?only_one}{?some_left}Remove `--force-new-cluster`. If other nodes still run with their old data, stop {node} at once."

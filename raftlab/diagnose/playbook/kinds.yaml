@@ -520,6 +520,7 @@ wrong-flags:
   effect: *start-fails
   steps:
     <<: *fatal-steps
+    first: "A start of {node} fails with this error: `{error}`."
     jwt: "{node} can't use its `--auth-token`: `{jwt.error}`."
 certificate-files:
   until: works-again

@@ -323,10 +323,14 @@ def _why_it_wins(timeline: Timeline, beat: Beat, won: int) -> str:
 
 
 def _left_waiting(timeline: Timeline, before: int, beat: Beat) -> str:
-    """If a leader crashes or steps down in this beat, say what follows for the first buyer who waits."""
+    """If a leader crashes or steps down in this beat, say what follows for the first person who waits."""
     cluster = timeline.state(beat.position)
     gone = [it for it in beat.facts["who"] if not runs(cluster, it)] if beat.kind == "fault" else [beat.facts["node"]]
     for node in timeline.state(before).leaders():
+        readers = [it.client for it in node.reads.values() if is_person(it.client)]
+        if readers and node.name in gone and beat.kind != "fault":
+            text = tr("{node} no longer leads, so it refuses {person}'s read. {person} must ask again.")
+            return text.format(node=node.name, person=readers[0])
         # An automatic client sends only the name of each buyer.
         waiting = [it for it in node.log if it.index in node.waiting]
         names = [(it.index, name) for it in waiting for name in (node.waiting[it.index][0], it.text)]

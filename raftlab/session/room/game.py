@@ -95,7 +95,7 @@ class Game:
         self._wrong: set[str] = set()
         self._bad_run: SecretRun | None = None
         self._own_run: SecretRun | None = None
-        self._hints, self._is_restored, self._is_won = 0, False, False
+        self._hints, self._is_won = 0, False
         self._try(_OWN)
         self._show(self._experiments)
 
@@ -109,7 +109,7 @@ class Game:
             self._begin()
 
     def saved(self) -> str:
-        """Return the secret, the finished experiments and the wrong guesses. Return "" if there is nothing to keep.
+        """Return the secret, the finished experiments and the wrong guesses. Return "" after a win.
 
         A second line has the player's own experiment.
         """
@@ -118,8 +118,7 @@ class Game:
         own = self.run if self.panel == self._running and self._moves_left() is None else self._own_run
         if own and own.commands:
             saved += "\n" + json.encode((_all_experiments().index(own.experiment or _OWN), own.commands)).decode()
-        has_begun = self._is_restored or self._results or self._hints or self._wrong or (own and own.commands)
-        return saved if has_begun and not self._is_won else ""
+        return "" if self._is_won else saved
 
     def restore(self, saved: str) -> None:
         """Continue the game that `saved` has returned. Ignore any other text."""
@@ -128,7 +127,6 @@ class Game:
         if secret in self._secrets:
             self._secrets.sort(key=lambda it: it != secret)
             self._begin()
-            self._is_restored = True
             self._wrong = set(words) & set(self._secrets) - {secret}
             done = (it for number, it in enumerate(content().experiments, 1) if str(number) in words)
             self._results = {it: _whole_run(secret, it).broken for it in done}
@@ -348,12 +346,13 @@ class Game:
                 options.append(button(tr("went wrong"), "bad"))
             else:
                 options.append(button(tr("nothing went wrong"), "good") if experiment in self._results else button())
+        has_begun = self._results or self._hints or self._wrong
         text = paragraphs(
-            "" if self.saved() else self.welcome,
+            "" if has_begun else self.welcome,
             tr("In this game, all 3 nodes ignore the same rule of Raft. Which one?"),
             tr("**The problem:** {symptom}", symptom=self._symptom()),
             tr("Choose an experiment that could show this problem. Watch the nodes, and then name the rule."),
-            "" if self.saved() or self._defined_at else tr('New to Raft? First look at the pictures in "Raft words".'),
+            "" if has_begun or self._defined_at else tr('New to Raft? First look at the pictures in "Raft words".'),
         )
         buttons, heading = [self._guess_button(), self._hint_button(), _LEAVE], tr("Choose an experiment")
         news = self._reply or self._open_hint
@@ -408,7 +407,7 @@ class Game:
         note = (experiment is _OWN and self._new_words()) or panel.note
         hides_note = panel.news or (self._open_hint and not panel.asks)
         note = "" if hides_note else self._with_definitions(note, experiment)
-        to_come = None if left is None else max(0, _picture_count(experiment) - len(player.show.beats)) * (not is_over)
+        to_come = None if left is None else max(0, _picture_count(self._secret, experiment) - len(player.show.beats))
         return replace(panel, buttons=buttons, hint=self._open_hint, note=note, player=player, pictures_to_come=to_come)
 
     def _new_words(self) -> str:
@@ -575,9 +574,8 @@ def _whole_run(variant: str, experiment: Experiment, *, is_solved: bool = False)
 
 
 @cache
-def _picture_count(experiment: Experiment) -> int:
-    """Return how many pictures the experiment has with all rules on. The real number could reveal the secret."""
-    return len(_whole_run("", experiment).player.show.beats)
+def _picture_count(variant: str, experiment: Experiment) -> int:
+    return len(_whole_run(variant, experiment).player.show.beats)
 
 
 def _run(variant: str, commands: list[AnyCommand], experiment: Experiment, **options: bool) -> SecretRun:

@@ -150,9 +150,7 @@ def _progress(player: Player, scene: Scene, to_come: int | None) -> Child:
     if to_come is None:
         return tag("span.muted", tr("Picture {number}", number=scene.beat + 1))
     count = len(scene.terms) + to_come
-    # `to_come` is only an estimate, because a broken rule can change the number of pictures.
-    label = tr("Picture {number}") if to_come else tr("Picture {number} of {count}")
-    labels = [label.format(number=it + 1, count=count) for it in range(count)]
+    labels = [tr("Picture {number} of {count}", number=it + 1, count=count) for it in range(count)]
     marks = (
         tag(
             "button", on_click=partial(player.go, place), style=f"--term:{term_colour(term)}", tabindex=-1,

@@ -631,7 +631,10 @@ class Stepper:
         """Return the time of a node's last event up to the current one, or its number if the trace has no times."""
         timeline, key = self.lane.timeline, f"node:{node}"
         position = timeline.prev(key, self.lane.position + 1)
-        while position is not None and self._tells_nothing(position):
+        # A lost message belongs to its receiver, but it is no sign that this node runs.
+        while position is not None and (
+            self._tells_nothing(position) or isinstance(timeline.event(position), MessageDropped)
+        ):
             position = timeline.prev(key, position)
         if position is None:
             return "–"
