@@ -62,7 +62,7 @@ safe:
     why: Here a follower stores an entry only if the previous entry is the same as the leader's. So two logs that share an entry also share all earlier entries.
   - rules: [commit-past-message]
     guarantees: [Leader Completeness]
-    why: The rules for votes and logs are still on. So a new leader has each entry that an earlier leader has committed. Only an entry that a follower commits by mistake can get lost.
+    why: The rules for votes and logs are still on. So a new leader has each entry that an earlier leader has committed.
   - rules: [read-at-once]
     guarantees: [Election Safety, Leader Completeness, Log Matching, State Machine Safety]
     why: This rule only decides when a leader answers a read. The rules for votes and logs are still on.
@@ -272,7 +272,7 @@ experiments:
       5: &commit "{commit} {dashed}"
       8: &old-leader n1 doesn't know about this election. {old_leader}
     surprises:
-      7: "**This vote breaks a rule.** Compare the entries of n2 and n3. What has n2 overlooked?"
+      7: "**Something is wrong.** Compare the entries of n2 and n3. What has n2 overlooked?"
     predict: n3 will now start an election. A node can refuse to vote, and `x=1` must never get lost. With all rules on, does n2 vote for n3?
     answer: "n3's log is empty, so it is **behind** n2's log. So n3 can't win, and `x=1` isn't lost. n2 has `x=1`, so n2 can win a later election. n1 still has a crown, but it can't commit new commands without a majority."
     finds: vote-without-comparing
@@ -296,7 +296,7 @@ experiments:
     asides:
       2: *election
     surprises:
-      5: &second-vote "**This vote breaks a rule.** n2 has already voted in term 1."
+      5: &second-vote "**Something is wrong.** This is n2's second vote in term 1."
       6: &two-crowns "**Now term 1 has two leaders.**"
     predict: n3 has received no message, and is still in term 0. So its own election will have term 1, too. A term must never have two leaders. With all rules on, does n2 vote for n3?
     answer: n2 has already voted in term 1, so only n1 wins. If n2 had voted again, n3 would have a majority, too. Then term 1 would have two leaders, and they could give the nodes different data.
@@ -308,7 +308,7 @@ experiments:
     damage_notes: &two-leaders
       - "{client} {set} {entry} {follower}"
       - *commit
-      - n1 is a leader, too, and knows nothing about `x=1`. n2 accepts commands from both leaders.
+      - n1 is a leader, too, and knows nothing about `x=1`. n2 listens to both leaders.
       - n1's log was empty, so `x=2` becomes its entry 1.
       - "With one leader in a term, an entry's number and term are enough to recognise it. But term 1 has two leaders. So n2 wrongly tells n1: “I have your entry 1”."
       - n1 trusts n2's answer, and counts 2 copies of `x=2`. That looks like a majority.
@@ -397,7 +397,7 @@ experiments:
     damage_notes:
       - n1 still leads, so it has ignored `x=1`. But n2 is a follower, so it stores the entry.
       - *commit
-      - n1 is a leader, too, and knows nothing about `x=1`. n2 accepts commands from both leaders.
+      - n1 is a leader, too, and knows nothing about `x=1`. n2 listens to both leaders.
       - n1's log was empty, so `x=2` becomes its entry 1.
       - "With one leader in a term, an entry's number and term are enough to recognise it. But term 2 has two leaders. So n2 wrongly tells n1: “I have your entry 1”."
       - n1 trusts n2's answer, and counts 2 copies of `x=2`. That looks like a majority.

@@ -83,6 +83,9 @@ _OTHERS_DOWN: Final = (
     tr("At the end of these files, {down} <down:is|are> down."),
 )
 _WRITES_UNKNOWN: Final = tr("raftlab can't tell whether writes succeed.")
+_STUCK: Final = tr(
+    "raftlab found no sign that {stuck} can serve clients. To test each node, run `etcdctl endpoint health --cluster`."
+)
 _TWO_REMAIN: Final = tr("Only 2 voters remain: {voters}. If one of them fails, nobody can write.")
 _WRITE_COMMAND: Final = "etcdctl lease grant 10 --endpoints=RUNNING_NODE"  # not for people
 _WRITE_TEST: Final = tr("For a harmless test of writes, run `{command}`.", command=_WRITE_COMMAND)
@@ -247,7 +250,7 @@ def _diagnosis(timeline: Timeline, name: str, history: ClusterHistory) -> Diagno
         endangers_data = writer.ending["is_split"] or writer.lacks_old_data() or writer.lacks_old_majority(findings)
         can_test = history.is_etcd and writes == _WRITES_UNKNOWN and not endangers_data
         can_test = can_test and not writer.restored_alone()  # The test could write to the wrong cluster.
-        can_test = can_test and not any(it.kind in _REFUSED_CLIENTS for it in findings)
+        can_test = can_test and not (writer.stuck() or any(it.kind in _REFUSED_CLIENTS for it in findings))
         ending = sentences(state, writer.other_trouble(findings))
         is_verdict = writer.has_alarm() or writer.lacks_old_data() or writes == SEEMS_OVER
         nodes = writer.voters | ({*history.files} - history.gone()) if writer.voters else set()
@@ -865,6 +868,7 @@ class _Writer:
             ending = ending | {"time": self._time(self.history.end_us)}
             leads, *rest = (fill(it, ending) for it in (LEADS, *OUTSIDE, COPY_COUNTS, ALL_RESTORED))
             rest += fill(UNREACHED, {"unreached": self.unreached()}), self._reserve_warning()
+            rest.append(fill(_STUCK, {"stuck": self.stuck()}))
             leader = "" if self.has_alarm() else sentences(leads, self._later_win(findings[0]))
             return sentences(leader, *rest), writes
         # Always mention separate clusters, even if the first sentence is about something else.
@@ -879,6 +883,11 @@ class _Writer:
         doubt = fill(NO_PROOF, ending) if is_open else ""
         doubt = doubt and sentences(doubt, self._ends_early(ending["early"]))
         return sentences(state, leader, leader and self._later_win(findings[0]), doubt), writes
+
+    def stuck(self) -> list[str]:
+        """Return the running nodes whose first request since their last start has timed out."""
+        cases = (it for it in self.outcomes if it.kind == "first-request-fails" and it.node not in self.ending["down"])
+        return sorted(it.node for it in cases if not self.history.first("started", it.node, it.first.at_us + 1))
 
     def _ends_early(self, nodes: list[str]) -> str:
         last_us = max((self.history.last_us[it] for it in nodes), default=0)

@@ -896,10 +896,11 @@ class Painting:
     def _band(self, key: str, term: int, x: float, top: float, inset: float, ink: str) -> list[Shape]:
         """Draw the stripe that names an entry's term. People take a number without the word "term" for the index."""
         words, width = tr("term {term}", term=term), self.places.column - 8
-        size, shade = size_to_fit(words, 30, width - 16), "#000000" if contrast(ink, "#000000") > 7 else "#FFFFFF"
+        size = size_to_fit(words, 33, width - 16, bold=True)
+        shade = "#000000" if contrast(ink, "#000000") > 7 else "#FFFFFF"
         return [
             Box(f"{key} notch", 0.25, x + inset, top + inset, width - 2 * inset, _BAND - inset, 9, shade),
-            Text(f"{key} term", 1, x + width / 2, top + 30, words, size, ink, "middle"),
+            Text(f"{key} term", 1, x + width / 2, top + 31, words, size, ink, "middle", bold=True),
         ]
 
     def _cell_text(
@@ -1098,7 +1099,7 @@ class Painting:
                 found += self._bar(bar, place, y, step * 0.76, title, beside=250)
             return found
         if self.places.bars_on_top:
-            if len({it.node for it in bars}) > 1:  # These bars are far from their nodes, so they need names.
+            if sum(it.role != "follower" for it in self.picture.rows) > 1:  # A bar is far from its node, so name it.
                 named = tr("{node}: {quotation}")
                 bars = tuple(
                     replace(it, label=it.label and named.format(node=it.node, quotation=it.label)) for it in bars
@@ -1218,8 +1219,13 @@ class Painting:
         theme, places = self.theme, self.places
         row = self.rows[client.node]
         x, y = self.x(row), self.y[client.node]
+        name, has_line = client.name, not client.has_left
         if places.bars_on_top:
             way = (x, places.top - 100, x, y - self.size(row) - 60)
+            above = self.picture.rows[: self.picture.rows.index(row)]
+            if self.picture.sides()[row.name] or any(self.x(it) == x for it in above):
+                # The line would cross a partition or another node, so words must say where the client is.
+                name, has_line = tr("{client} at {node}", client=name, node=row.name), False
             y = places.top - 150
         else:
             label = width_of(row.group, 32) + 8 if row.group and row.role == "follower" else 0
@@ -1227,12 +1233,12 @@ class Painting:
         body = (79, y + 31, 82, y + 14, 92, y + 4, 112, y, 132, y + 4, 142, y + 14, 145, y + 31, 79, y + 31)
         key = f"client {client.name}"  # not for people
         colour = theme.bad if client.name in self.picture.marked.clients else theme.muted
-        line = [] if client.has_left else [Path(f"{key} way", 1, way, theme.muted, 4, DOTTED)]
+        line = [Path(f"{key} way", 1, way, theme.muted, 4, DOTTED)] if has_line else []
         return [
             *line,
             Circle(f"{key} head", 1, 112, y - 24, 16.5, "", theme.ink, 5),
             Path(f"{key} body", 1, body, theme.ink, 5),
-            Text(f"{key} name", 1, 166, y - 10, client.name, 38, theme.ink, bold=True),
+            Text(f"{key} name", 1, 166, y - 10, name, 38, theme.ink, bold=True),
             Text(f"{key} words", 1, 166, y + 34, client.words, _SMALLEST, colour),
         ]
 

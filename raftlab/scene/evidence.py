@@ -75,8 +75,12 @@ def evidence(stage: Stage, broken: e.InvariantBroken, position: int) -> Picture:
 
 
 def double_vote_bars(timeline: Timeline, position: int, term: int) -> tuple[Bar, ...]:
-    """Return a bar for each candidate that shares a voter with another candidate of `term`. Mark this voter."""
-    votes, voters = _votes(timeline, position, term), timeline.header.nodes
+    """Return a bar for each candidate that shares a voter with another candidate of `term`. Mark this voter.
+
+    A bar ends at the majority, because later votes have decided nothing.
+    """
+    voters = timeline.header.nodes
+    votes = {candidate: [*yes][: len(voters) // 2 + 1] for candidate, yes in _votes(timeline, position, term).items()}
     return tuple(
         Bar(candidate, voters, tuple(yes), term, tr("{node} has voted twice", node=twice), twice=twice)
         for candidate, yes in votes.items()

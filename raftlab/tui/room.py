@@ -123,10 +123,12 @@ class RoomScreen(Acting):
             self.update_views()
 
     def _has_result(self) -> bool:
-        return self.room.panel().look in ("good", "bad")
+        panel = self.room.panel()
+        return panel.look in ("good", "bad") and not panel.goes_on
 
     def _show_scene(self, player: Player) -> None:
-        self._picture.show(replace(player.scene(), shows_time=False))  # Most runs here have no real timers.
+        # Most runs here have no real timers. The title counts the pictures, because a bar would end too early.
+        self._picture.show(replace(player.scene(), shows_time=False, terms=()))
 
     def update_views(self) -> None:
         """Redraw the whole screen."""
@@ -157,7 +159,8 @@ class RoomScreen(Acting):
             self._list.show_lines([row for it in prose(panel.page) for row in (*flow(it, width), *gap)])
         else:
             self._list.show_lines(self._options(panel, width, height) if panel.options else [])
-        self.query_one(TitleLine).show(tr("Break Raft"), panel.title if self.room.name else "")
+        title = " · ".join(filter(None, (panel.title, panel.progress)))
+        self.query_one(TitleLine).show(tr("Break Raft"), title if self.room.name else "")
         self._keys.redraw()
         self._clock.follow()
 

@@ -86,3 +86,11 @@ def test_a_node_can_follow_a_leader_that_cannot_connect_to_it(before: str, can_w
     write_logs(outage, tmp_path / "logs")
 
     assert ("b perhaps still has a majority" in diagnosed(tmp_path / "logs").ending) == can_work
+
+
+def test_a_node_that_follows_but_serves_no_client_gets_no_all_clear() -> None:
+    found = diagnosed(OUTAGES.parent / "stuck-follower")
+
+    assert "no sign that n2 can serve clients" in found.ending
+    assert not found.write_test
+    assert found.findings[0].steps[1].when == "01:53:03"

@@ -46,7 +46,7 @@ def test_figure_8_says_that_three_copies_are_not_enough() -> None:
     drop = next(beat for beat in beats if beat.kind == "log.drop")
 
     assert old.sentence == "3 of 5 nodes have `x=2`. It is still not committed."
-    assert drop.sentence == "(d) s5 sends `x=3`. So s2 and s3 delete `x=2`."
+    assert drop.sentence == "Part (d): s5 sends `x=3`. So s2 and s3 delete `x=2`."
     assert old.position < drop.position
     assert beats[beats.index(old) - 1].question is not None
 
@@ -270,7 +270,7 @@ def test_figure_8_shows_how_the_old_entry_gets_its_third_copy() -> None:
     copy = next(number for number, beat in enumerate(beats) if beat.kind == "entry.copy")
     act = show("figure-8").act(copy)
 
-    assert beats[copy].sentence == "(c) s1 sends `x=2` to s3."
+    assert beats[copy].sentence == "Part (c): s1 sends `x=2` to s3."
     assert [[len(row.log) for row in picture.rows if row.name == "s3"] for picture in (act.start, act.end)] == [
         [1],
         [2],

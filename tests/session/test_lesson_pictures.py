@@ -801,7 +801,7 @@ def test_a_task_that_needs_a_test_asks_for_an_entry() -> None:
         controls.give(command)
         controls.show.finish()
 
-    assert "press `p` to send an entry" in controls.remark
+    assert 'test the cluster with "Write a value"' in controls.remark
 
 
 def test_a_refusal_names_the_leader() -> None:

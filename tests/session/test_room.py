@@ -570,7 +570,7 @@ def test_after_a_repair_the_game_says_why_two_leaders_do_not_talk(secret: str, c
     for it in (SetTimer("n1", 0), Partition((("n1",), ("n2", "n3"))), SetTimer("n2", 0), Heal()):
         room.game.give(it)
     assert "nothing happens until you act" in room.panel().note
-    assert "only with your next action" in room.game.run.player.show.beats[-1].reason
+    assert "nothing until your next action" in room.game.run.player.show.beats[-1].reason
 
     room.game.give(command)
 
@@ -2184,3 +2184,23 @@ def test_a_game_keeps_its_problem_even_before_the_first_result() -> None:
     second.game.restore(first.game.saved())
 
     assert second.game.saved() == "vote-twice"
+
+
+def own_run(variant: str, moves: str) -> SecretRun:
+    return SecretRun(variant, [it for _, it in moves_of(Experiment("", "", moves=tuple(moves.split(", "))))])
+
+
+def test_a_leader_that_votes_again_has_still_won_its_term() -> None:
+    show = own_run("vote-twice", "cut n3, elect n1, heal all, elect n3").player.show
+
+    picture = show.act(len(show.beats) - 1).end
+
+    assert not picture.row("n1").fault
+    assert [len(it.counted) for it in picture.bars] == [2, 2]
+
+
+@pytest.mark.parametrize(("command", "is_old"), [("x=2", True), ("x=1", False), ("y=2", False)])
+def test_a_read_goes_wrong_only_if_the_value_has_changed(command: str, is_old: bool) -> None:
+    run = own_run("read-at-once", f"elect n1, write n1, cut n1, elect n2, write n2 {command}, read n1")
+
+    assert bool(run.broken) == is_old

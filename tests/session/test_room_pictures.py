@@ -66,10 +66,10 @@ async def test_a_faulty_vote_gets_a_comment_and_a_label_shows_why_it_is_wrong(
     room = game_with(secret)
     press(room, key)
 
-    assert "n3 starts an election" in watched(room, "This vote breaks a rule")[-1][0]
+    assert "n3 starts an election" in watched(room, "Something is wrong")[-1][0]
     async with showing(lambda: RoomScreen(room), SMALL) as (app, pilot):
         await pilot.pause()
-        assert all(it in words_on(app) for it in (label, "breaks a rule", "Raft words"))
+        assert all(it in words_on(app) for it in (label, "is wrong", "Raft words"))
 
 
 def test_the_label_of_a_restarted_node_does_not_say_that_the_node_remembers_its_vote() -> None:

@@ -274,6 +274,8 @@ def test_a_clicker_works_in_the_teachers_window(visit):
     opened.value.keyboard.press("PageDown")
 
     now.get_by_text(sentence).wait_for()
+    has_picture = "() => new Set(document.querySelector('canvas').getContext('2d').getImageData(0, 0, 960, 540).data)"
+    opened.value.wait_for_function(f"{has_picture}.size > 9")
 
 
 def test_files_that_are_dropped_one_by_one_before_python_open_together(chromium, site):

@@ -508,6 +508,9 @@ def address_was_updated(case: Case) -> bool:
     flags = history.last("flags", case.node, end_us=case.marks["first"].at_us)
     urls = {it.values["url"] for it in history.all("address-updated", "", update.at_us) if it.peer == case.node}
     case.values |= _new_address(case, url) | {"is_last_update": urls == {url}}
+    errors = (it for it in history.signs if it.name == "unreachable" and it.position > update.position)
+    first = next((it for it in errors if it.values.get("error") == case.values["error"]), case.marks["first"])
+    case.marks["first"], case.start_us = first, min(case.start_us, first.at_us)
     return case.mark("update", update) and not (flags and flags.values["url"] == url)
 
 

@@ -316,7 +316,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - *repair
   damaged-files:
     - &copy {text: "Copy the data directory of {node} to a safe place.", command: "cp -a {directory} BACKUP_DIR"}
-    - text: "{?behind}If somebody only moved {node}'s file `member/snap/db`, stop {node}, put the file back, and start {node}. Skip the next steps for each node that runs again."
+    - text: "{?behind}If somebody only moved {node}'s file `member/snap/db`, stop {node}, put the file back, and start {node}. If {node} then runs, skip the next steps."
       stops: [node]
       reason: If the file was moved, etcd has made an empty one at its start. Replace the empty file with the moved file.
     - *repair

@@ -935,8 +935,8 @@ rolling-restart:  # chains.py makes this kind from several cases of `stopped`.
     - "{nodes} were restarted, one after the other."
   effect: "This lasted from {time} to {end}. The longest time from a node's shutdown to its restart was {longest}."
   steps:
-    first: "{first} gets a signal and begins to shut down."
-    second: "{second} gets a signal and begins to shut down."
+    first: "{first} gets a signal. It shuts down, and then restarts."
+    second: "{second} gets a signal. It shuts down, and then restarts."
     last: "{last} gets a signal and begins to shut down."
     back: "{back} restarts."
 

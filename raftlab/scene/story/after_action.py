@@ -135,7 +135,9 @@ def name_other_client(timeline: Timeline, beats: list[Beat], own: list[str], see
     requests = map(timeline.event, timeline.postings("ClientAsked"))
     sent = {it.text for it in requests if isinstance(it, ClientAsked) and it.client in writers} - set(own)
     strange = {it for it in sent if not is_person(it)}  # `name_buyers` explains a command that is a name.
-    unnamed = {it for it in strange if not any(f"`{it}`" in beat.facts.get("whose", "") for beat in seen)}
+    unnamed = {
+        it for it in strange if not any(f"`{it}`" in beat.sentence + beat.facts.get("whose", "") for beat in seen)
+    }
     for beat in beats:
         if new := [it for it in dict.fromkeys(f"{beat.sentence} {beat.reason}".split("`")[1::2]) if it in unnamed]:
             unnamed -= set(new)

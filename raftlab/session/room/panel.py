@@ -66,6 +66,16 @@ class Panel(Struct, frozen=True):
         return any(it.look == "answer" for it in self.buttons)
 
     @property
+    def progress(self) -> str:
+        """Return a text such as "Picture 2 of 6". Return "" if there is no picture."""
+        if self.player is None:
+            return ""
+        number, count = self.player.beat + 1, len(self.player.show.beats)
+        if self.pictures_to_come is None:
+            return tr("Picture {number}", number=number)
+        return tr("Picture {number} of {count}", number=number, count=count + self.pictures_to_come)
+
+    @property
     def goes_on(self) -> bool:
         """Return whether the main button continues a run. Then the right arrow key works like this button."""
         return self.player is not None and (not is_last(self.player) or not self.news)

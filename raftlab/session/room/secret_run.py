@@ -22,6 +22,7 @@ from raftlab.core.events import (
     MessageReceived,
     MessageSent,
     NodeCrashed,
+    ReadAnswered,
     VoteGranted,
     VoteRefused,
 )
@@ -169,7 +170,18 @@ def _give(lane: Lane, command: AnyCommand, at_us: int) -> None:
 def _problems(timeline: Timeline, start: int, checked: tuple[str, ...]) -> list[tuple[int, InvariantBroken]]:
     """Return the position and the event each time that a `checked` invariant breaks, from `start` on."""
     events = enumerate(timeline.events(start), start)
-    return [(at, it) for at, it in events if isinstance(it, InvariantBroken) and it.invariant in checked]
+    found = [(at, it) for at, it in events if isinstance(it, InvariantBroken) and it.invariant in checked]
+    return [(at, it) for at, it in found if it.invariant != "Linearizable Read" or _has_old_value(timeline, at)]
+
+
+def _has_old_value(timeline: Timeline, position: int) -> bool:
+    """Return whether the last read differs from the newest data. The checker looks only at the age of the data."""
+    read = [it for it in timeline.events(0, position + 1) if isinstance(it, ReadAnswered)][-1]
+    # A node forgets its data in a crash, so look at each moment at which a client has got an answer.
+    moments = (at for kind in ("ClientAnswered", "ReadAnswered") for at in timeline.postings(kind) if at <= position)
+    newest = max((it for at in moments for it in timeline.state(at).nodes.values()), key=lambda it: it.last_applied)
+    reader = timeline.state(position).nodes[str(read.node)]
+    return newest.last_applied <= reader.last_applied or dict(newest.machine.items()).get(read.key) != read.value
 
 
 def _problem_beat(timeline: Timeline, position: int, event: InvariantBroken) -> Beat:
@@ -326,10 +338,11 @@ def _with_remarks(picture: Picture, timeline: Timeline) -> Picture:
     """Label each node with the committed entry that it lacks. During an election, or without logs, prefer its vote."""
     has_votes = not picture.has_logs or any(it.role == "candidate" for it in picture.rows)
     highest_term = max(it.term or 0 for it in picture.rows)
+    elections = {(it.node, it.term) for it in timeline.events(0) if isinstance(it, BecameCandidate)}
 
     def labelled(row: Row) -> Row:
-        if row.role == "leader" and timeline.state(picture.position).nodes[row.name].voted_for != row.name:
-            return replace(row, fault=tr("never won term {term}", term=row.term))  # A winner has voted for itself.
+        if row.role == "leader" and (row.name, row.term) not in elections:
+            return replace(row, fault=tr("never won term {term}", term=row.term))  # A winner was a candidate first.
         if row.role == "leader" and row.term == highest_term:  # With all rules on, this leader lacks nothing.
             return replace(row, fault=_lacks(row, picture))
         return replace(row, remark=(has_votes and _votes(row, timeline, picture.position)) or _lacks(row, picture))
@@ -384,7 +397,7 @@ def _beat(lane: Lane, sentence: str, reason: str = "", client_waits_at: str = ""
 def _quiet_reason(command: AnyCommand, before: Cluster) -> str:
     """Return the second line for a command that causes no beat, or ""."""
     if isinstance(command, Heal):  # A heartbeat here would end experiments 5 and 6 before their last move.
-        return tr("In this game, the next messages come only with your next action.")
+        return tr("In this game, the nodes send nothing until your next action.")
     if isinstance(command, Partition):
         node = min(command.groups, key=len)[0]
         if any(it.name == node for it in before.leaders()):

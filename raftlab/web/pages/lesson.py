@@ -199,7 +199,7 @@ class LessonPage(Page):
                     "p", tr("Next comes lesson {number}: {title}", number=following.number, title=following.title)
                 )
         name = f"**{tr('Let time pass')}**"
-        yield prose(controls.remark.replace("`space`", name) if self._hides_keys else controls.remark)
+        yield self._prose(controls.remark.replace("`space`", name) if self._hides_keys else controls.remark)
 
     def _buttons(self) -> Iterator[Element]:
         play, controls, telling = self.play, self._controls, self._show.telling

@@ -150,7 +150,7 @@ class Lecture(Page):
         self._click()
 
     def _teacher(self, view: View) -> Element:
-        """Return the content of the teacher's window. `teacher.js` copies it there, and writes the time."""
+        """Return the content of the teacher's window. `teacher.js` copies it there, with the time and the picture."""
         presenter = self._presenter
         part = next((it for it in self._parts if it.without is presenter.part), presenter.part)
         plan = ""
@@ -162,6 +162,9 @@ class Lecture(Page):
         steps = {tr_as("step", "Now"): now, tr_as("step", "Next"): presenter.upcoming()}
         # In a lecture's notes, each line is a paragraph. A lesson's text is Markdown.
         notes = prose(part.notes.replace("\n", "\n\n") if part.lecture else part.notes)
+        answer = None
+        if view.scene and (question := view.scene.question):
+            answer = tag("p", marked(tr("The right answer: {option}", option=question.options[question.right])))
         return tag(
             "aside", tag("div", tag("h1", presenter.part.title), tag("small", plan)),
             tag("div.clock", tag("button.button", tr("Restart the clock")), tag("time")),
@@ -169,6 +172,7 @@ class Lecture(Page):
                 tag("section", tag("h2", name), tag("b", marked(sentence)), tag("p", marked(reason)))
                 for name, (sentence, reason) in steps.items()
             ),
+            tag("section", tag("canvas", width=960, height=540, aria_hidden="true"), answer),
             tag("article", notes, id=f"notes-{part.name}"), id="teacher", hidden=True,
         )  # fmt: skip
 

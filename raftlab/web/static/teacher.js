@@ -12,7 +12,7 @@ export function openTeacher() {
   page.documentElement.lang = document.documentElement.lang;
   page.addEventListener("keydown", passOn);
   page.addEventListener("click", ({ target }) => target.matches("button") && (restartClock(), target.blur()));
-  own.setInterval(showTime, 250);
+  own.setInterval(() => (showTime(), showPicture()), 250);
   restartClock();
 }
 
@@ -30,6 +30,14 @@ const restartClock = () => (startedAt = Date.now());
 function showTime() {
   const seconds = Math.floor((Date.now() - startedAt) / 1000), clock = own.document.querySelector("time");
   if (clock) clock.textContent = `${Math.floor(seconds / 60)}:${String(seconds % 60).padStart(2, "0")}`;
+}
+
+function showPicture() {
+  const [picture, copy] = [document.querySelector("main canvas"), own.document.querySelector("canvas")];
+  if (!picture?.width || !copy) return;
+  const pen = Object.assign(copy.getContext("2d"), { fillStyle: getComputedStyle(picture.closest(".hall")).backgroundColor });
+  pen.fillRect(0, 0, copy.width, copy.height);
+  pen.drawImage(picture, 0, 0, copy.width, copy.height);
 }
 
 function passOn(event) {

@@ -256,9 +256,12 @@ class Stepper:
                 cluster = cluster.copy()
                 term, index = found
                 NodeObserved(0, event.node, None, None, last_index=index, last_term=term).evolve(cluster)
+        moment = (event.node, event.at_us) if isinstance(event, SourceNoted) else None
         for position in range(here + 1, min(here + 10, len(timeline))):
             event = timeline.event(position)
-            if not self.place(here) or self.place(position) != self.place(here):
+            # Go prints a panic a second time, in a line without a time.
+            is_end = isinstance(event, SourceNoted | NodeCrashed) and (event.node, event.at_us) == moment
+            if not self.place(here) or not (is_end or self.place(position) == self.place(here)):
                 break
             if isinstance(event, NodeObserved) and event.last_index is not UNKNOWN and event.node in cluster.nodes:
                 cluster = cluster.copy()
