@@ -5,7 +5,7 @@ tour:
   - A **node** is one computer, such as n1. The number beside its name is its **term**, the number of an election. Each term has a colour.
   - In an **election**, a **candidate** adds 1 to its term, and votes for itself. It asks each node for a **vote**. A node that sees a higher term takes this term.
   - A **majority** is more than half of the nodes. A candidate with a majority becomes the **leader**, and gets a crown. The others are its **followers**.
-  - A **client** sends **commands**, such as `x=1`, to the leader. Each node stores a command as an **entry** in its **log**, a numbered list. Dots join a leader to its log.
+  - A **client** sends **commands**, such as `x=1`, to the leader. Each node stores a command as an **entry** in its **log**, a numbered list. Dots lead from a node to its log.
   - When the leader hears that a majority has a new entry, it **commits** the entry. Now the entry must never get lost. The leader's dashed entry becomes filled. The followers hear of this later.
 words:
   - "Followers **confirm** an entry: “I have it”. To **apply** it means to run its command."
@@ -210,7 +210,7 @@ rules:
     with_rule: n3 first asks whether it could win. No answer arrives, because neither n1 nor n2 can reach n3. So n3 stays in term 1, and n1 stays the leader. n1 commits all 30 commands.
     failure: 12 commands find no leader. For 3 more, n2 steps down before it can answer.
     asides:
-      12: Without a leader, the client doesn't know where to send a command. Later, n2 commits 2 of the 3 other commands, but never tells the client. So 17 entries are committed.
+      12: Without a leader, the client doesn't know where to send a command. The logs also have 2 commands that are committed, but whose client never got an answer.
 
 famous:
   double-vote:
@@ -245,7 +245,7 @@ definitions:
   higher_term: A node that sees a higher term takes this term.
   client: A **client** is a program that uses the nodes.
   set: The command `x=1` means “set `x` to 1”.
-  entry: A node stores each command as an **entry** in its **log**, a numbered list. Dots join a leader to its log.
+  entry: A node stores each command as an **entry** in its **log**, a numbered list. Dots lead from a node to its log.
   follower: The leader sends copies to the other nodes, its **followers**.
   commit: When the leader hears that a majority has a new entry, it **commits** the entry. Now the entry must never get lost.
   dashed: An entry is dashed until its node knows of the commit. This news can come much later.

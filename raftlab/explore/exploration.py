@@ -241,6 +241,8 @@ class AllRuns(SearchedRuns):
             yield tr(
                 "If two nodes have applied different commands at the same index, this check can miss an old answer."
             )
+        if "read-at-once" in self.off and self.limits.commands < 2:
+            yield tr("Even with `read-at-once`, a leader must commit an entry of its term before it answers a read.")
         yield from self._untested()
         if self.done:
             yield from self._never_happened()

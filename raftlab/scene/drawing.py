@@ -25,7 +25,7 @@ from raftlab.scene.picture import (
 )
 from raftlab.scene.places import GAP, PILL, WIDTH, Places, wide
 from raftlab.scene.reach import share_of
-from raftlab.scene.scene import STAYS_AT
+from raftlab.scene.scene import STAYS_AT, Flying
 from raftlab.scene.shapes import DASHED, DOTTED, SOLID, Box, Circle, Path, Shape, Text, between, faded, moved
 from raftlab.scene.story.after_action import off_screen
 from raftlab.scene.story.beat import LETTERS
@@ -37,7 +37,7 @@ if TYPE_CHECKING:
     from raftlab.scene.acts import Flight
     from raftlab.scene.colours import Theme
     from raftlab.scene.picture import Arrow, Bar, Cell, Check, Client, Picture, Row
-    from raftlab.scene.scene import Flying, Scene
+    from raftlab.scene.scene import Scene
     from raftlab.scene.story import Question
 
 DIM: Final = 0.55
@@ -128,6 +128,8 @@ class Drawing:
                 flying += shapes
             else:
                 flying += self._flight(it, picture)
+        for flight in scene.arrived:
+            flying += (it for it in self._flight(Flying(replace(flight, stays=True), 1), picture) if " way" in it.key)
         flying.sort(key=lambda it: " way" not in it.key)  # Trails go first, so that they cross no label.
         return Frame(still, flying)
 
@@ -885,7 +887,11 @@ class Painting:
             found += self._band(key, term, x, top, inset, ink)
             return [*found, *self._cell_text(key, cell, x, y + _BAND / 2 - 2, width, ink)]
         is_checked = self.picture.check is not None and self.picture.check.index == cell.index
-        if not self.picture.without_terms and (cell.starts_term or cell.index == self.columns[0] or is_checked):
+        is_first = cell.starts_term or cell.index == self.columns[0]
+        is_short = (
+            self.places.bars_on_top and 0 < len(cell.command) <= 3
+        )  # Even a phone has room for this entry's term.
+        if not self.picture.without_terms and (is_first or is_checked or is_short):
             notch = 36.0 if term < 10 else 56.0
             found.append(
                 Box(f"{key} notch", 0.2, x + inset, top + inset, notch - inset, height - 2 * inset, 10, "#000000")

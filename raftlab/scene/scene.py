@@ -95,6 +95,7 @@ class Scene(Struct, frozen=True):
     is_revealed: bool = False
     earlier_terms: tuple[int, ...] = ()
     shows_time: bool = True
+    arrived: tuple[Flight, ...] = ()  # These messages have arrived. Their arrows stay, so a still picture shows them.
 
     @property
     def marks(self) -> tuple[int, ...]:
@@ -570,9 +571,12 @@ class Show:
                 else tr("Hands up for {letter}!", letter=LETTERS[lit])
             )
         terms = (1,) * len(self.terms) if self._hides_terms else self.terms
+        sent = act.flights if beat.kind in ("entry.send", "entry.copy", "entry.yes") else ()
+        arrived = tuple(it for it in sent if not (it.stays or it.is_late) and at >= it.after_ms + FLIGHT_MS)
         return Scene(
             sentence, reason, *pictures, change, flying + self.waiting, terms, number,
             self.clock_us(number) - self._first_us, question, lit, bool(is_revealed), shows_time=not self.is_lecture,
+            arrived=arrived,
         )  # fmt: skip
 
 

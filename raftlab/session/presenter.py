@@ -276,6 +276,15 @@ class Presenter:
         del self.parts[self.at]  # Otherwise PageDown would lead to the scene without the rule again.
         self.at, self._message = self.parts.index(with_rule), tr("The rule is on again.")
 
+    @property
+    def _is_detour(self) -> bool:
+        """Return whether the teacher has opened this scenario in the middle of a lecture."""
+        return self.part in self.others and self.part not in self._planned and bool(self._planned[0].lecture)
+
+    def _end_detour(self) -> None:
+        del self.parts[self.at]
+        self.at -= 1
+
     def _next(self) -> None:
         """Play the next beat. After the last beat, go to the next scene. After the last scene, show all rules."""
         if self.shows_rules or self.player.next():
@@ -295,6 +304,8 @@ class Presenter:
             self._is_back = True
         elif self._with_rule:
             self._switch_rule_on()
+        elif self._is_detour:
+            self._end_detour()
         elif self.at + 1 < len(self.parts) and (self.part.is_extra or not self.parts[self.at + 1].is_extra):
             self._begin_scene(self.at + 1)
         elif self._rules:
@@ -309,6 +320,8 @@ class Presenter:
             return
         elif self._with_rule:
             self._switch_rule_on()
+        elif self._is_detour:
+            self._end_detour()
         elif self.part.lecture:
             self.slide = "scene"
         elif self.at:
@@ -388,9 +401,13 @@ class Presenter:
             if self._with_rule:
                 self._switch_rule_on()
                 self._message = ""
+            if self._is_detour and found[number] is not self.part.without:
+                self._end_detour()
             if found[number] not in self.parts:
                 self.parts.insert(self.at + 1, found[number])
             self._begin_scene(self.parts.index(found[number]))
+            if self._is_detour:
+                self._message = tr("After the last step, you return to the lecture. PageUp returns at once.")
 
     # -- acting ---------------------------------------------------------------------------------------------------
 

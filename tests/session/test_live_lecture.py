@@ -1241,3 +1241,24 @@ def test_a_reader_hears_what_happens_if_the_old_leader_steps_down() -> None:
     press(it, "x")
 
     assert "refuses Dan's read" in it.player.show.beats[1].reason
+
+
+@pytest.mark.parametrize("key", ["pageup", "pagedown"])
+def test_a_scenario_in_the_middle_of_the_lecture_leads_back_to_the_same_step(key: str) -> None:
+    it = Presenter(list(parts().values()), [scenario_part("leader-crash")])
+    it.go(5)
+    it.player.go(3)
+    press(it, "s", *"leader-cr", "enter")
+    assert "return to the lecture" in it.view().message
+
+    while it.part.name == "leader-crash":
+        press(it, key)
+
+    assert (it.at, it.player.beat) == (5, 3)
+
+
+def test_a_sent_entry_leaves_its_arrows_in_the_still_picture() -> None:
+    scene = scene_of(at_step(scenario_part("leader-crash"), 1))
+
+    assert len(scene.arrived) == 4
+    assert Drawing(DARK).nodes(scene).moving

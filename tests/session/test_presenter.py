@@ -650,7 +650,9 @@ def test_the_first_election_after_an_action_explains_the_long_wait() -> None:
     it.player.go(next(number for number, beat in enumerate(it.player.show.beats) if beat.question))
     press(it, "w", "pagedown", "/", "1", "enter")
 
-    assert it.player.show.beats[1].reason.startswith("Timers here last 1 s to 2 s, and s4's ran out first. s4 starts")
+    assert it.player.show.beats[1].reason.startswith(
+        "From now on, timers last 1 s to 2 s, and s4's ran out first. s4 starts"
+    )
 
 
 def test_a_commit_introduces_an_entry_that_nobody_has_seen() -> None:

@@ -500,7 +500,7 @@ def test_why_shows_a_step_of_the_diagnosis_only_in_the_words_of_the_diagnosis():
 
 def test_why_explains_the_lines_of_a_node_that_cannot_start():
     reader = dropped(OUTAGES / "disc-35" / "n1.log.gz")
-    assert "While a node starts or stops, the picture shows this node as down." in reader.view.text
+    assert "This node is just starting or has just ended, so the picture shows it as down." in reader.view.text
 
     reader.use("Next event")
     reader.use("Next event")

@@ -318,7 +318,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - &copy {text: "Copy the data directory of {node} to a safe place.", command: "cp -a {directory} BACKUP_DIR"}
     - text: "{?behind}If somebody only moved {node}'s file `member/snap/db`, stop {node}, put the file back, and start {node}. If {node} then runs, skip the next steps."
       stops: [node]
-      reason: If the file was moved, etcd has made an empty one at its start. Replace the empty file with the moved file.
+      reason: In this case, etcd has made an empty file with the same name. You can overwrite it.
     - *repair
     - text: "Run `journalctl -k` on {node}'s machine, and look for disk errors."
   files-gone:
@@ -517,7 +517,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       reason: *start-one
       risk: *start-one-risk
     - text: "{?only_one}{?no_side_chosen}Or, if you choose the old cluster, stop {node}, and keep a copy of its data. Don't start {node} with this data: the other nodes would stop. Start the other nodes with their old data. When the old cluster has a leader, remove {node} from it. Then add {node} again."
-      risk: *stops-writes
+      risk: "Risk: after you stop {node}, nobody can write until the old cluster has a leader."
       is_fallback: true
       wipes: true
       command: *add-again

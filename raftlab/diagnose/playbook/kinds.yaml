@@ -130,7 +130,7 @@ empty-disk:
   steps:
     first:
       - "{?as_new}{node} tries again. It had confirmed {had} entries, but they are missing. So {node} stops."
-      - "{node} had confirmed {had} entries. Now these entries are missing, so {node} stops."
+      - "{node} had confirmed {had} entries. Now its own disk lacks these entries, so {node} stops."
       - "{node} finds no data."
     as_new: &starts-as-new "{node} starts as a new node, with an empty log. But {node} has run in this cluster before, so etcd stops."
     start: ["{?!as_new}{?directory_flag}{node} restarts with an empty log.", "{?!as_new}{node} restarts, but its disk is empty."]

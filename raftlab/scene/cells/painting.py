@@ -110,7 +110,9 @@ class Painting:
                 self._entry(cell, places.log_x + columns.index(cell.index) * places.column, y, palette)
         if label := row.remark or row.fault:
             x = places.log_x + sum(cell.index in columns for cell in row.log) * places.column
-            self.canvas.text(x, y, cut(label, places.width - x), palette.ink if row.remark else palette.bad)
+            lines = wrap(label, max(2, places.width - x)) if places.high else []
+            for down, line in enumerate(lines if len(lines) == 2 else [cut(label, places.width - x)]):
+                self.canvas.text(x, y + down, line, palette.ink if row.remark else palette.bad)
         self._deleted(row, y + 1 + places.high, palette)
         if columns and row.snapshot >= columns[0]:
             self._snapshot(row, y, palette)

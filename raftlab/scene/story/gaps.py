@@ -168,7 +168,7 @@ def explain_long_timers(timeline: Timeline, beats: list[Beat], action: int) -> N
     # A command, a pause or a fast clock can give a timer another length.
     is_usual = event.cause is not None and least_us <= event.at_us - timeline.time_of(event.cause) <= most_us
     if is_usual and beat.kind == "elect.start" and timeline.step_start(beat.position) == first:
-        text = tr("Timers here last {least} to {most}, and {node}'s ran out first.")
+        text = tr("From now on, timers last {least} to {most}, and {node}'s ran out first.")
         text = text.format(least=span(least_us), most=span(most_us), node=event.node)
         beat.reason = sentences(text, beat.reason.removeprefix(beat.facts.get("cause", "")).strip())
 
