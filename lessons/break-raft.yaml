@@ -18,13 +18,13 @@ symptoms:
   Election Safety: One term gets two leaders.
   Leader Completeness: A new leader is missing a committed entry.
   Log Matching: Two logs share an entry, but an earlier entry differs.
-  State Machine Safety: Two nodes apply different commands as the same entry.
+  State Machine Safety: Two nodes apply different entries with the same number.
   Linearizable Read: A client reads an old value.
   Liveness: The data stays correct, but many commands fail.
 
 # Each harm must be possible in every run that breaks the guarantee. The symptom of Liveness is already its harm.
 harms:
-  Election Safety: The other nodes would accept commands from both leaders. So the nodes can get different data.
+  Election Safety: If both lead at the same time, the other nodes accept commands from both. Then the data can differ.
   Leader Completeness: A leader never fetches entries. The followers must copy its log, so this entry can get lost.
   Log Matching: The nodes don't notice the difference, so they can get different data.
   State Machine Safety: The nodes can then have different data, and give different answers.

@@ -869,6 +869,7 @@ class _Writer:
             leads, *rest = (fill(it, ending) for it in (LEADS, *OUTSIDE, COPY_COUNTS, ALL_RESTORED))
             rest += fill(UNREACHED, {"unreached": self.unreached()}), self._reserve_warning()
             rest.append(fill(_STUCK, {"stuck": self.stuck()}))
+            rest.append(self._quiet_majority())
             leader = "" if self.has_alarm() else sentences(leads, self._later_win(findings[0]))
             return sentences(leader, *rest), writes
         # Always mention separate clusters, even if the first sentence is about something else.
@@ -884,8 +885,24 @@ class _Writer:
         doubt = doubt and sentences(doubt, self._ends_early(ending["early"]))
         return sentences(state, leader, leader and self._later_win(findings[0]), doubt), writes
 
+    def _quiet_majority(self) -> str:
+        """Say why a leader seems to lead, although its last line is long before the end of the files."""
+        last_us = self.history.last_us.get(self.ending["leader"], self.history.end_us)
+        text = tr("raftlab found no news from {leader} after {time}. That is normal for a healthy leader.")
+        is_quiet = last_us + 3 * OLD_NEWS < self.history.end_us and not self.has_alarm()
+        return fill(text, self.ending | {"time": self._time(last_us)}) if is_quiet else ""
+
     def stuck(self) -> list[str]:
-        """Return the running nodes whose first request since their last start has timed out."""
+        """Return the running nodes whose first request since their last start has timed out.
+
+        Also return a node that has lost its role as the leader, if only its requests are still slow at the end.
+        """
+        slow = {it.node for it in self.history.all("slow-requests", start_us=self.history.end_us - OLD_NEWS)}
+        lost = (
+            it for it in self.outcomes if it.kind == "leader-lost" and it.end_us + 2 * OLD_NEWS < self.history.end_us
+        )
+        if len(slow) == 1 and slow <= {it.node for it in lost} - {*self.ending["down"]}:
+            return [*slow]
         cases = (it for it in self.outcomes if it.kind == "first-request-fails" and it.node not in self.ending["down"])
         return sorted(it.node for it in cases if not self.history.first("started", it.node, it.first.at_us + 1))
 
@@ -985,8 +1002,8 @@ class _Writer:
         if gaps[-1].to_us >= self.history.end_us and not is_over:
             one = tr("From {time} on, the files show no leader for at least {length}.")
         several = tr(
-            "The cluster had no leader {count} times, for at least {length} in total. "
-            "The files show this first at {time}, and last at {last}. raftlab doesn't count gaps below 1 s."
+            "The cluster had no leader at least {count} times, for at least {length} in total. "
+            "One such gap is at {time}, and another at {last}."
         )
         if stalls == gaps:
             several = tr(
@@ -1156,6 +1173,11 @@ class _Writer:
         values["setting"] = re.sub(r"^([\d.]+)(m?s)$", r"\1 \2", values.get("setting", ""))
         # etcd reads its flags before it writes time stamps. Such an error gets the time of the line before it.
         values["is_untimed"] = bool(re.search("for flag -|flag provided", values.get("error", "")))
+        also = values.get("also") if case.kind == "new-voter-missing" else None
+        if also and len(also) == 1 and never_answered(history, also[0]):
+            values["also_url"] = self.timeline.header.peer_urls.get(also[0], "")
+        # After a new connection, etcd repeats its last error for a few seconds.
+        values["is_old_error"] = bool(back and 0 < case.marks["first"].at_us - back.at_us < OLD_NEWS)
         values["not_fatal"] = "ends" not in case.marks
         values["one_try"] = case.values.get("tries") == 1
         values["elections"] = len(case.nodes) == 1 and case.values.get("tries", 0) > 1 and case.values["tries"]

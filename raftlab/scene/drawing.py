@@ -354,13 +354,10 @@ class Painting:
         found = self._frames() + self._columns()
         for place in self.picture.cuts:
             y = (self.ys[place - 1] + self.ys[place]) / 2
-            # The partition line starts further right if it would cross a crown or a bar.
+            # The partition line starts further right if it would cross a bar. It runs behind a crown.
             left: float = self.places.margin
-            near = 90 if self.picture.client else 120  # With a client, the bars are thinner.
-            if self.picture.rows[place].role != "follower":
-                is_small = self._neighbours(self.picture.rows[place], above=True)  # The crown fits below the line.
-                left = self.places.forward_x + (-64 if is_small else 100)
-            elif not self.places.bars_on_top and any(abs(self._bar_y(bar) - y) < near for bar in self.picture.bars):
+            near = 130 if self.picture.rows[place].role != "follower" else 90 if self.picture.client else 120
+            if not self.places.bars_on_top and any(abs(self._bar_y(bar) - y) < near for bar in self.picture.bars):
                 left += self.places.bar_width + 24
             right = float(self.places.right)
             if place == self.picture.cuts[0]:
@@ -680,6 +677,9 @@ class Painting:
         is_lit = self.picture.lit in self.columns[place : place + 1]
         if is_lit and all(size_to_fit(it, 30, inside) >= 24 for it in two_lines(row.remark)):
             room = inside  # A short remark must not stick out of the highlighted column.
+        if row.role == "follower" and any(size_to_fit(it, 30, room) < 20 for it in two_lines(row.remark)):
+            room = min(220, self.places.line_x - self.radius - 32)  # A long log leaves room only at the left.
+            x = self.places.line_x - self.radius - 16 - room
         lines = [row.remark] if size_to_fit(row.remark, 36, room) >= 30 else two_lines(row.remark)
         size = min(size_to_fit(it, 36 if len(lines) == 1 else 30, room) for it in lines)
         if size < 20:  # A long log leaves no room.
@@ -812,6 +812,9 @@ class Painting:
         x, is_last = self._entry_x(cells[-1].index + 1) + 6, all(it.index <= cells[-1].index for it in row.log)
         if is_last and x + width_of(tr("deleted"), 32) <= self.places.right:
             found.append(Text(f"{row.name} deleted", 1, x, y + 11, tr("deleted"), 32, self.theme.bad))
+        elif is_lowest and not has_check and cells[0].index > self.columns[0]:
+            x = self._entry_x(cells[0].index) - 12
+            found.append(Text(f"{row.name} deleted", 1, x, y + 11, f"{tr('deleted')} →", 32, self.theme.bad, "end"))
         return found
 
     def _deleted_beside(self, row: Row, cells: list[Cell], y: float) -> list[Shape]:
@@ -902,11 +905,11 @@ class Painting:
     def _band(self, key: str, term: int, x: float, top: float, inset: float, ink: str) -> list[Shape]:
         """Draw the stripe that names an entry's term. People take a number without the word "term" for the index."""
         words, width = tr("term {term}", term=term), self.places.column - 8
-        size = size_to_fit(words, 33, width - 16, bold=True)
+        size = size_to_fit(words, 32, width - 22, bold=True)
         shade = "#000000" if contrast(ink, "#000000") > 7 else "#FFFFFF"
         return [
             Box(f"{key} notch", 0.25, x + inset, top + inset, width - 2 * inset, _BAND - inset, 9, shade),
-            Text(f"{key} term", 1, x + width / 2, top + 31, words, size, ink, "middle", bold=True),
+            Text(f"{key} term", 1, x + width / 2, top + 32, words, size, ink, "middle", bold=True),
         ]
 
     def _cell_text(
@@ -1226,12 +1229,16 @@ class Painting:
         row = self.rows[client.node]
         x, y = self.x(row), self.y[client.node]
         name, has_line = client.name, not client.has_left
-        if places.bars_on_top:
+        with_node = tr("{client} at {node}", client=name, node=row.name)
+        is_in_row = places.bars_on_top and row.role == "follower"
+        if is_in_row:
+            name, way, has_line = with_node, (x, y, x, y), False
+        elif places.bars_on_top:
             way = (x, places.top - 100, x, y - self.size(row) - 60)
             above = self.picture.rows[: self.picture.rows.index(row)]
             if self.picture.sides()[row.name] or any(self.x(it) == x for it in above):
                 # The line would cross a partition or another node, so words must say where the client is.
-                name, has_line = tr("{client} at {node}", client=name, node=row.name), False
+                name, has_line = with_node, False
             y = places.top - 150
         else:
             label = width_of(row.group, 32) + 8 if row.group and row.role == "follower" else 0
@@ -1240,13 +1247,19 @@ class Painting:
         key = f"client {client.name}"  # not for people
         colour = theme.bad if client.name in self.picture.marked.clients else theme.muted
         line = [Path(f"{key} way", 1, way, theme.muted, 4, DOTTED)] if has_line else []
-        return [
+        shapes: list[Shape] = [
             *line,
             Circle(f"{key} head", 1, 112, y - 24, 16.5, "", theme.ink, 5),
             Path(f"{key} body", 1, body, theme.ink, 5),
             Text(f"{key} name", 1, 166, y - 10, name, 38, theme.ink, bold=True),
             Text(f"{key} words", 1, 166, y + 34, client.words, _SMALLEST, colour),
         ]
+        if not is_in_row:
+            return shapes
+        # On a phone, the client must fit into the small room at the left of its follower.
+        width = 96 + max(width_of(client.words, _SMALLEST), width_of(name, 38, bold=True))
+        scale = min(1, (x - self.size(row) - 24) / width)
+        return moved(shapes, 8 - 76 * scale, y - y * scale, scale)
 
     def way(self, source: str, target: str, *, back: bool) -> tuple[float, ...]:
         """Return the path of a message as the four points of a Bézier curve.
@@ -1257,6 +1270,8 @@ class Painting:
         one, other = self.rows[source], self.rows[target]
         if source == target:
             y, end = self.y[source], self.x(one) - self.size(one) - 90
+            if self.places.bars_on_top and one.role == "follower":
+                return (end, y, end, y, 80, y, 80, y) if back else (80, y, 80, y, end, y, end, y)
             if self.places.bars_on_top:
                 x, top, low = self.x(one), self.places.top - 100, y - self.size(one) - 70
                 return (x, low, x, low, x, top, x, top) if back else (x, top, x, top, x, low, x, low)

@@ -30,7 +30,7 @@ _SHARES: Final = {
     "have": tr_as("share", "{count} of {total} have entry {index}"),
     "confirmed-entry": tr_as("share", "{count} of {total} confirmed entry {index}"),
     "follow": tr_as("share", "{count} of {total} follow {node}"),
-    "old-term": tr_as("share", "{count} of {total} nodes, but term {term}"),
+    "old-term": tr_as("share", "{count} of {total} have the old entry"),
     "reaches": tr_as("share", "reaches {count} of {total}"),
     "reaches-old": tr_as("share", "reaches {count} of {total} old voters"),
     "reaches-new": tr_as("share", "reaches {count} of {total} new voters"),

@@ -571,7 +571,9 @@ class Show:
                 else tr("Hands up for {letter}!", letter=LETTERS[lit])
             )
         terms = (1,) * len(self.terms) if self._hides_terms else self.terms
-        sent = act.flights if beat.kind in ("entry.send", "entry.copy", "entry.yes") else ()
+        # The last picture of an election has its own arrows, but they need time to fade in.
+        is_asking = beat.kind == "elect.start" and at < self.moving_ms(number) and act.end.arrows()
+        sent = act.flights if is_asking or beat.kind in ("entry.send", "entry.copy", "entry.yes") else ()
         arrived = tuple(it for it in sent if not (it.stays or it.is_late) and at >= it.after_ms + FLIGHT_MS)
         return Scene(
             sentence, reason, *pictures, change, flying + self.waiting, terms, number,

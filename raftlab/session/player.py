@@ -30,7 +30,6 @@ from raftlab.scene.story.after_action import (
 from raftlab.scene.story.beat import Beat
 from raftlab.scene.story.gaps import (
     explain_gaps,
-    explain_long_timers,
     explain_lost_answers,
     explain_surprises,
     name_skipped_elections,
@@ -398,8 +397,6 @@ class Player:
         explain_surprises(lane.timeline, self.show.beats, position, self._seen())
         if is_lecture:
             name_buyers(self.show.beats)
-        else:  # A lecture's pictures show the timers.
-            explain_long_timers(lane.timeline, self.show.beats, position)
         last = self.show.beats[-1]
         if self._is_live and not last.reason and not lane.timeline.postings("InvariantBroken"):
             columns = self.show.act(len(self.show.beats) - 1).end.columns

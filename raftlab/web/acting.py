@@ -258,7 +258,9 @@ def _field(field: Field) -> Child:
 
 
 def _writing(writing: Writing, cluster: Cluster) -> Child:
-    targets = {None: to_the_leader(cluster)} | {name: tr("to {name}", name=name) for name in present(cluster)}
+    named = {it.name for it in cluster.leaders()[:1]} - {writing.node}  # The first button already names this node.
+    others = {name: tr("to {name}", name=name) for name in present(cluster) if name not in named}
+    targets = {None: to_the_leader(cluster)} | others
     nodes = (switch(label, it == writing.node, partial(setattr, writing, "node", it)) for it, label in targets.items())
     field = _input(writing, tr("Your command"), tr("Send"), lambda text: writing.then(Propose(text, writing.node)))
     return field, tag("div.row", nodes)

@@ -452,7 +452,7 @@ def test_a_cluster_that_commits_after_the_crash_and_the_cut_gets_a_reason() -> N
     show.do(Crash("n5"))
     show.finish()
     show.do(Partition((("n1",), ("n2", "n3", "n4", "n5"))))
-    assert told(show)[-2:] == ["n3 asks the others for their votes.", "n3 becomes the leader."]
+    assert told(show)[-2:] == ["n3 starts a new election, and asks for votes.", "n3 becomes the leader."]
     show.do(Propose("x=2"))
 
     assert told(show)[-1] == "n3 commits `x=2`."
@@ -513,7 +513,7 @@ def test_a_snapshot_that_the_learner_takes_gets_a_caption() -> None:
 def test_a_win_says_that_a_vote_counts_after_its_voter_has_crashed() -> None:
     show = LessonShow(LessonPlay(*open_lesson("quorum-math"), Progress(), "stop-it"))
     show.do(Partition((("n1", "n2"), ("n3", "n4", "n5"))))
-    while "asks the others" not in show.players[0].scene().sentence:
+    while "starts a new election" not in show.players[0].scene().sentence:
         show.tick(200)
 
     show.do(Crash("n3"))

@@ -1162,7 +1162,7 @@ def test_after_random_actions_each_node_that_confirms_an_entry_has_it(full: bool
 
 def test_the_step_after_a_question_says_why_a_majority_is_not_enough() -> None:
     (bar,) = scene_of(at_step(parts()["8-not-committed"], 11)).after.bars
-    assert (bar.is_open, bar.label) == (False, "3 of 5 nodes, but term 1")
+    assert (bar.is_open, bar.label) == (False, "3 of 5 have the old entry")
 
 
 def test_an_action_does_not_repeat_the_authors_result_of_an_election() -> None:

@@ -645,16 +645,6 @@ def test_a_new_entry_in_figure_8_also_commits_the_older_one() -> None:
     assert "s1 commits an entry of term 4. This also commits the older `x=2`." in reasons
 
 
-def test_the_first_election_after_an_action_explains_the_long_wait() -> None:
-    it = presenter("figure-8")
-    it.player.go(next(number for number, beat in enumerate(it.player.show.beats) if beat.question))
-    press(it, "w", "pagedown", "/", "1", "enter")
-
-    assert it.player.show.beats[1].reason.startswith(
-        "From now on, timers last 1 s to 2 s, and s4's ran out first. s4 starts"
-    )
-
-
 def test_a_commit_introduces_an_entry_that_nobody_has_seen() -> None:
     assert presenter("symmetric-partition").player.show.lead_in(1) == "A client sends `x=1`. n1 waits for a majority."
 
@@ -1000,7 +990,7 @@ def test_a_caption_says_why_a_candidate_tries_a_term_that_has_a_leader() -> None
     press(it, "w")
 
     start = next(beat for beat in it.player.show.beats if beat.kind == "elect.start")
-    assert start.reason.endswith("ran out first. s4 starts term 4. It doesn't know that s1 won this term.")
+    assert start.reason.endswith("s4 starts term 4. It doesn't know that s1 won this term.")
 
 
 @pytest.mark.parametrize("step", [5, 14])

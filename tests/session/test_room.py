@@ -2204,3 +2204,26 @@ def test_a_read_goes_wrong_only_if_the_value_has_changed(command: str, is_old: b
     run = own_run("read-at-once", f"elect n1, write n1, cut n1, elect n2, write n2 {command}, read n1")
 
     assert bool(run.broken) == is_old
+
+
+@pytest.mark.parametrize(
+    ("variant", "moves", "words"),
+    [
+        ("read-at-once", "write n1, cut n1, elect n2, write n2, write n2 y=1, read n1", "that `x=2` was done"),
+        ("vote-twice", "write n1, cut n1, read n1, heal all, write n1", "done before it began"),
+        ("vote-without-comparing", "cut n3, read n1, cut n1, elect n3", "lacks entry 1"),
+        (
+            "append-without-comparing",
+            "cut n1, write n1, elect n2, write n2, cut n2, elect n3, read n3",
+            "Store the empty",
+        ),
+    ],
+)
+def test_an_own_experiment_explains_other_keys_late_reads_and_empty_entries(
+    variant: str, moves: str, words: str
+) -> None:
+    show = own_run(variant, f"elect n1, {moves}").player.show
+
+    labels = [row.fault for row in show.act(len(show.beats) - 1).end.rows]
+
+    assert words in " ".join([*labels, *(it.reason for it in show.beats)])

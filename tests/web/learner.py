@@ -138,7 +138,9 @@ class Learner(Reader):
                 self.choose(*[node] * ("escape" in self.buttons()))
             case c.Propose(text, node):
                 self.press("p")
-                self.choose(*["type something else"] * bool(self.play.step.offer), f"to {node or 'the leader'}")
+                is_leader = node in (None, *(it.name for it in cluster.leaders()[:1]))
+                self.choose(*["type something else"] * bool(self.play.step.offer))
+                self.choose("to the leader" if is_leader else f"to {node}")
                 self.write(text)
             case c.Partition((side, *_)):
                 self.press("/")

@@ -183,7 +183,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
   swapped:
     - text: "Stop {nodes}. Start each one with its own data directory and its own address."
       reason: Check the mounts and `--data-dir`. Don't remove a node, and don't delete any data.
-      risk: &stops-writes "Risk: after this step, perhaps nobody can write until a majority runs again."
+      risk: &stops-writes "Risk: if this step leaves no majority running, nobody can write until you start enough nodes."
   second-process:
     - text: "Run only one process for {node}. Keep the process whose address is in the output of this command. Don't remove {node}."
       command: etcdctl member list -w table
@@ -709,7 +709,8 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       reason: If a voter will never start, remove it with `etcdctl member remove`. Next time, use `--learner` when you add a node.
     - text: "{?not_back}{?only_stopped}Start {also} with <also:its|their> old data."
       starts: [also]
-    - text: "{?not_back}{?state_unknown}Check whether {also} <also:is|are> running. If a node is down, start it with its old data."
+    - text: "{?not_back}Somebody also added {also}, and it has never answered. Start it at `{also_url}` with `--initial-cluster-state=existing`."
+    - text: "{?not_back}{?state_unknown}{?!also_url}Check whether {also} <also:is|are> running. If a node is down, start it with its old data."
       starts: [also]
     - text: "{?not_back}{?also}If the cluster has a leader again, remove {new}. If this works, skip all later steps."
       command: "etcdctl member remove {new_id}"

@@ -1251,7 +1251,7 @@ unreachable:
     - "{?other_id}The files show a connection problem at {time}. The process at {node}'s address had another ID."
     - "{?refused}The files show a connection problem at {time}. {node}'s address refused connections. This often means that the process isn't running."
     - "The files show a connection problem at {time}. raftlab can't tell whether the cause is {node} or the network."
-  steps: {first: *no-connection, mismatch: "{mismatch} finds a process with another ID at {node}'s address.", broke: "{broke} loses its connection to {node}.", new_leader: ["{?new_leader.is_earliest}{new_leader} replaces {node} as the leader. Nodes often log a connection problem only later, after a timeout.", "{new_leader} leads term {new_leader.term}.", "{new_leader} leads."], back: "{back} is connected to {node} again.", last: "{last} reports another failed connection to {node}."}
+  steps: {first: ["{?is_old_error}{first} still logs an error about {node}, probably an old one: `{error}`.", "{?was_open}{first} gets no data from {node}: `{error}`.", "{first} can't connect to {node}: `{error}`.", "{first} gets no answer from {node}."], mismatch: "{mismatch} finds a process with another ID at {node}'s address.", broke: "{broke} loses its connection to {node}.", new_leader: ["{?new_leader.is_earliest}{new_leader} replaces {node} as the leader. Nodes often log a connection problem only later, after a timeout.", "{new_leader} leads term {new_leader.term}.", "{new_leader} leads."], back: "{back} is connected to {node} again.", last: "{last} reports another failed connection to {node}."}
 member-change-refused:
   about: cluster
   headline: "etcd refused a membership change, because the cluster could lose its majority."

@@ -483,7 +483,7 @@ class Elections:
                 nodes=list_or_count(sorted(later)),
             )
         because = sentences(election.cause, goal)
-        start = self._note("elect.start", election.position, election, text=text, because=because, cause=election.cause)
+        start = self._note("elect.start", election.position, election, text=text, because=because)
         # If a rival won, its beats already show who voted for it. So we skip the refusals of these nodes.
         won = max((rival.won for rival in rivals), default=0)
         names = [rival.node for rival in rivals]

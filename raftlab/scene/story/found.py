@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from itertools import pairwise
 from typing import TYPE_CHECKING, Final
 
@@ -149,13 +150,19 @@ def _old_answer(timeline: Timeline, position: int) -> str:
             if isinstance(event, e.ClientAnswered) and event.outcome == "ok" and event.node and event.index:
                 entry = timeline.state(at).nodes[event.node].log.entry(event.index)
                 applied = reader.log.between(reader.log.snapshot_index + 1, reader.last_applied) if reader else []
-                if entry and reader and entry.index > reader.log.snapshot_index and entry not in applied:
+                if not (entry and reader and _names_key(entry, read.key)):
+                    continue
+                if entry.index > reader.log.snapshot_index and entry not in applied:
                     missed = tr(
                         "Before this read, {name} told a client that {entry} was done.",
                         name=event.node,
                         entry=entry_name(entry),
                     )
     return sentences(answer, missed)
+
+
+def _names_key(entry: Entry, key: str) -> bool:
+    return key in re.split(r"[\s=,;]+", entry.text)
 
 
 def _lacking_entries(timeline: Timeline, position: int) -> Iterator[tuple[Entry, str]]:
@@ -824,10 +831,14 @@ def _results(step: NodeStep) -> Iterator[Beat]:
         yield step.beat(tr("{node} steps down. It isn't a voter any more.", node=name), kind="found.still")
     for read in step.all(e.ReadAnswered):
         sentence = tr("{name} answers the client: `{key}={value}`.", name=name, key=read.key, value=read.value)
+        newer = [it for it in new.log if it.index > step.before.last_applied and _names_key(it, read.key)]
+        is_overtaken = read.context in step.before.reads and newer and newer[-1].text != f"{read.key}={read.value}"
         yield step.beat(
             sentence
             if read.value
             else tr("{name} answers that the key `{key}` doesn't exist.", name=name, key=read.key),
+            tr("This read has waited. A read needs only the commands that were done before it began.")
+            * bool(is_overtaken),
             kind="found.still",
             client_words=_client_words(read),
         )

@@ -8,7 +8,6 @@ from typing import TYPE_CHECKING
 from raftlab.core import events as e
 from raftlab.core.messages import RequestVote
 from raftlab.core.model import CANDIDATE
-from raftlab.core.settings import Parameters
 from raftlab.language import listed, sentence_count, sentences, tr, tr_count
 from raftlab.scene.colours import TERMS
 from raftlab.scene.marks import Marks
@@ -16,7 +15,6 @@ from raftlab.scene.reach import config_of, has_majority, runs, sides
 from raftlab.scene.story.after_action import YOU
 from raftlab.scene.story.beat import Beat
 from raftlab.scene.story.words import entry_name, is_person, list_or_count
-from raftlab.view.clock_words import span
 from raftlab.view.quorum import count_words, voters_of
 
 if TYPE_CHECKING:
@@ -153,24 +151,6 @@ def explain_surprises(timeline: Timeline, beats: list[Beat], action: int, seen: 
     short = (it for it in beats if sentence_count(it.reason) < 3)
     if high := next((it for it in short if it.is_about("elect.") and it.facts["term"] > len(TERMS)), None):
         high.reason = sentences(high.reason, colours)
-
-
-def explain_long_timers(timeline: Timeline, beats: list[Beat], action: int) -> None:
-    """If the election timers are longer than usual, say so at the first election after the user's action."""
-    parameters = timeline.state(action).parameters
-    least_us, most_us = parameters.election_timeout_min_us, parameters.election_timeout_max_us
-    beat = next((it for it in beats if it.is_about("elect.")), None)
-    fired = (at for at in timeline.postings("TimerFired") if at > action)
-    first = next((at for at in fired if getattr(timeline.event(at), "timer", "") == "election"), None)
-    if beat is None or first is None or not Parameters().election_timeout_max_us < least_us < most_us:
-        return
-    event = timeline.event(first)
-    # A command, a pause or a fast clock can give a timer another length.
-    is_usual = event.cause is not None and least_us <= event.at_us - timeline.time_of(event.cause) <= most_us
-    if is_usual and beat.kind == "elect.start" and timeline.step_start(beat.position) == first:
-        text = tr("From now on, timers last {least} to {most}, and {node}'s ran out first.")
-        text = text.format(least=span(least_us), most=span(most_us), node=event.node)
-        beat.reason = sentences(text, beat.reason.removeprefix(beat.facts.get("cause", "")).strip())
 
 
 def _nodes_before(timeline: Timeline, beat: Beat) -> dict[str, Node]:

@@ -254,6 +254,7 @@ ABOUT: Final = {  # not for people
 
 WITHOUT_TERM: Final = {
     "elect.win": tr("{node} becomes the leader."),
+    "elect.start": tr("{node} starts a new election, and asks for votes."),
     "elect.two": tr("Several nodes ask for votes."),
     "down.term": tr("{by} tells {node} about a new election, so {node} no longer leads."),
     "down.follow": tr("{node} now follows {leader}."),

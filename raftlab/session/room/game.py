@@ -157,7 +157,9 @@ class Game:
     def give(self, command: AnyCommand) -> None:
         """Run a command. If it isn't possible, raise CommandError and leave the run as it was."""
         if self.run.broken and not is_last(self.run.player):
-            raise CommandError(tr("First watch what your last action does."))
+            raise CommandError(
+                tr('This experiment ends with your last action. To try more, use "Your own experiment".')
+            )
         if self.run.broken:
             raise CommandError(tr("This run has already gone wrong. Try another experiment."))
         timeline = self.run.player.lane.timeline
@@ -372,8 +374,9 @@ class Game:
         elif experiment is _OWN and self.run.broken:
             undo = tr('To act again, use "Undo my last action".')
             text = undo if has_ended(player) else tr("First watch what your last action does.")
-        # If the actions disappeared before the last picture, they would reveal that this run goes wrong.
-        can_act = not (self.run.broken and (experiment is _OWN or is_last(player)))
+        # If the actions disappeared earlier, they would reveal that this run goes wrong.
+        is_told = experiment is _OWN or is_last(player) or any(it < player.beat for it in experiment.surprises)
+        can_act = not (self.run.broken and is_told)
         panel = Panel("running", _numbered(experiment), text, note=experiment.about * can_act, can_act=can_act)
         is_over = self.run.broken or (left == [] and not self.run.is_paused)
         if not (has_ended(player) if is_over else is_last(player)) or caption_waits(player):

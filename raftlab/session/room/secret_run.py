@@ -36,11 +36,10 @@ from raftlab.scene.acts import Act, Flight, look_of, refusal_words
 from raftlab.scene.evidence import double_vote_bars
 from raftlab.scene.log_details import check_in, with_own_commits
 from raftlab.scene.marks import Marks
-from raftlab.scene.picture import Picture, Row
+from raftlab.scene.picture import Picture, Row, shortened
 from raftlab.scene.scene import Show
 from raftlab.scene.story import Beat
 from raftlab.scene.story.found import broken_beat, step_beats
-from raftlab.scene.story.words import entry_name
 from raftlab.session.lane import Lane
 from raftlab.session.player import Player
 from raftlab.session.room.content import Ending, Experiment, Stage, content
@@ -226,11 +225,12 @@ def _on_its_way(timeline: Timeline, beat: Beat) -> Iterator[Beat]:
         return
     flight, entry = replace(look_of(message, event.sender, name).flight, stays=True), message.entries[0]
     beat.facts["compared"] = check.index
+    what = tr("the empty entry") if entry.kind == "noop" else f"`{shortened(entry.text)}`"
     own = partial(Beat, "own", start - 1, beat.at_us)
     yield own(
         {"on_its_way": flight},
         sentence=tr("{leader}'s message is on its way to {name}.", leader=event.sender, name=name),
-        reason=tr("The message says: “Store {entry} as entry {index}.”", entry=entry_name(entry), index=entry.index),
+        reason=tr("The message says: “Store {entry} as entry {index}.”", entry=what, index=entry.index),
     )
     yield own(
         {"on_its_way": flight, "check": check, "lit": check.index},
@@ -366,7 +366,7 @@ def _lacks(row: Row, picture: Picture) -> str:
     cells = (it for other in picture.rows for it in other.log if it.index == index and it.state == "committed")
     own = {it.text for it in row.log}  # A player can send the same command twice.
     text = next((it.text for it in cells if it.text not in own), "")
-    return text and tr("lacks {command}", command=text)
+    return text and tr("lacks {command}", command=tr("entry {index}", index=index) if text == "–" else text)
 
 
 def _votes(row: Row, timeline: Timeline, position: int) -> str:

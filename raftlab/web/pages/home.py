@@ -63,7 +63,7 @@ class Home(Page):
     def view(self) -> Element:
         scene, beat = self._player.scene(), self._player.show.beats[self._player.beat]
         if beat.kind == "entry.yes":  # The logs show more copies of the entry than the bar counts.
-            text = tr("{node} can't see the other logs. So the bar waits for the confirmations.")
+            text = tr("{node} can't see the other logs. So it waits until the others confirm the entry.")
             scene = replace(scene, reason=text.format(**beat.facts))
         words = caption(scene)
         # A screen reader reads the caption only after a click. Otherwise it would interrupt the reader all the time.
