@@ -359,7 +359,7 @@ experiments:
       5: *commit
     surprises:
       8: "**n1's answer breaks a rule.** n1 hasn't asked the other nodes."
-    predict: "n2 has told a client that `x=2` is done. But n1 still has `x=1`. A client must never get an old value. The cut doesn't stop clients, so one will now ask n1 for `x`. With all rules on, does n1 answer?"
+    predict: "n2 has told a client that `x=2` is done. But n1 still has `x=1`. A client must never get an old value. A client can still reach n1, and will now ask for `x`. With all rules on, does n1 answer?"
     answer: n1 can't know whether a newer leader exists, because no node replies. So n1 doesn't answer. That is better than an old value. The client can give up, and ask n2 instead.
     finds: read-at-once
     danger: Without the rule, a client can get an old value.
@@ -392,7 +392,7 @@ experiments:
     harm: *obeys
     finds: lead-on-in-higher-term
     danger: These leaders can give the nodes different data.
-    symptom: A node leads a term that it has never won. A term is the number of an election.
+    symptom: A node acts as the winner of an election that it has never won.
     damage: [cut n3, write n1]
     damage_notes:
       - n1 still leads, so it has ignored `x=1`. But n2 is a follower, so it stores the entry.
@@ -442,7 +442,7 @@ experiments:
     finds: append-without-comparing
     danger: Without the rule, the nodes can keep different data.
     symptom: Two nodes have stored different commands, and no node repairs this.
-    own_hint: In your own experiment, give two nodes different first entries. Then elect one of them.
+    own_hint: In your own experiment, give two nodes different first entries. Then elect one of them, and send it a command.
     harm: n3 will answer “OK”, so n2 will believe that their logs match. But n3 keeps `x=1`, which the leader doesn't have.
     damage_notes:
       - "{apply} n2 committed `x=2`, but n3's entry 1 is `x=1`. So `x` is now 2 on n1 and n2, but 1 on n3."

@@ -84,7 +84,7 @@ _OTHERS_DOWN: Final = (
 )
 _WRITES_UNKNOWN: Final = tr("raftlab can't tell whether writes succeed.")
 _STUCK: Final = tr(
-    "raftlab found no sign that {stuck} can serve clients. To test each node, run `etcdctl endpoint health --cluster`."
+    "Perhaps {stuck} still can't serve clients. To test each node, run `etcdctl endpoint health --cluster`."
 )
 _TWO_REMAIN: Final = tr("Only 2 voters remain: {voters}. If one of them fails, nobody can write.")
 _WRITE_COMMAND: Final = "etcdctl lease grant 10 --endpoints=RUNNING_NODE"  # not for people
@@ -94,8 +94,8 @@ _WRITES_ALONE: Final = tr(
 )
 SEEMS_OVER: Final = tr("The trouble seems to be over.")
 _QUIET: Final = tr(
-    "raftlab can't tell whether {quiet} still runs after {quiet.time}. "
-    "Perhaps the node or its machine hangs, or the file is incomplete."
+    "The last line of {quiet} that raftlab uses is from {quiet.time}. "
+    "Perhaps the node or its machine began to hang at some later time, or the file is incomplete."
 )
 _ALONE: Final = (
     tr(
@@ -248,9 +248,7 @@ def _diagnosis(timeline: Timeline, name: str, history: ClusterHistory) -> Diagno
         cut = tr("The files are incomplete or damaged.") if timeline.cut_short else ""
         state, writes = writer.last_state(findings)
         endangers_data = writer.ending["is_split"] or writer.lacks_old_data() or writer.lacks_old_majority(findings)
-        can_test = history.is_etcd and writes == _WRITES_UNKNOWN and not endangers_data
-        can_test = can_test and not writer.restored_alone()  # The test could write to the wrong cluster.
-        can_test = can_test and not (writer.stuck() or any(it.kind in _REFUSED_CLIENTS for it in findings))
+        can_test = writes == _WRITES_UNKNOWN and not endangers_data and writer.can_test_writes()
         ending = sentences(state, writer.other_trouble(findings))
         is_verdict = writer.has_alarm() or writer.lacks_old_data() or writes == SEEMS_OVER
         nodes = writer.voters | ({*history.files} - history.gone()) if writer.voters else set()
@@ -868,7 +866,7 @@ class _Writer:
             ending = ending | {"time": self._time(self.history.end_us)}
             leads, *rest = (fill(it, ending) for it in (LEADS, *OUTSIDE, COPY_COUNTS, ALL_RESTORED))
             rest += fill(UNREACHED, {"unreached": self.unreached()}), self._reserve_warning()
-            rest.append(fill(_STUCK, {"stuck": self.stuck()}))
+            rest.append(fill(_STUCK, {"stuck": self._stuck()}))
             rest.append(self._quiet_majority())
             leader = "" if self.has_alarm() else sentences(leads, self._later_win(findings[0]))
             return sentences(leader, *rest), writes
@@ -888,23 +886,25 @@ class _Writer:
     def _quiet_majority(self) -> str:
         """Say why a leader seems to lead, although its last line is long before the end of the files."""
         last_us = self.history.last_us.get(self.ending["leader"], self.history.end_us)
-        text = tr("raftlab found no news from {leader} after {time}. That is normal for a healthy leader.")
-        is_quiet = last_us + 3 * OLD_NEWS < self.history.end_us and not self.has_alarm()
+        text = tr("raftlab found no news from {leader} after {time}. A leader can run for hours without a log line.")
+        is_quiet = last_us + 3 * OLD_NEWS < self.history.end_us and not (self.has_alarm() or self.lacks_old_data())
         return fill(text, self.ending | {"time": self._time(last_us)}) if is_quiet else ""
 
-    def stuck(self) -> list[str]:
-        """Return the running nodes whose first request since their last start has timed out.
+    def _stuck(self) -> list[str]:
+        """Return the running nodes that perhaps serve no clients, although they follow the leader."""
+        history = self.history
+        firsts = (it for it in self.outcomes if it.kind == "first-request-fails")
+        timed_out = {it.node for it in firsts if not history.first("started", it.node, it.first.at_us + 1)}
+        early = (it for it in self.outcomes if it.end_us + 2 * OLD_NEWS < history.end_us)
+        old_leaders = {it.node for it in early if it.kind == "leader-lost"}
+        slow = {it.node for it in history.all("slow-requests", start_us=history.end_us - OLD_NEWS)}
+        still_slow = slow & old_leaders if len(slow) == 1 else set()
+        return sorted((timed_out | still_slow) - {*self.ending["down"]})
 
-        Also return a node that has lost its role as the leader, if only its requests are still slow at the end.
-        """
-        slow = {it.node for it in self.history.all("slow-requests", start_us=self.history.end_us - OLD_NEWS)}
-        lost = (
-            it for it in self.outcomes if it.kind == "leader-lost" and it.end_us + 2 * OLD_NEWS < self.history.end_us
-        )
-        if len(slow) == 1 and slow <= {it.node for it in lost} - {*self.ending["down"]}:
-            return [*slow]
-        cases = (it for it in self.outcomes if it.kind == "first-request-fails" and it.node not in self.ending["down"])
-        return sorted(it.node for it in cases if not self.history.first("started", it.node, it.first.at_us + 1))
+    def can_test_writes(self) -> bool:
+        """Return whether one test write reaches the right cluster, and shows that the clients' writes work."""
+        is_refused = any(it.kind in _REFUSED_CLIENTS for it in self.outcomes)
+        return self.history.is_etcd and not (is_refused or self._stuck() or self.restored_alone())
 
     def _ends_early(self, nodes: list[str]) -> str:
         last_us = max((self.history.last_us[it] for it in nodes), default=0)

@@ -15,10 +15,12 @@ from raftlab.language import tr
 
 _HARMLESS: Final = re.compile(r"https?://(?!0\.0\.0\.0)[\w.-]+:\d+", re.ASCII)
 """Users copy commands into a shell. So a URL from a log file must contain no special characters."""
+_LOOPBACK: Final = re.compile(r"//(localhost:|127\.)")
 _DATA_CAN_DIFFER: Final = frozenset({
     "second-process", "swapped", "wrong-id", "empty-majority", "inconsistent-data", "corrupt-alarm", "each-alone",
     "restored-differently", "restore-mistake", "several-clusters", "forced-new-cluster", "different-snapshots",
-    "not-restored", "restored-too-few", "term-won-twice", "two-leaders", "broken-rule",
+    "not-restored", "restored-too-few", "term-won-twice", "two-leaders", "broken-rule", "cluster-id-mismatch",
+    "stranger", "new-instead-of-join", "majority-removed", "removal-unseen", "restored", "revision-back",
 })  # fmt: skip
 """After these kinds of trouble, only the user can tell which node has the right data."""
 
@@ -36,6 +38,8 @@ class ClientUrls:
         firsts = {node: logged.get(node, "").partition(",")[0] for node in sorted(nodes)}
         # If all nodes log `localhost:2379`, this URL names no particular node.
         urls = {node: it for node, it in firsts.items() if _HARMLESS.fullmatch(it) and [*firsts.values()].count(it) < 2}
+        if not all(map(_LOOPBACK.search, firsts.values())):  # Then a loopback URL works only on the node's own machine.
+            urls = {node: it for node, it in urls.items() if not _LOOPBACK.search(it)}
         self._replacements: dict[str, str] = {}
         if any(it.kind in _DATA_CAN_DIFFER for it in findings):
             return

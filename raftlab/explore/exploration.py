@@ -241,13 +241,6 @@ class AllRuns(SearchedRuns):
             yield tr(
                 "If two nodes have applied different commands at the same index, this check can miss an old answer."
             )
-        if "read-at-once" in self.off and self.limits.commands < 2:
-            yield tr("Even with `read-at-once`, a leader must commit an entry of its term before it answers a read.")
-        yield from self._untested()
-        if self.done:
-            yield from self._never_happened()
-            if not self._cannot_test(self.guarantee):
-                yield tr("With larger limits, the result can be different.")
         for variant in () if self.reach else filterfalse(needs_clocks, self.off):
             if self.guarantee not in (None, AIMS.get((variant,))):
                 yield (
@@ -267,6 +260,13 @@ class AllRuns(SearchedRuns):
                     variant=variant,
                     needed=needed,
                 )
+        if "read-at-once" in self.off and self.limits.commands < 2:
+            yield tr("Even with `read-at-once`, a leader must commit an entry of its term before it answers a read.")
+        yield from self._untested()
+        if self.done:
+            yield from self._never_happened()
+            if not self._cannot_test(self.guarantee):
+                yield tr("With larger limits, the result can be different.")
 
     def _skipped(self) -> Iterator[str]:
         """Yield sentences that say which steps the search has skipped, and why."""

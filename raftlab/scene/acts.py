@@ -479,7 +479,7 @@ class Director:
             return Act(start, end)
         # The node can delete entries in the same step. The next beat shows the deletion, so we keep the old log here.
         pairs = ((start.row(new.name) or new, new) for new in end.rows)
-        rows = tuple(replace(new, log=old.log, last=old.last, has_newer=old.has_newer) for old, new in pairs)
+        rows = tuple(new.with_log_of(old) for old, new in pairs)
         end = replace(end, rows=rows, columns=start.columns)
         term = beat.facts["term"]
         text = tr("term {term}", term=term)

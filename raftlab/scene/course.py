@@ -88,7 +88,7 @@ class Course:
         if beat.kind == "down.term" and following and following.kind == "log.drop" and following.facts["start"] <= last:
             # One message makes the leader step down and delete entries. The next beat shows the deletion.
             pairs = ((start.row(row.name) or row, row) for row in self._moved(act.end, last).rows)
-            rows = tuple(replace(new, log=old.log, last=old.last, has_newer=old.has_newer) for old, new in pairs)
+            rows = tuple(new.with_log_of(old) for old, new in pairs)
             shown = max(earlier.shown, director.before(beat.position))
             return Stop(Act(start, replace(act.end, rows=rows), act.flights), last, shown)
         if beat.is_about(*_SENDING):

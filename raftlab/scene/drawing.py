@@ -356,7 +356,9 @@ class Painting:
             y = (self.ys[place - 1] + self.ys[place]) / 2
             # The partition line starts further right if it would cross a bar. It runs behind a crown.
             left: float = self.places.margin
-            near = 130 if self.picture.rows[place].role != "follower" else 90 if self.picture.client else 120
+            near = 90 if self.picture.client else 120  # With a client, the bars are thinner.
+            if self.picture.rows[place].role != "follower":
+                near = 130  # The title of this node's bar reaches up to the line.
             if not self.places.bars_on_top and any(abs(self._bar_y(bar) - y) < near for bar in self.picture.bars):
                 left += self.places.bar_width + 24
             right = float(self.places.right)

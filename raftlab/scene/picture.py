@@ -137,6 +137,10 @@ class Row(Struct, frozen=True):
         """Return the label that says which node this is, and whether it was removed. Most nodes have none."""
         return " · ".join(filter(None, (self.identity, tr("removed") if self.is_removed else "")))
 
+    def with_log_of(self, other: Row) -> Row:
+        """Return this row with everything that the `other` row shows about its log."""
+        return replace(self, log=other.log, last=other.last, has_newer=other.has_newer)
+
     @property
     def is_real_candidate(self) -> bool:
         """Return whether the node asks for votes, and not for pre-votes."""

@@ -214,7 +214,9 @@ class Menus:
         """
         cluster, place = self._cluster, 0
         if ACTIONS[name].word in ("read", "watch"):
-            options = [*node_options(cluster, lambda node: True), Option("", "  " + tr("the current leader"))]
+            options = [*node_options(cluster, lambda node: True)]
+            if cluster.leaders():
+                options.append(Option("", "  " + tr("the current leader")))
             running = (at for at, node in enumerate(present(cluster)) if cluster.nodes[node].status is UP)
             place = len(options) - 1 if cluster.leader() else next(running, 0)
         else:

@@ -130,6 +130,7 @@ class Presenter:
         self.others = list(others)
         self.at = 0
         self.open = True
+        self._left_slide: Literal["", "lecture", "scene"] = ""  # A detour returns to this slide.
         self._black = False
         self._listing = False
         self._chosen = 0
@@ -258,6 +259,8 @@ class Presenter:
             player.play()
         elif key.isascii() and key.isdecimal():
             self._choose_node(key)
+        elif key == "u" and self._with_rule and not player.has_acted:
+            self._switch_rule_on()
         elif key in ("w", "x", "u", "/", "c", "r", "z"):
             self._act(key)
         elif key == "o" and self.part.without is not None:
@@ -283,7 +286,7 @@ class Presenter:
 
     def _end_detour(self) -> None:
         del self.parts[self.at]
-        self.at -= 1
+        self.at, self.slide = self.at - 1, self._left_slide
 
     def _next(self) -> None:
         """Play the next beat. After the last beat, go to the next scene. After the last scene, show all rules."""
@@ -403,6 +406,8 @@ class Presenter:
                 self._message = ""
             if self._is_detour and found[number] is not self.part.without:
                 self._end_detour()
+            if self.part in self._planned:
+                self._left_slide = self.slide
             if found[number] not in self.parts:
                 self.parts.insert(self.at + 1, found[number])
             self._begin_scene(self.parts.index(found[number]))

@@ -233,4 +233,5 @@ def _row_in_words(row: Row, shown: Picture) -> Iterator[str]:
             if shown.without_terms
             else tr("{index} ({text}, term {term})", index=cell.index, text=text, term=cell.term)
         )
-        yield _ENTRIES.get(cell.state, _ENTRIES["waiting"]).format(entry=entry)
+        words = _ENTRIES.get(cell.state, _ENTRIES["waiting"])
+        yield (tr("It has entry {entry}.") if shown.without_roles else words).format(entry=entry)

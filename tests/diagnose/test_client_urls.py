@@ -7,6 +7,7 @@ from pathlib import Path
 import pytest
 
 from raftlab.diagnose import as_text
+from raftlab.diagnose.client_urls import ClientUrls
 from tests.diagnose.test_outages import OUTAGES, diagnosed
 
 
@@ -41,3 +42,15 @@ def test_a_url_that_is_shared_or_harmful_stays_out_of_the_commands(url: str, tmp
 @pytest.mark.parametrize("outage", ["login-34", "rbac-35", "toolarge-35"])
 def test_refused_clients_get_no_test_that_could_succeed(outage: str) -> None:
     assert not diagnosed(OUTAGES / outage).write_test
+
+
+def test_if_the_user_must_choose_the_data_no_command_has_chosen_a_node() -> None:
+    texts = {it.name: as_text(diagnosed(it), 900) for it in OUTAGES.iterdir() if it.is_dir()}
+
+    assert [name for name, text in texts.items() if "Choose " in text and "--endpoints=http" in text] == []
+
+
+def test_a_loopback_url_is_no_help_if_other_nodes_have_other_machines() -> None:
+    logged = {"a": "http://localhost:2379", "b": "http://10.0.0.2:2379"}
+
+    assert ClientUrls(logged, logged, ["a", "b"], ()).in_text("RUNNING_NODE") == logged["b"]

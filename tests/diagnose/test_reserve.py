@@ -91,7 +91,7 @@ def test_a_node_can_follow_a_leader_that_cannot_connect_to_it(before: str, can_w
 def test_a_node_that_follows_but_serves_no_client_gets_no_all_clear() -> None:
     found = diagnosed(OUTAGES.parent / "endings" / "stuck-follower")
 
-    assert "no sign that n2 can serve clients" in found.ending
+    assert "n2 still can't serve clients" in found.ending
     assert not found.write_test
     assert found.findings[0].steps[1].when == "01:53:03"
 
@@ -99,7 +99,7 @@ def test_a_node_that_follows_but_serves_no_client_gets_no_all_clear() -> None:
 @pytest.mark.parametrize(
     ("files", "words"),
     [
-        ("hung-disk", "no sign that n1 can serve clients"),
+        ("hung-disk", "n1 still can't serve clients"),
         ("hung-disk", "no news from n2 after 02:36:14"),
         ("two-added-voters", "never answered. Start it at `http://127.0.0.1:"),
         ("old-error", "probably an old one"),

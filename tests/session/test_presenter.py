@@ -1075,3 +1075,11 @@ def test_a_lost_election_names_its_start_and_the_colours_are_explained_once() ->
 
     assert next(beat for beat in first if beat.kind == "elect.lost").reason.startswith("s5 has started term 5.")
     assert sum("colours repeat" in beat.reason for beat in (*first, *it.player.show.beats)) == 1
+
+
+def test_u_switches_the_rule_on_again() -> None:
+    it = scenario_at("figure-8", 14)
+
+    press(it, "o", "u")
+
+    assert it.view().message == "The rule is on again."

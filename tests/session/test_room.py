@@ -1657,7 +1657,7 @@ def test_a_prepared_experiment_has_only_one_button_that_goes_back() -> None:
 def test_the_game_mentions_a_waiting_read_until_it_ends() -> None:
     moves = "elect n1, write n1, cut n1, read n2, heal all, write n1"
 
-    assert captions_after("vote-twice", moves)[-1] == "A client still waits for n2 to answer its read."
+    assert captions_after("vote-twice", moves)[-1].startswith("A client still waits for n2 to answer its read.")
     assert "still waits" not in captions_after("vote-twice", f"{moves}, elect n3")[-1]
 
 
@@ -2227,3 +2227,24 @@ def test_an_own_experiment_explains_other_keys_late_reads_and_empty_entries(
     labels = [row.fault for row in show.act(len(show.beats) - 1).end.rows]
 
     assert words in " ".join([*labels, *(it.reason for it in show.beats)])
+
+
+def test_no_action_gets_lost_while_a_message_waits() -> None:
+    room = game_with("append-without-comparing")
+    press(room, "6")
+    while not room.game.run.is_paused:
+        go_on(room)
+
+    with pytest.raises(CommandError, match="on its way"):
+        room.game.give(Propose("x=9"))
+
+
+def test_a_restored_game_knows_that_the_own_experiment_went_wrong() -> None:
+    first, second = game_with("vote-twice"), Room("game")
+    press(first, "7")
+    for command in own_run("vote-twice", "cut n3, elect n1, heal all, elect n3").commands:
+        first.game.give(command)
+
+    second.game.restore(first.game.saved())
+
+    assert second.panel().options[-1].badge == "went wrong"

@@ -689,9 +689,9 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: "{?address}{?is_other_port}{?not_back}If that process isn't a working node, free the port or give {node} another port. Then start {node}."
       reason: "Other nodes connect to {node} at port {raft_port}. So the busy port is probably {node}'s port for clients, in `--listen-client-urls`. If you change that flag, also change `--advertise-client-urls` and the settings of your clients."
     - text: "{?is_raft_port}{?not_back}If that process isn't a working node, free the port or give {node} another port. Then start {node}."
-      reason: "Port {raft_port} is {node}'s port for other nodes, in `--listen-peer-urls`. If you change it, the cluster must store the new URL. This needs a leader. Look up the node's ID with `etcdctl member list`, and run `etcdctl member update ID --peer-urls=NEW_URL`."
+      reason: "Port {raft_port} is {node}'s port for other nodes, in `--listen-peer-urls`. If you change it, the cluster must store the new URL. So without a leader, you can only free the port. With a leader, look up the node's ID with `etcdctl member list`, and run `etcdctl member update ID --peer-urls=NEW_URL`."
     - text: "{?address}{?!is_raft_port}{?!is_other_port}{?not_back}If that process isn't a working node, free the port or give {node} another port. Then start {node}."
-      reason: If you change the port that other nodes connect to, the cluster must store the new URL. This needs a leader. Look up the node's ID with `etcdctl member list`, and run `etcdctl member update ID --peer-urls=NEW_URL`.
+      reason: If you change the port that other nodes connect to, the cluster must store the new URL. So without a leader, you can only free the port. With a leader, look up the node's ID with `etcdctl member list`, and run `etcdctl member update ID --peer-urls=NEW_URL`.
   version-skew: [{text: "Start {node} with the version that the cluster uses.", reason: "Upgrade only one minor version at a time. To return to an older minor version, it isn't enough to replace the program."}]
   no-access:
     - text: "Check {node}'s setting `--data-dir`. {node} used `{old_directory}` before, but the error names `{directory}`."

@@ -850,7 +850,7 @@ updated-address:
   unless: [node]
   headline: "Somebody changed the address of {node} to {new_url}. {others} could not reach this address."
   effect:
-    - "{?is_last_update}The address changes at {update.time}. The files show no later change of this address."
+    - "{?is_last_update}The address changes at {update.time}. The files show no later change of this address. Such a node often keeps working, because it opens its own connections. But if it falls behind, no snapshot can reach it."
     - "The address changes at {update.time}."
   steps:
     update: "The cluster stores the new address of {node}."

@@ -140,7 +140,7 @@ def _old_answer(timeline: Timeline, position: int) -> str:
     for read in [it for it in events if isinstance(it, e.ReadAnswered)][-1:]:
         answer = (
             tr("The answer `{key}={value}` is old.", key=read.key, value=read.value)
-            if read.value
+            if read.value is not None
             else tr("The answer says that `{key}` doesn't exist. This answer is old.", key=read.key)
         )
         reader = timeline.state(position).nodes.get(read.node or "")
@@ -831,21 +831,29 @@ def _results(step: NodeStep) -> Iterator[Beat]:
         yield step.beat(tr("{node} steps down. It isn't a voter any more.", node=name), kind="found.still")
     for read in step.all(e.ReadAnswered):
         sentence = tr("{name} answers the client: `{key}={value}`.", name=name, key=read.key, value=read.value)
-        newer = [it for it in new.log if it.index > step.before.last_applied and _names_key(it, read.key)]
-        is_overtaken = read.context in step.before.reads and newer and newer[-1].text != f"{read.key}={read.value}"
+        why = tr("This read has waited. A read needs only the commands that were done before it began.")
         yield step.beat(
             sentence
-            if read.value
+            if read.value is not None
             else tr("{name} answers that the key `{key}` doesn't exist.", name=name, key=read.key),
-            tr("This read has waited. A read needs only the commands that were done before it began.")
-            * bool(is_overtaken),
+            why if _is_overtaken(step, read) else "",
             kind="found.still",
             client_words=_client_words(read),
         )
 
 
+def _is_overtaken(step: NodeStep, read: e.ReadAnswered) -> bool:
+    """Return whether the answer lacks only commands that no node had stored when the read began."""
+    events = enumerate(step.timeline.events(0, step.last + 1))
+    start = next((at for at, it in events if isinstance(it, e.ReadStarted) and it.context == read.context), step.last)
+    stored = {entry for node in step.timeline.state(start).nodes.values() for entry in node.log}
+    newer = [it for it in step.after.log if it.index > step.before.last_applied and _names_key(it, read.key)]
+    is_missing = bool(newer) and newer[-1].text != f"{read.key}={read.value}"
+    return is_missing and stored.isdisjoint(newer) and not step.all(e.InvariantBroken)
+
+
 def _client_words(read: e.ReadAnswered) -> str:
-    return tr("gets {key}={value}", key=read.key, value=read.value) if read.value else tr("has the answer")
+    return tr("gets {key}={value}", key=read.key, value=read.value) if read.value is not None else tr("has the answer")
 
 
 def _commits_and_lists(step: NodeStep) -> Iterator[Beat]:
@@ -935,7 +943,8 @@ def _voters(config: Config) -> str:
 
 def _named(entries: Iterable[Entry]) -> str:
     """Return the names of some entries as one text, such as "`x=1` and entry 2"."""
-    names = {entry: entry_name(entry) for entry in entries}
+    empty = tr("an empty entry of term {term}")
+    names = {it: empty.format(term=it.term) if it.kind == "noop" else entry_name(it) for it in entries}
     if len(set(names.values())) < len(names):  # A client has repeated its command.
         names = {entry: tr("entry {index}", index=entry.index) for entry in names}
     return list_or_count(list(names.values()) or [tr_as("entries", "nothing")], 99)

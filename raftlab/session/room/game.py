@@ -13,6 +13,7 @@ from msgspec.structs import replace
 from raftlab.core.commands import AnyCommand, Crash, Heal, Partition, Propose, Read, Restart, SetTimer
 from raftlab.core.errors import CommandError
 from raftlab.core.model import Cluster
+from raftlab.core.operations import Opaque, parse
 from raftlab.explore import GUARANTEES
 from raftlab.language import listed, sentences, tr, tr_count
 from raftlab.session.room.content import Experiment, content
@@ -134,6 +135,8 @@ class Game:
                 place, commands = json.decode(own, type=tuple[int, list[AnyCommand]])
                 self._own_run = _run(secret, commands, _all_experiments()[place])
                 self._own_run.player.go(len(self._own_run.player.show.beats))
+                if self._own_run.broken:
+                    self._bad_run, self._results[_OWN] = self._own_run, self._own_run.broken
 
     def skip_definitions(self, words: Sequence[str]) -> None:
         """Leave out the definitions of `words` from now on, because the player has read them elsewhere."""
@@ -151,17 +154,22 @@ class Game:
 
     def hold(self) -> None:
         """Go to the last beat, because the next command acts on the cluster at that moment."""
-        if not (self.run.broken and self.panel().can_act and not self._is_won):  # `give` refuses in this case.
+        is_ending = (self.run.broken or self.run.is_paused) and self._moves_left() is not None and not self._is_won
+        if not is_ending:  # At the end of a prepared experiment, `give` refuses the command.
             self.run.player.go(len(self.run.player.show.beats))
 
     def give(self, command: AnyCommand) -> None:
         """Run a command. If it isn't possible, raise CommandError and leave the run as it was."""
+        if self.run.is_paused:
+            raise CommandError(tr("A message is still on its way. Go on until it has arrived."))
         if self.run.broken and not is_last(self.run.player):
             raise CommandError(
                 tr('This experiment ends with your last action. To try more, use "Your own experiment".')
             )
         if self.run.broken:
             raise CommandError(tr("This run has already gone wrong. Try another experiment."))
+        if isinstance(command, Propose) and isinstance(parse(command.text), Opaque):
+            raise CommandError(tr("This command would change no value. Write a command such as `x=1` or `del x`."))
         timeline = self.run.player.lane.timeline
         cluster = timeline.state(len(timeline) - 1)
         if isinstance(command, Heal) and not any(cluster.is_cut(one, other) for one in NODES for other in NODES):
@@ -374,7 +382,7 @@ class Game:
         elif experiment is _OWN and self.run.broken:
             undo = tr('To act again, use "Undo my last action".')
             text = undo if has_ended(player) else tr("First watch what your last action does.")
-        # If the actions disappeared earlier, they would reveal that this run goes wrong.
+        # The actions disappear only when the player can see why.
         is_told = experiment is _OWN or is_last(player) or any(it < player.beat for it in experiment.surprises)
         can_act = not (self.run.broken and is_told)
         panel = Panel("running", _numbered(experiment), text, note=experiment.about * can_act, can_act=can_act)

@@ -37,7 +37,8 @@ def unanswered_reads(timeline: Timeline, start: int) -> Iterator[tuple[str, ...]
             yield tr("{name} can't answer the read yet.", name=name), why, name
     for name, node in after.items():
         if any(it.origin is None and context in before[name].reads for context, it in node.reads.items()):
-            yield tr("A client still waits for {name} to answer its read.", name=name), "", name
+            why = tr("This is an earlier read. In this game, no timer makes a node repeat a lost message.")
+            yield tr("A client still waits for {name} to answer its read.", name=name), why, name
 
 
 def _why_waiting(nodes: dict[str, Node], name: str, context: str, events: list[e.Event]) -> str:
@@ -70,5 +71,8 @@ def _why_waiting(nodes: dict[str, Node], name: str, context: str, events: list[e
 
 def _why_leader_waits(leader: Node) -> str:
     if leader.log.term_at(leader.commit_index) != leader.current_term:
-        return tr("{leader} must first commit an entry of its own term.", leader=leader.name)
+        return tr(
+            "{leader} must first commit an entry of its own term. With a new command, it tries again.",
+            leader=leader.name,
+        )
     return tr("{leader} doesn't know yet whether a majority still follows it.", leader=leader.name)

@@ -9,7 +9,7 @@ from typing import Final
 
 from msgspec.structs import replace
 
-from raftlab.core.commands import AnyCommand, Heal, Partition, Propose, Restart, SetTimer
+from raftlab.core.commands import AnyCommand, Heal, Partition, Propose, Read, Restart, SetTimer
 from raftlab.core.errors import CommandError, ScenarioError
 from raftlab.core.events import (
     BecameCandidate,
@@ -396,6 +396,8 @@ def _beat(lane: Lane, sentence: str, reason: str = "", client_waits_at: str = ""
 
 def _quiet_reason(command: AnyCommand, before: Cluster) -> str:
     """Return the second line for a command that causes no beat, or ""."""
+    if isinstance(command, Propose | Read) and not before.leaders():
+        return tr("There is no leader, so the request fails. Start an election first.")
     if isinstance(command, Heal):  # A heartbeat here would end experiments 5 and 6 before their last move.
         return tr("In this game, the nodes send nothing until your next action.")
     if isinstance(command, Partition):
