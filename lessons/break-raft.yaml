@@ -236,7 +236,7 @@ famous:
 
 # A note in the game can contain one of these definitions, such as {term}. A player gets each definition only once.
 definitions:
-  empty_entry: An **empty entry** has no command. A new leader doesn't always know which old entries are committed. When it commits the empty entry, all earlier entries are committed, too. Only then can it answer a read.
+  empty_entry: An **empty entry** has no command. A new leader doesn't always know which old entries are committed. When it commits the empty entry, all earlier entries are committed, too. Then it can answer a read.
   term: A **term** is the number of an election. Each node shows its term, and each term has its own colour.
   crown: A crown marks a leader.
   old_leader: An old leader's crown is grey. Two leaders are allowed if their terms differ. Nodes in the higher term refuse the old leader's messages.
@@ -290,7 +290,7 @@ experiments:
     moves: [cut n3, elect n1, cut n1, elect n3]
     purposes:
       cut n3: "{term} The next step cuts off n3, so that n3 misses n1's election."
-      elect n1: n1 wants to become the leader, so it will ask the other nodes for their votes.
+      elect n1: Normally, a node starts an election when it hears no leader for some time. In this game, you start it.
       cut n1: "{crown} {majority} The next step reconnects n3 and cuts off n1, so only n2 can answer n3."
       elect n3: With all rules on, n2 refuses, because it has already voted in term 1. So n3 can't win.
     asides:
@@ -350,7 +350,7 @@ experiments:
     moves: [cut n1, elect n2, write n2, read n1]
     purposes:
       cut n1: "{client} {set} {term} {crown}"
-      elect n2: &without-n1 "{majority} n2 and n3 are a majority, so they can elect a new leader without n1."
+      elect n2: &without-n1 "{majority} n2 and n3 can elect a leader without n1. Normally, a node starts an election when it hears no leader for some time."
       write n2: n1 doesn't know about this election. {old_leader} The next step changes `x` on n2, and n1 won't notice this.
       read n1: "With all rules on, n1 first asks the others: “Do you still follow me?” The client gets no answer, because no other node hears this question."
     asides:

@@ -2212,6 +2212,7 @@ def test_a_read_goes_wrong_only_if_the_value_has_changed(command: str, is_old: b
         ("read-at-once", "write n1, cut n1, elect n2, write n2, write n2 y=1, read n1", "that `x=2` was done"),
         ("vote-twice", "write n1, cut n1, read n1, heal all, write n1", "done before it began"),
         ("vote-without-comparing", "cut n3, read n1, cut n1, elect n3", "lacks entry 1"),
+        ("vote-without-comparing", "write n1, cut n3, write n1 x=1, cut n1, elect n3", "lacks another `x=1`"),
         (
             "append-without-comparing",
             "cut n1, write n1, elect n2, write n2, cut n2, elect n3, read n3",
@@ -2248,3 +2249,9 @@ def test_a_restored_game_knows_that_the_own_experiment_went_wrong() -> None:
     second.game.restore(first.game.saved())
 
     assert second.panel().options[-1].badge == "went wrong"
+
+
+def test_a_read_can_miss_a_command_that_no_client_knows_to_be_done() -> None:
+    unanswered = "elect n1, write n1, cut n1, elect n2, cut n2, write n2, crash n2, restart n2, cut n1, elect n2"
+
+    assert not own_run("read-at-once", f"{unanswered}, write n2 y=1, read n1").broken

@@ -143,22 +143,30 @@ def _old_answer(timeline: Timeline, position: int) -> str:
             if read.value is not None
             else tr("The answer says that `{key}` doesn't exist. This answer is old.", key=read.key)
         )
-        reader = timeline.state(position).nodes.get(read.node or "")
-        for at, event in enumerate(events):
-            if isinstance(event, e.ClientAsked) and (event.client, event.sequence) == (read.client, read.sequence):
-                break
-            if isinstance(event, e.ClientAnswered) and event.outcome == "ok" and event.node and event.index:
-                entry = timeline.state(at).nodes[event.node].log.entry(event.index)
-                applied = reader.log.between(reader.log.snapshot_index + 1, reader.last_applied) if reader else []
-                if not (entry and reader and _names_key(entry, read.key)):
-                    continue
-                if entry.index > reader.log.snapshot_index and entry not in applied:
-                    missed = tr(
-                        "Before this read, {name} told a client that {entry} was done.",
-                        name=event.node,
-                        entry=entry_name(entry),
-                    )
+        for name, entry in missed_commands(timeline, position, read):
+            missed = tr(
+                "Before this read, {name} told a client that {entry} was done.", name=name, entry=entry_name(entry)
+            )
     return sentences(answer, missed)
+
+
+def missed_commands(timeline: Timeline, position: int, read: e.ReadAnswered) -> Iterator[tuple[str, Entry]]:
+    """Yield each command for the read's key that a node had confirmed before the read, but that the reader lacks."""
+    if not (reader := timeline.state(position).nodes.get(read.node or "")):
+        return
+    applied = reader.log.between(reader.log.snapshot_index + 1, reader.last_applied)
+    for at, event in enumerate(timeline.events(0, position + 1)):
+        if isinstance(event, e.ClientAsked) and (event.client, event.sequence) == (read.client, read.sequence):
+            return
+        if isinstance(event, e.ClientAnswered) and event.outcome == "ok" and event.result != "error" and event.node:
+            entry = timeline.state(at).nodes[event.node].log.entry(event.index) if event.index else None
+            if (
+                entry
+                and _names_key(entry, read.key)
+                and entry.index > reader.log.snapshot_index
+                and entry not in applied
+            ):
+                yield event.node, entry
 
 
 def _names_key(entry: Entry, key: str) -> bool:
@@ -176,12 +184,13 @@ def _lacking_entries(timeline: Timeline, position: int) -> Iterator[tuple[Entry,
             for entry in old.log.between(max(old.log.snapshot_index, new.log.snapshot_index) + 1, event.index):
                 own = new.log.entry(entry.index)
                 if own is None or own.text != entry.text:
+                    is_repeated = entry.kind == "normal" and any(it.text == entry.text for it in new.log)
                     sentence = tr(
                         "{name} leads term {term}, but lacks {what}. {other} committed it as entry {index} in term "
                         "{commit_term}.",
                         name=new.name,
                         term=new.current_term,
-                        what=_content(entry),
+                        what=tr("another {command}", command=_content(entry)) if is_repeated else _content(entry),
                         other=old.name,
                         index=entry.index,
                         commit_term=old.current_term,

@@ -169,7 +169,7 @@ class Game:
         if self.run.broken:
             raise CommandError(tr("This run has already gone wrong. Try another experiment."))
         if isinstance(command, Propose) and isinstance(parse(command.text), Opaque):
-            raise CommandError(tr("This command would change no value. Write a command such as `x=1` or `del x`."))
+            raise CommandError(tr("The nodes don't know this command. Write a command such as `x=1` or `del x`."))
         timeline = self.run.player.lane.timeline
         cluster = timeline.state(len(timeline) - 1)
         if isinstance(command, Heal) and not any(cluster.is_cut(one, other) for one in NODES for other in NODES):
@@ -553,7 +553,7 @@ class Game:
         player, experiment = self.run.player, _experiment_for(self._secret)[1]
         new_game, previous = Button(tr("New game"), self._begin_again, "g"), self._previous_button()
         buttons, news = [next_button(player), previous, new_game, _LEAVE], ""
-        text = tr("You now see the experiment again. This time, the nodes follow the rule.")
+        text = tr("You now see the end of the experiment again. This time, the nodes follow the rule.")
         if has_ended(player):
             buttons, text = [replace(new_game, key="enter g"), previous, _LEAVE], experiment.question
             news = tr("**With the rule on:** {text}", text=experiment.answer)

@@ -37,7 +37,7 @@ def unanswered_reads(timeline: Timeline, start: int) -> Iterator[tuple[str, ...]
             yield tr("{name} can't answer the read yet.", name=name), why, name
     for name, node in after.items():
         if any(it.origin is None and context in before[name].reads for context, it in node.reads.items()):
-            why = tr("This is an earlier read. In this game, no timer makes a node repeat a lost message.")
+            why = tr("This is an earlier read. In this game, only your actions make the nodes send messages.")
             yield tr("A client still waits for {name} to answer its read.", name=name), why, name
 
 

@@ -39,7 +39,7 @@ from raftlab.scene.marks import Marks
 from raftlab.scene.picture import Picture, Row, shortened
 from raftlab.scene.scene import Show
 from raftlab.scene.story import Beat
-from raftlab.scene.story.found import broken_beat, step_beats
+from raftlab.scene.story.found import broken_beat, missed_commands, step_beats
 from raftlab.session.lane import Lane
 from raftlab.session.player import Player
 from raftlab.session.room.content import Ending, Experiment, Stage, content
@@ -175,7 +175,10 @@ def _problems(timeline: Timeline, start: int, checked: tuple[str, ...]) -> list[
 
 def _has_old_value(timeline: Timeline, position: int) -> bool:
     """Return whether the last read differs from the newest data. The checker looks only at the age of the data."""
-    read = [it for it in timeline.events(0, position + 1) if isinstance(it, ReadAnswered)][-1]
+    *earlier, read = (it for it in timeline.events(0, position + 1) if isinstance(it, ReadAnswered))
+    has_seen_newer = any(it.key == read.key and it.revision > read.revision for it in earlier)
+    if not (has_seen_newer or any(missed_commands(timeline, position, read))):
+        return False  # No client knows a newer value.
     # A node forgets its data in a crash, so look at each moment at which a client has got an answer.
     moments = (at for kind in ("ClientAnswered", "ReadAnswered") for at in timeline.postings(kind) if at <= position)
     newest = max((it for at in moments for it in timeline.state(at).nodes.values()), key=lambda it: it.last_applied)
@@ -356,6 +359,7 @@ def _with_deletions(start: Picture, end: Picture) -> Picture:
     rows = []
     for row in end.rows:
         gone = before[row.name] - {it.text for it in row.log}
+        gone = {tr("an empty entry") if it == "–" else it for it in gone}
         rows.append(replace(row, remark=tr("has deleted {command}", command=listed(sorted(gone)))) if gone else row)
     return replace(end, rows=tuple(rows))
 
@@ -365,8 +369,8 @@ def _lacks(row: Row, picture: Picture) -> str:
     index = row.log[-1].index + 1 if row.log else 1
     cells = (it for other in picture.rows for it in other.log if it.index == index and it.state == "committed")
     own = {it.text for it in row.log}  # A player can send the same command twice.
-    text = next((it.text for it in cells if it.text not in own), "")
-    return text and tr("lacks {command}", command=tr("entry {index}", index=index) if text == "–" else text)
+    text = next((it.text for it in cells), "")
+    return text and tr("lacks {command}", command=tr("entry {index}", index=index) if text in own | {"–"} else text)
 
 
 def _votes(row: Row, timeline: Timeline, position: int) -> str:
