@@ -893,7 +893,8 @@ class _Writer:
     def _stuck(self) -> list[str]:
         """Return the running nodes that perhaps serve no clients, although they follow the leader."""
         history = self.history
-        firsts = (it for it in self.outcomes if it.kind == "first-request-fails")
+        firsts = [it for it in self.outcomes if it.kind == "first-request-fails"]
+        firsts += (it for it in self.outcomes if it.kind == "already-running" and "ends" not in it.marks)
         timed_out = {it.node for it in firsts if not history.first("started", it.node, it.first.at_us + 1)}
         early = (it for it in self.outcomes if it.end_us + 2 * OLD_NEWS < history.end_us)
         old_leaders = {it.node for it in early if it.kind == "leader-lost"}

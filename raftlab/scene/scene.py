@@ -593,7 +593,9 @@ def _for_beginners(picture: Picture) -> Picture:
     """Return a picture for people who don't know elections yet.
 
     The bars without a title count connections. They look too much like the bars that count confirmations.
+    No node is pale, because a beginner takes a pale node for a broken one.
     """
+    picture = picture.without_pale_nodes()
     return replace(picture, bars=tuple(bar for bar in picture.bars if bar.title)).in_one_term()
 
 

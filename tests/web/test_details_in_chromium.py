@@ -323,9 +323,11 @@ def test_on_a_phone_the_caption_stays_in_view_above_the_timers_and_the_explanati
     assert page.locator(".caption").bounding_box()["y"] >= 0
 
 
-def test_on_a_phone_the_buttons_do_not_cover_the_timers(visit):
+def test_on_a_phone_the_main_button_is_in_view_and_scrolling_shows_all_timers(visit):
     page = visit("#/learn/elections", 390, 700)
 
+    assert page.locator(".steering").bounding_box()["y"] < 650
+    page.evaluate("scrollTo({top: 9999, behavior: 'instant'})")
     timers = page.locator(".room").bounding_box()
     assert timers["y"] + timers["height"] <= page.locator(".steering").bounding_box()["y"]
 

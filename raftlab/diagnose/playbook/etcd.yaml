@@ -318,7 +318,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - &copy {text: "Copy the data directory of {node} to a safe place.", command: "cp -a {directory} BACKUP_DIR"}
     - text: "{?behind}If somebody only moved {node}'s file `member/snap/db`, stop {node}, put the file back, and start {node}. If {node} then runs, skip the next steps."
       stops: [node]
-      reason: In this case, etcd has made an empty file with the same name. You can overwrite it.
+      reason: If the file was moved, etcd has made an empty one in its place. You can overwrite this empty file.
     - *repair
     - text: "Run `journalctl -k` on {node}'s machine, and look for disk errors."
   files-gone:

@@ -573,7 +573,7 @@ already-running:
     - "{?first.fatal}An attempt to start {node} failed: another process had locked a file that {node} needed."
     - "{node} waited for its database file. Perhaps another process had locked this file."
   together: "{nodes} could not start: another process was using {address}."
-  effect: "{?!stop}The files show this at {time}. If {node} was already running, the other process can be {node} itself."
+  effect: "{?!stop}The files show this at {time}. Check whether somebody has started {node} twice."
   steps:
     first:
       - "{?stop.seen}{?attempt}{?!start}{?!retry}During this new start, {first} logs this message: `{text}`."
@@ -850,7 +850,7 @@ updated-address:
   unless: [node]
   headline: "Somebody changed the address of {node} to {new_url}. {others} could not reach this address."
   effect:
-    - "{?is_last_update}The address changes at {update.time}. The files show no later change of this address. Such a node often keeps working, because it opens its own connections. But if it falls behind, no snapshot can reach it."
+    - "{?is_last_update}The address changes at {update.time}. The files show no later change of this address. A node with a wrong address often keeps working, because it opens its own connections. But if it falls behind, no snapshot can reach it."
     - "The address changes at {update.time}."
   steps:
     update: "The cluster stores the new address of {node}."
@@ -1296,6 +1296,7 @@ request-failed:
   least: 3
   unless: [no-space, corrupt-alarm]
   headline: "Requests failed with `{error}`."
+  effect: "The files show this error only from {time} to {end}."
   steps: *refusals
 cleanup-fails:
   unless: [node]

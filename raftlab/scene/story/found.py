@@ -12,6 +12,7 @@ from msgspec.structs import replace
 from raftlab.core import events as e
 from raftlab.core import messages as m
 from raftlab.core.model import CANDIDATE, FOLLOWER, LEADER, UNKNOWN, UP, Config
+from raftlab.core.operations import Add, Delete, Put, parse
 from raftlab.core.origin import FOUND_RUN
 from raftlab.core.rulebook.rule import GUARANTEES
 from raftlab.core.widths import cells
@@ -144,6 +145,9 @@ def _old_answer(timeline: Timeline, position: int) -> str:
             else tr("The answer says that `{key}` doesn't exist. This answer is old.", key=read.key)
         )
         for name, entry in missed_commands(timeline, position, read):
+            is_plain = isinstance(parse(entry.text), Put | Delete | Add)
+            if not is_plain or entry.text in (f"{read.key}={read.value}", f"add {read.key} 0"):  # not for people
+                continue  # This command doesn't show that the value has changed.
             missed = tr(
                 "Before this read, {name} told a client that {entry} was done.", name=name, entry=entry_name(entry)
             )
@@ -158,7 +162,7 @@ def missed_commands(timeline: Timeline, position: int, read: e.ReadAnswered) -> 
     for at, event in enumerate(timeline.events(0, position + 1)):
         if isinstance(event, e.ClientAsked) and (event.client, event.sequence) == (read.client, read.sequence):
             return
-        if isinstance(event, e.ClientAnswered) and event.outcome == "ok" and event.result != "error" and event.node:
+        if isinstance(event, e.ClientAnswered) and event.outcome == "ok" and event.result == "ok" and event.node:
             entry = timeline.state(at).nodes[event.node].log.entry(event.index) if event.index else None
             if (
                 entry
@@ -190,7 +194,7 @@ def _lacking_entries(timeline: Timeline, position: int) -> Iterator[tuple[Entry,
                         "{commit_term}.",
                         name=new.name,
                         term=new.current_term,
-                        what=tr("another {command}", command=_content(entry)) if is_repeated else _content(entry),
+                        what=tr("a repeated {command}", command=_content(entry)) if is_repeated else _content(entry),
                         other=old.name,
                         index=entry.index,
                         commit_term=old.current_term,

@@ -27,7 +27,7 @@ from raftlab.core.events import (
     VoteRefused,
 )
 from raftlab.core.messages import AppendEntries
-from raftlab.core.model import Cluster
+from raftlab.core.model import UP, Cluster
 from raftlab.core.scenario import Scenario
 from raftlab.core.settings import LinkModel, Parameters
 from raftlab.explore import GUARANTEES
@@ -117,6 +117,9 @@ class SecretRun:
             told = step_beats(timeline, start, stop)
             if told and not broken:  # A broken run stops before the election has a result.
                 _tell_lost_election(told[0], timeline.events(start))
+            is_alone = sum(it.status is UP for it in lane.state().nodes.values()) == 1
+            if told and is_alone and isinstance(command, SetTimer | Propose) and not told[0].reason:
+                told[0].reason = tr("The other two nodes are down, and one node is not a majority.")
             if told and is_solved and isinstance(command, Restart):
                 told[0].reason = _vote_after_restart(timeline, start, command.node) or told[0].reason
             told = [it for beat in told for it in (*_on_its_way(timeline, beat), beat)]
