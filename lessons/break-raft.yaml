@@ -442,7 +442,7 @@ experiments:
     finds: append-without-comparing
     danger: Without the rule, the nodes can keep different data.
     symptom: Two nodes have stored different commands, and no node repairs this.
-    own_hint: In your own experiment, give two nodes different first entries. Then elect one of them, and send it a command. Without this election, the leader here would just repeat both entries.
+    own_hint: In your own experiment, give two leaders different first entries. Then repair the network, elect the third node, and send it a command.
     harm: n3 will answer “OK”, so n2 will believe that their logs match. But n3 keeps `x=1`, which the leader doesn't have.
     damage_notes:
       - "{apply} n2 committed `x=2`, but n3's entry 1 is `x=1`. So `x` is now 2 on n1 and n2, but 1 on n3."

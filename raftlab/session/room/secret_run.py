@@ -119,7 +119,7 @@ class SecretRun:
                 _tell_lost_election(told[0], timeline.events(start))
             is_alone = sum(it.status is UP for it in lane.state().nodes.values()) == 1
             if told and is_alone and isinstance(command, SetTimer | Propose) and not told[0].reason:
-                told[0].reason = tr("The other two nodes are down, and one node is not a majority.")
+                told[0].reason = tr("Only 1 of 3 nodes runs. That is not a majority.")
             if told and is_solved and isinstance(command, Restart):
                 told[0].reason = _vote_after_restart(timeline, start, command.node) or told[0].reason
             told = [it for beat in told for it in (*_on_its_way(timeline, beat), beat)]
