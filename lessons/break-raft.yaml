@@ -27,7 +27,7 @@ harms:
   Election Safety: If both lead at the same time, the other nodes accept commands from both. Then the data can differ.
   Leader Completeness: A leader never fetches entries. The followers must copy its log, so this entry can get lost.
   Log Matching: The nodes don't notice the difference, so they can get different data.
-  State Machine Safety: The nodes can then have different data, and give different answers.
+  State Machine Safety: If the commands differ, the nodes can get different data and give different answers.
   Linearizable Read: The client can't tell that the value is old.
 
 # How a second guarantee can break. Each key has the guarantee that the rule protects, and the user's prediction.
@@ -126,7 +126,7 @@ rules:
     with_rule: n2 doesn't have `x=1`, so n3 refuses to vote for n2. n2 doesn't become the leader.
   append-without-comparing:
     title: Check the previous entry
-    sentence: A follower stores an entry only if the previous entry matches.
+    sentence: A follower stores an entry only if the previous entry's term matches.
     protects: Log Matching
     also_breaks: [Leader Completeness, Linearizable Read]
     why: A follower can have an old leader's wrong entry. The check makes this follower refuse. So the leader sends the right entry again.

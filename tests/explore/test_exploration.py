@@ -510,7 +510,7 @@ def test_a_found_run_can_go_on_from_each_event() -> None:
         ("--off acknowledge-before-fsync --limit commands=0", 1, "Only now does n1 count its own vote."),
         ("--property linearizable-read --limit terms=1 --limit reads=1 --limit commands=0", 0, "No client sends a"),
         ("--off acknowledge-before-fsync --limit terms=1", 1, "n2 falls back to term 0."),
-        ("--off read-before-own-commit --limit nodes=1 --limit restarts=1", 1, "won't know what is committed"),
+        ("--off read-before-own-commit --limit nodes=1 --limit restarts=1", 1, "forgets which entries are committed"),
         ("--off read-before-own-commit --limit nodes=1 --limit restarts=1", 1, "It should first commit an entry of"),
         ("--limit terms=1 --reach commit==2", 0, "Your condition uses `commit==2`, so add `--limit commands=2`."),
         ("--limit terms=1 --reach n1.last_index>2", 0, "`--limit commands=3`"),

@@ -1274,7 +1274,7 @@ def test_a_hint_says_why_two_elections_do_not_show_the_missing_check() -> None:
 
     assert not room.game.run.broken
     assert len({tuple(it.log.between(1, 2)) for it in room.game.cluster().nodes.values()}) == 1
-    assert "Then elect one of them" in room.panel().hint
+    assert "elect the third node" in room.panel().hint
 
 
 def test_experiment_6_says_how_the_data_differs() -> None:
