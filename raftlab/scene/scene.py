@@ -190,7 +190,7 @@ class Show:
         self._acts.clear()
         self._landings.clear()
         ring = RING if explains_ring else ""
-        meanwhile = tr("Meanwhile, the other side keeps trying to elect a leader.")
+        meanwhile = tr("The other side has no leader, so any node there can start a new election.")
         for beat in self.beats:
             beat.sentence = beat.facts.get("without_term", beat.sentence)
             if beat.kind in WITHOUT_TERM:

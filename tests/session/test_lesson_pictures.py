@@ -1254,4 +1254,6 @@ def test_a_write_says_that_the_other_side_still_tries_to_elect_a_leader() -> Non
     show.finish()
     show.do(Propose("x=2"))
 
-    assert any("keeps trying to elect" in it.reason for player in show.players for it in player.show.beats)
+    assert any(
+        "any node there can start a new election." in it.reason for player in show.players for it in player.show.beats
+    )
