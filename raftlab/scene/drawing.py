@@ -893,9 +893,7 @@ class Painting:
             return [*found, *self._cell_text(key, cell, x, y + _BAND / 2 - 2, width, ink)]
         is_checked = self.picture.check is not None and self.picture.check.index == cell.index
         is_first = cell.starts_term or cell.index == self.columns[0]
-        is_short = (
-            self.places.bars_on_top and 0 < len(cell.command) <= 3
-        )  # Even a phone has room for this entry's term.
+        is_short = self.places.bars_on_top and 0 < len(cell.command) <= 3  # A phone has room for this entry's term.
         if not self.picture.without_terms and (is_first or is_checked or is_short):
             notch = 36.0 if term < 10 else 56.0
             found.append(

@@ -109,7 +109,7 @@ def between(before: Sequence[Shape], after: Sequence[Shape], part: float) -> lis
 
 
 def _carried(shape: Shape, own: dict[str, Shape], other: dict[str, Shape], part: float) -> Shape:
-    """Let a sign that only the picture `own` has move with its node, by this part of the way to the `other` picture."""
+    """Move a crown, ring or badge with its node. The node has gone this `part` of the way from `own` to `other`."""
     node, _, sign = shape.key.partition(" ")
     start, end = own.get(f"{node} disc"), other.get(f"{node} disc")  # not for people
     if sign.startswith(("badge", "ring", "crown")) and isinstance(start, Circle | Box) and type(end) is type(start):

@@ -412,7 +412,7 @@ class Presenter:
                 self.parts.insert(self.at + 1, found[number])
             self._begin_scene(self.parts.index(found[number]))
             if self._is_detour:
-                self._message = tr("After the last step or before the first step, you return to the lecture.")
+                self._message = tr("To return to the lecture, go past the last step or the first step.")
 
     # -- acting ---------------------------------------------------------------------------------------------------
 

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import re
 from collections import defaultdict
 from itertools import dropwhile, takewhile
 from typing import TYPE_CHECKING, Any, Final
@@ -45,6 +44,7 @@ from raftlab.scene.story.words import (
     SEVERAL,
     TEXTS,
     as_sentence,
+    first_sentence_and_rest,
     list_or_count,
     tight,
 )
@@ -147,7 +147,7 @@ def tell(
         found = [it for it in found if not it.is_about("entry.send", "entry.yes")]
     # `teaches` becomes the sentence and the reason of the last beat.
     # If a rule is off, `teaches` can be false, so we don't use it.
-    text, *rest = _first_sentence_and_rest(teaches) if teaches and not cluster.off else [status(cluster)]
+    text, *rest = first_sentence_and_rest(teaches) if teaches and not cluster.off else [status(cluster)]
     text = text if text.endswith((".", "。")) else tr("{sentence}.", sentence=text)
     if timeline.header.source == LIVE_ETCD:
         rest = [_why_it_leads(cluster)]
@@ -173,11 +173,6 @@ def tell(
     return Story(beats, walk.commits)
 
 
-def _first_sentence_and_rest(text: str) -> list[str]:
-    """Split a text after its first sentence. If it has only one sentence, return only this sentence."""
-    return [it for it in re.split(r"(?<=\.) |(?<=。)", text, maxsplit=1) if it]
-
-
 def damage_in(timeline: Timeline, end: int) -> int | None:
     """Return the position of a run's damage up to the position `end`, or None if the run breaks no guarantee.
 
@@ -200,7 +195,7 @@ def _damage_facts(timeline: Timeline, found: list[Beat], damage: int, end: int) 
     if broken.invariant == "Liveness" or timeline.header.scenario == RANDOM_RUN:  # An earlier beat has the details.
         return {"text": verdict, "because": ""}
     if timeline.time_of(end) == broken.at_us:
-        first, *rest = _first_sentence_and_rest(what)
+        first, *rest = first_sentence_and_rest(what)
         return {"text": first, "because": sentences(*rest, verdict)}
     return {"text": verdict, "because": tr("This is what went wrong: {sentence}", sentence=what)}
 

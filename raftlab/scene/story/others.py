@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import re
 from itertools import islice
 from typing import TYPE_CHECKING, Any
 
@@ -13,7 +12,14 @@ from raftlab.core.model import LEADER, Config
 from raftlab.core.rulebook import RULES
 from raftlab.language import sentences, shown, tr, tr_count
 from raftlab.scene.reach import config_of, groups, has_stopped_leading, own_copy, runs, share_in_words
-from raftlab.scene.story.words import CHANGE_REFUSED, entry_name, is_person, list_or_count, subject
+from raftlab.scene.story.words import (
+    CHANGE_REFUSED,
+    entry_name,
+    first_sentence_and_rest,
+    is_person,
+    list_or_count,
+    subject,
+)
 from raftlab.trace.looking_back import Past
 from raftlab.view.quorum import is_quorum, majority, voters_of
 
@@ -529,7 +535,7 @@ class Others:
         elif len(wrong) == 1 and event.invariant == "Liveness":
             because = tr("A rule is off, so this happens: {sentence}", sentence=wrong[0].sentence)
         elif cluster.off:
-            text, *details = re.split(r"(?<=\.) |(?<=。)(?=.)", text)  # A hall can't read two sentences in one line.
+            text, *details = first_sentence_and_rest(text)  # A hall can't read two sentences in one line.
             because = sentences(*details, tr("A rule of Raft is off in this run."))
         elif event.invariant == "Linearizable Read" and cluster.parameters.read_mode == "lease":
             because = tr("A lease is safe only if all clocks run at about the same speed.")

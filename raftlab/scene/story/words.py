@@ -291,6 +291,11 @@ def subject(names: list[str]) -> dict[str, Any]:
     return {"who": list_or_count(names), "nodes": names}
 
 
+def first_sentence_and_rest(text: str) -> list[str]:
+    """Split a text after its first sentence. If it has only one sentence, return only this sentence."""
+    return [it for it in re.split(r"(?<=\.) |(?<=。)", text, maxsplit=1) if it]
+
+
 def entry_name(entry: Entry) -> str:
     """Return the entry's command if it is short, such as "`x=5`". Otherwise return a name such as "entry 5"."""
     short = entry.kind == "normal" and 0 < len(entry.text) <= 10 and "bytes" not in entry.text
