@@ -510,9 +510,9 @@ class _Writer:
         """Return a sentence that says when the nodes of these cases work again."""
         outcomes = [self.outcomes[it] for it in cases]
         time = self._time(max(it.sign.at_us for it in outcomes if it.sign))
-        text = tr("The trouble has ended: at {time}, {nodes} <nodes:works|work> with other nodes again.")
+        text = tr("At {time}, {nodes} <nodes:works|work> with other nodes again.")
         if cases[-1].first.name == "search":  # This node only noticed the trouble.
-            text = tr("The trouble has ended: at {time}, the cluster has a leader again.")
+            text = tr("At {time}, the cluster has a leader again.")
         return fill(text, {"time": time, "nodes": sorted({node for it in outcomes for node in it.nodes})})
 
     def _later_starts(self, last: Sign, nodes: Collection[str]) -> str:
@@ -866,8 +866,7 @@ class _Writer:
             ending = ending | {"time": self._time(self.history.end_us)}
             leads, *rest = (fill(it, ending) for it in (LEADS, *OUTSIDE, COPY_COUNTS, ALL_RESTORED))
             rest += fill(UNREACHED, {"unreached": self.unreached()}), self._reserve_warning()
-            rest.append(fill(_STUCK, {"stuck": self._stuck()}))
-            rest.append(self._quiet_majority())
+            rest.append(fill(_STUCK, {"stuck": self._stuck()}) or self._quiet_majority())
             leader = "" if self.has_alarm() else sentences(leads, self._later_win(findings[0]))
             return sentences(leader, *rest), writes
         # Always mention separate clusters, even if the first sentence is about something else.
@@ -896,10 +895,7 @@ class _Writer:
         firsts = [it for it in self.outcomes if it.kind == "first-request-fails"]
         firsts += (it for it in self.outcomes if it.kind == "already-running" and "ends" not in it.marks)
         timed_out = {it.node for it in firsts if not history.first("started", it.node, it.first.at_us + 1)}
-        early = (it for it in self.outcomes if it.end_us + 2 * OLD_NEWS < history.end_us)
-        old_leaders = {it.node for it in early if it.kind == "leader-lost"}
-        slow = {it.node for it in history.all("slow-requests", start_us=history.end_us - OLD_NEWS)}
-        still_slow = slow & old_leaders if len(slow) == 1 else set()
+        still_slow = {it.node for it in self.outcomes if "still_slow" in it.marks}
         return sorted((timed_out | still_slow) - {*self.ending["down"]})
 
     def can_test_writes(self) -> bool:
@@ -980,6 +976,8 @@ class _Writer:
             return ""
         times = periods(self.history, findings, self.timeline.end_us)
         gaps = [it for it in times if it.kind == "gap" and it.to_us - it.from_us >= SECOND]
+        if len(gaps) > 1 and not any(it.is_stall for it in gaps):  # The count must agree with the time scale.
+            gaps = [it for it in times if it.kind == "gap"]
         # A gap lies between two leaders. An older leader can still run, such as the leader of a separate cluster.
         leads = [it for it in times if it.kind == "leads"]
         stalls = [it for it in gaps if it.is_stall]

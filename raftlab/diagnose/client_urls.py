@@ -23,6 +23,8 @@ _DATA_CAN_DIFFER: Final = frozenset({
     "stranger", "new-instead-of-join", "majority-removed", "removal-unseen", "restored", "revision-back",
 })  # fmt: skip
 """After these kinds of trouble, only the user can tell which node has the right data."""
+_SPARES_THE_NODE: Final = ("no-space", "killed", "stopped", "leaders-killed", "majority-lost")
+"""After these kinds of trouble, a node that works with the majority again can answer our commands."""
 
 
 class ClientUrls:
@@ -46,7 +48,7 @@ class ClientUrls:
         if len(urls) == len(nodes) > 1:
             self._replacements[EACH_NODE] = fill(tr("The command has the client URLs of {nodes}."), {"nodes": [*urls]})
             self._replacements["EACH_NODE"] = ",".join(urls.values())
-        troubled = {node for it in findings if it.kind != "no-space" for node in it.nodes}
+        troubled = {node for it in findings if it.kind not in _SPARES_THE_NODE for node in it.nodes}
         if node := next((it for it in majority if it in urls and it not in troubled), None):
             note = tr("`{url}` is {node}'s client URL in the log files.")
             self._replacements[RUNNING_NODE] = fill(note, {"url": urls[node], "node": node})

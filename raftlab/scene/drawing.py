@@ -764,7 +764,7 @@ class Painting:
         is_free = row.role == "follower" and not (self.picture.bars or self.picture.deleted)
         if self.are_rows_close and row is self.picture.rows[-1] and self.picture.rows[-2].role == "leader":
             # Above this row, the question would cover the leader's entries.
-            edge, left = top + self.cell_height, min(left, x + width - wide) if self.picture.deleted else left
+            edge, left = top + self.cell_height, min(left, x + width - wide - 28) if self.picture.deleted else left
             bottom, tip = edge + 20 + height, (middle - 14, edge + 22, middle, edge + 4, middle + 14, edge + 22)
         elif check.matches is not None and self.are_rows_close and is_free and end - wide >= places.margin:
             # Between two close rows, the result would seem to belong to both. So it moves to where the message was.
@@ -1304,8 +1304,8 @@ class Painting:
     def _door(self, row: Row) -> tuple[float, int]:
         """Return the x at which messages leave and reach a node, and the side: -1 for left, 1 for right."""
         if row.role == "follower":
-            return self.places.line_x - self.radius - 8 - self.places.fan, -1
-        return self.places.forward_x + self.size(row) + 14 + self.places.fan, 1
+            return self.places.line_x - self._reach(row) - 8 - self.places.fan, -1
+        return self.places.forward_x + self._reach(row) + 14 + self.places.fan, 1
 
 
 def _label(key: str, x: float, y: float, text: str, size: float, colour: str) -> Text:

@@ -177,9 +177,10 @@ def with_buyers_of(act: Act, leaders: Collection[str]) -> Act:
 def _buyer(leader: Node, lit: int, sold: Sequence[Sale], untold: Sequence[Sale]) -> tuple[int, Client | None]:
     """Return one buyer of a leader, and the index of this buyer's entry.
 
-    Prefer the buyer of the entry `lit`, then the first person who waits, and then the buyer of the last entry.
+    Prefer the buyer of the entry `lit`, then a waiting reader, a waiting buyer, and the buyer of the last entry.
     """
-    found = [(it.index, it.client, it.command, True) for it in untold if it.node == leader.name]
+    found = [(-1, it.client, "", True) for it in leader.reads.values()]  # A read has no entry.
+    found += [(it.index, it.client, it.command, True) for it in untold if it.node == leader.name]
     found += [(it.index, leader.waiting[it.index][0], it.text, True) for it in leader.log if it.index in leader.waiting]
     recent = [it for it in sold if it.node == leader.name and it.index in (lit, leader.log.last_index)]
     found += [(it.index, it.client, it.command, False) for it in recent[::-1]]

@@ -106,6 +106,9 @@ def fitted(
     if is_narrow:
         gap = 126 if is_still or only_terms else 250
         places = replace(places, top=310) if is_tall else places
+        if len(picture.rows) == 5:  # In lower rows, the nodes wouldn't be circles.
+            top = places.top + 24  # The first row's crown needs this room.
+            places = replace(places, top=top, bottom=max(places.bottom, top + 5 * 108 + GAP * len(picture.cuts)))
     else:
         gap, height = 290 if columns > 3 or is_still else 400, 170 * max(3, len(picture.rows)) + GAP
         places = replace(places, bottom=min(places.bottom, places.top + height))

@@ -31,7 +31,7 @@ _SHARES: Final = {
     "confirmed-entry": tr_as("share", "{count} of {total} confirmed entry {index}"),
     "follow": tr_as("share", "{count} of {total} follow {node}"),
     "old-term": tr_as("share", "{count} of {total} have the old entry"),
-    "reaches": tr_as("share", "reaches {count} of {total}"),
+    "reaches": tr_as("share", "reaches {count} of {total} nodes"),
     "reaches-old": tr_as("share", "reaches {count} of {total} old voters"),
     "reaches-new": tr_as("share", "reaches {count} of {total} new voters"),
 }

@@ -190,7 +190,9 @@ class Show:
         self._acts.clear()
         self._landings.clear()
         ring = RING if explains_ring else ""
-        meanwhile = tr("The other side has no leader, so any node there can start a new election.")
+        meanwhile = tr(
+            "On the other side, nobody has won yet. When another node starts an election, the old candidate gives up."
+        )
         for beat in self.beats:
             beat.sentence = beat.facts.get("without_term", beat.sentence)
             if beat.kind in WITHOUT_TERM:

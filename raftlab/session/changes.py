@@ -18,6 +18,7 @@ from raftlab.view.clock_words import span
 if TYPE_CHECKING:
     from raftlab.core.model import Cluster, Parameters
 
+_RANGE: Final = tr("Write the election timeout like 300ms-600ms, with the shorter time first.")
 OFFERED: Final = {
     "election-timeout": tr("each timeout is a random time in this range"),
     "heartbeat-interval": tr("the time between two heartbeats, such as 100ms"),
@@ -90,15 +91,15 @@ def parameter_change(parameters: Parameters, word: str, text: str) -> SetParamet
     text = text.strip()
     if PARAMETERS[word].fields[0].endswith("_us") and text[:1].isdecimal() and text[-1].isdecimal():
         text = re.sub(r"(\d)(?=\s*-|$)", r"\1ms", text)
+    if word == "election-timeout" and len(re.findall(r"[\d.]+", text)) < 2:  # A file would double a single time.
+        raise CommandError(_RANGE)
     try:
         document = Document(f"{word}: {text}", word, ScenarioError)
         values = read_words(document.reader().fields((word,), ()), PARAMETERS)
         document.finish()
     except ScenarioError as error:
         if word == "election-timeout":  # The field's label doesn't show the parameter's name.
-            raise CommandError(
-                tr("Write the election timeout like 300ms-600ms, with the shorter time first.")
-            ) from None
+            raise CommandError(_RANGE) from None
         raise CommandError(error.message) from None
     changed = replace(parameters, **values)
     if word == "election-timeout" and changed.election_timeout_min_us <= changed.heartbeat_interval_us:

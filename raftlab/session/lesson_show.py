@@ -13,6 +13,7 @@ from msgspec.structs import replace
 
 from raftlab.core.errors import ScenarioError
 from raftlab.core.events import ClientAnswered, MessageSent, ReadAnswered, TimerFired
+from raftlab.core.messages import AppendEntries
 from raftlab.core.model import CANDIDATE
 from raftlab.core.scenario import StoryLine
 from raftlab.documents.commands import word_of
@@ -30,7 +31,7 @@ from raftlab.scene.log_details import (
     with_snapshot_terms,
 )
 from raftlab.scene.reach import longer_logs, runs
-from raftlab.scene.scene import Flying, Show
+from raftlab.scene.scene import STAYS_AT, Flying, Show
 from raftlab.scene.sheet import Box
 from raftlab.scene.story import status
 from raftlab.scene.story.gaps import explain_late_votes
@@ -163,12 +164,14 @@ class LessonShow:
     def _asks_about_commits(self) -> bool:
         return self.play.step.kind == "ask" and [it.kind for it in self.play.step.tables] == ["commits"]
 
-    def scene_with_timers(self, cluster: int) -> Scene:
-        """Return a cluster's scene. If the step has a table of timers, each node shows its timer from this table."""
+    def labelled_scene(self, cluster: int) -> Scene:
+        """Return a cluster's scene. If `has_table_in_picture` is true, each node shows its time from the table."""
         scene = self.players[cluster].scene()
-        if not self.has_only_timers:
+        if not self.has_table_in_picture:
             return scene
         rows = self.tables_of(cluster, headings=True)
+        if self.play.step.tables[0].kind == "round-trips":
+            return replace(scene, before=_with_trips(scene.before, rows), after=_with_trips(scene.after, rows))
         if not self.telling and self.play.verdict is None and not scene.reason:
             reason = tr("Each small clock is a timer. Its filled part is the time that is left.")
             if len(self.players) > 1:
@@ -179,9 +182,10 @@ class LessonShow:
         return replace(scene, before=_with_timers(scene.before, rows), after=_with_timers(scene.after, rows))
 
     @property
-    def has_only_timers(self) -> bool:
-        """Return whether the step's only table has election timers."""
-        return [it.kind for it in self.play.step.tables] == ["timers"]
+    def has_table_in_picture(self) -> bool:
+        """Return whether the step's only table has election timers, or the round trips of two clusters."""
+        kinds = [it.kind for it in self.play.step.tables]
+        return kinds == ["timers"] or (kinds == ["round-trips"] and len(self.players) > 1)
 
     # -- what the learner does ------------------------------------------------------------------------------------
 
@@ -215,6 +219,9 @@ class LessonShow:
         at_us = timeline.time_of(max(0, lane.position)) - timeline.time_of(0)
         two = "" if self.play.lesson.hides_terms else _two_leaders(lane.state())
         line = StoryLine(at_us=at_us, say=two or status(lane.state()), why=reason)
+        if waiting := self._waiting_message(lane):
+            say = tr("{sender}'s message is on its way to {node}.", sender=waiting.node, node=waiting.to)
+            line = replace(line, say=say, why=reason or _check_and_entry(waiting))
         if self.play.step.goal is None and self.play.step.beats:  # Nothing moves, so the first beat is the caption.
             first = self.play.step.beats[0]
             line = replace(line, say=first.say or line.say, why=reason or first.why)
@@ -223,16 +230,21 @@ class LessonShow:
             # With the kind `stays`, the majority bar counts the nodes that the leader reaches, and not votes.
             show = Show(timeline, only_lines=True, lines=(line,), beats=[replace(show.beats[0], kind="stays")])
         self._add_detail(show)
-        sent = (it for it in lane.state().flights.values() if isinstance(it, MessageSent))
-        waiting = next((it for it in sent if (it.node, it.to) == self.play.step.on_the_way), None)
-        # Later in the step, the message of the text has arrived, and another one can be on the way.
-        if waiting and [it.position for it in self.play.session.lanes] == self.play.start[0]:
-            show.waiting = (Flying(look_of(waiting.message, str(waiting.node), waiting.to).flight, 0.8),)
+        if waiting:
+            flight = look_of(waiting.message, str(waiting.node), waiting.to).flight
+            show.waiting = (Flying(replace(flight, stays=True), STAYS_AT),)
             if self.play.lesson.shows_checks and (check := check_in(waiting.message, waiting.to)):
                 show.add_detail(lambda act, *_: _with_open_check(act, check))
         player = Player(lane, show)
         player.go(0)
         return player
+
+    def _waiting_message(self, lane: Lane) -> MessageSent | None:
+        """Return the message that the step's text is about, until the clusters begin to run."""
+        if [it.position for it in self.play.session.lanes] != self.play.start[0]:
+            return None
+        sent = (it for it in lane.state().flights.values() if isinstance(it, MessageSent))
+        return next((it for it in sent if (it.node, it.to) == self.play.step.on_the_way), None)
 
     def _add_detail(self, show: Show) -> None:
         lesson, step = self.play.lesson, self.play.step
@@ -596,9 +608,16 @@ def add_details(
 
 
 @lru_cache(maxsize=16)  # A painter reuses its shapes only for the same picture object.
+def _with_trips(picture: Picture, table: Rows) -> Picture:
+    """Return the picture with the round trips of a table."""
+    labels = {name: tr("round trip: {time}", time=it.text) for name, it in _time_bars(table).items()}
+    return replace(picture, rows=tuple(replace(it, remark=labels.get(it.name, "")) for it in picture.rows))
+
+
+@lru_cache(maxsize=16)  # A painter reuses its shapes only for the same picture object.
 def _with_timers(picture: Picture, table: Rows) -> Picture:
     """Return the picture with the timers of a table."""
-    bars = {row[0].text: row[1] for row in table if len(row) == 2 and row[1].look == "bar"}
+    bars = _time_bars(table)
     rows = (
         replace(row, timer=bar.part, time_left=bar.text, runs_out_next=False, is_dim=False)
         if (bar := bars.get(row.name)) and row.role != "leader" and row.status == "up"
@@ -606,6 +625,10 @@ def _with_timers(picture: Picture, table: Rows) -> Picture:
         for row in picture.rows
     )
     return replace(picture, rows=tuple(rows))
+
+
+def _time_bars(table: Rows) -> dict[str, Box]:
+    return {row[0].text: row[1] for row in table if len(row) == 2 and row[1].look == "bar"}
 
 
 def _position_on_screen(player: Player, first: int, *, has_timers: bool) -> int:
@@ -641,6 +664,16 @@ def _first_timeout(timeline: Timeline, position: int) -> int:
     """Return the position of the first timer that runs out at the time of the event at `position`, or -1."""
     first = timeline.index_at(timeline.time_of(position) - 1) + 1
     return next((at for at in range(first, position + 1) if isinstance(timeline.event(at), TimerFired)), -1)
+
+
+def _check_and_entry(sent: MessageSent) -> str:
+    """Return a sentence about an AppendEntries with a check and at most one entry. For other messages, return ""."""
+    match sent.message:
+        case AppendEntries(prev_log_index=index, entries=()) if index:
+            return tr("The message checks entry {index}, and brings no entry.", index=index)
+        case AppendEntries(prev_log_index=index, entries=(entry,)) if index:
+            return tr("The message checks entry {index}, and brings entry {new}.", index=index, new=entry.index)
+    return ""
 
 
 def _with_open_check(act: Act, check: Check) -> Act:

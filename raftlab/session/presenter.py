@@ -62,9 +62,7 @@ _FREE_SEATS: Final = "zvutsrqpnmkjhgfedcba"
 _NODE_FIRST: Final = tr(
     "Press a node's number first. Then c crashes the node, r restarts it, z pauses it, and / cuts it off."
 )
-_HELP: Final = tr(
-    "A number chooses the node for c, r, z and /, or the leader for w. To cut off several nodes, press / first."
-)
+_HELP: Final = tr("Press a node's number, and then c, r, z, w or /. To cut off several nodes, press / first.")
 _ONLY_WATCH: Final = tr("In this picture, you can't crash nodes or cut the network.")
 
 

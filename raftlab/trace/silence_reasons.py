@@ -178,7 +178,8 @@ def quorum_lost(past: Past, event: e.Event) -> list[Reason]:
     found = [reason for other in others for reason in _silent_peer(past, name, other, elected)]
     if unseen := sorted({*voters} - {*nodes}):
         words = tr(
-            "the voters also included {nodes}, but raftlab found no sign that {nodes} had started", nodes=listed(unseen)
+            "raftlab found no sign that {nodes} had started, but each voter counts for the majority",
+            nodes=listed(unseen),
         )
         found.append(Reason(changed, words, True))
     return found

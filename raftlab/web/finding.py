@@ -33,6 +33,11 @@ class Findings:
         self.diagnosis, self._place, self._go = diagnosis, place, go
         self.chosen = next(iter(diagnosis.findings), None)
         self._shows_all = False
+        self._reveals = 0
+
+    def reveal(self) -> None:
+        """Scroll the page to the headline."""
+        self._reveals += 1
 
     def ending(self) -> Child:
         """Return the state of the cluster at the end of the files. It is the same for all findings."""
@@ -50,7 +55,7 @@ class Findings:
         main, *less_important = diagnosis.findings
         others = self._list([it for it in less_important if it is not finding])
         story = (
-            headline(finding.headline),
+            headline(finding.headline, self._reveals),
             tag("p.effect", _words(finding.effect)),
             self.ending(),
             tag("p.remarks", _words(diagnosis.remarks)),
@@ -101,9 +106,12 @@ class Findings:
         )  # fmt: skip
 
 
-def headline(text: str) -> Element:
-    """Return a headline. It gets the focus when its text changes, so a screen reader reads it."""
-    return tag("h1", _words(text), tabindex=-1, data_focus=text)
+def headline(text: str, reveals: int = 0) -> Element:
+    """Return a headline. It gets the focus when its text changes, so a screen reader reads it.
+
+    When `reveals` grows, the page scrolls to the headline.
+    """
+    return tag("h1", _words(text), tabindex=-1, data_focus=text, data_reveal=reveals or None)
 
 
 def command(text: str) -> Element:

@@ -46,7 +46,7 @@ def test_imported_logs_show_where_each_event_stands() -> None:
     number = next(
         it["event"]
         for it in map(json.loads, raftlab("events", *LOGS, "--format", "json").stdout.splitlines())
-        if it["kind"] == "BecameFollower" and "sent MsgAppResp with a higher term" in it["text"]
+        if it["kind"] == "BecameFollower" and "term 6: it got this higher term from n1" in it["text"]
     )
     found = document("why", *LOGS, "--event", str(number))
 

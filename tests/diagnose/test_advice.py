@@ -83,7 +83,7 @@ def test_after_a_swap_the_answer_names_the_third_node_that_is_down(tmp_path: Pat
     found = diagnosed(tmp_path / "x")
 
     assert found.ending.endswith("no leader has a majority. a is down.")
-    assert [it.text[:12] for it in found.findings[0].do_first] == ["Stop b and c", "Start a with"]
+    assert [it.text[:12] for it in found.findings[0].do_first] == ["Check the mo", "Stop b and c", "Start a with"]
 
 
 def test_a_cluster_that_has_a_leader_again_needs_no_forced_start() -> None:
@@ -195,7 +195,7 @@ def test_trouble_has_ended_if_the_node_is_back_in_the_cluster(outage: str, past:
     text = text_of(outage, tmp_path).partition("Also found")[0]
 
     assert past in text
-    assert "The trouble has ended: at 02:01:01" in text
+    assert "At 02:01:01" in text
     assert "empty director" not in text
 
 
@@ -210,7 +210,7 @@ def test_trouble_has_ended_if_the_node_is_back_in_the_cluster(outage: str, past:
     ],
 )
 def test_trouble_has_not_ended_if_a_node_is_still_apart(outage: str, tmp_path: Path) -> None:
-    assert "The trouble has ended" not in text_of(outage, tmp_path)
+    assert "with other nodes again" not in text_of(outage, tmp_path)
 
 
 def test_the_times_without_a_leader_of_two_clusters_are_not_added_up() -> None:
@@ -293,7 +293,7 @@ def test_the_last_good_node_is_used_even_if_it_is_down(tmp_path: Path) -> None:
 def test_a_forced_cluster_has_ended_if_its_node_is_back_with_a_new_id() -> None:
     text = as_text(diagnosed(OUTAGES / "forcereadd-35"), 500)
 
-    assert "The trouble has ended: at 06:53:18, n1 works with other nodes again." in text
+    assert "At 06:53:18, n1 works with other nodes again." in text
     assert "no sign" not in text
     assert "empty director" not in text
 
@@ -451,7 +451,7 @@ def test_the_trouble_has_ended_after_all_nodes_have_joined_the_forced_cluster() 
     """n1 applies old entries, so it tries to reach n3's old ID. n3's warning about this doesn't mean a wrong ID."""
     found = diagnosed(OUTAGES / "forcerejoined-35")
 
-    assert "The trouble has ended" in found.findings[0].effect
+    assert "with other nodes again" in found.findings[0].effect
     assert not found.missing
 
 

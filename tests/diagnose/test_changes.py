@@ -86,7 +86,7 @@ PLAIN = "20 a gets-error c HTTP response to HTTPS"
 @pytest.mark.parametrize(
     ("outage", "words", "is_said"),
     [
-        (f"{MOVES}; 10 {DAMAGED}", "was a mistake: c restarts with `--data-dir=y`", True),
+        (f"{MOVES}; 10 {DAMAGED}", "was a mistake. This is the change: c restarts with `--data-dir=y`", True),
         (f"{MOVES}; 10 c {EMPTY}", "lost its data", False),
         (f"{MOVES}; 10 c {EMPTY}", "undo the change of `--data-dir`", True),
         (f"{MOVES}; 10 b {EMPTY}", "b lost its data", True),

@@ -85,8 +85,18 @@ def test_the_ending_has_no_doubt_about_writes_if_the_only_known_node_is_down() -
         ("nodial-35", "it logged the listen address http://10.99.0.3:2390."),
         ("corrupt-35", "hashkv --cluster --rev=REVISION"),
         ("dead-35", "Near the end of these files (07:26:"),
+        ("diskhang-35", "n2 lost its role as the leader, and its requests stayed slow or timed out."),
+        ("diskhang-35", "(n2.log.gz:90)"),
+        ("authon-35", "etcd refused clients that didn't log in."),
+        ("killfour-35", "no leader at least 4 times"),
+        ("killfour-35", "lease grant 10 --endpoints=http://127.0.0.1:"),
+        ("swap-34", "Risk: without n"),
         ("majority-35", "Near the end of these files (07:23:"),
     ],
 )
 def test_the_answer_has_the_facts_that_an_operator_needs(name: str, words: str) -> None:
     assert words in as_text(diagnosed(OUTAGES / name), 500)
+
+
+def test_the_error_that_etcdctl_repairs_while_it_turns_on_authentication_is_no_finding() -> None:
+    assert "root role" not in as_text(diagnosed(OUTAGES / "authon-35"), 500)

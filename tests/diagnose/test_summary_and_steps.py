@@ -38,7 +38,8 @@ def test_a_locked_file_after_a_shutdown_belongs_to_the_new_start() -> None:
     steps = diagnosed(Path(__file__).parents[1] / "data" / "locked-file.log").findings[0].steps
 
     assert [it.text.partition(":")[0] for it in steps] == [
-        "n2 starts to shut down.", "n2 tries to restart.", "During this new start, n2 logs this message",
+        "n2 gets a signal, and starts to shut down.", "n2 tries to restart.",
+        "During this new start, n2 logs this message",
     ]  # fmt: skip
 
 

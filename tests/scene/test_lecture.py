@@ -695,7 +695,7 @@ def test_a_caption_announces_a_sale_only_after_the_last_confirmation() -> None:
 
 
 def test_the_real_database_shows_lines_of_its_log_files() -> None:
-    text = gzip.decompress(data_path("lessons", "lecture", "etcd", "part_leader3-zap", "n1.log.gz").read_bytes())
+    text = b"".join(gzip.decompress(it.read_bytes()) for it in data_path("lessons", "lecture", "etcd").glob("*/*"))
     quoted = [line for beat in scene(10).beats for line in beat.reason.split("`")[1::2]]
     assert quoted
     assert all(line in text.decode() for line in quoted)

@@ -517,7 +517,7 @@ def test_the_still_picture_shows_who_has_asked_whom_and_who_has_voted_for_whom()
 
 
 def test_each_node_shows_its_timer_in_its_own_row() -> None:
-    rows = at("elections", 1).scene_with_timers(0).after.rows
+    rows = at("elections", 1).labelled_scene(0).after.rows
     assert [(it.time_left, it.runs_out_next) for it in rows[:2]] == [("40 ms", False), ("441 ms", False)]
 
 
@@ -636,12 +636,12 @@ def test_before_lesson_4_no_bar_counts_connections() -> None:
 
 
 def test_a_step_with_timers_explains_the_clock() -> None:
-    assert "small clock" in at("elections", 1).scene_with_timers(0).reason
+    assert "small clock" in at("elections", 1).labelled_scene(0).reason
 
 
 @pytest.mark.parametrize(("step", "name"), [(5, "n1"), (3, "n3")], ids=["follower", "candidate"])
 def test_a_timer_is_no_ring_and_the_term_hides_no_part_of_it(step: int, name: str) -> None:
-    shapes = {it.key: it for it in Drawing(DARK).nodes(at("split-votes", step).scene_with_timers(0)).still}
+    shapes = {it.key: it for it in Drawing(DARK).nodes(at("split-votes", step).labelled_scene(0)).still}
     node, term, points = shapes[f"{name} disc"], shapes[f"{name} dot"], shapes[f"{name} timer"].points
 
     for x, y in zip(points[::2], points[1::2], strict=True):
@@ -650,13 +650,13 @@ def test_a_timer_is_no_ring_and_the_term_hides_no_part_of_it(step: int, name: st
 
 
 def test_a_timers_label_says_that_the_time_is_left() -> None:
-    shapes = Drawing(DARK).nodes(at("elections", 1).scene_with_timers(0)).still
+    shapes = Drawing(DARK).nodes(at("elections", 1).labelled_scene(0)).still
     assert "timer: 40 ms left" in [it.text for it in shapes if isinstance(it, Text)]
 
 
 @pytest.mark.parametrize(("name", "has_logs"), [("why-logs", True), ("elections", False)])
 def test_a_leader_has_a_dotted_line_only_if_the_picture_has_logs(name: str, has_logs: bool) -> None:
-    shapes = Drawing(DARK).nodes(at(name, 3).scene_with_timers(0)).still
+    shapes = Drawing(DARK).nodes(at(name, 3).labelled_scene(0)).still
     assert ("n1 way" in [it.key for it in shapes]) == has_logs
 
 
@@ -667,7 +667,7 @@ def test_the_right_options_of_the_first_lesson_have_different_places() -> None:
 
 @pytest.mark.parametrize(("name", "step"), [("elections", 9), ("split-votes", 3)])
 def test_the_caption_and_a_line_explain_a_candidates_timer(name: str, step: int) -> None:
-    scene = at(name, step).scene_with_timers(0)
+    scene = at(name, step).labelled_scene(0)
     shapes = {it.key: it for it in Drawing(DARK).nodes(scene).still}
 
     assert scene.reason.startswith("A candidate has a timer, too.")
@@ -768,7 +768,7 @@ def test_a_node_with_a_running_timer_is_not_pale() -> None:
     show.solve()
     show.finish()
 
-    assert [row.is_dim for row in show.scene_with_timers(0).after.rows if row.time_left] == [False] * 4
+    assert [row.is_dim for row in show.labelled_scene(0).after.rows if row.time_left] == [False] * 4
 
 
 @pytest.mark.parametrize(("name", "step"), [("why-logs", 6), ("odd-node-sizing", 2), ("elections", 6)])
@@ -1083,7 +1083,7 @@ def test_an_election_with_timers_keeps_an_empty_log_and_the_dots_to_the_winners_
     show = at("elections", 9)
     show.solve()
     show.finish()
-    keys = {it.key for it in Drawing(DARK).nodes(show.scene_with_timers(0)).still}
+    keys = {it.key for it in Drawing(DARK).nodes(show.labelled_scene(0)).still}
     assert {"n2 way", "n3 compared text", "n3 time left"} <= keys
 
 
@@ -1162,14 +1162,14 @@ def test_the_last_picture_shows_the_committed_entry_that_is_lost() -> None:
 
 
 def test_a_timers_label_beside_a_log_is_as_large_as_the_other_labels() -> None:
-    scene = at("elections", 9).scene_with_timers(0)
+    scene = at("elections", 9).labelled_scene(0)
     places = fitted(scene.after, is_narrow=False, is_still=False)
     shapes = {it.key: it for it in Painting(DARK, scene.after, scene.after, places).shapes()}
     assert shapes["n2 time left"].size >= 34
 
 
 def test_the_clock_of_a_timer_that_has_just_started_is_full() -> None:
-    shapes = {it.key: it for it in Drawing(DARK).nodes(at("split-votes", 5).scene_with_timers(0)).still}
+    shapes = {it.key: it for it in Drawing(DARK).nodes(at("split-votes", 5).labelled_scene(0)).still}
     points = shapes["n1 timer"].points
     assert points[2:4] == pytest.approx(points[-4:-2])
 
@@ -1254,6 +1254,17 @@ def test_a_write_says_that_the_other_side_still_tries_to_elect_a_leader() -> Non
     show.finish()
     show.do(Propose("x=2"))
 
-    assert any(
-        "any node there can start a new election." in it.reason for player in show.players for it in player.show.beats
-    )
+    assert any("the old candidate gives up." in it.reason for player in show.players for it in player.show.beats)
+
+
+def test_a_waiting_message_has_an_arrow_and_a_caption_that_tells_its_two_parts() -> None:
+    scene = at("log-replication", 5).labelled_scene(0)
+    assert scene.sentence == "n4's message is on its way to n5."
+    assert scene.reason == "The message checks entry 4, and brings entry 5."
+    assert any(it.key.endswith("way head") for it in Drawing(DARK).nodes(scene).moving)
+    assert at("log-replication", 4).labelled_scene(0).reason == "The message checks entry 5, and brings no entry."
+
+
+def test_two_clusters_show_their_round_trips_at_the_nodes() -> None:
+    rows = at("odd-node-sizing", 5).labelled_scene(0).after.rows
+    assert [row.remark for row in rows] == ["", "round trip: 20 ms", "round trip: 160 ms"]

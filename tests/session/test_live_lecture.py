@@ -257,7 +257,7 @@ def without_rule(name: str) -> Presenter:
 
 
 @pytest.mark.parametrize(
-    ("name", "kind"), [("4-promise", "elect.start"), ("7-two-leaders", "read.ask"), ("8-not-committed", "elect.win")]
+    ("name", "kind"), [("4-promise", "elect.start"), ("7-old-read", "read.ask"), ("8-not-committed", "elect.win")]
 )
 def test_the_story_without_the_rule_starts_at_a_step_that_both_runs_share(name: str, kind: str) -> None:
     first = without_rule(name).player.show.beats[0]
@@ -282,12 +282,12 @@ def test_without_the_rule_the_tickets_change_in_the_step_that_says_so() -> None:
     show = without_rule("4-promise").player.show
     ends = [(beat.sentence, show.act(number).end) for number, beat in enumerate(show.beats)]
 
-    assert next(said for said, end in ends if "y=Bob" in end.tickets) == "n5 sells seat y to Bob."
+    assert next(said for said, end in ends if "x=Bob" in end.tickets).startswith("n5 sells seat x to Bob.")
     assert ["x=Ann" in end.marked.commands for _, end in ends] == [False] * 2 + [True] * (len(ends) - 2)
 
 
 def test_without_the_rule_dan_gets_an_old_answer() -> None:
-    answer = next(it for it in without_rule("7-two-leaders").player.show.beats if it.kind == "read.answer")
+    answer = next(it for it in without_rule("7-old-read").player.show.beats if it.kind == "read.answer")
 
     assert "old" in answer.sentence
     assert "`y=Bob`" in answer.reason
@@ -300,16 +300,16 @@ def test_after_a_broken_rule_no_run_ends_as_if_all_is_well() -> None:
 
     assert it.player.show.beats[-1].sentence == "This run breaks State Machine Safety."
     assert it.player.show.beats[-1].reason.startswith(
-        "This is what went wrong: n5 applies `y=Bob` (term 2) as entry 1."
+        "This is what went wrong: n5 applies `x=Bob` (term 2) as entry 1."
     )
 
 
 def test_a_second_o_returns_to_the_step_with_the_rule() -> None:
-    it = without_rule("7-two-leaders")
+    it = without_rule("7-old-read")
     assert it.player.show.timeline.header.modified
 
     press(it, "o")
-    assert (it.parts, it.player.beat) == ([parts()["7-two-leaders"]], 2)
+    assert (it.parts, it.player.beat) == ([parts()["7-old-read"]], 2)
 
 
 def test_a_crash_can_come_between_the_copies_and_the_commit() -> None:
@@ -1262,3 +1262,27 @@ def test_a_sent_entry_leaves_its_arrows_in_the_still_picture() -> None:
 
     assert len(scene.arrived) == 4
     assert Drawing(DARK).nodes(scene).moving
+
+
+def after(scene: int, step: int, keys: str) -> Scene:
+    """Return the picture after some keys. The key ">" is PageDown."""
+    it = at_step([*parts().values()][scene - 1], step - 1)
+    press(it, *keys.replace(">", "pagedown").split())
+    return scene_of(it)
+
+
+def test_a_waiting_reader_stays_in_the_picture_after_an_action() -> None:
+    assert ("Dan", "waits") in [(it.name, it.words) for it in after(7, 4, "x").after.waiting]
+    assert ("Dan", "must ask again") in [(it.name, it.words) for it in after(7, 4, "x >").after.waiting]
+
+
+@pytest.mark.parametrize(
+    ("scene", "step", "keys", "words"),
+    [
+        (3, 4, "1 c", "n1 answered Ann just before the crash"),
+        (2, 12, "3 r >", "n3 has missed the vote requests."),
+        (6, 5, "4 c > x > > >", "Next, n2 must move to this term"),
+    ],
+)
+def test_a_caption_answers_the_question_that_an_action_raises(scene: int, step: int, keys: str, words: str) -> None:
+    assert words in after(scene, step, keys).reason

@@ -121,3 +121,8 @@ def test_a_timeout_that_is_too_short_is_refused_in_plain_words() -> None:
         CommandError, match=r"timeout is .* It must be longer than 50 ms, the time between .* Otherwise"
     ):
         parameter_change(Parameters(), "election-timeout", "50-300ms")
+
+
+def test_a_single_time_is_no_range_of_election_timeouts() -> None:
+    with pytest.raises(CommandError, match="like 300ms-600ms"):
+        parameter_change(Parameters(), "election-timeout", "300")

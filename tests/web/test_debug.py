@@ -436,7 +436,7 @@ def test_the_picture_labels_restored_and_removed_nodes(outage, labels):
 
 def test_the_time_scale_shows_removals_and_the_end_of_a_log_file():
     assert texts(dropped(*(OUTAGES / "removed-35").glob("n*")), "is-removed") == ["removedremoved"] * 2
-    assert "no more Raft lines" in texts(dropped(*(OUTAGES / "away-35").glob("n*")), "legend")[0]
+    assert "pale line" in texts(dropped(*(OUTAGES / "away-35").glob("n*")), "legend")[0]
 
 
 def test_the_cause_comes_before_the_state_at_the_end():
@@ -782,7 +782,7 @@ def test_a_voter_that_never_started_is_in_the_picture_the_table_and_the_reasons(
     reader.use("steps down: it reaches at most")
 
     assert new in texts(reader, "picture")[0]
-    assert f"the voters also included {new}" in texts(reader, "panel")[0]
+    assert f"no sign that {new}" in texts(reader, "panel")[0]
     assert f"If there is still no leader and {new} isn't running" in texts(reader, "aside")[0]
     reader.use("Nodes")
     assert new in texts(reader, "tr")[0]
@@ -805,7 +805,7 @@ def test_a_message_to_a_node_that_is_down_is_lost():
 
 def test_why_shows_each_step_with_its_own_line():
     reader = dropped(*sorted((OUTAGES / "forcenew-35").glob("n*")))
-    steps = [it for it in texts(reader, "event") if "n3 starts to shut down." in it]
+    steps = [it for it in texts(reader, "event") if "n3 gets a signal, and starts to shut down." in it]
 
     assert [it.split()[-1] for it in steps] == ["n3.log.gz:83"]
 
@@ -2035,7 +2035,7 @@ def test_a_short_bar_of_the_last_leader_has_its_label_beside_it():
 def test_a_quiet_follower_does_not_look_like_a_node_that_can_be_down():
     reader = outage("frozen-35")
 
-    assert "this alone doesn't show a problem" in texts(reader, "legend")[0]
+    assert "(often normal)" in texts(reader, "legend")[0]
     assert not texts(reader, "dots")
 
 
@@ -2049,3 +2049,17 @@ def test_followers_that_are_silent_without_a_leader_do_not_look_healthy():
 
     assert "doesn't show a problem" not in legend
     assert "perhaps not running" in legend
+
+
+def test_the_picture_marks_a_node_whose_new_process_waits_for_a_locked_database():
+    reader = dropped(*sorted((OUTAGES / "dbwait-35").iterdir()))
+
+    assert any("a new process can't start" in it for it in texts(reader, "li"))
+
+
+def test_a_button_beside_the_panels_leads_back_to_the_diagnosis():
+    reader = dropped(*LOGS)
+
+    reader.use("↑ Diagnosis")
+
+    assert any(it.attributes.get("data-reveal") and it.text == HEADLINE for it in reader.view.walk())

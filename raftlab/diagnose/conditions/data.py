@@ -114,6 +114,8 @@ def ids_are_swapped(case: Case) -> bool:
     """Check that some nodes have swapped their IDs: each of them answers at the address of another."""
     owners = {it.peer: it.values["owner"] for it in case.signs if it.peer != it.values["owner"]}
     case.nodes = sorted(owners)
+    voters = case.history.voters()
+    case.values["are_needed"] = bool(voters) and not is_majority({*voters} - {*owners}, voters)
     panics = case.history.all("entries-missing", "", case.start_us - SECOND, case.end_us + OLD_NEWS)
     addresses = {it.node: it.peer for it in case.signs}
     if case.mark("panic", next((it for it in panics if it.node in addresses), None)):

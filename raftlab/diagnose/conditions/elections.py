@@ -507,3 +507,12 @@ def was_not_planned(case: Case) -> bool:
     if down and down.values["how"] != "unknown":
         return False
     return bool(case.node) and not is_gone and not is_handover(history, new)
+
+
+def find_lasting_slowness(case: Case) -> bool:
+    """Mark the node's last slow request, if only this node is slow at the end, long after the election."""
+    history = case.history
+    slow = history.all("slow-requests", start_us=history.end_us - OLD_NEWS)
+    if {it.node for it in slow} == {case.node} and case.end_us + 2 * OLD_NEWS < history.end_us:
+        case.mark("still_slow", slow[-1])
+    return True

@@ -129,10 +129,11 @@ signs:
   revision-back: ['(?P<error>required revision is a future revision)']
   access-denied:
     - '\(user: {user}, error: (?P<error>auth: authentication failed[\w ,]*)'
-    - '(?P<error>auth: (permission denied|user name is empty|authentication failed|revision in header is old))'
+    - '(?P<error>auth: (permission denied|(?P<no_login>user name is empty)|authentication failed|revision in header is old))'
     - '(?P<error>invalid authentication)…\buser:? {user}'
     - '(?P<error>invalid (auth|JWT) token|invalid authentication|failed to parse a JWT token)'
-  request-failed: ['failed to apply request…(error:|err is) {error…}']
+  # `etcdctl auth enable` first gets the error about the root role. Then it adds this role, and tries again.
+  request-failed: ['failed to apply request…(error:|err is) (?!auth: root user does not have root role){error…}']
   cleanup-fails: ['failed (auto \w+ )?compaction|compaction encountered error|failed to defragment']
   connection-broke: ['failed to read {peer} on stream…(unexpected EOF|connection reset)']
   unreachable:
@@ -181,8 +182,10 @@ advice:  # A list inside a list is a group of actions that several kinds share.
   pause: *on-purpose
   cut: *on-purpose
   swapped:
-    - text: "Stop {nodes}. Start each one with its own data directory and its own address."
-      reason: Check the mounts and `--data-dir`. Don't remove a node, and don't delete any data.
+    - text: "Check the mounts and `--data-dir` of {nodes}. Don't remove a node, and don't delete any data."
+    - text: "{?are_needed}Stop {nodes}. Start each one with its own data directory and its own address."
+      risk: "Risk: without {nodes}, there is no majority, so nobody can write. If writes still work, announce this downtime first."
+    - text: "{?!are_needed}Stop {nodes}. Start each one with its own data directory and its own address."
       risk: &stops-writes "Risk: if this step leaves no majority running, nobody can write until you start enough nodes."
   second-process:
     - text: "Run only one process for {node}. Keep the process whose address is in the output of this command. Don't remove {node}."
@@ -358,7 +361,10 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       reason: By default, the interval is 100 ms and the timeout is 1000 ms. The timeout should be at least 10 times as long as a round trip between two nodes.
   rare-heartbeats: *same-timers
   access-denied:
-    - text: Give the client the current password. Check the client's user name and roles.
+    - text: "{?no_login}Give each client a user name and a password. If the cluster must work without them, turn authentication off."
+      command: etcdctl --user root auth disable
+      risk: "Risk: without authentication, everybody who reaches etcd can read and change all keys."
+    - text: "{?!no_login}Give the client the current password. Check the client's user name and roles."
       command: etcdctl --user root user get USER --detail
   request-failed: [{text: "Read the failed request in the log file. Find the client that sends this request."}]
   cleanup-fails: [{text: "Check {node}'s free disk space, and the size of its database.", command: df -h; etcdctl --endpoints=CLIENT_URL endpoint status -w table}]

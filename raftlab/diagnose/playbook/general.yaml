@@ -156,6 +156,7 @@ advice:
   late-answers: *check-timeouts
   leader-lost:
     - text: "{?absent}Also give raftlab the log file of {node}."
+    - {text: "{?still_slow}Send the clients to the other nodes. Then check whether {node}'s disk hangs.", command: iostat -x 1 5; dmesg | tail, reason: "The files don't show the cause. But a hanging disk can stop both heartbeats and requests."}
     - text: "Check {node}'s network, CPU and disk at {time} and shortly before."
     - text: "{?gave_up}Check the other nodes, too: {node} got too few answers from them."
   not-a-member: [{text: "If {node} was removed on purpose, stop its process."}]

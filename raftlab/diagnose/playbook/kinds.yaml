@@ -46,7 +46,7 @@ swapped:
     first: "The process at {peer}'s address has the ID of {owner}."
     other: "The process at {other.peer}'s address has the ID of {other.owner}."
     panic: "The process at {stops_at}'s address stops."
-    stop: [&begins "{?stop.is_signal}{stop} starts to shut down.", "{?stop.seen}{stop} stops."]
+    stop: [&begins "{?stop.is_signal}{stop} gets a signal, and starts to shut down.", "{?stop.seen}{stop} stops."]
 old-id:
   until: works-again
   sign: removed-still-running
@@ -159,10 +159,10 @@ voter-lost-data:
   steps: {first: "{node} logs this message: `{text}`."}
 files-gone:
   until: works-again
-  headline: "{node} stopped: a part of its data directory was missing."
+  headline: ["{?new_leader}Leader {node} stopped: a part of its data directory was missing.", "{node} stopped: a part of its data directory was missing."]
   together: "{nodes} stopped: parts of their data directories were missing."
   effect: *start-fails
-  steps: {first: "{node} stops with this error: `{text}`.", back: *works}
+  steps: {first: "{node} stops with this error: `{text}`.", back: *works, new_leader: ["{new_leader} leads term {new_leader.term}.", "{new_leader} leads."]}
 damaged-files:
   until: works-again
   headline:
@@ -757,12 +757,12 @@ majority-lost:
     - "From {time} on, nobody could write for at least {length}.{?back}"
     - "From {time} on, nobody can write."
   steps:
-    first: ["{?unseen}{node} stopped at this time or earlier. Too few nodes are running.", "{?first.is_signal}{node} starts to shut down. Without it, too few nodes are running.", "{?first.is_crash}{first.witness} loses contact with {node}, which has probably crashed. Now too few nodes are running.", "{?first.is_crash}{node} crashes. Now too few nodes are running.", "{node} stops. Now too few nodes are running."]
+    first: ["{?unseen}{node} stopped at this time or earlier. Too few nodes are running.", "{?first.is_signal}{node} gets a signal, and starts to shut down. Without it, too few nodes are running.", "{?first.is_crash}{first.witness} loses contact with {node}, which has probably crashed. Now too few nodes are running.", "{?first.is_crash}{node} crashes. Now too few nodes are running.", "{node} stops. Now too few nodes are running."]
     stop: ["{?stop.unseen}{stop} stopped at this time or earlier.", *begins, &lost "{?stop.seen}{?stop.is_crash}{stop.witness} loses contact with {stop}, which has probably crashed.", &crashes "{?stop.seen}{?stop.is_crash}{stop} crashes.", "{stop} stops."]
     removed: "Somebody removes {removed} from the cluster."
     alone: "{alone} finds no majority."
     back: "{back} restarts."
-    last_node: ["{?last_node.unseen}{last_node} stopped at this time or earlier.", "{?last_node.is_signal}{last_node} starts to shut down.", "{?last_node.is_crash}{last_node.witness} loses contact with {last_node}, which has probably crashed.", "{?last_node.is_crash}{last_node} crashes.", "{last_node} stops."]
+    last_node: ["{?last_node.unseen}{last_node} stopped at this time or earlier.", "{?last_node.is_signal}{last_node} gets a signal, and starts to shut down.", "{?last_node.is_crash}{last_node.witness} loses contact with {last_node}, which has probably crashed.", "{?last_node.is_crash}{last_node} crashes.", "{last_node} stops."]
 needed-voter-removed:
   sign: removed
   when: [removal_costs_the_majority]
@@ -1286,7 +1286,7 @@ access-denied:
   symptom: true
   about: cluster
   least: 3
-  headline: "etcd refused clients, because their login failed or they had no permission."
+  headline: ["{?no_login}etcd refused clients that didn't log in.", "etcd refused clients, because their login failed or they had no permission."]
   effect: "The first failed login is at {time}, for the user `{user}`."
   steps: &refusals {first: ["{first} refuses a request: `{error}`.", *logs], last: ["{last} refuses another request: `{last.error}`.", *again]}
 request-failed:
@@ -1373,11 +1373,11 @@ leader-lost:
   sign: new-leader
   about: peer
   each: sign
-  when: [was_not_planned, is_after_the_first_start]
+  when: [was_not_planned, is_after_the_first_start, find_lasting_slowness]
   unless: [any]
-  headline: ["{?gave_up}{node} lost its majority and stepped down.", "{node} lost its role as the leader. raftlab can't tell why."]
+  headline: ["{?gave_up}{node} lost its majority and stepped down.", "{?still_slow}{node} lost its role as the leader, and its requests stayed slow or timed out.", "{node} lost its role as the leader. raftlab can't tell why."]
   effect: ["{node} stepped down at {gave_up.time}. {first} won an election at {first.time}.", "{first} won an election at {time}."]
-  steps: {gave_up: *gives-up, first: ["{first} leads term {term}.", "{first} leads."], election: "{election} starts an election.", step_down: "{node} sees a higher term and steps down."}
+  steps: {gave_up: *gives-up, first: ["{first} leads term {term}.", "{first} leads."], still_slow: "{node} still logs a request that is slow or times out.", election: "{election} starts an election.", step_down: "{node} sees a higher term and steps down."}
 many-groups:
   when: [in_many_groups]
   headline:

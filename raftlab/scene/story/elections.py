@@ -647,7 +647,10 @@ def _why_refused(reason: str, who: list[str], election: Election) -> str:
             nodes=nodes,
             node=election.node,
         ),
-        "term": tr_count("{nodes} is in a higher term.", "{nodes} are in a higher term.", count, nodes=nodes),
+        "term": sentences(
+            tr_count("{nodes} is in a higher term.", "{nodes} are in a higher term.", count, nodes=nodes),
+            tr("Next, {node} must move to this term, and become a follower.", node=election.node),
+        ),
         "lease": tr("{nodes} heard from the leader a short time ago.", nodes=nodes),
         "leads": tr_count(
             "{nodes} leads and ignores vote requests.",

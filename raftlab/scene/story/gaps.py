@@ -7,11 +7,11 @@ from typing import TYPE_CHECKING
 
 from raftlab.core import events as e
 from raftlab.core.messages import RequestVote
-from raftlab.core.model import CANDIDATE
+from raftlab.core.model import CANDIDATE, CRASHED
 from raftlab.language import listed, sentence_count, sentences, tr, tr_count
 from raftlab.scene.colours import TERMS
 from raftlab.scene.marks import Marks
-from raftlab.scene.reach import config_of, has_majority, runs, sides
+from raftlab.scene.reach import config_of, has_majority, members, runs, sides
 from raftlab.scene.story.after_action import YOU
 from raftlab.scene.story.beat import Beat
 from raftlab.scene.story.words import entry_name, is_person, list_or_count
@@ -43,8 +43,22 @@ def explain_lost_answers(timeline: Timeline, beats: list[Beat], action: int) -> 
     before = action
     for beat in beats:
         if beat.is_about("down.", "fault"):
-            beat.reason = _left_waiting(timeline, before, beat) or beat.reason
+            beat.reason = _left_waiting(timeline, before, beat) or _just_answered(timeline, before, beat) or beat.reason
         before = beat.position
+
+
+def _just_answered(timeline: Timeline, before: int, beat: Beat) -> str:
+    """If a leader crashes right after its answer to a buyer, say that this buyer has the ticket. Or return ""."""
+    nodes = timeline.state(beat.position).nodes
+    for it in timeline.events(timeline.step_start(before), before + 1) if beat.kind == "fault" else ():
+        if not isinstance(it, e.ClientAnswered) or it.outcome != "ok":
+            continue
+        if is_person(it.client) and nodes[str(it.node)].status is CRASHED:
+            text = tr(
+                "{node} answered {person} just before the crash. So {person} has a ticket, and the entry is committed."
+            )
+            return text.format(node=it.node, person=it.client)
+    return ""
 
 
 def with_late_entries(timeline: Timeline, beats: list[Beat]) -> list[Beat]:
@@ -88,7 +102,16 @@ def with_open_election(timeline: Timeline, beats: list[Beat], action: int, seen:
         for name, node in cluster.nodes.items()
         if node.role is CANDIDATE and node.current_term == term
     ]
-    sentence, reason = tr("Nobody wins term {term}.", term=term), sentences(*counts, tr("Nobody has a majority."))
+    why = tr("Nobody has a majority.")
+    behind = [it for it in members(cluster) if runs(cluster, it) and cluster.nodes[it].current_term < term]
+    if behind and not cluster.leaders():  # With a leader, a node can also ignore a request.
+        why = tr_count(
+            "{nodes} has missed the vote requests.",
+            "{nodes} have missed the vote requests.",
+            len(behind),
+            nodes=list_or_count(behind),
+        )
+    sentence, reason = tr("Nobody wins term {term}.", term=term), sentences(*counts, why)
     if not counts or any(it.sentence.startswith(sentence) for it in seen):  # An author's beat has no facts.
         return beats
     facts = {"term": term, "without_term": tr("Nobody wins this election.")}

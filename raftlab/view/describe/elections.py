@@ -49,12 +49,12 @@ def _follower(event: e.BecameFollower) -> str:
 
 _REASONS: Final = (
     (
-        re.compile(r"(?P<message>\w+) of a higher term from (?P<sender>\S+)"),
+        re.compile(r"(?P<message>(?!Msg)\w+) of a higher term from (?P<sender>\S+)"),
         tr("{node} becomes a follower in term {term}: {sender} sent {message} with a higher term"),
         tr("{node} becomes a follower of {leader} in term {term}: {sender} sent {message} with a higher term"),
     ),
     (
-        re.compile(r"(?P<sender>\S+) is in term \d+"),
+        re.compile(r"(Msg\w+ of a higher term from )?(?P<sender>\S+)(?(1)| is in term \d+)"),  # Hide etcd's own names.
         tr("{node} becomes a follower in term {term}: it got this higher term from {sender}"),
         tr("{node} becomes a follower of {leader} in term {term}: it got this higher term from {sender}"),
     ),

@@ -315,7 +315,7 @@ class LessonPage(Page):
             yield figure(name, is_told, words, room, len(step.show) > 1 and self._tables(number))
 
     def _tables(self, cluster: int) -> Child:
-        if self._show.has_only_timers:  # The picture shows them.
+        if self._show.has_table_in_picture:
             return False
         tables = groupby(self._show.tables_of(cluster, headings=True), bool)  # An empty row separates two tables.
         return tag("div.tables", (table(Sheet(rows=(*rows,)), self._browser) for _, rows in tables))
@@ -326,7 +326,7 @@ class LessonPage(Page):
         return stage
 
     def _scene(self, number: int) -> Scene:
-        return self._show.scene_with_timers(number)
+        return self._show.labelled_scene(number)
 
     def _board(self, board: BoardShow) -> Iterator[Child]:
         yield caption(board.sheet)

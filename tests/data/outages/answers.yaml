@@ -328,3 +328,12 @@ nofilestays-34:
 - n3 was stopped with a signal, and then restarted.
 twofrozen-34:
 - "n1 was paused for about 7.8 s. Perhaps n2 was paused, too: a running follower would have started an election."
+diskhang-35:
+- n2 lost its role as the leader, and its requests stayed slow or timed out.
+authon-35:
+- etcd refused clients that didn't log in.
+- n1 was stopped with a signal, and then restarted.
+killfour-35:
+- At least 4 times in a row, the leader ended suddenly.
+dbwait-35:
+- n3 waited for its database file. Perhaps another process had locked this file.

@@ -151,7 +151,8 @@ class RunView:
         stepper, finding = self.stepper, self._findings.chosen
         is_acting = stepper.front == "what-if"
         scale = self._scale.view(finding.steps if finding else (), stepper.lane.position, stepper.seek, stepper.now_us)
-        events = stepper.view(self._acting.picture if is_acting else None, scale)
+        way_back = finding is not None and tag("button", "↑ " + tr("Diagnosis"), on_click=self._findings.reveal)
+        events = stepper.view(self._acting.picture if is_acting else None, scale, way_back)
         views = tag("div.run-views", self._findings.view(stepper.lane.position), events)
         return self._runs(), abbreviated(views, self._short)
 

@@ -80,6 +80,7 @@ _LEVELS: Final = {
 }
 _MESSAGE_NAMES: Final = {"MsgVote": "RequestVote", "MsgPreVote": "PreVote", "MsgApp": "AppendEntries"}
 _OTHER_GROUP: Final = re.compile(r"in another group \((?P<group>.+?); raftlab shows (?P<chosen>.+?)\): (?P<text>.*)")
+_LOST_PEER: Final = re.compile(r"peer became inactive.*?peer-id: ([^\s,)]+).*")
 _TIME: Final = re.compile(r"\d\d?:\d\d(:[\d.]+)?|[\d.]+m?s")
 _Causes = tuple[str, Mapping[int, str], dict[int, ProofStep]]
 """This tuple has a remark, the words for each event, and the steps of the diagnosis that replace some words."""
@@ -191,22 +192,29 @@ class Stepper:
         scene = self.moments.scene(position, screen_text(title), self._when(), self._now.cluster)
         # No node is pale, because the sentence can be about any node. A pale node also looks crashed.
         picture = scene.after.without_pale_nodes()
-        picture = replace(picture, rows=tuple(replace(it, is_stopped=self._is_stopped(it)) for it in picture.rows))
+        picture = replace(picture, rows=tuple(map(self._with_process_state, picture.rows)))
         self._scene = replace(scene, before=picture, after=picture)
 
     def _when(self) -> str:
         """Return the time and the number of the current event."""
-        position, count, unit = self.lane.position, len(self.lane.timeline), self.lane.timeline.header.unit
+        position, unit = self.lane.position, self.lane.timeline.header.unit
         if unit == "step":
-            return tr("event {position:,} of {count:,}", position=position, count=count)
+            return tr("event {position:,}", position=position)
         when = self._in_seconds_if_needed(short_time(self._now.now_us, unit), position)
-        return tr("{when} · event {position:,} of {count:,}", when=when, position=position, count=count)
+        return tr("{when} · event {position:,}", when=when, position=position)
 
     def _in_seconds_if_needed(self, time: str, position: int) -> str:
         """Return `time` without its milliseconds, if the event's log line has only whole seconds."""
         origin = self.lane.timeline.origin(position)
         is_whole = origin and re.search(r"\d:\d\d:\d\d(?![.,]\d)", origin.stamp)
         return time.partition(".")[0] if is_whole and ":" in time else time
+
+    def _with_process_state(self, row: Row) -> Row:
+        """Return the row with what only the diagnosis knows: a clean stop, or a second process that can't start."""
+        corrections = (it for it, where in self.down if self.lane.position in where and it.node == row.name)
+        if row.status == "up" and any(isinstance(it, NodeObserved) for it in corrections):
+            return replace(row, remark=tr("a new process can't start"), last="")
+        return replace(row, is_stopped=self._is_stopped(row))
 
     def _is_stopped(self, row: Row) -> bool:
         """Return whether a node is down, and the time scale shows no crash for it."""
@@ -235,6 +243,9 @@ class Stepper:
                 "{node} logs a message about another Raft group: {group}.", node=event.node, group=other["group"]
             )
             return title, other["text"]
+        if lost := _LOST_PEER.search(event.text):
+            peer = next((it.name for it in self._now.cluster.nodes.values() if it.id == lost[1]), lost[1])
+            return tr("{node} loses its connection to {peer}.", node=event.node, peer=peer), lost[0]
         level, _, text = event.text.partition(": ")
         if level in _LEVELS:
             return _LEVELS[level].format(node=event.node), text
@@ -379,8 +390,16 @@ class Stepper:
 
     # -- what the reader sees -----------------------------------------------------------------------------------------
 
-    def view(self, draw: Callable[[Stage, Callable[[], Scene]], Element] | None = None, above: Child = None) -> Element:
-        """Return the picture and the panel. If `draw` is given, it makes the picture. `above` comes before it."""
+    def view(
+        self,
+        draw: Callable[[Stage, Callable[[], Scene]], Element] | None = None,
+        above: Child = None,
+        way_back: Child = None,
+    ) -> Element:
+        """Return the picture and the panel. If `draw` is given, it makes the picture. `above` comes before it.
+
+        `way_back` is a button that follows the names of the panels.
+        """
         steps = (
             button("‹", partial(self._step, -1), aria_label=tr("Previous event"), data_keys="left", title="←"),
             button("›", partial(self._step, 1), aria_label=tr("Next event"), data_keys="right", title="→"),
@@ -417,7 +436,9 @@ class Stepper:
         warning = bool(text) and tag("p", tag("b", marked(text)))
         body = tag("div.panel-body", warning, panel, self._name_note(), data_reveal=self._panel_reveals or None)
         # The browser can scroll only to a box: that is `body` in two columns, and `panels` in one column.
-        panels = tag("div.panels", tag("div.panel-names", tabs), body, data_reveal=self._panel_reveals or None)
+        panels = tag(
+            "div.panels", tag("div.panel-names", tabs, way_back), body, data_reveal=self._panel_reveals or None
+        )
         return tag("section.stepper", moment, panels, aria_label=tr("The events"))
 
     def _with_hits(self, element: Element) -> Element:

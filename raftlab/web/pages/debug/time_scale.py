@@ -30,7 +30,7 @@ _TWO_COLUMNS: Final = 1200
 """From this width of the window on, debug.css puts the diagnosis beside the time scale."""
 _KINDS: Final = {
     "unknown": tr("perhaps not running: raftlab found no Raft line for this time"),
-    "quiet": tr("no more Raft lines (this alone doesn't show a problem)"),
+    "quiet": tr("pale line: the node logs nothing about Raft (often normal)"),
     "first-line": tr("the node's first Raft line"),
     "silent": tr("perhaps already down"),
     "leads": tr("leader"),
