@@ -1045,7 +1045,7 @@ class _Writer:
         loss = self._lost_connections(broke)[0] if broke and broke.peer not in named else ""
         same_term = fill(SAME_TERM, leaders_of_one_term(history))
         stop = self._last_stop() if self.surely_missing() else ""  # Voters without log files can still be running.
-        return sentences(same_term, self._transfers(), stop, loss, removal)
+        return sentences(same_term, self._transfers(findings[0].from_us), stop, loss, removal)
 
     def _lost_connections(self, last: Sign) -> tuple[str, dict[str, int]]:
         """Return a sentence about the connections that break at the end, and the time at which each node is lost."""
@@ -1055,14 +1055,19 @@ class _Writer:
         lost = {it.peer: it.at_us for it in signs if it.peer and witnesses[it.peer] == witnesses[last.peer]}
         return fill(text, {"nodes": sorted(witnesses[last.peer]), "peer": sorted(lost)}), lost
 
-    def _transfers(self) -> str:
-        """Return the number of leadership transfers and their times. Leave out a transfer during a shutdown."""
+    def _transfers(self, trouble_us: int = 0) -> str:
+        """Return the number of leadership transfers and their times. Leave out a transfer during a shutdown.
+
+        The main trouble begins at `trouble_us`.
+        """
         history = self.history
         changes = (it for it in history.all("new-leader") if it.peer not in ("", it.node))
         found = [it for it in changes if is_handover(history, it) and not history.period("down", it.peer, it.at_us)]
         if history.simulated or not found:
             return ""
         one = tr("At {time}, {old} transferred its leadership to {new}.")
+        if found[0].at_us < trouble_us:
+            one = tr("Before this trouble, at {time}, {old} transferred its leadership to {new}.")
         several = tr(
             "The files show {count} leadership transfers that no shutdown explains. "
             "The first was at {time}: {old} transferred its leadership to {new}. The last was at {last}. "

@@ -11,7 +11,6 @@ from typing import TYPE_CHECKING, Final
 from msgspec import Struct
 from msgspec.structs import replace
 
-from raftlab.core.model import CANDIDATE
 from raftlab.core.widths import words_to_read
 from raftlab.language import listed, sentences, tr
 from raftlab.scene.acts import SOON_US, Act, Director, Flight, landed
@@ -32,7 +31,7 @@ from raftlab.scene.lecture_details import (
 )
 from raftlab.scene.log_details import with_check, with_refusal
 from raftlab.scene.picture import Picture, Stage
-from raftlab.scene.reach import reached, runs
+from raftlab.scene.reach import reached
 from raftlab.scene.story import recite, tell
 from raftlab.scene.story.beat import LETTERS, Beat, Question
 from raftlab.scene.story.words import RING, WITHOUT_TERM, as_sentence, entry_name
@@ -41,7 +40,6 @@ from raftlab.scene.tickets import buyer_without_ticket, sales_in, uncollected
 if TYPE_CHECKING:
     from collections.abc import Callable, Collection, Sequence
 
-    from raftlab.core.model import Cluster
     from raftlab.core.scenario import StoryLine
     from raftlab.trace import Timeline
 
@@ -190,9 +188,6 @@ class Show:
         self._acts.clear()
         self._landings.clear()
         ring = RING if explains_ring else ""
-        meanwhile = tr(
-            "On the other side, nobody has won yet. When another node starts an election, the old candidate gives up."
-        )
         for beat in self.beats:
             beat.sentence = beat.facts.get("without_term", beat.sentence)
             if beat.kind in WITHOUT_TERM:
@@ -201,8 +196,6 @@ class Show:
                 beat.reason, ring = ring, ""  # Explain the ring only once.
             elif tr("term") in beat.reason:
                 beat.reason = ""
-            if beat.is_about("entry.") and _others_elect(self.timeline.state(beat.position), beat.facts.get("node")):
-                beat.reason, meanwhile = sentences(beat.reason, meanwhile), ""
             if beat.kind == "elect.win" and (old := self.timeline.state(beat.position).leaders()[1:]):
                 text = tr("The grey crown marks the old leader, {node}. It doesn't know about this election.")
                 beat.reason = sentences(beat.reason, text.format(node=old[0].name))
@@ -582,13 +575,6 @@ class Show:
             self.clock_us(number) - self._first_us, question, lit, bool(is_revealed), shows_time=not self.is_lecture,
             arrived=arrived,
         )  # fmt: skip
-
-
-def _others_elect(cluster: Cluster, leader: str | None) -> bool:
-    """Return whether a candidate is cut off from the only leader."""
-    candidates = (name for name, it in cluster.nodes.items() if it.role is CANDIDATE and runs(cluster, name))
-    is_only = [it.name for it in cluster.leaders()] == [leader]
-    return is_only and any(cluster.is_cut(str(leader), it) for it in candidates)
 
 
 def _for_beginners(picture: Picture) -> Picture:

@@ -179,7 +179,7 @@ def line_of(path: str, number: int, stamp: str = "", *, is_trusted: bool = False
             return tr("This line isn't text.")
         lines = _lines(path, source.size, max(0, number - 1) // _LINES_AT_ONCE)
         if number not in lines:
-            return tr("The file has no line {number}. Perhaps the file has changed.", number=number)
+            return _no_such_line(number)
         if not (is_trusted or _is_log_line(lines[number], source.head)):
             return tr("raftlab can't tell whether this is a log line. To see the line, open the file itself.")
         if _has_time(lines[number], (line for _, line in islice(source.lines(), number)), stamp):
@@ -189,6 +189,16 @@ def line_of(path: str, number: int, stamp: str = "", *, is_trusted: bool = False
     except ValueError:  # The name has a zero byte.
         return str(TraceError(tr("there is no such file"), file=path))
     return tr("raftlab can't find the event's time ({stamp}) here. Perhaps the file has changed.", stamp=stamp)
+
+
+def lines_around(path: str, number: int, count: int) -> dict[int, str]:
+    """Return a line of a file that the user has opened, and up to `count` lines before and after it."""
+    lines = {it: line_of(path, it, is_trusted=True) for it in range(max(1, number - count), number + count + 1)}
+    return {it: text for it, text in lines.items() if text != _no_such_line(it)}
+
+
+def _no_such_line(number: int) -> str:
+    return tr("The file has no line {number}. Perhaps the file has changed.", number=number)
 
 
 def _is_log_line(line: bytes, head: bytes) -> bool:

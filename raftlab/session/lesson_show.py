@@ -672,7 +672,8 @@ def _check_and_entry(sent: MessageSent) -> str:
         case AppendEntries(prev_log_index=index, entries=()) if index:
             return tr("The message checks entry {index}, and brings no entry.", index=index)
         case AppendEntries(prev_log_index=index, entries=(entry,)) if index:
-            return tr("The message checks entry {index}, and brings entry {new}.", index=index, new=entry.index)
+            text = tr("The message checks entry {index}, and brings entry {new} (term {term}).")
+            return text.format(index=index, new=entry.index, term=entry.term)
     return ""
 
 

@@ -450,6 +450,8 @@ class Presenter:
         """Choose the node that the next key acts on."""
         self._finish_step()
         self._node, self._ending = name, ""
+        if self._skipped:
+            self._message = tr("We have moved on, because these steps are one action.")
 
     def _finish_step(self) -> None:
         if self.player.finish_step():
@@ -713,7 +715,7 @@ class Presenter:
                 keys += (("L", tr("cut off only {leader}", leader=leader)),)
             return View(scene, cut=self._cut, keys=keys)
         if self._node is not None:
-            return View(scene, node=self._node, keys=self._node_keys(self._node))
+            return View(scene, node=self._node, keys=self._node_keys(self._node), message=self._message)
         if self._helping:
             rule = (("o", tr("rule off")),) if self.part.without is not None else ()
             rule = (("o", tr("rule on")),) if self._with_rule else rule

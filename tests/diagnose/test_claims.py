@@ -139,7 +139,7 @@ def test_no_text_of_the_diagnosis_says_that_the_files_lack_an_answer() -> None:
             "n3 is down from",
         ),
         ("dead-35/n3.log.gz", "Before the shutdown, the last known leader is n3", "these files, the last known"),
-        ("../etcd/move_leader-capnslog", "At 20:15:26, n3 transferred its leadership to n1", "n1 was down for"),
+        ("../etcd/move_leader-capnslog", "at 20:15:26, n3 transferred its leadership to n1", "n1 was down for"),
         ("../etcd/move_leader-capnslog", "n2's connection to n3 fails: `read tcp", "can't connect to n3: `read"),
         (
             "away-35",

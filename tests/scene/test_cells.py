@@ -186,7 +186,7 @@ def test_candidates_in_neighbouring_rows_share_one_count() -> None:
     ("labels", "count"),
     [
         (["1 of 5 votes", "2 of 5 votes"], "n2: 2 of 5 votes"),
-        (["reaches 1 of 5", "reaches 2 of 5"], "n2 reaches 2 of 5"),
+        (["reaches 1 of 5 nodes", "reaches 2 of 5 nodes"], "n2 reaches 2 of 5"),
         (["", "1 of 5 votes"], "1 of 5 votes"),
     ],
 )

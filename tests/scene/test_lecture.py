@@ -802,7 +802,7 @@ def test_the_tickets_have_the_order_of_the_log() -> None:
 
 def test_each_of_two_leaders_has_a_bar_with_the_nodes_that_it_reaches() -> None:
     end = scene(6).act(step_with("n1 and n4 lead at the same time", scene(6))).end
-    assert [(it.node, it.label) for it in end.bars] == [("n1", "reaches 2 of 5"), ("n4", "reaches 3 of 5")]
+    assert [(it.node, it.label) for it in end.bars] == [("n1", "reaches 2 of 5 nodes"), ("n4", "reaches 3 of 5 nodes")]
 
 
 def test_the_large_sentence_says_why_n5_can_win_in_figure_8() -> None:

@@ -154,7 +154,7 @@ def test_two_bars_are_on_the_side_of_their_leader() -> None:
 
 
 def test_the_first_candidate_has_the_shortest_timer() -> None:
-    assert at("elections", 1).tables()[0][1].text.startswith("n1: 40 ms  n2: 441 ms")
+    assert at("elections", 1).tables()[0][1].text.startswith("n1: 40 ms  n2: 172 ms")
 
 
 def test_after_a_first_action_it_is_the_learners_turn() -> None:
@@ -437,14 +437,6 @@ def test_the_explanations_of_the_first_lessons_leave_room_for_the_task(name: str
         assert max(len(it.split()) for it in (words.right, *words.wrong.values())) <= 55, step
 
 
-def test_candidates_in_a_minority_are_not_told_as_bad_luck() -> None:
-    show = at("quorum-math", 4)
-    show.solve()
-
-    (split,) = [it for it in show.players[0].show.beats if it.kind == "elect.split"]
-    assert split.reason.endswith("None is connected to enough running nodes to win.")
-
-
 def test_the_reply_to_a_lost_command_stays_when_the_learner_skips_the_election() -> None:
     controls = LessonControls(at("why-logs", 5).play, lambda: None)
     controls.give(Crash("n1"))
@@ -518,7 +510,7 @@ def test_the_still_picture_shows_who_has_asked_whom_and_who_has_voted_for_whom()
 
 def test_each_node_shows_its_timer_in_its_own_row() -> None:
     rows = at("elections", 1).labelled_scene(0).after.rows
-    assert [(it.time_left, it.runs_out_next) for it in rows[:2]] == [("40 ms", False), ("441 ms", False)]
+    assert [(it.time_left, it.runs_out_next) for it in rows[:2]] == [("40 ms", False), ("172 ms", False)]
 
 
 def test_the_table_shows_a_request_as_soon_as_the_leader_stores_it() -> None:
@@ -686,7 +678,7 @@ def test_before_lesson_4_a_new_leader_comes_with_a_word_about_the_old_leader() -
         show.finish()
 
     assert "The grey crown marks the old leader, n1." in show.players[0].scene().reason
-    assert to_the_leader(show.play.session.state()) == "to the leader n3"
+    assert to_the_leader(show.play.session.state()) == "to the leader n2"
 
 
 def test_the_lonely_nodes_step_says_why_n3_asks() -> None:
@@ -697,7 +689,7 @@ def test_the_lonely_nodes_step_says_why_n3_asks() -> None:
     ("lesson", "fact", "before"),
     [
         ("01-why-logs", "**applies** the entry", "## two-people"),
-        ("02-quorum-math", "`x=2` sets the value `x` to 2", "Both entries are committed"),
+        ("02-quorum-math", "`x=2` sets the value of x to 2", "Both entries are committed"),
         ("04-elections", "The candidate will get a ring", "## two-candidates"),
         ("04-elections", "restarts its timer only when", "When does n2 start its own election?"),
         ("05-split-votes", "In a new term, every node can vote again", "## narrow-or-wide"),
@@ -733,7 +725,7 @@ def test_lesson_4_shows_a_partition_from_the_cut_to_the_replaced_entry() -> None
 
 def test_three_and_four_nodes_end_with_their_bars() -> None:
     assert [it.after.bars[0].label for it in last_scenes("odd-node-sizing", 2)] == [
-        "2 of 3 confirmed",
+        "1 of 3 confirmed",
         "2 of 4 confirmed",
     ]
 
@@ -753,7 +745,7 @@ def test_the_question_about_three_crashes_leaves_the_size_of_its_cluster_open() 
     show = at("quorum-math", 6)
 
     assert not show.players
-    assert show.board.sheet.rows[-1][0].text == "? nodes"
+    assert show.board.sheet.rows[-1][0].text == "? nodes:"
 
 
 def test_a_comparison_of_two_clusters_shows_each_commit_in_one_beat() -> None:
@@ -1067,7 +1059,7 @@ def test_the_label_of_a_request_names_the_only_leader() -> None:
 
 def test_a_board_shows_the_answer_only_after_the_right_answer() -> None:
     show = at("quorum-math", 6)
-    for answer, label in (("6", "? nodes"), ("7", "7 nodes")):
+    for answer, label in (("6", "? nodes:"), ("7", "7 nodes:")):
         show.answer(answer)
         assert show.board is not None
         assert show.board.sheet.rows[-1][0].text == label
@@ -1248,19 +1240,24 @@ def test_during_a_handover_the_round_trips_say_that_there_is_no_leader() -> None
     assert [row[0].text for row in _round_trips(Table("round-trips", ("n1",)), timeline, position)] == ["no leader"]
 
 
-def test_a_write_says_that_the_other_side_still_tries_to_elect_a_leader() -> None:
-    show = at("odd-node-sizing", 3)
-    show.do(Partition((("n1", "n3"), ("n2", "n4"))))
+@pytest.mark.parametrize(("name", "step"), [("quorum-math", 4), ("odd-node-sizing", 3)])
+@pytest.mark.parametrize("away", [("n2", "n3"), ("n2", "n4"), ("n3", "n4")])
+def test_a_side_keeps_its_candidate_before_the_lesson_about_terms(name: str, step: int, away: tuple[str, ...]) -> None:
+    show = at(name, step)
+    lane = show.play.session.lanes[0]
+    show.do(Partition((tuple(it for it in lane.state().nodes if it not in away), away)))
     show.finish()
     show.do(Propose("x=2"))
+    show.finish()
 
-    assert any("the old candidate gives up." in it.reason for player in show.players for it in player.show.beats)
+    _, *later = (lane.timeline.event(it).node for it in lane.timeline.postings("BecameCandidate"))
+    assert set(later) == {away[0]}
 
 
 def test_a_waiting_message_has_an_arrow_and_a_caption_that_tells_its_two_parts() -> None:
     scene = at("log-replication", 5).labelled_scene(0)
     assert scene.sentence == "n4's message is on its way to n5."
-    assert scene.reason == "The message checks entry 4, and brings entry 5."
+    assert scene.reason == "The message checks entry 4, and brings entry 5 (term 2)."
     assert any(it.key.endswith("way head") for it in Drawing(DARK).nodes(scene).moving)
     assert at("log-replication", 4).labelled_scene(0).reason == "The message checks entry 5, and brings no entry."
 

@@ -452,7 +452,7 @@ def test_a_cluster_that_commits_after_the_crash_and_the_cut_gets_a_reason() -> N
     show.do(Crash("n5"))
     show.finish()
     show.do(Partition((("n1",), ("n2", "n3", "n4", "n5"))))
-    assert told(show)[-2:] == ["n3 starts a new election, and asks for votes.", "n3 becomes the leader."]
+    assert told(show)[-2:] == ["n2 starts a new election, and asks for votes.", "n2 becomes the leader."]
     show.do(Propose("x=2"))
 
     assert told(show)[-1] == "n3 commits `x=2`."
@@ -516,10 +516,10 @@ def test_a_win_says_that_a_vote_counts_after_its_voter_has_crashed() -> None:
     while "starts a new election" not in show.players[0].scene().sentence:
         show.tick(200)
 
-    show.do(Crash("n3"))
+    show.do(Crash("n4"))
 
     (win,) = (it for it in show.players[0].show.beats if it.kind == "elect.win")
-    assert win.reason.startswith("n3 had voted before the failure, so this vote still counts.")
+    assert win.reason.startswith("n4 had voted before the failure, so this vote still counts.")
 
 
 def test_the_picture_goes_on_after_a_refused_command() -> None:
@@ -614,7 +614,7 @@ def test_a_cut_that_leaves_three_of_four_nodes_together_plays_their_election_to_
     show = course_step("odd-node-sizing", "one-cut")
     show.do(Partition((("n1",), ("n2", "n3", "n4"))))
 
-    assert told(show)[-1] == "n4 becomes the leader."
+    assert told(show)[-1] == "n2 becomes the leader."
     assert show.play.verdict is not None
     assert show.play.verdict.name == "new-leader"
 
@@ -623,8 +623,8 @@ def test_before_lesson_4_the_picture_doesnt_change_for_elections_that_nobody_win
     show = course_step("odd-node-sizing", "one-cut")
     show.do(Partition((("n1", "n2"), ("n3", "n4"))))
 
-    assert told(show)[-1] == "n4 has only 2 of 4 votes."
-    assert show.players[0].scene().sentence == "n4 has only 2 of 4 votes."
+    assert told(show)[-1] == "n3 has only 2 of 4 votes."
+    assert show.players[0].scene().sentence == "n3 has only 2 of 4 votes."
 
 
 def test_the_first_lesson_says_what_changes_the_prices_of_the_followers() -> None:

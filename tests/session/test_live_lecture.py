@@ -1144,7 +1144,7 @@ def test_a_follower_with_another_log_does_not_confirm_too_early(name: str, step:
         it.player.finish()
 
     assert false_confirmations(it.player.show) == []
-    assert [bar.label for bar in scene_of(it).after.bars] == ["reaches 2 of 5"]
+    assert [bar.label for bar in scene_of(it).after.bars] == ["reaches 2 of 5 nodes"]
 
 
 def test_after_random_actions_each_node_that_confirms_an_entry_has_it(full: bool) -> None:
@@ -1280,9 +1280,24 @@ def test_a_waiting_reader_stays_in_the_picture_after_an_action() -> None:
     ("scene", "step", "keys", "words"),
     [
         (3, 4, "1 c", "n1 answered Ann just before the crash"),
+        (3, 2, "1 z > > > > 1 z >", "confirmed the entry in term 1"),
+        (7, 3, "1 c", "Dan must ask again"),
+        (4, 3, "1 /", "No part of the network"),
+        (2, 13, "5 c > > > > 4 c > > > >", "Too few nodes can vote"),
+        (2, 13, "5 c > > > > 2 / 4 z > >", "None is connected to enough running nodes to win."),
         (2, 12, "3 r >", "n3 has missed the vote requests."),
         (6, 5, "4 c > x > > >", "Next, n2 must move to this term"),
     ],
 )
 def test_a_caption_answers_the_question_that_an_action_raises(scene: int, step: int, keys: str, words: str) -> None:
     assert words in after(scene, step, keys).reason
+
+
+def test_a_buyer_with_a_ticket_does_not_have_to_ask_again() -> None:
+    assert "ask again" not in after(3, 2, "1 z > > > > 1 z > >").reason
+
+
+def test_the_screen_says_why_the_choice_of_a_node_moves_the_picture_on() -> None:
+    it = at_step(parts()["3-ann-buys"], 0)
+    press(it, "1")
+    assert "one action" in it.view().message

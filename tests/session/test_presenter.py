@@ -258,17 +258,17 @@ b: black
 w: one 0
 .: black
 escape: one 0
-?: one 0 1-3 c r z w / x u End PageDown PageUp F5 b s esc number, and then c, r, z, w or /, \
-or the leader for w. To cut off several nodes, press / first.
+?: one 0 1-3 c r z w / x u End PageDown PageUp F5 b s esc Press a node's number, and then c, r, z, w or /. \
+To cut off several nodes, press / first.
 x: one 0 The network isn't cut.
-h: one 0 1-3 c r z w / x u End PageDown PageUp F5 b s esc number, and then c, r, z, w or /, \
-or the leader for w. To cut off several nodes, press / first.
+h: one 0 1-3 c r z w / x u End PageDown PageUp F5 b s esc Press a node's number, and then c, r, z, w or /. \
+To cut off several nodes, press / first.
 home: one 0
-?: one 0 1-3 c r z w / x u End PageDown PageUp F5 b s esc number, and then c, r, z, w or /, \
-or the leader for w. To cut off several nodes, press / first.
+?: one 0 1-3 c r z w / x u End PageDown PageUp F5 b s esc Press a node's number, and then c, r, z, w or /. \
+To cut off several nodes, press / first.
 ?: one 0
-?: one 0 1-3 c r z w / x u End PageDown PageUp F5 b s esc number, and then c, r, z, w or /, \
-or the leader for w. To cut off several nodes, press / first.
+?: one 0 1-3 c r z w / x u End PageDown PageUp F5 b s esc Press a node's number, and then c, r, z, w or /. \
+To cut off several nodes, press / first.
 escape: one 0
 s: '': [One] Two
 right: '': One [Two]

@@ -77,7 +77,7 @@ async def test_the_foot_of_a_task_names_its_commands(allow: str, foot: str) -> N
 async def test_an_experiment_runs_to_its_verdict_after_one_command() -> None:
     screen = task("[set]\n    parameters: [election-timeout]\n    experiment: true")
     async with showing(lambda: screen) as (app, pilot):
-        await pilot.press("o", "1", "s", "enter")
+        await pilot.press("o", *"1-2s", "enter")
 
         assert given(app)[-1] == TIMEOUTS
         assert screen.play.verdict is not None

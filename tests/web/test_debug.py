@@ -288,7 +288,7 @@ def test_the_end_of_a_large_file_keeps_its_line_numbers(tmp_path, monkeypatch):
     reader.use("Read only the last 10%")
     reader.use("All events")
 
-    assert next(filter(None, texts(reader, "cite")[len(texts(reader, "proof")) :])) == "n2.log:3187"
+    assert texts(reader, "cite")[len(texts(reader, "proof")) :][:2] == ["inferred", "n2.log:3187"]
     assert "only the end" in texts(reader, "header")[0]
 
 
@@ -794,13 +794,13 @@ def test_an_action_that_replaces_another_starts_with_otherwise():
     assert "3b. If there is still no majority and only n3 has good data" in texts(reader, "aside")[0]
 
 
-def test_a_message_to_a_node_that_is_down_is_lost():
+def test_the_list_has_no_lost_message_without_a_log_line():
     reader = dropped(*sorted((OUTAGES / "addstop-35").iterdir()))
     reader.use("steps down: it reaches at most")
 
     reader.use("All events")
 
-    assert any("is lost" in it and "is not running" in it for it in texts(reader, "event"))
+    assert not any("is lost" in it for it in texts(reader, "event"))
 
 
 def test_why_shows_each_step_with_its_own_line():
@@ -1306,9 +1306,6 @@ def test_another_finding_has_no_number_without_its_text():
     reader.use("n2 started elections although the cluster had a leader.")
 
     assert "1. Turn on PreVote on all nodes." in texts(reader, "h2")
-    assert "Step 3 of the diagnosis comes from this line:" in reader.view.text
-    reader.use("Breakpoints")
-    assert "comes from this line" not in reader.view.text
 
 
 def test_the_first_picture_has_its_log_line_and_explains_the_red_cross():
@@ -1565,7 +1562,8 @@ def test_a_leader_with_an_unknown_term_is_no_old_leader_and_has_a_colour_in_the_
 def test_a_leader_has_no_crown_at_the_step_in_which_it_steps_down(tmp_path):
     reader = dropped_lines(tmp_path, CONSUL)
 
-    assert "becomes a follower" in texts(reader, "sentence")[0]
+    assert "steps down" in texts(reader, "sentence")[0]
+    assert not any("10.7.2.3" in it and "leader." in it for it in texts(reader, "li") if "Its term" in it)
 
 
 def test_a_node_of_the_last_shutdown_stops_at_its_last_line():
@@ -2063,3 +2061,23 @@ def test_a_button_beside_the_panels_leads_back_to_the_diagnosis():
     reader.use("↑ Diagnosis")
 
     assert any(it.attributes.get("data-reveal") and it.text == HEADLINE for it in reader.view.walk())
+
+
+@pytest.mark.parametrize("panel", ["Why?", "All events", "Nodes", "Breakpoints"])
+def test_each_panel_quotes_the_line_that_the_step_names(panel):
+    reader = dropped(*sorted((OUTAGES / "addstop-35").iterdir()))
+    step = texts(reader, "proof")[-1]
+    reader.use(step)
+
+    reader.use(panel)
+
+    assert {it.split()[0] for it in (*texts(reader, "line"), *texts(reader, "raw"))} == {step.split()[-1]}
+
+
+def test_a_button_shows_the_lines_around_a_log_line():
+    reader = dropped(*LOGS)
+    reader.use("n2 leads term 8.")
+
+    reader.use("Show the lines around it")
+
+    assert [it.split()[0] for it in texts(reader, "raw")] == [f"n2.log.gz:{it}" for it in range(182, 193)]

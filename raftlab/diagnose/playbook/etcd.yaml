@@ -692,6 +692,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       text: "{?too_few}If {node} still can't start, list the nodes with the command below. Copy their names and peer URLs to `--initial-cluster` and `--initial-advertise-peer-urls`. Without a majority, the command can fail."
   already-running:
     - {text: "Find the other process on {node}'s machine.", command: ss -ltnp; lslocks; pgrep -a etcd, reason: Don't stop this process until you know whether it is a working node.}
+    - text: "{?!address}{?not_back}If that process is a working node, don't start {node} a second time. Otherwise end that process, and then restart {node}."
     - text: "{?address}{?is_other_port}{?not_back}If that process isn't a working node, free the port or give {node} another port. Then start {node}."
       reason: "Other nodes connect to {node} at port {raft_port}. So the busy port is probably {node}'s port for clients, in `--listen-client-urls`. If you change that flag, also change `--advertise-client-urls` and the settings of your clients."
     - text: "{?is_raft_port}{?not_back}If that process isn't a working node, free the port or give {node} another port. Then start {node}."

@@ -62,6 +62,7 @@ advice:
       starts: [to_restart]
       reason: When a majority is running, the cluster works again without your help. Restore a backup only if the disks are lost for ever.
     - {<<: *why-ended, text: "{?not_back}Find out why {ended} stopped."}
+    - text: "{?not_back}{?!learners}When the cluster works again, add a new node in place of {removed}."
     - text: "If {learners} should vote, promote <learners:it|them> when the cluster has a leader again."
   leaders-killed:
     - text: "On the machines of {nodes}, find out what ended the processes."
@@ -132,6 +133,7 @@ advice:
     - text: "{?tls}Compare the certificates and the TLS settings of both nodes."
     - text: "{?has_recovered}Read {node}'s log file at {earliest} and shortly before. Look for a stop, a restart or a pause."
       reason: "At {back.time}, {back} was connected to {node} again."
+    - text: "{?other_id}{?!has_recovered}Check that {node} has started with its own data directory and its own address."
     - text: "{?!has_recovered}Check that {node} is running, and read the end of its log file."
     - *network
     - text: "{?no_answer}If {node} is running but doesn't answer, count its open files. Compare this number with the limit for open files."

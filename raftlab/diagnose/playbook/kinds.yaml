@@ -337,7 +337,7 @@ forced-new-cluster:
     - "{node} was started with `--force-new-cluster`, and formed a cluster without the other nodes."
   together: "{nodes} were started with `--force-new-cluster`. Each node formed its own cluster."
   effect: ["{?rival}From {time} on, two clusters could accept writes. Each cluster had its own data.", "From {time} on, {node} was in its own, separate cluster. {gone} stopped because of this.", "From {time} on, {node} was in its own, separate cluster."]
-  steps: {first: "{node} starts with `--force-new-cluster`, and removes all other nodes from its cluster.", told: ["{told} learns that it was removed, and stops. The same happens to {also_told}.", "{told} learns that it was removed, and stops."], rival: "{rival} is still running. The files don't show that it has stepped down.", stop: *stops, elected: "{elected} is the only voter in its cluster, and elects itself."}
+  steps: {first: "{node} starts with `--force-new-cluster`, and removes all other nodes from its cluster.", told: ["{told} gets the message that it was removed, and stops. The same happens to {also_told}.", "{told} gets the message that it was removed, and stops."], rival: "{rival} is still running. The files don't show that it has stepped down.", stop: *stops, elected: "{elected} is the only voter in its cluster, and elects itself."}
 certificate-expired:
   until: works-again
   about: peer
@@ -1002,6 +1002,7 @@ late-answers:
     - "{node} had no leader for at least {length}, until {back.time}."
     - "{?one_moment}{node} stepped down at {gave_up.time}."
     - "{?one_moment}At {time}, {node} finds no leader."
+    - "{?works_again}{node} stepped down at {gave_up.time}."
     - "{node} stepped down at {gave_up.time}. Until at least {end}, it found no new leader."
     - "{node} asks for votes at {time}, and finds no leader until at least {end}."
   steps:

@@ -153,9 +153,7 @@ def name_other_client(timeline: Timeline, beats: list[Beat], own: list[str], see
             if is_missing and entry and entry.text in sent:
                 text = tr("An automatic client sent {what}. Your `{command}` is not in {leader}'s log.")
                 if is_person(entry.text):
-                    text = tr(
-                        "This ticket is for {person}, not for you. {leader} doesn't have the entry that you sent last."
-                    )
+                    text = tr("{person} has asked for a ticket, too. {leader} doesn't have your last entry.")
                 beat.reason = text.format(
                     what=beat.facts["what"], person=entry.text, command=own[-1], leader=leader.name
                 )

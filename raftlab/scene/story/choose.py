@@ -48,7 +48,7 @@ from raftlab.scene.story.words import (
     list_or_count,
     tight,
 )
-from raftlab.view.quorum import configuration, majority, voters_of
+from raftlab.view.quorum import configuration, is_quorum, majority, voters_of
 
 if TYPE_CHECKING:
     from collections.abc import Sequence
@@ -201,9 +201,17 @@ def _damage_facts(timeline: Timeline, found: list[Beat], damage: int, end: int) 
 
 
 def _no_majority(cluster: Cluster) -> str:
-    """If no part of a partitioned network has a majority of running voters, return a text that says so, or else ""."""
-    if cluster.off or len(sides(cluster)) < 2 or has_majority(cluster):
+    """If no part of the network has a majority of running voters, return a text that says so, or else ""."""
+    if cluster.off or has_majority(cluster):
         return ""
+    if len(sides(cluster)) < 2:
+        running = [it for it in cluster.nodes if runs(cluster, it)]
+        is_stuck = (
+            len(running) < len(cluster.nodes)
+            and not cluster.leader()
+            and not is_quorum(configuration(cluster), running)
+        )
+        return tr("Too few nodes can vote, so nobody can win an election.") if is_stuck else ""
     if all(is_voter(cluster, node) for node in cluster.nodes.values()):
         return tr("No part of the network has enough running nodes for a majority.")
     return tr("No part of the network has enough running voters for a majority.")

@@ -844,7 +844,9 @@ def _results(step: NodeStep) -> Iterator[Beat]:
         yield step.beat(tr("{node} steps down. It isn't a voter any more.", node=name), kind="found.still")
     for read in step.all(e.ReadAnswered):
         sentence = tr("{name} answers the client: `{key}={value}`.", name=name, key=read.key, value=read.value)
-        why = tr("This read has waited. A read needs only the commands that were done before it began.")
+        why = tr(
+            "This read began earlier, and has waited. It doesn't have to see commands that finished while it waited."
+        )
         yield step.beat(
             sentence
             if read.value is not None

@@ -42,6 +42,8 @@ def explain_lost_answers(timeline: Timeline, beats: list[Beat], action: int) -> 
     """If a buyer's leader crashes or steps down, make this the reason of the beat. The picture shows this buyer."""
     before = action
     for beat in beats:
+        if beat.is_about("down."):  # The previous beat can end before the leader's answer to a buyer.
+            before = timeline.step_start(beat.position) - 1
         if beat.is_about("down.", "fault"):
             beat.reason = _left_waiting(timeline, before, beat) or _just_answered(timeline, before, beat) or beat.reason
         before = beat.position
@@ -154,7 +156,8 @@ def explain_surprises(timeline: Timeline, beats: list[Beat], action: int, seen: 
     """
     if timeline.header.modified:
         return  # These reasons rely on the rules of Raft.
-    beats[0].reason = beats[0].reason or _lost_requests(timeline, action)
+    if len(sides(timeline.state(beats[0].position))) == 1:  # After a repair, people expect the candidate to win.
+        beats[0].reason = beats[0].reason or _lost_requests(timeline, action)
     for beat, following in pairwise(beats):
         if following.kind == "entry.more" and following.position == beat.position and following.facts["count"] == 1:
             text = tr("{node} commits {what} at the same time.")
@@ -167,6 +170,8 @@ def explain_surprises(timeline: Timeline, beats: list[Beat], action: int, seen: 
             beat.reason = _why_term_is_old(cluster, beat.facts["node"], beat.facts["term"]) or beat.reason
         elif beat.kind == "fault":
             _explain_unknown_commit(timeline, beat)
+        elif beat.is_about("entry.commit", "entry.can"):
+            beat.reason = _old_confirmations(timeline.state(beat.position), beat) or beat.reason
     colours = tr("After term {count}, our colours repeat.", count=len(TERMS))
     if any(colours in it.reason for it in seen):
         return
@@ -174,6 +179,15 @@ def explain_surprises(timeline: Timeline, beats: list[Beat], action: int, seen: 
     short = (it for it in beats if sentence_count(it.reason) < 3)
     if high := next((it for it in short if it.is_about("elect.") and it.facts["term"] > len(TERMS)), None):
         high.reason = sentences(high.reason, colours)
+
+
+def _old_confirmations(cluster: Cluster, commit: Beat) -> str:
+    """If a leader counts nodes that are now in a higher term, say why it can do that. Otherwise return ""."""
+    term = cluster.nodes[commit.facts["node"]].current_term
+    if not (ahead := [it for it in commit.facts["voters"] if cluster.nodes[it].current_term > term]):
+        return ""
+    text = tr("{nodes} confirmed the entry in term {term}, before the new election. A late confirmation still counts.")
+    return text.format(nodes=list_or_count(ahead), term=term)
 
 
 def _nodes_before(timeline: Timeline, beat: Beat) -> dict[str, Node]:
@@ -331,8 +345,10 @@ def _left_waiting(timeline: Timeline, before: int, beat: Beat) -> str:
     gone = [it for it in beat.facts["who"] if not runs(cluster, it)] if beat.kind == "fault" else [beat.facts["node"]]
     for node in timeline.state(before).leaders():
         readers = [it.client for it in node.reads.values() if is_person(it.client)]
-        if readers and node.name in gone and beat.kind != "fault":
+        if readers and node.name in gone and not (beat.kind == "fault" and cluster.nodes[node.name].reads):
             text = tr("{node} no longer leads, so it refuses {person}'s read. {person} must ask again.")
+            if beat.kind == "fault":
+                text = tr("{node} hasn't answered {person}'s read, so {person} must ask again.")
             return text.format(node=node.name, person=readers[0])
         # An automatic client sends only the name of each buyer.
         waiting = [it for it in node.log if it.index in node.waiting]

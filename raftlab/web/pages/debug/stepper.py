@@ -40,7 +40,7 @@ from raftlab.scene.scene import Scene
 from raftlab.session import Lane, Opened
 from raftlab.session.breakpoints import Breakpoint, Breakpoints
 from raftlab.session.clock import position_at, row_time, short_time
-from raftlab.session.debug_view import FILTERS, View, line_of, look, with_ends
+from raftlab.session.debug_view import FILTERS, View, line_of, lines_around, look, with_ends
 from raftlab.session.event_index import EventIndex
 from raftlab.session.hit_search import HitSearch
 from raftlab.session.text_search import TextSearch
@@ -66,6 +66,7 @@ _JSON_TEXT: Final = re.compile(r'"((?:\\.|[^"\\])*)"?(:"(?:\\.|[^"\\])*"?)?')
 _PLAIN_ERROR: Final = re.compile(r" [A-Z] \| (.*?) (error: )(.*)")
 """This matches a message and its error in a line of etcd that isn't JSON."""
 _NAMED_LINES: Final = 5
+_LINES_AROUND: Final = 5
 _TWO_COLUMNS_PX: Final = 1200
 _WENT_ON: Final = {
     1: tr("The search started again at the first event."),
@@ -107,6 +108,7 @@ class Stepper:
         # If the first search finds nothing, this search starts at the other end of the trace.
         self._second_search: TextSearch | None = None
         self._level = 0
+        self._shows_context = False
         self._typed = {"find": "", "break": ""}
         self.down: list[tuple[Event, range]] = []
         self.ends: list[Period] = []  # In these periods, a node of a real cluster is down.
@@ -166,8 +168,10 @@ class Stepper:
             is_sign = self.findings()[0].kind in UNSEEN_PAUSES
             if is_sign or isinstance(event, NodeObserved) or (isinstance(event, SourceNoted) and is_unclear):
                 self._scene = replace(self._scene, sentence=screen_text(step.text))
-            if isinstance(event, VoteCounted):  # The picture includes the node's own vote, which follows the step.
-                self._scene, self._marked = replace(self._scene, sentence=screen_text(step.text)), self.proofs[step]
+            # The picture can show a later event, such as the node's own vote. But all panels cite the step's line.
+            if isinstance(event, VoteCounted) or self.place(self.proofs[step]) != self.place(position):
+                self._scene = replace(self._scene, sentence=screen_text(step.text), reason=step.when)
+                self._marked = self.proofs[step]
             if event.node != proof.node or event.at_us < proof.at_us:
                 self._is_named_by_step, self._marked, self.now_us = True, self.proofs[step], step.at_us
                 self._scene = replace(self._scene, sentence=screen_text(step.text), reason=step.when)
@@ -322,7 +326,10 @@ class Stepper:
             )
         if isinstance(event, SourceNoted):  # The diagnosis needs such a note, but nothing happened at that time.
             return event.text.startswith("raftlab found that")  # not for people
-        return isinstance(event, MessageDropped) and event.reason == "unseen"
+        return isinstance(event, MessageDropped) and (event.reason == "unseen" or self._is_inferred(position))
+
+    def _is_inferred(self, position: int) -> bool:
+        return self._has_lines and not self.place(position)
 
     def place(self, position: int) -> str:
         """Return the event's file and line, such as "n1.log:42", or "" if the event has none."""
@@ -415,12 +422,10 @@ class Stepper:
         panel = (
             tag("div.row", tag("b", self._said, role="status"), stop),
             tag("div.panel", self.panels[self.front][1](), id=f"panel-{self.front}"),
-            self._found_line or (self.front in ("why", "nodes") and self._proof()) or self._line(self._marked),
+            self._found_line or self._lines_of(self._marked),
         )
         words = self._with_hits(caption(self._scene))
         quote = self._step_line or (bool(self._quote) and self._line(self.lane.position, "blockquote.line"))
-        if self.front == "events" and self._step_line and self._marked == self.lane.position and self._proof():
-            quote = self._line(self._marked, "blockquote.line")  # The list cites this line, not the step's line.
         content = (
             tag("div.moment", words, steps),
             quote,
@@ -462,16 +467,23 @@ class Stepper:
         notes = (text.format(sign=short_name(node), node=node, file=file) for node, file in self.unnamed.items())
         return [tag("p.muted", screen_text(it)) for it in notes]
 
-    def _proof(self) -> tuple[Element, Child] | None:
-        """Return the log line that proves the current step of the diagnosis, unless it is the event's own line."""
-        here = self.lane.position
-        for finding in self.findings()[:1]:
-            for number, step in enumerate(finding.steps, 1):
-                proof = self.proofs[step]
-                if step.event == here and self.place(proof) != self.place(here) and (line := self._line(proof)):
-                    text = tr("Step {number} of the diagnosis comes from this line:", number=number)
-                    return tag("p.muted", text), line
-        return None
+    def _lines_of(self, position: int) -> Child:
+        """Return an event's log line, and a button that shows or hides the lines around it."""
+        origin = self.lane.timeline.origin(position)
+        if origin is None or not self._has_lines:
+            return None
+        words = tr("Show only this line") if self._shows_context else tr("Show the lines around it")
+        switch = tag("button.around", words, on_click=partial(setattr, self, "_shows_context", not self._shows_context))
+        if not self._shows_context:
+            return self._line(position), switch
+        lines = (
+            tag(
+                "p.raw", tag("b", self._place(origin.file, number)), " ", screen_text(text[:_LONGEST_LINE]),
+                data_centre=number == origin.line and str(position),
+            )
+            for number, text in lines_around(origin.file, origin.line, _LINES_AROUND).items()
+        )  # fmt: skip
+        return tag("div.scrolls.context", lines, tabindex=0), switch
 
     def _line(self, position: int, element: str = "p.raw", step: str = "") -> Child:
         origin = self.lane.timeline.origin(position)
@@ -519,9 +531,9 @@ class Stepper:
             ".".join(["button.event", *(name for name, is_so in looks.items() if is_so)]),
             tag("time", self._in_seconds_if_needed(time, position)), " ",
             tag("span", words, " ", tag("small", marked(screen_text(note)))), " ",
-            tag("cite", self.place(position)),
-            on_click=partial(go, position), aria_current=is_here and "true", data_centre=is_here and str(position),
-            **attributes,
+            tag("cite", tr("inferred") if self._is_inferred(position) else self.place(position)),
+            on_click=partial(go, position), aria_current=is_here and "true",
+            data_centre=is_here and f"{position} {self._shows_context}", **attributes,
         )  # fmt: skip
 
     def _list(self, *rows: Child) -> Element:
