@@ -455,7 +455,7 @@ def test_a_cluster_that_commits_after_the_crash_and_the_cut_gets_a_reason() -> N
     assert told(show)[-2:] == ["n2 starts a new election, and asks for votes.", "n2 becomes the leader."]
     show.do(Propose("x=2"))
 
-    assert told(show)[-1] == "n3 commits `x=2`."
+    assert told(show)[-1] == "n2 commits `x=2`."
     assert show.play.verdict is not None
     assert show.play.verdict.name == "still-commits"
 
