@@ -142,12 +142,12 @@ rules:
       5: The message has only `x=1`, and n2 already has this entry. So n2 keeps its log.
   commit-past-message:
     title: Commit only checked entries
-    sentence: A follower commits only as far as its log matches the leader's log.
+    sentence: A follower marks an entry as committed only after comparing it with the leader's log.
     protects: State Machine Safety
     also_breaks: [Linearizable Read]
     why: The leader sends only the index of its last committed entry. A follower can have a different entry at this index. So the follower must compare the logs first.
     asides:
-      7: For this rule, raftlab also lets the leader send a heartbeat before the missing entries. Raft allows this.
+      7: A heartbeat is a message without entries. n2 sends one, although n1 still needs `x=2`. Raft allows this, but our leader does it only for this rule.
     with_rule: The heartbeat doesn't show that n1 has the same entry 1 as n2. So n1 doesn't commit its own `x=1`, and applies nothing wrong.
   acknowledge-past-message:
     title: Confirm only checked entries
@@ -210,7 +210,7 @@ rules:
     with_rule: n3 first asks whether it could win. No answer arrives, because neither n1 nor n2 can reach n3. So n3 stays in term 1, and n1 stays the leader. n1 commits all 30 commands.
     failure: 12 commands find no leader. For 3 more, n2 steps down before it can answer.
     asides:
-      12: Without a leader, the client doesn't know where to send a command. The logs also have 2 commands that are committed, but whose client never got an answer.
+      12: Without a leader, the client doesn't know where to send a command. 2 of the 15 unconfirmed commands are committed anyway.
 
 famous:
   double-vote:

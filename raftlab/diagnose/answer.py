@@ -547,7 +547,8 @@ class _Writer:
         main_us = self.timeline.time_of(finding.main)
         changes = changes_before(self.history, finding.from_us, main_us + MOMENT) if self.history.is_etcd else []
         changes = [it for it in changes if not is_correction(self.history, it) and not self._is_foreign(it, finding)]
-        if finding.kind in ("short-timeout", "rare-heartbeats"):  # Their steps already name the cause.
+        # These findings have steps that already name the cause.
+        if finding.kind in ("short-timeout", "rare-heartbeats") or "long_timeout" in last.marks:
             changes = []
         if finding.kind in ("overloaded", "heartbeat-late", "killed", "stopped"):  # Only the node's own changes matter.
             changes = [it for it in changes if it.values.get("node") in finding.nodes]
@@ -976,7 +977,8 @@ class _Writer:
             return ""
         times = periods(self.history, findings, self.timeline.end_us)
         gaps = [it for it in times if it.kind == "gap" and it.to_us - it.from_us >= SECOND]
-        if len(gaps) > 1 and not any(it.is_stall for it in gaps):  # The count must agree with the time scale.
+        is_series = len(gaps) > 1 or findings[0].kind == "leaders-killed"
+        if is_series and not any(it.is_stall for it in gaps):  # The count must agree with the time scale.
             gaps = [it for it in times if it.kind == "gap"]
         # A gap lies between two leaders. An older leader can still run, such as the leader of a separate cluster.
         leads = [it for it in times if it.kind == "leads"]

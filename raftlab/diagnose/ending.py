@@ -59,8 +59,8 @@ LAST_LEADER: Final = (
 LEADS: Final = tr("Near the end of these files ({time}), {leader} seems to lead a majority.")
 NO_PROOF: Final = (
     tr(
-        "{half_cut} began to follow {leader}, although {leader}'s attempts to connect fail. "
-        "A connection from one side is enough for etcd, so {leader} perhaps still has a majority."
+        "{leader} can't connect to {half_cut}, but {half_cut} began to follow {leader} anyway. "
+        "So {leader} perhaps still has a majority."
     ),
     tr("raftlab found no proof that a majority still follows {leader}."),
 )

@@ -2,7 +2,7 @@
 
 A lecture has scenes, and each scene has beats. Each press of the lecturer's remote control shows the next beat.
 
-title: The last seat
+title: Who gets the seat?
 scenes:
   - title: Which node leads?
     scenario: who-leads            # a name, or a file beside this one; or `trace: FILE` for a real cluster's logs

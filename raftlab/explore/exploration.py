@@ -262,11 +262,11 @@ class AllRuns(SearchedRuns):
                 )
         if "read-at-once" in self.off and self.limits.commands < 2:
             yield tr("Even with `read-at-once`, a leader must commit an entry of its term before it answers a read.")
-        yield from self._untested()
         if self.done:
             yield from self._never_happened()
-            if not self._cannot_test(self.guarantee):
-                yield tr("With larger limits, the result can be different.")
+        yield from self._untested()
+        if self.done and not self._cannot_test(self.guarantee):
+            yield tr("With larger limits, the result can be different.")
 
     def _skipped(self) -> Iterator[str]:
         """Yield sentences that say which steps the search has skipped, and why."""
@@ -330,8 +330,7 @@ class AllRuns(SearchedRuns):
     def _missing(self, guarantee: str) -> Iterator[tuple[str, str]]:
         """Yield a reason and a larger limit for each thing that a test of `guarantee` needs, but no run can have."""
         limits = self.limits
-        lacks_term = guarantee == "Leader Completeness" and limits.terms < 2
-        if lacks_term:
+        if guarantee == "Leader Completeness" and limits.terms < 2:
             yield tr("This guarantee is about the leader of a higher term."), "terms=2"
         elif not limits.terms and "stand-without-raising-term" not in self.off:
             yield tr("No node can start an election."), "terms=1"
@@ -342,7 +341,7 @@ class AllRuns(SearchedRuns):
         if guarantee in ("Linearizable Read", "At Most Once") or not has_other_entries:
             if not limits.commands and guarantee != "Election Safety":
                 yield tr("No client sends a command."), "commands=2"
-            elif limits.commands == 1 and (lacks_term or guarantee in ("Log Matching", "State Machine Safety")):
+            elif limits.commands == 1 and guarantee in ("Log Matching", "State Machine Safety"):
                 yield tr("With only one command, no two entries can differ."), "commands=2"
         if guarantee == "Linearizable Read" and not limits.reads:
             yield tr("In these runs, no client reads."), "reads=1"

@@ -6,14 +6,14 @@ and knows no rule of Raft.
 An array can't store a table or a list. So each such object gets a number, and the array stores this number.
 The number of None is 0.
 
-Caches keep what we have read from the model. If a cache lacks some keys, the work on a batch pauses: it yields these
-keys, and continues when they are in the cache. So a worker can do this work, although only the main process runs rules.
+Caches keep what we have read from the model. Only the main process runs rules, and a worker has copies of its caches.
+If a worker's copy lacks a key, the worker skips the states that need this key.
 """
 
 from __future__ import annotations
 
 from functools import cache
-from typing import TYPE_CHECKING, Any, Final, NamedTuple, TypeVar
+from typing import TYPE_CHECKING, Any, Final, NamedTuple
 
 import numpy as np
 
@@ -25,17 +25,15 @@ from raftlab.explore.search import newest
 from raftlab.jobs.states import MIX, Layout, as_bytes, hashes
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Generator, Sized
+    from collections.abc import Callable, Iterable, Sized
 
     from raftlab.explore.cluster import Answers, Differences, Exchange, Move, Moves
     from raftlab.explore.search import Model, Parents
     from raftlab.explore.tables import Table
     from raftlab.jobs.states import Integers, Rows
 
-    Result = TypeVar("Result")
     ForCache = tuple[int, Integers]
-    """The index of a cache, and keys or rows for this cache."""
-    Work = Generator[ForCache, None, Result]
+    """The index of a cache, and rows for this cache."""
 
 BATCH: Final = 8000
 """A batch of about this many states is the fastest."""
@@ -53,60 +51,66 @@ class Reached(NamedTuple):
 
     `origins` has each parent's index in the batch, and `generated` counts all steps.
     If `found` is True, the last row breaks a property.
+    `skipped` has the indices of the parents whose steps are missing.
     """
 
     rows: Rows
     origins: Integers
     generated: int
-    found: bool
+    found: bool = False
+    skipped: Integers = np.zeros(0, np.int64)
 
 
 class Stepper:
     """Finds the successors of batches.
 
-    `news` has all rows that `fill` has added to the caches. Another process can add the same rows with `store`.
+    Without `runs_rules`, it knows only the rows that `caches.store` has got.
     """
 
-    def __init__(self, model: Model) -> None:
+    def __init__(self, model: Model, *, runs_rules: bool = True) -> None:
         self._model, self._layout = model, Layout(model)
-        self._caches: list[_Cache] = []
+        self.caches = Caches(runs_rules=runs_rules)
         # With symmetry, a step depends on the whole cluster. Then we take the steps one by one.
         self._arrays: _Arrays | None = None
         if isinstance(model, ClusterModel):
-            self._arrays = _ClusterArrays(self._caches, model)
+            self._arrays = _ClusterArrays(self.caches, model)
         elif type(model) is ReferenceModel and model.limits.nodes > 1:  # With one node, a row has a spare column.
-            self._arrays = _ReferenceArrays(self._caches, model)
+            self._arrays = _ReferenceArrays(self.caches, model)
         self._recent: Parents = {model.start: None}
-        self.news: list[ForCache] = []
 
     def takes(self, count: int) -> bool:
         """Return whether `at_once` can expand a batch with this many states."""
         return self._arrays is not None and count >= FEWEST_STATES
 
-    def at_once(self, batch: Rows) -> Work[Reached | None]:
+    def at_once(self, batch: Rows) -> Reached | None:
         """Return the successors of the states in `batch`. The condition of `--reach` is not checked.
 
-        Return None if a successor breaks a guarantee. Then `one_by_one` must find the right state.
+        Return None if a successor can break a guarantee. Then `one_by_one` must find the right state.
         """
         assert self._arrays
-        steps = yield from self._arrays.expand(batch.astype(np.int64))
+        is_skipped = self.caches.is_skipped = np.zeros(len(batch), bool)
+        steps = self._arrays.expand(batch.astype(np.int64))
         if steps is None:
             return None
-        origins, wide_rows, generated = steps
-        rows = wide_rows.astype(np.int32)
+        origins, wide_rows, counts = steps
+        rows, skipped = wide_rows.astype(np.int32), np.flatnonzero(is_skipped)
+        if len(skipped):
+            complete = np.flatnonzero(~is_skipped[origins])
+            rows, origins = rows.take(complete, axis=0), origins[complete]
+        generated = len(rows) if counts is None else int(counts[~is_skipped].sum())
         kept = _without_most_repeats(rows)
-        return Reached(rows.take(kept, axis=0), origins[kept], generated, found=False)
+        return Reached(rows.take(kept, axis=0), origins[kept], generated, skipped=skipped)
 
-    def fill(self, index: int, keys: Integers) -> None:
-        """Read the values of these keys from the model, and add them to the cache with this index."""
-        rows = self._caches[index].read_unknown(keys)
-        if len(rows):
-            self.store(index, rows)
-            self.news.append((index, rows))
-
-    def store(self, index: int, rows: Integers) -> None:
-        """Add new rows to the cache with this index."""
-        self._caches[index].store(rows)
+    def completed(self, batch: Rows, reached: Reached | None) -> Reached | None:
+        """Return a worker's result, with the successors of the states that the worker has skipped."""
+        if reached is None or not len(reached.skipped):
+            return reached
+        if (rest := self.at_once(batch.take(reached.skipped, axis=0))) is None:
+            return None
+        origins = np.hstack([reached.origins, reached.skipped[rest.origins]])
+        order = origins.argsort(kind="stable")
+        rows = np.vstack([reached.rows, rest.rows]).take(order, axis=0)
+        return Reached(rows, origins[order], reached.generated + rest.generated)
 
     def one_by_one(self, batch: Rows) -> Reached:
         """Return the successors from the model's own loop. The search must add them before the next call."""
@@ -121,6 +125,25 @@ class Stepper:
         return Reached(self._layout.rows(newest(self._recent, count)), origins, generated, found is not None)
 
 
+class Caches:
+    """All caches of one process.
+
+    `news` has all rows that the rules have added. Another process can add the same rows with `store`.
+    `is_skipped` marks the states of the current batch for which a cache lacked a key.
+    """
+
+    def __init__(self, *, runs_rules: bool) -> None:
+        self.runs_rules = runs_rules
+        self.all: list[_Cache] = []
+        self.news: list[ForCache] = []
+        self.is_skipped = np.zeros(0, bool)
+
+    def store(self, news: list[ForCache]) -> None:
+        """Add the news of the main process."""
+        for index in {index for index, _ in news}:
+            self.all[index].store(np.vstack([rows for it, rows in news if it == index]))
+
+
 class _Cache:
     """A cache for a function of an object and an integer. The function returns a tuple of integers.
 
@@ -128,27 +151,35 @@ class _Cache:
     The cache is a hash table. Each row has a key and its results. If a key's row is in use, the key tries the next row.
     """
 
-    def __init__(self, index: int, results: int, function: Callable[[int], tuple[int, ...]]) -> None:
-        self._index, self._function = index, function
+    def __init__(self, caches: Caches, results: int, function: Callable[[int], tuple[int, ...]]) -> None:
+        self._caches, self._index, self._function = caches, len(caches.all), function
+        caches.all.append(self)
         self._rows = np.full((1, 1 + results), _NO_KEY)
         self._count = 0
         self.store(np.zeros((1, 1 + results), np.int64))  # So (None, 0) always gives zeros.
 
-    def __call__(self, objects: Integers, values: Integers | int) -> Work[Integers]:
+    def __call__(self, objects: Integers, values: Integers | int, origins: Integers | None) -> Integers:
+        """Return the results. `origins` says which state of the batch needs each key. None means all states."""
         keys = objects << BITS | values
         rows = self._rows.take(self._slots(keys), axis=0)
         others = np.flatnonzero(rows[:, 0] != keys)
-        while len(others):
-            rows[others] = self._rows.take(self._find(keys[others]), axis=0)
-            others = others[rows[others, 0] == _NO_KEY]
-            if len(others):
-                yield self._index, _distinct(keys[others])
+        if len(others):
+            rows[others] = found = self._rows.take(self._find(keys[others]), axis=0)
+            others = others[found[:, 0] == _NO_KEY]
+        if len(others) and self._caches.runs_rules:
+            rows[others] = self._read(keys[others])
+        elif len(others):
+            rows[others] = 0
+            self._caches.is_skipped[... if origins is None else origins[others]] = True
         return rows.T[1:]
 
-    def read_unknown(self, keys: Integers) -> Integers:
-        """Return a row for each of these keys that the cache lacks."""
-        unknown = _distinct(keys[self._rows[self._find(keys), 0] == _NO_KEY])
-        return np.array([(key, *self._function(key)) for key in unknown.tolist()])
+    def _read(self, keys: Integers) -> Integers:
+        """Read the rows of unknown keys from the model, store them, and return them."""
+        distinct = _distinct(keys)
+        new = np.array([(key, *self._function(key)) for key in distinct.tolist()])
+        self.store(new)
+        self._caches.news.append((self._index, new))
+        return new.take(distinct.searchsorted(keys), axis=0)
 
     def _slots(self, keys: Integers) -> Integers:
         return (keys ^ keys >> 15) * MIX >> 65 - len(self._rows).bit_length() & len(self._rows) - 1
@@ -177,22 +208,22 @@ class _Cache:
 class _Arrays:
     """Takes the steps of a model for whole arrays. Each kind of model has a subclass."""
 
-    def __init__(self, caches: list[_Cache]) -> None:
+    def __init__(self, caches: Caches) -> None:
         self._caches = caches
         self._objects: list[Any] = [None]
         self._numbers = {id(None): 0}
 
-    def expand(self, batch: Integers) -> Work[tuple[Integers, Integers, int] | None]:
-        """Return the index of each successor's parent, the successors, and the number of steps.
+    def expand(self, batch: Integers) -> tuple[Integers, Integers, Integers | None] | None:
+        """Return the index of each successor's parent, the successors, and each parent's number of steps.
 
+        Without these numbers, each successor is one step.
         Return None if a successor breaks a guarantee.
         """
         raise NotImplementedError
 
     def _cache(self, results: int, read: Callable[[Any, int], tuple[int, ...]]) -> _Cache:
         objects = self._objects
-        self._caches.append(_Cache(len(self._caches), results, lambda key: read(objects[key >> BITS], key & FIELD)))
-        return self._caches[-1]
+        return _Cache(self._caches, results, lambda key: read(objects[key >> BITS], key & FIELD))
 
     def _number(self, it: object) -> int:
         number = self._numbers.setdefault(id(it), len(self._objects))
@@ -211,7 +242,7 @@ class _Arrays:
 class _ReferenceArrays(_Arrays):
     """Takes the steps of `ReferenceModel`. Here, the first column is the network, and the others are nodes."""
 
-    def __init__(self, caches: list[_Cache], model: ReferenceModel) -> None:
+    def __init__(self, caches: Caches, model: ReferenceModel) -> None:
         super().__init__(caches)
         self._all_steps, self._all_verdicts = self._always(model.steps), self._always(model.verdicts)
         self._tables = self._cache(1, lambda tables, place: (self._number(tables[place][1]),))
@@ -219,19 +250,21 @@ class _ReferenceArrays(_Arrays):
         self._step = self._cache(3, self._read_step)
         self._entry = self._cache(1, lambda table, key: (self._number(table[key]),))
 
-    def expand(self, batch: Integers) -> Work[tuple[Integers, Integers, int] | None]:
+    def expand(self, batch: Integers) -> tuple[Integers, Integers, Integers | None] | None:
         nodes = batch.shape[1] - 1
-        (of_network,) = yield from self._entry(self._all_steps, batch[:, 0])
-        (tables,) = yield from self._tables(of_network.repeat(nodes), np.tile(np.arange(nodes), len(batch)))
-        counts, *differences = yield from self._steps(tables, batch[:, 1:].ravel())
-        owners, (for_network, for_node, check) = yield from _each(self._step, *differences)
-        ends = batch.take(owners // nodes, axis=0)
+        origins = np.arange(len(batch))
+        (of_network,) = self._entry(self._all_steps, batch[:, 0], origins)
+        origins = origins.repeat(nodes)
+        (tables,) = self._tables(of_network.repeat(nodes), np.tile(np.arange(nodes), len(batch)), origins)
+        counts, *lists = self._steps(tables, batch[:, 1:].ravel(), origins)
+        owners, origins, (for_network, for_node, check) = _each(self._step, lists, origins)
+        ends = batch.take(origins, axis=0)
         ends[:, 0] += for_network
         ends[np.arange(len(ends)), 1 + owners % nodes] += for_node
-        verdicts = self._all_verdicts
-        for column in ends[check > 0].T[1:]:
-            (verdicts,) = yield from self._entry(verdicts, column)
-        return None if verdicts.any() else (owners // nodes, ends, int(counts.sum()))
+        verdicts, checked = self._all_verdicts, np.flatnonzero(check)
+        for column in ends[checked].T[1:]:
+            (verdicts,) = self._entry(verdicts, column, origins[checked])
+        return None if verdicts.any() else (origins, ends, counts.reshape(-1, nodes))
 
     def _read_step(self, differences: tuple[tuple[int, bool], ...], place: int) -> tuple[int, ...]:
         difference, check = differences[place]
@@ -242,7 +275,7 @@ class _ReferenceArrays(_Arrays):
 class _ClusterArrays(_Arrays):
     """Takes the steps of `ClusterModel`."""
 
-    def __init__(self, caches: list[_Cache], model: ClusterModel) -> None:
+    def __init__(self, caches: Caches, model: ClusterModel) -> None:
         super().__init__(caches)
         self._model = model
         number, listed = self._number, self._listed
@@ -257,61 +290,64 @@ class _ClusterArrays(_Arrays):
         self._exchange = self._cache(3, self._read_exchange)
         self._delivery = self._cache(2, self._read_delivery)
         self._answer = self._cache(3, lambda table, node: self._read_effect(*table(node) or (0, None, None)))
-        self._remember = self._cache(1, lambda table, past: (table(past) if table else 0,))
+        self._remember = self._cache(1, lambda table, past: (table(past),))
         self._send = self._cache(1, lambda table, network: (table(network << BITS) >> BITS if table else 0,))
         self._losses = self._cache(2, lambda table, network: listed(table(network << BITS)))
         self._loss = self._cache(1, lambda losses, place: (losses[place] >> BITS,))
         self._rank = self._cache(1, lambda nodes, node: (_rank(nodes[node]),))
 
-    def expand(self, batch: Integers) -> Work[tuple[Integers, Integers, int] | None]:
-        origins, rows = yield from self._successors(batch)
-        (broken,) = yield from self._broken(self._all_pasts, np.flatnonzero(np.bincount(rows[:, _PAST])))
-        return None if broken.any() else (origins, rows, len(rows))
+    def expand(self, batch: Integers) -> tuple[Integers, Integers, Integers | None] | None:
+        origins, rows = self._successors(batch)
+        pasts = rows[:, _PAST] * ~self._caches.is_skipped[origins]  # The rows of a skipped state mean nothing.
+        (broken,) = self._broken(self._all_pasts, np.flatnonzero(np.bincount(pasts)), None)
+        return None if broken.any() else (origins, rows, None)
 
-    def _successors(self, rows: Integers) -> Work[tuple[Integers, Integers]]:
+    def _successors(self, rows: Integers) -> tuple[Integers, Integers]:
         """Return the index of each successor's parent, and the successors. Compare `ClusterModel.successors`."""
-        model = self._model
-        (own,) = yield from self._own(self._all_own, rows[:, _PAST])
-        lists = yield from self._actors(own, rows[:, _NETWORK])
-        origins, (actors, tables) = yield from _each(self._actor, *lists)
-        lists = yield from self._moves(tables, rows[origins, actors])
-        owners, parts = yield from _each(self._move, *lists)
+        model, states = self._model, np.arange(len(rows))
+        (own,) = self._own(self._all_own, rows[:, _PAST], states)
+        _, origins, (actors, tables) = _each(self._actor, self._actors(own, rows[:, _NETWORK], states), states)
+        owners, origins, parts = _each(self._move, self._moves(tables, rows[origins, actors], origins), origins)
+        actors = actors[owners]
         if model.limits.changes:  # Only the newest leader gets a membership change.
-            (ranks,) = yield from self._rank(self._all_nodes, rows[:, _FIRST_NODE:].ravel())
-            is_newest = ranks.reshape(len(rows), -1).argmax(axis=1)[origins] + _FIRST_NODE == actors
-            allowed = np.flatnonzero(is_newest[owners] >= parts[-1])
-            owners, parts = owners[allowed], parts[:, allowed]
-        origins, actors, (*effect, exchanges, sizes, must_win, _) = origins[owners], actors[owners], parts
+            nodes = rows[:, _FIRST_NODE:]
+            (ranks,) = self._rank(self._all_nodes, nodes.ravel(), states.repeat(nodes.shape[1]))
+            is_newest = ranks.reshape(nodes.shape).argmax(axis=1)[origins] + _FIRST_NODE == actors
+            allowed = np.flatnonzero(is_newest >= parts[-1])
+            origins, actors, parts = origins[allowed], actors[allowed], parts[:, allowed]
+        *effect, exchanges, sizes, must_win, _ = parts
         ends, moves = rows.take(origins, axis=0), np.arange(len(origins))
-        yield from self._apply(ends, actors, *effect)
+        self._apply(ends, origins, actors, *effect)
         for place in range(sizes.max(initial=0)):  # Try both cases: the message arrives, or it is lost.
             chosen = np.flatnonzero(sizes[moves] > place)
-            more, every = ends.take(chosen, axis=0), np.arange(len(chosen))
-            senders, receivers, deliveries = yield from self._exchange(exchanges[moves[chosen]], place)
-            received, answers = yield from self._delivery(deliveries, more[every, receivers])
-            answered, remembering, sending = yield from self._answer(answers, more[every, senders])
+            more, every, their_moves = ends.take(chosen, axis=0), np.arange(len(chosen)), moves[chosen]
+            parents = origins[their_moves]
+            senders, receivers, deliveries = self._exchange(exchanges[their_moves], place, parents)
+            received, answers = self._delivery(deliveries, more[every, receivers], parents)
+            answered, remembering, sending = self._answer(answers, more[every, senders], parents)
             more[every, receivers] += received
-            yield from self._apply(more, senders, answered, remembering, sending)
+            self._apply(more, parents, senders, answered, remembering, sending)
             changed = np.flatnonzero(received | answered | remembering | sending)
-            ends, moves = np.vstack([ends, more.take(changed, axis=0)]), np.hstack([moves, moves[chosen[changed]]])
+            ends, moves = np.vstack([ends, more.take(changed, axis=0)]), np.hstack([moves, their_moves[changed]])
         order = moves.argsort(kind="stable")
         if must_win.any():
-            (ranks,) = yield from self._rank(self._all_nodes, ends[order, actors[moves[order]]])
+            (ranks,) = self._rank(self._all_nodes, ends[order, actors[moves[order]]], origins[moves[order]])
             order = order[ranks >= must_win[moves[order]]]
         origins, ends = origins[moves[order]], ends.take(order, axis=0)
         if model.limits.messages:
-            losses = yield from self._losses(self._all_losses, ends[:, _NETWORK])
-            owners, (lost,) = yield from _each(self._loss, *losses)
-            origins, ends = origins[owners], ends.take(owners, axis=0)
+            losses = self._losses(self._all_losses, ends[:, _NETWORK], origins)
+            owners, origins, (lost,) = _each(self._loss, losses, origins)
+            ends = ends.take(owners, axis=0)
             ends[:, _NETWORK] += lost
         return origins, ends
 
-    def _apply(self, rows: Integers, actors: Integers, *effect: Integers) -> Work[None]:
+    def _apply(self, rows: Integers, origins: Integers, actors: Integers, *effect: Integers) -> None:
         differences, remembering, sending = effect
         rows[np.arange(len(rows)), actors] += differences
-        rows[:, _PAST] += (yield from self._remember(remembering, rows[:, _PAST]))[0]
+        some = np.flatnonzero(remembering)
+        rows[some, _PAST] += self._remember(remembering[some], rows[some, _PAST], origins[some])[0]
         if self._model.limits.messages:
-            rows[:, _NETWORK] += (yield from self._send(sending, rows[:, _NETWORK]))[0]
+            rows[:, _NETWORK] += self._send(sending, rows[:, _NETWORK], origins)[0]
 
     # -- methods that turn the model's objects into integers ------------------------------------------------------
 
@@ -346,14 +382,19 @@ def _in_its_field(difference: int) -> int:
     return difference >> max(0, difference.bit_length() - 1) // BITS * BITS
 
 
-def _each(read: _Cache, lists: Integers, sizes: Integers) -> Work[tuple[Integers, Integers]]:
-    """Read all items of many lists. Return the index of each item's list, and the results of `read`."""
+def _each(read: _Cache, listed: Iterable[Integers], origins: Integers) -> tuple[Integers, Integers, Integers]:
+    """Read all items of many lists. `listed` has the lists' numbers and their sizes.
+
+    Return the index of each item's list, this list's value in `origins`, and the results of `read`.
+    """
+    lists, sizes = listed
     owners = np.arange(len(sizes)).repeat(sizes)
-    return owners, (yield from read(lists[owners], np.arange(len(owners)) - (sizes.cumsum() - sizes)[owners]))
+    places, origins = np.arange(len(owners)) - (sizes.cumsum() - sizes)[owners], origins[owners]
+    return owners, origins, read(lists[owners], places, origins)
 
 
 def _distinct(keys: Integers) -> Integers:
-    """Return each key once. `np.unique` does the same, but is slower."""
+    """Return each key once, in rising order. `np.unique` does the same, but is slower."""
     keys = np.sort(keys)
     return keys.compress(keys != np.append(keys[1:], _NO_KEY))
 

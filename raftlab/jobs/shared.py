@@ -6,8 +6,8 @@ The main process adds the results batch by batch, so the order of the states is 
 If the main process has nothing else to do, it doesn't wait for a worker. It expands the oldest batch itself.
 
 Only the main process runs the rules. A worker has a copy of the caches (see `batches`). If this copy lacks some keys,
-the worker pauses the batch, and asks for the keys. Its next task brings the new rows of the caches.
-A worker has several tasks at once, so it doesn't have to wait for these rows.
+the worker skips the states that need them, and the main process expands these states.
+Each task brings the new rows of the caches. So a worker gets only a few tasks in advance.
 
 This could be better: the main process must store all states, so workers don't allow a larger search.
 """
@@ -37,13 +37,12 @@ if TYPE_CHECKING:
 
     from numpy.typing import NDArray
 
-    from raftlab.jobs.batches import ForCache, Work
+    from raftlab.jobs.batches import ForCache
     from raftlab.jobs.question import Question
-    from raftlab.jobs.states import Integers, Rows
+    from raftlab.jobs.states import Rows
 
 SMALLEST_BATCH = 600
-_TASKS_FOR_A_WORKER: Final = 8
-_BATCHES_IN_A_TASK: Final = 3
+_TASKS_FOR_A_WORKER: Final = 6
 _BATCHES_FOR_A_PROCESS: Final = 48
 _MOST_SUCCESSORS: Final = 500_000
 """A batch has about this many successors at most. A search can stop only between two batches."""
@@ -52,19 +51,15 @@ _STATES_FOR_A_BATCH: Final = 100_000
 
 
 class Answer(Struct, frozen=True):
-    """A worker's answer to a task. We name a batch by the index of its first state.
+    """A worker's answer to a task. The answer to its first task has an empty `batch`."""
 
-    `finished` has the result of each finished batch. The batches in `paused` need the keys in `needed`.
-    """
-
-    finished: dict[int, Reached | None]
-    paused: list[int]
-    needed: dict[int, list[Integers]]
+    batch: range
+    reached: Reached | None
     memory_bytes: int
 
 
 class _Worker:
-    """A worker, as the main process sees it. The worker has got the first `told` items of `Stepper.news`.
+    """A worker, as the main process sees it. The worker has got the first `told` items of `Caches.news`.
 
     `memory_bytes` is 0 until the worker has started.
     """
@@ -119,7 +114,7 @@ class SharedSearch(Search):
         self._serve_workers(size)
         if self.expanded not in self._finished:
             batch = self._take_batch(size) or self._begun[0]
-            self._finished[batch.start] = self._expand_here(batch, size)
+            self._finished[batch.start] = self._expand_here(batch)
         if self.expanded not in self._finished:
             return 0
         self._add(self._begun[0], self._finished[self.expanded], size)
@@ -127,17 +122,8 @@ class SharedSearch(Search):
         self._added += 1
         return len(self._begun.popleft())
 
-    def _expand_here(self, batch: range, size: int) -> Reached | None:
-        if not self._stepper.takes(len(batch)):
-            return None
-        work = self._stepper.at_once(self._rows(batch))
-        try:
-            while True:
-                self._stepper.fill(*next(work))
-                self._serve_workers(size)
-        except StopIteration as end:
-            reached: Reached | None = end.value
-            return reached
+    def _expand_here(self, batch: range) -> Reached | None:
+        return self._stepper.at_once(self._rows(batch)) if self._stepper.takes(len(batch)) else None
 
     def _add(self, batch: range, reached: Reached | None, size: int) -> None:
         known, table = self.distinct, self.table
@@ -171,25 +157,22 @@ class SharedSearch(Search):
             while worker.running and worker.running[0].done():
                 answer = worker.running[0].result()
                 worker.running.popleft()
-                self._finished |= {first: it for first, it in answer.finished.items() if first >= self.expanded}
                 worker.memory_bytes = answer.memory_bytes
-                for index, keys in answer.needed.items():
-                    self._stepper.fill(index, np.concatenate(keys))
-                self._start_task(worker, answer.paused, size)
-            while worker.memory_bytes and len(worker.running) < _TASKS_FOR_A_WORKER:
-                if not self._start_task(worker, [], size):
-                    break
+                if answer.batch and answer.batch.start >= self.expanded:
+                    self._finished[answer.batch.start] = self._stepper.completed(
+                        self._rows(answer.batch), answer.reached
+                    )
+                self._start_tasks(worker, size)
+            self._start_tasks(worker, size)
 
-    def _start_task(self, worker: _Worker, paused: list[int], size: int) -> bool:
-        """Let a worker continue the paused batches, and begin new batches. Return whether there was work."""
-        new: dict[int, Rows] = {}
-        while len(paused) + len(new) < _BATCHES_IN_A_TASK and self._stepper.takes(len(self._next_batch(size))):
-            batch = self._take_batch(size)
-            new[batch.start] = _narrow(self._rows(batch))
-        if paused or new:
-            news, worker.told = self._stepper.news[worker.told :], len(self._stepper.news)
-            worker.running.append(worker.executor.submit(_expand, worker.name, news, paused, new))
-        return bool(paused or new)
+    def _start_tasks(self, worker: _Worker, size: int) -> None:
+        """Give a worker new batches, until it has enough to do."""
+        while worker.memory_bytes and len(worker.running) < _TASKS_FOR_A_WORKER:
+            if not self._stepper.takes(len(self._next_batch(size))):
+                return
+            batch, news = self._take_batch(size), self._stepper.caches.news[worker.told :]
+            worker.told += len(news)
+            worker.running.append(worker.executor.submit(_expand, worker.name, news, batch, _narrow(self._rows(batch))))
 
     def _take_batch(self, size: int) -> range:
         if batch := self._next_batch(size):
@@ -215,12 +198,12 @@ def _narrow(numbers: NDArray[Any]) -> NDArray[Any]:
 
 # -- in a worker -------------------------------------------------------------------------------------------------
 
-_searches: dict[str, tuple[Stepper, dict[int, Work[Reached | None]]]] = {}
+_searches: dict[str, Stepper] = {}
 
 
 def _begin(name: str, question: Question) -> Answer:
-    _searches[name] = Stepper(question.search().model), {}
-    return Answer({}, [], {}, memory_bytes())
+    _searches[name] = Stepper(question.search().model, runs_rules=False)
+    return Answer(range(0), None, memory_bytes())
 
 
 def _forget(name: str) -> None:
@@ -233,21 +216,10 @@ def _memory_bytes_in(second: int) -> int:
     return memory_bytes()
 
 
-def _expand(name: str, news: list[ForCache], paused: list[int], new: dict[int, Rows]) -> Answer:
+def _expand(name: str, news: list[ForCache], batch: range, rows: Rows) -> Answer:
     if name not in _searches:  # Dask has restarted this worker.
         raise BrokenExecutor
-    stepper, works = _searches[name]
-    for index in {index for index, _ in news}:
-        stepper.store(index, np.vstack([rows for it, rows in news if it == index]))
-    works |= {first: stepper.at_once(rows) for first, rows in new.items()}
-    answer = Answer({}, [], {}, _memory_bytes_in(int(time.monotonic())))
-    for first in (*paused, *new):
-        try:
-            index, keys = next(works[first])
-            answer.needed.setdefault(index, []).append(keys)
-            answer.paused.append(first)
-        except StopIteration as end:
-            del works[first]
-            it = end.value
-            answer.finished[first] = it and it._replace(rows=_narrow(it.rows), origins=_narrow(it.origins))
-    return answer
+    _searches[name].caches.store(news)
+    it = _searches[name].at_once(rows)
+    reached = it and it._replace(rows=_narrow(it.rows), origins=_narrow(it.origins))
+    return Answer(batch, reached, _memory_bytes_in(int(time.monotonic())))

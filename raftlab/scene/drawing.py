@@ -1178,7 +1178,8 @@ class Painting:
             on_way = len(bar.counted) <= place < len(bar.counted) + bar.coming
             rim = term_line(bar.term, theme) if on_way else theme.slot
             slot = _inside(x, top, width, height, 1.5)
-            found.append(Box(f"{key} slot {place}", 1, *slot, 11, theme.lane, rim, 4 if on_way else 3))
+            # All slots come first, or they would hide a vote that slides past them.
+            found.insert(place, Box(f"{key} slot {place}", 1, *slot, 11, theme.lane, rim, 4 if on_way else 3))
             if place < len(bar.counted):
                 name = bar.counted[place]
                 found += self._voice(f"{key} {name}", x, top, width, height, bar, name)
@@ -1209,7 +1210,10 @@ class Painting:
         elif label:
             size = size_to_fit(label, 40 if height > 60 else _SMALLEST, places.bar_width, bold=True)
             baseline = top + height + over + size * 0.9
-            found.append(Text(f"{key} label", 1, places.margin, baseline, label, size, theme.ink, bold=True))
+            x = places.margin
+            if places.bars_on_top and sum(it.role != "follower" for it in self.picture.rows) > 1:
+                x += places.bar_width - width_of(label, size, bold=True)  # At the left, it would be on a rival's crown.
+            found.append(Text(f"{key} label", 1, x, baseline, label, size, theme.ink, bold=True))
         return found
 
     def _voice(self, key: str, x: float, y: float, width: float, height: float, bar: Bar, name: str) -> list[Shape]:

@@ -19,6 +19,7 @@ from raftlab.view.quorum import voters_of
 if TYPE_CHECKING:
     from collections.abc import Callable
 
+    from raftlab.core.log import Log
     from raftlab.core.model import Node
     from raftlab.scene.picture import Cell, Picture
     from raftlab.scene.story import Beat
@@ -128,7 +129,7 @@ def with_commit_news(act: Act, beat: Beat, timeline: Timeline) -> Act:
         has_conflict = len(committed) > len({index for index, _ in committed})
         label = "" if has_conflict else tr("doesn't know of the commit")
         for row, log in zip(picture.rows, logs, strict=True):
-            remark = label if any(it.state == "untold" for it in log) else ""
+            remark = label if not row.fault and any(it.state == "untold" for it in log) else ""
             rows.append(replace(row, remark=row.remark or remark))
         return replace(picture, rows=tuple(rows))
 
@@ -144,12 +145,18 @@ def with_commit_news(act: Act, beat: Beat, timeline: Timeline) -> Act:
 
 def _as_each_node_knows(picture: Picture, timeline: Timeline) -> Picture:
     nodes = timeline.state(picture.position).nodes
-    rows = (replace(row, log=tuple(_as_known(it, nodes[row.name]) for it in row.log)) for row in picture.rows)
+    commits = {timeline.event(at).node: at for at in timeline.postings("CommitAdvanced") if at <= picture.position}
+    rows = []
+    for row in picture.rows:
+        old_log = timeline.state(commits.get(row.name, picture.position)).nodes[row.name].log
+        rows.append(replace(row, log=tuple(_as_known(it, nodes[row.name], old_log) for it in row.log)))
     return replace(picture, rows=tuple(rows))
 
 
-def _as_known(cell: Cell, node: Node) -> Cell:
-    if cell.state != "lost" and not is_beyond_commit(node, cell.index):
+def _as_known(cell: Cell, node: Node, old_log: Log) -> Cell:
+    """Fill an entry if its node has committed it. Without a rule, a node can replace the entries of its `old_log`."""
+    is_replaced = old_log.term_at(cell.index) not in (cell.term, None)
+    if cell.state != "lost" and not (is_beyond_commit(node, cell.index) or is_replaced):
         return replace(cell, state="committed")
     return replace(cell, state="untold") if cell.state == "committed" else cell
 

@@ -175,7 +175,7 @@ class LessonShow:
         if not self.telling and self.play.verdict is None and not scene.reason:
             reason = tr("Each small clock is a timer. Its filled part is the time that is left.")
             if len(self.players) > 1:
-                reason = tr("Each small clock is a timer. A full clock means the longest timeout of both clusters.")
+                reason = tr("Each small clock is a timer. All clocks have the same scale.")
             if any(row.role == "candidate" for row in scene.after.rows):
                 reason = tr("A candidate has a timer, too. If it runs out, the candidate asks for votes again.")
             scene = replace(scene, reason=reason)

@@ -396,7 +396,7 @@ class Player:
             name_skipped_elections(lane.timeline, self.show.beats, position)
         explain_surprises(lane.timeline, self.show.beats, position, self._seen())
         if is_lecture:
-            name_buyers(self.show.beats)
+            name_buyers(self.show.beats, sum(isinstance(it, Propose) for _, it in self.actions))
         last = self.show.beats[-1]
         if self._is_live and not last.reason and not lane.timeline.postings("InvariantBroken"):
             columns = self.show.act(len(self.show.beats) - 1).end.columns

@@ -66,6 +66,10 @@ _HELP: Final = tr("Press a node's number, and then c, r, z, w or /. To cut off s
 _ONLY_WATCH: Final = tr("In this picture, you can't crash nodes or cut the network.")
 
 
+def _has_dashed_entry(scene: Scene) -> bool:
+    return any(it.state == "waiting" for row in scene.after.rows for it in row.log)
+
+
 class Task(Struct, frozen=True):
     """A task of a lesson. The teacher can solve it, or show the lesson's solution.
 
@@ -491,8 +495,12 @@ class Presenter:
             self._message = tr("{node} has already crashed.", node=name)
         elif key in commands:
             self._do(commands[key])
+        elif key == "w" and self.player.state().nodes[name].role is LEADER and status is UP:
+            self._write(name)
         elif key == "w":
-            self._write(name if self.player.state().nodes[name].role is LEADER and status is UP else None)
+            self._message = tr(
+                "Only a running leader takes commands, so {node} can't. To ask the leader, press only w.", node=name
+            )
         elif key == "x":
             self._repair()
         elif key in ("u", "?") or key.isdecimal():
@@ -656,11 +664,11 @@ class Presenter:
         return keys
 
     def _needs_new_entry(self, scene: Scene) -> bool:
-        """Return whether the teacher's action in a lecture ends with an older term's entry that isn't committed."""
+        """Return whether the teacher's action in a lecture ends with an old entry that its leader hasn't committed."""
         player = self.player
         is_last = player.show.is_lecture and player.has_acted and player.beat == len(player.show.beats) - 1
-        is_dashed = any(it.state == "waiting" for row in scene.after.rows for it in row.log)
-        return is_last and is_dashed and waits_for_new_entry(player.state())
+        is_visible = _has_dashed_entry(scene) or any(row.remark for row in scene.after.rows)
+        return is_last and is_visible and waits_for_new_entry(player.state())
 
     def upcoming(self) -> tuple[str, str]:
         """Return the sentence and the reason of the next step, for the teacher. Both are empty if they aren't known."""
@@ -710,7 +718,7 @@ class Presenter:
             cut_off = ("enter", tr("cut off {nodes}", nodes=listed(self._to_cut_off)))
             return View(scene, keys=(cut_off, (self._node_hint()[0], tr("add or remove a node"))))
         if self._cut is not None:
-            keys: tuple[Key, ...] = (("↑ ↓", tr("move the line")), ("enter", tr_as("action", "cut")))
+            keys: tuple[Key, ...] = (("↑ ↓", tr("move the line")), self._node_hint(), ("enter", tr_as("action", "cut")))
             if leader := self._leader():
                 keys += (("L", tr("cut off only {leader}", leader=leader)),)
             return View(scene, cut=self._cut, keys=keys)
@@ -743,9 +751,17 @@ class Presenter:
             reason = tr("A new leader commits older entries only together with a new entry.")
             if self.player.show.beats[self.player.beat - 1].reason == reason:
                 reason = tr("{node} waits for a new entry. Press w to write one.", node=self._leader())
+            if not _has_dashed_entry(scene):
+                reason = tr("The nodes will learn of the commit when {node} commits a new entry.", node=self._leader())
             scene, keys = replace(scene, reason=scene.reason or reason), (_WRITE,)
         if self._is_stuck():
             keys = self._keys_without_majority()
         elif self._ending == "keys":
             keys = self._last_step_keys()
-        return View(scene, keys=keys, message=self._message, is_rule=is_rule)
+            if down := self.player.question_waits_for:
+                reason = tr("Go on until {count} nodes are down.", count=down)
+                scene = replace(scene, sentence=tr("Which node should crash next?"), reason=reason)
+        is_what_if = self.player.has_acted and self.part.lecture and not self.part.is_live
+        return View(
+            scene, heading=tr("What if?") if is_what_if else "", keys=keys, message=self._message, is_rule=is_rule
+        )

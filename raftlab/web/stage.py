@@ -26,6 +26,7 @@ _WIDE: Final = (30, 190, 1860, 790)
 _WIDE_WITHOUT_LOGS: Final = (30, 210, 1160, 810)
 _NARROW: Final = (0, 10, 820, 960)
 _LOW_ROW: Final = 124
+_SHORT_WAY: Final = 250
 _STATES: Final = {
     "up": tr("{name} runs."),
     "follower": tr("{name} is a follower."),
@@ -132,6 +133,10 @@ class Stage:
             is_tall = is_narrow and needs_height and (is_still or not self.was_crowded)
             places = fitted(shown, is_narrow=is_narrow, is_still=is_still, is_tall=is_tall, has_message=has_message)
             if self.is_wide:  # Two pictures share a phone's screen. With lower rows, their letters can be larger.
+                closer = max(0, round(places.line_x - places.forward_x) - _SHORT_WAY)
+                places = replace(
+                    places, width=places.width - closer, line_x=places.line_x - closer, log_x=places.log_x - closer
+                )
                 places = replace(
                     places, bottom=min(places.bottom, places.top + _LOW_ROW * len(shown.rows) + GAP * len(shown.cuts))
                 )

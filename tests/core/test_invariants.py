@@ -243,8 +243,8 @@ SAID: list[tuple[list[Event | list[Event]], str]] = [
     ([leads("n1", 2), appends("n1", 1, 1), appends("n1", 1, 2)], "leader n1 overwrites its entry 1"),
     (
         [appends("n1", 1, 1, "a"), appends("n2", 1, 1, "b")],
-        "n2 stores entry 1 of term 1. Another log has an entry with this index and term. "
-        "But the two logs differ in this entry or in an earlier entry",
+        "n2 stores entry 1 of term 1. A log had such an entry before. "
+        "But that log differed in this entry or in an earlier entry",
     ),
     (
         [IMPORTED, leads("n1", 2), appends("n1", 1, 2), commits("n1", 1), leads("n3", 3)],

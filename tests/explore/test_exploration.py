@@ -219,11 +219,11 @@ def test_a_story_names_the_first_voters_and_each_removed_voter() -> None:
     assert [it[:16] for it in reasons if "This removes" in it] == ["This removes n4.", "This removes n3."]
 
 
-def test_a_story_does_not_wait_for_a_vote_that_its_next_beat_counts() -> None:
+def test_a_story_says_why_the_bar_lacks_a_vote() -> None:
     timeline = breaks("several-at-once").timeline
     assert timeline is not None
 
-    assert tell(timeline).beats[0].reason == "n2 votes for n1. n1's message to n3 is lost."
+    assert tell(timeline).beats[0].reason.startswith("n2 votes for n1. n2's vote hasn't arrived yet.")
 
 
 def test_a_variant_about_time_is_not_blamed_in_a_search() -> None:
@@ -801,3 +801,20 @@ def test_no_limit_is_advised_for_a_guarantee_that_needs_a_term_that_no_node_star
     assert "can't test Leader Completeness" in answer
     assert "too small" not in answer
     assert "can be different" not in answer
+
+
+@pytest.mark.parametrize(
+    ("variant", "guarantee", "limits", "words"),
+    [
+        ("stand-without-raising-term", "log-matching", "commands=2 restarts=1 disk=slow", "Earlier, n1 had `x=1` with"),
+        ("vote-twice", "linearizable-read", "commands=2 reads=1", "Only n3 has this entry."),
+    ],
+)
+def test_a_story_tells_entries_with_one_index_apart(variant: str, guarantee: str, limits: str, words: str) -> None:
+    search = AllRuns((variant,), default_limits((variant,)).changed(limits.split()), guarantee)
+    while not search.done:
+        search.advance(1000)
+    timeline = search.result().timeline
+    assert timeline is not None
+
+    assert any(words in it.reason for it in tell(timeline).beats)

@@ -413,7 +413,7 @@ def test_a_key_that_cannot_work_says_why(keys: str, message: str) -> None:
     assert it.view().message.startswith(message)
 
 
-@pytest.mark.parametrize(("keys", "leader"), [("1w", "n1"), ("4w", "n4"), ("2w", "n4")])
+@pytest.mark.parametrize(("keys", "leader"), [("1w", "n1"), ("4w", "n4"), ("w", "n4")])
 def test_w_writes_to_the_chosen_node_if_it_leads_and_otherwise_to_the_leader(keys: str, leader: str) -> None:
     it = at_first("two-leaders", "own")
     press(it, *keys)
@@ -561,7 +561,7 @@ def test_the_caption_names_an_older_entry_that_is_filled_on_a_cut_off_node() -> 
 
     assert (scene_of(it).sentence, scene_of(it).reason) == (
         "n3 commits `You2`.",
-        "Your entry is committed, too. But n1 and n4 can't know about the commit.",
+        "`You` is committed, too. But n1 and n4 can't know about the commit.",
     )
 
 
@@ -933,14 +933,14 @@ def test_the_rule_of_the_live_scene_is_a_step_of_its_own(keys: str) -> None:
     assert it.view() == last
 
 
-def test_after_the_last_step_the_teacher_gets_keys_and_the_students_keep_their_caption() -> None:
+def test_after_the_last_step_the_teacher_gets_keys_and_the_picture_stays() -> None:
     it = at_first("crash-any-node", "own")
     press(it, *"2c")
     it.player.go(99)
     last = scene_of(it)
     press(it, "pagedown")
 
-    assert (scene_of(it), it.view().message) == (last, "")
+    assert (scene_of(it).after, it.view().message) == (last.after, "")
     assert [key for key, _ in it.view().keys] == ["1-5", "c", "PageDown"]
 
 
@@ -1285,6 +1285,7 @@ def test_a_waiting_reader_stays_in_the_picture_after_an_action() -> None:
         (4, 3, "1 /", "No part of the network"),
         (2, 13, "5 c > > > > 4 c > > > >", "Too few nodes can vote"),
         (2, 13, "5 c > > > > 2 / 4 z > >", "None is connected to enough running nodes to win."),
+        (3, 4, "1 c > > > >", "learn of the commit"),
         (2, 12, "3 r >", "n3 has missed the vote requests."),
         (6, 5, "4 c > x > > >", "Next, n2 must move to this term"),
     ],
@@ -1301,3 +1302,14 @@ def test_the_screen_says_why_the_choice_of_a_node_moves_the_picture_on() -> None
     it = at_step(parts()["3-ann-buys"], 0)
     press(it, "1")
     assert "one action" in it.view().message
+
+
+def test_a_write_at_a_follower_says_why_nothing_happens() -> None:
+    it = at_step(parts()["3-ann-buys"], 6)
+    press(it, "2", "w")
+    assert not it.player.has_acted
+    assert "Only a running leader" in it.view().message
+
+
+def test_the_live_scene_asks_for_the_next_crash_until_its_question_has_appeared() -> None:
+    assert after(5, 1, "4 c > > > > >").sentence == "Which node should crash next?"

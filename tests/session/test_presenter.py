@@ -317,14 +317,14 @@ q: one 0
 1: one 0 n1 c z /
 3: one 0 n3 c z /
 escape: one 0
-/: one 0 cut 1 ↑ ↓ enter
-up: one 0 cut 1 ↑ ↓ enter
-down: one 0 cut 2 ↑ ↓ enter
-down: one 0 cut 2 ↑ ↓ enter
+/: one 0 cut 1 ↑ ↓ 1-3 enter
+up: one 0 cut 1 ↑ ↓ 1-3 enter
+down: one 0 cut 2 ↑ ↓ 1-3 enter
+down: one 0 cut 2 ↑ ↓ 1-3 enter
 1: one 0 enter 1-3
 q: one 0
-/: one 0 cut 1 ↑ ↓ enter
-down: one 0 cut 2 ↑ ↓ enter
+/: one 0 cut 1 ↑ ↓ 1-3 enter
+down: one 0 cut 2 ↑ ↓ 1-3 enter
 escape: one 0
 0: one 0 No node has the number 0.
 """,
@@ -785,7 +785,7 @@ def test_a_lecture_and_each_of_its_scenes_begin_with_a_title_slide() -> None:
     for key in ("3", "pagedown", "pagedown", "pageup", "pageup"):
         press(it, key)
         slides.append(it.view().slide)
-    title, first = ("The last seat", "An introduction to Raft"), ("One seat, two owners", "Scene 1 of 6")
+    title, first = ("Who gets the seat?", "An introduction to Raft"), ("One seat, two owners", "Scene 1 of 6")
     assert slides == [title, title, first, None, first, title]
 
     it.go(0)

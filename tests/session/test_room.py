@@ -23,6 +23,7 @@ from raftlab.session.room import Room, trial
 from raftlab.session.room.content import Experiment, content
 from raftlab.session.room.game import MOVES, Game, moves_of, suspects
 from raftlab.session.room.secret_run import SecretRun
+from raftlab.session.room.trial import Trial
 from raftlab.tui.home import HomeScreen
 from raftlab.tui.room import RoomScreen
 from raftlab.web.stage import _row_in_words
@@ -958,7 +959,7 @@ def test_the_end_of_a_run_explains_the_name_of_the_guarantee(guess: str) -> None
     note = at_the_end("stale-read", guess).panel().note
 
     assert "A client reads an old value." in note
-    assert note.endswith("The guarantee “Linearizable Read” forbids this.")
+    assert note.endswith("The broken guarantee is called “Linearizable Read”.")
 
 
 def test_the_story_of_a_false_confirmation_says_that_the_log_of_the_leader_is_empty() -> None:
@@ -1674,7 +1675,7 @@ def test_the_room_says_that_a_variant_also_changes_the_leader() -> None:
     while "heartbeat tells" not in (player := room.panel().player).show.beats[player.beat].sentence:
         press(room, "left")
 
-    assert "also lets the leader send a heartbeat" in room.panel().note
+    assert "leader does it only for this rule" in room.panel().note
 
 
 def test_the_story_says_why_a_leader_that_does_not_step_down_lacks_the_entry() -> None:
@@ -2256,3 +2257,21 @@ def test_a_read_can_miss_a_command_that_no_client_knows_to_be_done() -> None:
     unanswered = "elect n1, write n1, cut n1, elect n2, cut n2, write n2, crash n2, restart n2, cut n1, elect n2"
 
     assert not own_run("read-at-once", f"{unanswered}, write n2 y=1, read n1").broken
+
+
+def last_picture_without(variant: str) -> Picture:
+    trial = Trial(variant, "")
+    trial._predict("Liveness")
+    while trial.is_searching:
+        trial.work()
+    trial._watch()
+    show = trial._players[0].show
+    return show.act(len(show.beats) - 1).end
+
+
+@pytest.mark.parametrize(
+    ("variant", "states"),
+    [("commit-past-message", ["committed", "committed", "untold"]), ("commit-old-term-by-counting", ["waiting"] * 3)],
+)
+def test_a_filled_entry_means_the_same_in_a_rules_run_as_in_the_game(variant: str, states: list[str]) -> None:
+    assert [row.log[0].state for row in last_picture_without(variant).rows] == states

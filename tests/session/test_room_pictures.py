@@ -121,7 +121,7 @@ def test_experiment_5_shows_the_mistake_and_both_copies_in_one_picture() -> None
     show = after_experiment("lead-on-in-higher-term", "5").game.run.player.show
 
     assert [it.sentence for it in show.beats[6:]] == [
-        "n1 moves to term 2, but stays the leader.",
+        "n1 is in term 2 now, but stays the leader.",
         "One term gets two leaders.",
     ]
     assert [(it.text, it.target) for it in show.act(6).flights] == [("x=1", "n1"), ("x=1", "n2")]

@@ -2081,3 +2081,13 @@ def test_a_button_shows_the_lines_around_a_log_line():
     reader.use("Show the lines around it")
 
     assert [it.split()[0] for it in texts(reader, "raw")] == [f"n2.log.gz:{it}" for it in range(182, 193)]
+
+
+def test_the_search_for_a_second_goes_to_its_first_event_and_repeated_messages_share_a_row():
+    reader = dropped(*sorted((OUTAGES / "longtimeout-34").iterdir()))
+    reader.use("All events")
+
+    reader.use("Find a text or a time", "enter", "04:44:28")
+
+    assert "timer runs out" in texts(reader, "sentence")[0]
+    assert sum("A tick missed" in it for it in texts(reader, "event")) == 1

@@ -139,8 +139,8 @@ class Forest:
             self._report(
                 "Log Matching",
                 stored(
-                    "{name} stores entry {index} of term {term}. Another log has an entry with this index and term. "
-                    "But the two logs differ in this entry or in an earlier entry",
+                    "{name} stores entry {index} of term {term}. A log had such an entry before. "
+                    "But that log differed in this entry or in an earlier entry",
                     name=name,
                     index=index,
                     term=term,

@@ -80,10 +80,26 @@ def _waits_too_short(case: Case, leads: Sign, search: Sign) -> bool:
 
 def _short_timeout(case: Case, search: Sign) -> Sign | None:
     """Return the setting of the follower's election timeout, if this timeout is shorter than a heartbeat interval."""
-    settings = case.history.all("setting", search.node, end_us=search.at_us)
+    setting, timeout_us = _election_timeout(case, search)
+    return setting if 0 < timeout_us < (logged_duration(case.values["setting"]) or 0) else None
+
+
+def _election_timeout(case: Case, sign: Sign) -> tuple[Sign | None, int]:
+    """Return the setting of the election timeout that a node has at its event `sign`, and this timeout in µs or 0."""
+    settings = case.history.all("setting", sign.node, end_us=sign.at_us)
     last = next((it for it in reversed(settings) if it.values["flag"] == "election-timeout"), None)
-    timeout_us = logged_duration(last.values["value"] + "ms") if last else None
-    return last if 0 < (timeout_us or 0) < (logged_duration(case.values["setting"]) or 0) else None
+    return last, (logged_duration(last.values["value"] + "ms") if last else 0) or 0
+
+
+def find_long_timeout(case: Case) -> bool:
+    """Mark the new leader's election timeout, if it is at least 5 s and explains why the election is late."""
+    if election := case.marks.get("election"):
+        setting, timeout_us = _election_timeout(case, election)
+        waited_us = election.at_us - case.first.at_us
+        if timeout_us >= 5 * SECOND and timeout_us - SECOND <= waited_us <= 2 * timeout_us + SECOND:
+            case.mark("long_timeout", setting)
+            case.values["timeout_us"] = timeout_us
+    return True
 
 
 def writer_leads(case: Case) -> bool:

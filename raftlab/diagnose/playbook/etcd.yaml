@@ -691,7 +691,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - <<: *copy-urls
       text: "{?too_few}If {node} still can't start, list the nodes with the command below. Copy their names and peer URLs to `--initial-cluster` and `--initial-advertise-peer-urls`. Without a majority, the command can fail."
   already-running:
-    - {text: "Find the other process on {node}'s machine.", command: ss -ltnp; lslocks; pgrep -a etcd, reason: Don't stop this process until you know whether it is a working node.}
+    - {text: "Find the other process that blocks {node} on its machine.", command: ss -ltnp; lslocks; pgrep -a etcd, reason: Don't stop this process until you know whether it is a working node.}
     - text: "{?!address}{?not_back}If that process is a working node, don't start {node} a second time. Otherwise end that process, and then restart {node}."
     - text: "{?address}{?is_other_port}{?not_back}If that process isn't a working node, free the port or give {node} another port. Then start {node}."
       reason: "Other nodes connect to {node} at port {raft_port}. So the busy port is probably {node}'s port for clients, in `--listen-client-urls`. If you change that flag, also change `--advertise-client-urls` and the settings of your clients."
@@ -796,7 +796,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
   rolling-restart:
     - text: "If you want etcd {version}, install it on {unchanged}, too."
       reason: The cluster uses only the features of the oldest etcd version among its nodes.
-    - text: Check whether your team planned these restarts. Planned restarts need no repair.
+    - text: Check whether your team planned these restarts.
       reason: "If nobody planned them, find out who sent the signals: a person, an automatic update, or a liveness probe."
   not-listening:
     - text: "{?other_port}If {node} can listen at {old_address}, put this URL into its `--listen-peer-urls`. Then restart {node}."

@@ -71,11 +71,13 @@ advice:
   killed:
     - &start {text: "{?not_back}{?belongs}If {node} is still down, start it with its old data. You don't need to restart other nodes for this."}
     - {text: "On {node}'s machine, find out what ended the process.", command: *killed, reason: "In Kubernetes, also read `kubectl describe pod`."}
+    - text: "{?long_timeout}If your network doesn't need such a long election timeout, lower `--election-timeout` on each node."
+      reason: etcd's default is 1000 ms. Restart one node at a time, and only while all other nodes are healthy.
   stopped:
     - *start
     - text: "If you didn't plan this stop, find out who stopped {node}: a person, systemd, or a liveness probe."
   rolling-restart:
-    - text: Check whether your team planned these restarts. Planned restarts need no repair.
+    - text: Check whether your team planned these restarts.
       reason: "If nobody planned them, find out who sent the signals: a person, an automatic update, or a liveness probe."
   paused: &paused
     - &why-paused

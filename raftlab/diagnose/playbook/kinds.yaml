@@ -879,9 +879,10 @@ crashed:
 killed:
   sign: down
   each: sign
-  when: [without_a_word]
+  when: [without_a_word, find_long_timeout]
   unless: [node, empty-majority, all-ended, crashed]
   headline:
+    - "Leader {node} ended suddenly. {long_timeout} replaced it late, because {long_timeout}'s election timeout was {timeout}."
     - "Leader {node} ended suddenly, and {new_leader} replaced it."
     - "{?begins_later}{node} ended suddenly. Perhaps an older part of its log file shows why."
     - "{node} ended suddenly."
@@ -895,12 +896,13 @@ killed:
     - "The files don't show that {node} restarted after {time}."
   steps:
     first: ["{?unseen}{witness} can't connect to {node}.", *seen-to-end, "{node}'s log file shows a new start, but no shutdown before it."]
+    long_timeout: "{long_timeout} starts with an election timeout of {timeout}."
     new_leader: *leads
     election: "{election} hears nothing from a leader, and starts an election."
     back: *restarts
 leaders-killed:  # chains.py makes this kind from several cases of `killed`.
   headline: "At least {count} times in a row, the leader ended suddenly."
-  effect: "This happened to {nodes}, from {time} to {last.time}. These cases probably have the same cause."
+  effect: "This happened to {nodes}, from {time} to {last.time}. These cases probably have the same cause. A killed process logs nothing, so a step can cite another node's line."
   steps:
     first: "The process of leader {first} ends (case 1 of {count})."
     second: "The process of leader {second} ends (case 2 of {count})."

@@ -91,10 +91,15 @@ def name_own_entry(beats: list[Beat], command: str) -> None:
         beat.reason = sentences(yours, beat.reason)
 
 
-def name_buyers(beats: list[Beat]) -> None:
-    """If a command is only a person's name, call it "Eva's entry". Otherwise a node would seem to store a person."""
+def name_buyers(beats: list[Beat], own_count: int) -> None:
+    """If a command is only a person's name, call it "Eva's entry". Otherwise a node would seem to store a person.
+
+    The user has sent `own_count` commands.
+    """
 
     def named(command: re.Match[str]) -> str:
+        if command[1] == YOU and own_count > 1:
+            return command[0]
         if command[1] == YOU:
             is_first = command.string[: command.start()][-2:] in ("", ". ")
             return tr("Your entry") if is_first else tr("your entry")

@@ -45,7 +45,6 @@ class _Style(Struct, frozen=True):
     has_timers: bool = True
     tells_applying: bool = True
     tells_every_request: bool = True  # If false, a request that changes nothing gets no beat.
-    tells_every_flying_vote: bool = False  # If false, only a vote that arrives after the last beat gets a note.
     tells_missed_leader: bool = True  # If true, a lost message to a leader gets its note even in a full line.
     stresses_step_down: bool = False  # If true, an old leader that hears from a new leader gets a beat of its own.
     stresses_lost_commit: bool = False  # If true, a node that deletes a committed entry gets a beat of its own.
@@ -59,7 +58,6 @@ _GAME: Final = _Style(
     has_timers=False,
     tells_applying=False,  # Otherwise players think that only followers apply entries.
     tells_every_request=False,
-    tells_every_flying_vote=True,
     tells_missed_leader=False,  # The picture shows why a message is lost.
     stresses_step_down=True,
     stresses_lost_commit=True,
@@ -115,7 +113,7 @@ def broken_beat(timeline: Timeline, position: int, broken: e.InvariantBroken) ->
     elif broken.invariant == "Leader Completeness":  # A lost command is easier to understand than other entries.
         found = sorted(_lacking_entries(timeline, position), key=lambda it: it[0].kind != "normal")
     elif broken.invariant == "Log Matching" and broken.node:
-        found = list(_log_differences(timeline, position, broken.node))
+        found = [*_log_differences(timeline, position, broken.node), *_earlier_twins(timeline, position, broken.node)]
     elif broken.invariant == "State Machine Safety":
         found = list(_applied_differences(timeline, position))
     lit, reason = next(((entry.index, sentence) for entry, sentence in found), (0, reason))
@@ -264,6 +262,21 @@ def _log_differences(timeline: Timeline, position: int, name: str) -> Iterator[t
             yield own, sentence
 
 
+def _earlier_twins(timeline: Timeline, position: int, name: str) -> Iterator[tuple[Entry, str]]:
+    """Yield each entry of a node whose index and term another entry had earlier in the run. Add a sentence."""
+    log = timeline.state(position).nodes[name].log
+    text = tr(
+        "{name} has {own} as entry {index} of term {term}. Earlier, {other} had {theirs} with this index and term. "
+        "raftlab's check includes earlier logs."
+    )
+    for it in timeline.events(0, position):
+        if not isinstance(it, e.EntryAppended):
+            continue
+        if (own := log.entry(it.entry.index)) and own != it.entry and own.term == it.entry.term:
+            contents = {"own": _content(own), "theirs": _content(it.entry)}
+            yield own, text.format(name=name, index=own.index, term=own.term, other=it.node, **contents)
+
+
 def step_beats(timeline: Timeline, start: int, stop: int) -> list[Beat]:
     """Return beats for the game. They only say what the nodes do, and name no broken rule."""
     steps = _steps(timeline, start, stop)
@@ -295,7 +308,7 @@ def _told(steps: list[NodeStep], style: _Style) -> list[Beat]:
         notes = list(dict.fromkeys(beat.facts["notes"]))
         if style.tells_missed_leader and beat.facts.get("misses_leader"):
             notes.append(missing[0])  # Otherwise the reader wonders why the old leader doesn't step down.
-        votes = _votes_on_their_way(beat, steps, beat.at_us if style.tells_every_flying_vote else beats[-1].at_us)
+        votes = _votes_on_their_way(beat, steps)
         for note in [it for it in (*missing, *votes) if it not in notes]:
             if style.has_details or not notes or cells(tight(sentences(*notes, note))) <= LONGEST_REASON:
                 notes.append(note)
@@ -304,11 +317,11 @@ def _told(steps: list[NodeStep], style: _Style) -> list[Beat]:
     return beats
 
 
-def _votes_on_their_way(beat: Beat, steps: list[NodeStep], at_us: int) -> Iterator[str]:
-    """Yield a sentence if all votes of a beat are in the network at `at_us`. It explains why the bar lacks them."""
+def _votes_on_their_way(beat: Beat, steps: list[NodeStep]) -> Iterator[str]:
+    """Yield a sentence if all votes of a beat are still in the network. It explains why the bar lacks them."""
     voters = [it for it in steps if it.start in beat.facts["arrivals"] and it.all(e.VoteGranted)]
     votes = [it for step in voters for it in step.all(e.MessageSent) if isinstance(it.message, m.RequestVoteReply)]
-    if voters and sum(it.fate == "deliver" and (it.due_us or 0) > at_us for it in votes) == len(voters):
+    if voters and sum(it.fate == "deliver" and (it.due_us or 0) > beat.at_us for it in votes) == len(voters):
         one = tr("{name}'s vote hasn't arrived yet.", name=voters[0].name)
         yield one if len(voters) == 1 else tr("The votes haven't arrived yet.")
 
@@ -367,7 +380,7 @@ def _tell(step: NodeStep, beats: list[Beat], style: _Style) -> None:
     beats += _results(step)
     sent = step.all(e.MessageSent) if beats and beats[-1].kind == "elect.win" and step.all(e.BecameLeader) else []
     if sent and all(is_heartbeat(it.message) and it.fate != "deliver" for it in sent):
-        beats[-1].facts["missing"] = [tr("Its heartbeats are lost.")]
+        beats[-1].facts["missing"] = [tr("Its first messages as the leader are lost.")]
 
 
 def _sent_again(step: NodeStep, event: e.MessageReceived) -> Sequence[Entry]:
@@ -536,11 +549,11 @@ def _sent(step: NodeStep) -> Iterator[str]:
             yield text.format(name=name, peer=it.to, index=message.leader_commit)
             yield (
                 tr(
-                    "The heartbeat has no entries. Its previous entry is entry {index}.",
+                    "The heartbeat compares the two logs only up to entry {index}.",
                     index=message.prev_log_index,
                 )
                 if message.prev_log_index
-                else tr("The heartbeat has no entries. Its previous index is 0, so it checks no entry.")
+                else tr("But the heartbeat doesn't say which command or term this entry has.")
             )
             return
     if sent and all(is_heartbeat(it.message) for it in sent):
@@ -809,7 +822,7 @@ def _results(step: NodeStep) -> Iterator[Beat]:
         entries = getattr(getattr(step.events[0], "message", None), "entries", ())
         ignores = tr("{name} should be a follower now. But it still acts as a leader, so it ignores {entries}.")
         yield step.beat(
-            tr("{name} moves to term {current_term}, but stays the leader.", name=name, current_term=new.current_term),
+            tr("{name} is in term {current_term} now, but stays the leader.", name=name, current_term=new.current_term),
             *([ignores.format(name=name, entries=_named(entries))] if entries else []),
             kind="found.still",
         )
@@ -910,6 +923,8 @@ def _commit(step: NodeStep, entries: list[Entry], arrivals: list[int]) -> Beat:
         if entry.kind == "normal" and rivals and entry.text not in rivals:
             several = tr("{nodes} have `{text}` as entry {index}.")
             where = several if len(have) > 1 else tr("Only {name} has `{text}` as entry {index}.")
+        elif rivals:
+            where = tr("{nodes} have this entry.") if len(have) > 1 else tr("Only {name} has this entry.")
         notes.append(where.format(index=entry.index, name=name, nodes=list_or_count(have, 9), text=entry.text))
         if wrong := [peer for peer, it in new.progress.items() if it.match_index >= entry.index and peer not in have]:
             notes.append(

@@ -144,7 +144,6 @@ class SecretRun:
             beat.facts["reason_waits"] = bool(beat.facts.get("arrivals"))
         show = Show(timeline, beats=beats)
         show.add_detail(_for_players)
-        show.add_detail(with_own_commits)
         if self.shows_damage:
             show.add_detail(partial(_with_values, beats[-1]))
         self.player = Player(lane, show)
@@ -296,7 +295,7 @@ def _stop_note(command: AnyCommand, timeline: Timeline, start: int, stop: int) -
 
 
 def _for_players(act: Act, beat: Beat, timeline: Timeline) -> Act:
-    """Return the act with its own bars, check, message and refusals. Players take a pale node for a crashed one."""
+    """Return the act with its own bars, check, message and refusals."""
     end = replace(act.end, bars=beat.facts.get("bars") or act.end.bars, check=beat.facts.get("check"))
     end = replace(end, lit=beat.facts.get("compared", end.lit))
     if reasons := dict(_refusals(timeline, beat)):  # In the game, each answer arrives, but a "no" gets no beat.
@@ -309,11 +308,19 @@ def _for_players(act: Act, beat: Beat, timeline: Timeline) -> Act:
     if beat.kind == "found" and [it.kind for it in flights] == ["entry"]:
         flights += tuple(_other_copies(timeline, beat, flights[0]))
     start = replace(act.start, check=end.check)  # The prediction about a check appears before the picture moves.
-    start, end = (_with_remarks(it.without_pale_nodes(), timeline) for it in (start, end))
     start, end = (
         replace(it, bars=tuple(replace(bar, title=bar.title and _NEEDS) for bar in it.bars)) for it in (start, end)
     )
-    return Act(start, _with_deletions(start, end), flights)
+    return with_labels(Act(start, end, flights), beat, timeline)
+
+
+def with_labels(act: Act, beat: Beat, timeline: Timeline) -> Act:
+    """Return the act in the room's look. Labels tell votes and missing entries, and each node shows its own commits.
+
+    No node is pale, because players take a pale node for a crashed one.
+    """
+    start, end = (_with_remarks(it.without_pale_nodes(), timeline) for it in (act.start, act.end))
+    return with_own_commits(Act(start, _with_deletions(start, end), act.flights), beat, timeline)
 
 
 def _other_copies(timeline: Timeline, beat: Beat, flight: Flight) -> Iterator[Flight]:
@@ -361,7 +368,7 @@ def _with_deletions(start: Picture, end: Picture) -> Picture:
     before = {row.name: {it.text for it in row.log if it.index in end.columns} for row in start.rows}
     rows = []
     for row in end.rows:
-        gone = before[row.name] - {it.text for it in row.log}
+        gone = before[row.name] - {it.text for it in row.log} if row.status == "up" else set()
         gone = {tr("an empty entry") if it == "–" else it for it in gone}
         rows.append(replace(row, remark=tr("has deleted {command}", command=listed(sorted(gone)))) if gone else row)
     return replace(end, rows=tuple(rows))
@@ -372,8 +379,10 @@ def _lacks(row: Row, picture: Picture) -> str:
     index = row.log[-1].index + 1 if row.log else 1
     cells = (it for other in picture.rows for it in other.log if it.index == index and it.state == "committed")
     own = {it.text for it in row.log}  # A player can send the same command twice.
-    text = next((it.text for it in cells), "")
-    return text and tr("lacks {command}", command=tr("entry {index}", index=index) if text in own | {"–"} else text)
+    if (cell := next(cells, None)) is None:
+        return ""
+    has_name = cell.command and cell.text not in own
+    return tr("lacks {command}", command=cell.text if has_name else tr("entry {index}", index=index))
 
 
 def _votes(row: Row, timeline: Timeline, position: int) -> str:

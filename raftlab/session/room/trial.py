@@ -14,6 +14,7 @@ from raftlab.explore.result import ABOUT_STATES
 from raftlab.explore.two_runs import two_runs, without_mistake
 from raftlab.language import sentences, shown, tr, tr_count
 from raftlab.scene.acts import Act
+from raftlab.scene.log_details import with_own_commits
 from raftlab.scene.picture import Picture
 from raftlab.scene.scene import Show
 from raftlab.scene.story import Beat
@@ -21,6 +22,7 @@ from raftlab.session.lane import Lane
 from raftlab.session.player import Player
 from raftlab.session.room.content import content, harm_of
 from raftlab.session.room.panel import Button, Panel, is_last, paragraphs, start_at_difference, step_on
+from raftlab.session.room.secret_run import with_labels
 from raftlab.trace import Timeline
 
 SLICE_S: Final = 0.04
@@ -74,6 +76,7 @@ class Trial:
         bad, good = self._players = [Player(Lane(it.timeline), it) for it in shows]
         for player in self._players:
             player.show.add_detail(_with_links_between_followers)
+            player.show.add_detail(with_own_commits if needs_clocks(self._variant) else with_labels)
         if self._rule.goes_on:
             won = [beat for beat in bad.show.beats if beat.kind.endswith(".win")][-1]
             won.reason = sentences(won.reason, self._rule.goes_on)
@@ -201,7 +204,7 @@ class Trial:
 
     def _judged(self, prediction: str) -> str:
         """Return the prediction, what raftlab knows about it, and what the run shows."""
-        name = tr("The guarantee “{name}” forbids this.", name=shown(self._broken))
+        name = tr("The broken guarantee is called “{name}”.", name=shown(self._broken))
         if self._broken == "Liveness":  # not for people
             name = tr("Liveness means that the cluster keeps working.")
         if self._broken == self._guess:
@@ -225,8 +228,12 @@ def _with_lost_entries(earlier: Picture, act: Act, beat: Beat, _: object) -> Act
     if beat.kind != "broken":
         return act
     kept = {(row.name, it.index, it.term) for row in act.end.rows for it in row.log}
-    committed = ((row.name, it) for row in earlier.rows for it in row.log if it.state == "committed")
-    lost = tuple((name, it.crossed_out()) for name, it in committed if (name, it.index, it.term) not in kept)
+    committed = ((row.name, it) for row in earlier.rows for it in row.log if it.state in ("committed", "untold"))
+    lost = tuple(
+        (name, replace(it, state="committed").crossed_out())
+        for name, it in committed
+        if (name, it.index, it.term) not in kept
+    )
     return replace(act, start=replace(act.start, deleted=lost), end=replace(act.end, deleted=lost))
 
 

@@ -65,6 +65,9 @@ class Home(Page):
         if beat.kind == "entry.yes":  # The logs show more copies of the entry than the bar counts.
             text = tr("{node} can't see the other logs. So it waits until the others confirm the entry.")
             scene = replace(scene, reason=text.format(**beat.facts))
+        elif beat.kind == "entry.commit" and scene.reason:
+            text = tr("A majority has confirmed the entry, so {node} doesn't wait for more answers.")
+            scene = replace(scene, reason=text.format(**beat.facts))
         words = caption(scene)
         # A screen reader reads the caption only after a click. Otherwise it would interrupt the reader all the time.
         words.attributes["aria-live"] = "polite" if self._has_clicked and not self._alone else "off"

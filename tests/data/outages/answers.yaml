@@ -337,3 +337,6 @@ killfour-35:
 - At least 4 times in a row, the leader ended suddenly.
 dbwait-35:
 - n3 waited for its database file. Perhaps another process had locked this file.
+longtimeout-34:
+- Leader n1 ended suddenly. n2 replaced it late, because n2's election timeout was 30 s.
+- n2 and n3 were restarted, one after the other.

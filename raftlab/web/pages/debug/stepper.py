@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 from collections.abc import Callable, Mapping, Sequence
 from functools import partial
+from itertools import chain, groupby
 from math import inf
 from textwrap import shorten
 from typing import Final
@@ -250,6 +251,8 @@ class Stepper:
         if lost := _LOST_PEER.search(event.text):
             peer = next((it.name for it in self._now.cluster.nodes.values() if it.id == lost[1]), lost[1])
             return tr("{node} loses its connection to {peer}.", node=event.node, peer=peer), lost[0]
+        if "A tick missed to fire" in event.text:  # not for people
+            return tr("{node} skips a clock tick, because it is starting or busy.", node=event.node), event.text
         level, _, text = event.text.partition(": ")
         if level in _LEVELS:
             return _LEVELS[level].format(node=event.node), text
@@ -382,9 +385,13 @@ class Stepper:
         text, timeline = self._typed["find"].strip(), self.lane.timeline
         if _TIME.fullmatch(text) and (position := position_at(text, timeline)) is not None:
             typed_us = typed_time_us(text, timeline)
-            is_early = timeline.header.unit == "clock" and timeline.time_of(position) < typed_us
+            before = timeline.index_at(typed_us - 1)
             # "12:00:05" means a whole second. If this second has events, go to the first one.
-            self.seek(position + (is_early and timeline.index_at(typed_us + 999_999) > position))
+            if timeline.header.unit == "clock" and timeline.index_at(typed_us + 999_999) > before:
+                position = before + 1
+            later = range(position, timeline.index_at(typed_us + 999_999) + 1)
+            near = chain(later, range(position, 0, -1))
+            self.seek(next((it for it in near if not self._tells_nothing(it)), position))
         elif text:
             self._search = self._text_search(text, self.lane.position, way)
 
@@ -577,7 +584,7 @@ class Stepper:
         if isinstance(asked, SourceNoted) and (ongoing := _finding_at(self.findings(), asked.at_us)):
             return tr("The diagnosis for this time: {headline}", headline=screen_text(ongoing.headline)), causes, {}
         is_command = isinstance(asked, CommandGiven)
-        return "" if is_command else tr("The trace names no earlier event as the cause of this event."), causes, {}
+        return "" if is_command else tr("raftlab found no earlier event that caused this event."), causes, {}
 
     def _own_finding(self) -> tuple[Finding | None, dict[int, ProofStep]]:
         """Return the finding in which the explained event is a step, and this finding's steps by their positions."""
@@ -612,10 +619,20 @@ class Stepper:
         shown = (it for it in listed[start:stop] if it == self._marked or not self._tells_nothing(it))
         return tag("div.tools", tools), self._list(
             start > 0 and button(tr("Earlier events"), partial(self.seek, listed[start - 1])),
-            # The arrow keys move through the rows, so the tab key skips them.
-            (self._with_hits(self._row(position, self.seek, tabindex=-1)) for position in shown),
+            (self._shared_row(*positions) for _, positions in groupby(shown, self._message_of)),
             stop < len(listed) and button(tr("Later events"), partial(self.seek, listed[stop])),
         )
+
+    def _message_of(self, position: int) -> object:
+        """Return a value that is equal for events in which one node repeats one message."""
+        event = self._now.event_at(position)
+        return (event.node, event.text) if isinstance(event, SourceNoted) else position
+
+    def _shared_row(self, *positions: int) -> Element:
+        position = self._marked if self._marked in positions else positions[0]
+        note = tr("The node repeats this message.") if len(positions) > 1 else ""
+        # The arrow keys move through the rows, so the tab key skips them.
+        return self._with_hits(self._row(position, self.seek, note, tabindex=-1))
 
     def _field(self, name: str, label: str, enter: Callable[[], object]) -> Element:
         def entered(text: str) -> None:
