@@ -123,14 +123,15 @@ rules:
     protects: Leader Completeness
     also_breaks: [Linearizable Read]
     why: A committed entry is on at least 2 of 3 nodes. These nodes don't vote for a candidate that lacks the entry. So this candidate can't win.
+    goes_on: But n2 doesn't have the committed `x=1`. Watch what happens to this entry.
     with_rule: n2 doesn't have `x=1`, so n3 refuses to vote for n2. n2 doesn't become the leader.
   append-without-comparing:
     title: Check the previous entry
-    sentence: A follower stores an entry only if the previous entry's term matches.
+    sentence: A follower stores an entry only if it has the leader's previous entry.
     protects: Log Matching
     also_breaks: [Leader Completeness, Linearizable Read]
     why: A follower can have an old leader's wrong entry. The check makes this follower refuse. So the leader sends the right entry again.
-    with_rule: n1 refuses `x=3` at first, because its entry 1 differs. Then n3 sends both entries, and the two logs are the same.
+    with_rule: n1 refuses `x=3` at first, because its entry 1 differs. Then n3 sends both entries, and the two logs are the same. `x=1` was never committed, so n1 can delete it.
   truncate-without-conflict:
     title: Delete only after a conflict
     sentence: A follower deletes entries only if the leader sends different ones.
@@ -150,8 +151,8 @@ rules:
       7: A heartbeat is a message without entries. n2 sends one, although n1 still needs `x=2`. Raft allows this, but our leader does it only for this rule.
     with_rule: The heartbeat doesn't show that n1 has the same entry 1 as n2. So n1 doesn't commit its own `x=1`, and applies nothing wrong.
   acknowledge-past-message:
-    title: Confirm only checked entries
-    sentence: A follower confirms entries only up to the end of the leader's message.
+    title: Don't confirm too much
+    sentence: A follower confirms only entries that it has compared with the leader's log.
     protects: Leader Completeness
     also_breaks: [Linearizable Read]
     why: Later entries in the follower's log can differ from the leader's entries. If the follower confirms them, the leader counts copies that don't exist. Then the leader commits without a majority.
@@ -188,7 +189,7 @@ rules:
     sentence: A new leader commits an entry of its term before it adds or removes a voter.
     protects: Leader Completeness
     also_breaks: [Election Safety, Log Matching, Linearizable Read]
-    why: Here, n2 misses n1's change, and makes another change. n1 and n3 are a majority of n1's list. n2 and n4 are a majority of n2's list. With the rule, n2 must first commit an entry of term 2. Then no leader can commit n1's change.
+    why: Here, n2 misses n1's change, and makes another change. n1 and n3 are a majority of n1's list. n2 and n4 are a majority of n2's list. These majorities share no node. With the rule, n2 first commits an entry of term 2. Then n1's log is behind, so n1 can't win with its change.
     with_rule: n1 and n2 have committed no entry, so each of them refuses to change the voters. The list still has 4 voters, so n1 needs 3 votes. Here only n3 gets n1's request. So even when n3's vote arrives, n1 has only 2 votes.
     asides:
       2: The picture follows n1's new list, so n4 looks like a node without a vote. But the other nodes still use the old list.

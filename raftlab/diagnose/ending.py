@@ -59,8 +59,8 @@ LAST_LEADER: Final = (
 LEADS: Final = tr("Near the end of these files ({time}), {leader} seems to lead a majority.")
 NO_PROOF: Final = (
     tr(
-        "{leader} can't connect to {half_cut}, but {half_cut} began to follow {leader} anyway. "
-        "So {leader} perhaps still has a majority."
+        "{half_cut} began to follow {leader}, so these nodes have a connection in spite of the errors. "
+        "Perhaps {leader} still has a majority."
     ),
     tr("raftlab found no proof that a majority still follows {leader}."),
 )

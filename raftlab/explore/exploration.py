@@ -52,7 +52,7 @@ _STUCK: Final = {
         "itself. The leader can't build this message."
     ),
     "commit_index": tr("In some steps, a node must apply a committed entry, but its log doesn't have this entry."),
-    "long_log": tr("In some steps, a node's log gets more entries than all leaders have created."),
+    "long_log": tr("In some steps, a log gets more than twice as many entries as correct leaders could create."),
     "other": tr("In some steps, one of raftlab's own checks of a node fails."),
 }
 """These sentences explain the reasons in `NodeStates.stuck`."""
@@ -273,8 +273,8 @@ class AllRuns(SearchedRuns):
         if stuck := self.model.nodes.stuck:
             yield from (_STUCK[reason] for reason in sorted(stuck))
             yield tr(
-                "This is impossible in correct Raft, so raftlab's Raft code can't continue. The search skipped these "
-                "steps. So the result says nothing about runs that have such a step."
+                "This is impossible in correct Raft. The search skipped such steps. "
+                "So the result says nothing about runs that have such a step."
             )
 
     def _doubts(self, reach: Query) -> Iterator[str]:
@@ -343,6 +343,8 @@ class AllRuns(SearchedRuns):
                 yield tr("No client sends a command."), "commands=2"
             elif limits.commands == 1 and guarantee in ("Log Matching", "State Machine Safety"):
                 yield tr("With only one command, no two entries can differ."), "commands=2"
+            elif limits.commands == 1 and guarantee == "Leader Completeness" and limits.terms < 2 and self.off:
+                yield tr("Some variants need two commands to break it."), "commands=2"
         if guarantee == "Linearizable Read" and not limits.reads:
             yield tr("In these runs, no client reads."), "reads=1"
         if guarantee == "At Most Once" and not limits.retries:

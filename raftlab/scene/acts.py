@@ -891,6 +891,7 @@ def _bars(
     for title, group in groups(config_of(cluster, node)):
         have = tuple(name for name in counted if name in group)
         kind = f"{what}-{title}" if title and what in ("reaches", "confirmed") else title or what
+        kind = "reaches-voters" if kind == "reaches" and len(group) < len(cluster.nodes) else kind
         label = share_of(len(have), len(group), kind, node=node, term=term)
         on_the_way = sum(name in group for name in coming)
         found.append(Bar(node, group, have, term, label, on_the_way, has_votes=what in ("votes", "pre-votes")))

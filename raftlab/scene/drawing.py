@@ -64,6 +64,7 @@ _BAND: Final = 36
 """The stripe that names an entry's term has this height."""
 _LEAST_SENTENCE: Final = 46
 """If a sentence would get a smaller font, it takes two lines, unless a reason needs the second line."""
+_HAS_IT: Final = tr("I have it")
 _DIGIT_WIDTH: Final = 23
 _WITH_BAND: Final = 78
 """An entry needs this height for the stripe and the command."""
@@ -130,6 +131,12 @@ class Drawing:
                 flying += self._flight(it, picture)
         for flight in scene.arrived:
             flying += (it for it in self._flight(Flying(replace(flight, stays=True), 1), picture) if " way" in it.key)
+            if flight.kind == "vote" and (way := self.way(flight, picture)) and way[0] - way[6] > 200:
+                key, x = (
+                    f"{flight.name} answer",
+                    way[0] - _tag_width(_HAS_IT) / 2 + self.painting(picture).places.fan - 4,
+                )  # not for people
+                flying += _tag(key, self.theme, x, way[1], 56, _HAS_IT, self.way_colour(flight))
         flying.sort(key=lambda it: " way" not in it.key)  # Trails go first, so that they cross no label.
         return Frame(still, flying)
 
@@ -272,6 +279,8 @@ class Drawing:
         is_request = flight.is_paired and not flight.after_ms
         is_short = is_request and way[0] >= way[6] and places[-1] - places[0] == 1
         label, (x, y) = self.flyer(flight), _point(way, flying.progress * (0.6 if is_short else 1))
+        if flight.stays and way[4] < way[6] and isinstance(box := label[0], Box):  # The arrow's head must stay visible.
+            x = min(x, way[6] + self.painting(picture).places.fan - 40 - box.width / 2)
         if flight.is_paired and way[0] != way[6] and isinstance(box := label[0], Box):
             painting, right = self.painting(picture), inf
             if is_request and way[0] > way[6] and not is_short:
@@ -1111,7 +1120,12 @@ class Painting:
             if sum(it.role != "follower" for it in self.picture.rows) > 1:  # A bar is far from its node, so name it.
                 named = tr("{node}: {quotation}")
                 bars = tuple(
-                    replace(it, label=it.label and named.format(node=it.node, quotation=it.label)) for it in bars
+                    replace(
+                        it,
+                        label=it.label and named.format(node=it.node, quotation=it.label),
+                        title=tr("majority for {node}", node=it.node) if it.title == tr("majority") else it.title,
+                    )
+                    for it in bars
                 )
             for place, bar in enumerate(bars):
                 found += self._bar(bar, place, 130 + 200 * place, 84, bar.title)

@@ -95,12 +95,12 @@ class Hall:
         if view.keys:
             covered = ("beat", "clock", "sentence") if len(view.keys) > _KEYS_IN_LINE else ("beat", "clock")
             moving = [shape for shape in moving if not shape.key.startswith(covered)] + self._keys(view)
-        if view.is_modified:
+        if view.is_modified and not view.is_rule:
             moving = [*moving, *self._modified_label()]
         if view.is_rule:
             moving = [*self._rule_frame(), *moving]
         if view.heading:
-            moving = [Text("title", 1, 72, 56, view.heading, 30, self.theme.muted), *moving]
+            moving = [Text("title", 1, 72, 52, view.heading, 34, self.theme.gold, bold=True), *moving]
         has_text = any(it.key.startswith("text ") for it in frame.still)  # A slide's text leaves no room for a reason.
         if view.message and not (has_text and view.keys):
             hidden, y = (("beat", "clock"), 1051) if has_text else (("reason",), 172)

@@ -8,8 +8,10 @@ from typing import TYPE_CHECKING
 from msgspec.structs import replace
 
 from raftlab.core.commands import ChangeMembers
-from raftlab.core.events import CommandGiven, TimerFired
+from raftlab.core.events import CommandGiven, MessageSent, TimerFired
+from raftlab.core.messages import AppendEntries
 from raftlab.language import tr, tr_as
+from raftlab.scene.acts import look_of
 from raftlab.scene.picture import Client
 from raftlab.scene.reach import reached, runs
 from raftlab.scene.story.after_action import YOU
@@ -20,7 +22,7 @@ if TYPE_CHECKING:
     from collections.abc import Collection, Mapping, Sequence
 
     from raftlab.core.model import Cluster, Node
-    from raftlab.scene.acts import Act
+    from raftlab.scene.acts import Act, Flight
     from raftlab.scene.picture import Picture, Row
     from raftlab.scene.story import Beat
     from raftlab.scene.tickets import Sale
@@ -101,6 +103,19 @@ def _with_all_terms(row: Row) -> Row:
     return replace(row, log=tuple(replace(it, starts_term=True) if it.command else it for it in row.log))
 
 
+def entries_on_their_way(picture: Picture, cluster: Cluster) -> list[Flight]:
+    """Return a message for each node that lacks an entry in the picture, while a stopped node's copy is on its way."""
+    found = {}
+    for it in cluster.flights.values():
+        if not (isinstance(it, MessageSent) and isinstance(it.message, AppendEntries) and it.fate == "deliver"):
+            continue
+        sender, row = str(it.node), picture.row(it.to)
+        is_new = row and {one.index for one in it.message.entries} - {cell.index for cell in row.log}
+        if is_new and runs(cluster, it.to) and not (runs(cluster, sender) or cluster.is_cut(sender, it.to)):
+            found[it.to] = replace(look_of(it.message, sender, it.to).flight, stays=True)
+    return [*found.values()]
+
+
 def voter_groups(timeline: Timeline) -> dict[str, str]:
     """Return a label for each voter of the run's first membership change, such as "old voter"."""
     for position in timeline.postings("CommandGiven"):
@@ -142,8 +157,9 @@ def with_buyers(picture: Picture, cluster: Cluster, sold: Sequence[Sale], untold
         if buyer is None:
             continue
         has_bar = {it.node for it in picture.bars} == {row.name}
-        if own is None and index == picture.lit and not picture.is_asked and has_bar:
-            own = buyer  # The bar counts this buyer's entry, so the bar makes room for the buyer.
+        is_counted = index == picture.lit or (0 < index < picture.lit and buyer.is_waiting)
+        if own is None and is_counted and not picture.is_asked and has_bar:
+            own = buyer  # The bar counts this buyer's entry or a later one, so it makes room for the buyer.
         elif own is None or own.node != row.name:
             others.append(buyer)
     if own and own.has_answer and sold and sold[-1].client == own.name:

@@ -118,7 +118,7 @@ def with_own_commits(act: Act, beat: Beat, timeline: Timeline) -> Act:
 
 
 def with_commit_news(act: Act, beat: Beat, timeline: Timeline) -> Act:
-    """Label each node that has a committed entry, but doesn't know of the commit.
+    """Label each node whose last entry is committed, if the node doesn't know of this commit.
 
     If two leaders have committed different entries at one index, this label would be unclear, so no node gets it.
     """
@@ -129,7 +129,7 @@ def with_commit_news(act: Act, beat: Beat, timeline: Timeline) -> Act:
         has_conflict = len(committed) > len({index for index, _ in committed})
         label = "" if has_conflict else tr("doesn't know of the commit")
         for row, log in zip(picture.rows, logs, strict=True):
-            remark = label if not row.fault and any(it.state == "untold" for it in log) else ""
+            remark = label if not row.fault and log and log[-1].state == "untold" else ""
             rows.append(replace(row, remark=row.remark or remark))
         return replace(picture, rows=tuple(rows))
 

@@ -32,6 +32,7 @@ _SHARES: Final = {
     "follow": tr_as("share", "{count} of {total} follow {node}"),
     "old-term": tr_as("share", "{count} of {total} have the old entry"),
     "reaches": tr_as("share", "reaches {count} of {total} nodes"),
+    "reaches-voters": tr_as("share", "reaches {count} of {total} voters"),
     "reaches-old": tr_as("share", "reaches {count} of {total} old voters"),
     "reaches-new": tr_as("share", "reaches {count} of {total} new voters"),
 }

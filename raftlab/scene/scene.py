@@ -17,6 +17,7 @@ from raftlab.scene.acts import SOON_US, Act, Director, Flight, landed
 from raftlab.scene.course import ARRIVED_US, Course
 from raftlab.scene.lecture_details import (
     after_timeout,
+    entries_on_their_way,
     next_to_time_out,
     racing_followers,
     voter_groups,
@@ -506,6 +507,9 @@ class Show:
             return (Flying(flight, STAYS_AT),)
         if not self.is_lecture:
             return ()
+        if self._follows_action and self.beats[number].kind == "fault":
+            flights = entries_on_their_way(self.act(number).end, self.timeline.state(self.last_of(number)))
+            return tuple(Flying(it, STAYS_AT) for it in flights)
         # In other beats, a message that stays has arrived. For example, its receiver has refused it.
         sent = (at for at in range(number) if self.beats[at].kind == "entry.send")
         recent = (at for at in sent if self.clock_us(number) - self.beats[at].at_us < SOON_US)

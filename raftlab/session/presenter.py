@@ -716,6 +716,11 @@ class Presenter:
         scene = replace(self.player.scene(), earlier_terms=self.player.earlier_terms)
         if self._cut is not None and self._to_cut_off:
             cut_off = ("enter", tr("cut off {nodes}", nodes=listed(self._to_cut_off)))
+            scene = replace(
+                scene,
+                sentence=tr("We will cut off {nodes}.", nodes=listed(self._to_cut_off)),
+                reason=tr("If necessary, the rows will move to their side of the cut."),
+            )
             return View(scene, keys=(cut_off, (self._node_hint()[0], tr("add or remove a node"))))
         if self._cut is not None:
             keys: tuple[Key, ...] = (("↑ ↓", tr("move the line")), self._node_hint(), ("enter", tr_as("action", "cut")))
@@ -759,7 +764,7 @@ class Presenter:
         elif self._ending == "keys":
             keys = self._last_step_keys()
             if down := self.player.question_waits_for:
-                reason = tr("Go on until {count} nodes are down.", count=down)
+                reason = tr("Crash more nodes, until {count} nodes are down.", count=down)
                 scene = replace(scene, sentence=tr("Which node should crash next?"), reason=reason)
         is_what_if = self.player.has_acted and self.part.lecture and not self.part.is_live
         return View(

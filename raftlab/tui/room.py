@@ -76,7 +76,7 @@ class RoomScreen(Acting):
         hidden("right,space", "next", tr("show the next picture")),
         hidden("left", "press('left')", tr("show the previous picture")),
         hidden("escape", "press('escape')", tr("go back")),
-        *(hidden(key, f"press('{key}')") for key in "1234567ghnuwL"),
+        *(hidden(key, f"press('{key}')") for key in "1234567ghntuwL"),
         *_ACTION_BINDINGS,
         # If no action is possible, these keys say why. `p` also pauses a search.
         *(hidden(it.key, f"press('{it.key}')") for it in _ACTION_BINDINGS),

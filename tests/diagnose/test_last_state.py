@@ -100,3 +100,10 @@ def test_the_answer_has_the_facts_that_an_operator_needs(name: str, words: str) 
 
 def test_the_error_that_etcdctl_repairs_while_it_turns_on_authentication_is_no_finding() -> None:
     assert "root role" not in as_text(diagnosed(OUTAGES / "authon-35"), 500)
+
+
+def test_a_copy_that_becomes_the_leader_is_no_restart_of_the_original() -> None:
+    text = as_text(diagnosed(OUTAGES / "copyleads-34"), 500)
+
+    assert text.startswith("n3 started with n2's ID")
+    assert not any(it in text for it in ("n2 restarts", "17 s", "two leaders"))

@@ -30,6 +30,7 @@ from raftlab.exports.state_graph import state_graph
 from raftlab.jobs import batches, checkpoint, local_worker, shared
 from raftlab.jobs.packets import Translator
 from raftlab.jobs.question import Question
+from raftlab.jobs.states import Layout
 from raftlab.jobs.workers import workers
 
 QUESTIONS = [
@@ -378,3 +379,28 @@ def break_the_sending() -> None:
 def test_a_worker_that_cannot_send_its_answer_ends() -> None:
     with workers(1) as (worker,):
         assert isinstance(worker.submit(break_the_sending).exception(timeout=30), BrokenExecutor)
+
+
+@pytest.mark.parametrize("question", [QUESTIONS[it] for it in (0, 2, 4, 6, 7)])
+def test_the_main_process_adds_the_steps_that_a_worker_skips(question: Question) -> None:
+    search = question.search()
+    while search.expanded < 150 and not search.done:
+        search.advance(10)
+    rows = Layout(search.model).rows([*search.parents][1 : search.expanded])
+    main = batches.Stepper(search.model)
+
+    def steps(reached: batches.Reached | None) -> object:
+        assert reached is not None
+        parents: dict[bytes, int] = {}
+        for row, origin in zip(reached.rows, reached.origins, strict=True):
+            parents.setdefault(row.tobytes(), origin)
+        return reached.generated, [*parents.items()]
+
+    expected = steps(main.at_once(rows))
+    for cache_with_gaps in {index for index, _ in main.caches.news}:
+        worker = batches.Stepper(question.search().model, runs_rules=False)
+        worker.caches.store([(index, it[:-1] if index == cache_with_gaps else it) for index, it in main.caches.news])
+        part = worker.at_once(rows)
+        assert part is not None
+        assert len(part.skipped)
+        assert steps(main.completed(rows, part)) == expected

@@ -22,6 +22,7 @@ from raftlab.core.commands import (
 from raftlab.core.errors import CommandError
 from raftlab.scene.colours import DARK
 from raftlab.scene.drawing import Drawing
+from raftlab.scene.story import status
 from raftlab.session.changes import parameter_change
 from raftlab.session.lesson_play import LessonPlay
 from raftlab.session.lesson_show import LessonShow
@@ -321,7 +322,7 @@ def test_the_last_sentence_agrees_with_the_story(lesson: str, step: str, end: st
 def test_a_follower_with_a_longer_log_is_not_called_behind() -> None:
     show = course_step("log-replication", "exam-repair")
 
-    assert show.players[0].scene().sentence == "n2 leads, but the logs have different entries."
+    assert status(show.play.session.state()) == "n2 leads, but the logs have different entries."
 
 
 def test_after_a_return_a_wrong_answer_is_not_shown_as_a_right_one() -> None:

@@ -1313,3 +1313,17 @@ def test_a_write_at_a_follower_says_why_nothing_happens() -> None:
 
 def test_the_live_scene_asks_for_the_next_crash_until_its_question_has_appeared() -> None:
     assert after(5, 1, "4 c > > > > >").sentence == "Which node should crash next?"
+
+
+def test_entries_on_their_way_stay_in_the_picture_when_their_leader_crashes() -> None:
+    assert [it.flight.target for it in after(3, 2, "1 c").flying] == ["n4", "n5"]
+
+
+def test_a_buyer_still_waits_beside_the_bar_of_the_teachers_entry() -> None:
+    client = after(6, 5, "1 w").after.client
+    assert client is not None
+    assert client.name == "Bob"
+
+
+def test_a_bar_counts_voters_if_some_nodes_have_no_vote() -> None:
+    assert [it.label for it in after(11, 4, "").after.bars] == ["reaches 1 of 3 voters"]

@@ -725,7 +725,7 @@ def test_a_leader_gets_a_higher_term_in_the_picture_whose_caption_says_so(moves:
     beat = next(it for it in show.beats if show.timeline.state(it.position).nodes[name].current_term == last)
 
     assert beat.facts["arrivals"]
-    assert f"{name} moves to term {last}" in beat.sentence + beat.reason
+    assert f"term {last}" in beat.sentence + beat.reason
 
 
 def test_the_site_keeps_the_button_for_the_previous_picture_in_the_card() -> None:
@@ -860,7 +860,7 @@ WITH_THE_RULE = {
     "stand-without-raising-term": "n2 becomes the leader of term 2",
     "lead-on-in-higher-term": "n1 steps down",
     "vote-without-comparing": "n3 refuses to vote: n2's log is behind",
-    "append-without-comparing": "n1 delete `x=1`. n1 stores `x=2` as entry 1. n1 stores `x=3`",
+    "append-without-comparing": "to n1. n1 deletes `x=1`. n1 stores `x=2` as entry 1. n1 stores `x=3`",
     "truncate-without-conflict": "late message from n1. The message has only",
     "commit-past-message": "checks no entry. n1 steps down.",
     "acknowledge-past-message": "without entries. n1 steps down. n2's log is empty",
@@ -1459,7 +1459,7 @@ def test_figure_8_ends_with_the_lost_committed_entry_only_if_the_rule_is_off() -
     assert player.show.act(player.beat).start.deleted == deleted  # A fast reader doesn't wait for an animation.
     press(room, "enter", "enter")
 
-    assert [(name, it.text, it.was_committed) for name, it in deleted] == [("n1", "x=1", True), ("n3", "x=1", True)]
+    assert [(name, it.text, it.was_committed) for name, it in deleted] == [("n1", "x=1", True), ("n3", "x=1", False)]
     assert not last_picture(room).deleted
 
 
@@ -1797,7 +1797,7 @@ def test_the_partition_of_2020_says_why_commands_fail() -> None:
     assert [outcomes.count(it) for it in ("ok", "nobody", "unknown")] == [15, 12, 3]
     assert max(it.commit_index for it in timeline.state(len(timeline) - 1).nodes.values()) == 17
     assert "15 of 30 commands. 12 commands find no leader. For 3 more" in story[-2]
-    assert "2 commands that are committed" in panel.note
+    assert "2 of the 15 unconfirmed commands are committed" in panel.note
     assert "elect a leader 4 more times" in story[-3]
 
 
@@ -2275,3 +2275,12 @@ def last_picture_without(variant: str) -> Picture:
 )
 def test_a_filled_entry_means_the_same_in_a_rules_run_as_in_the_game(variant: str, states: list[str]) -> None:
     assert [row.log[0].state for row in last_picture_without(variant).rows] == states
+
+
+def test_the_terminal_has_the_key_of_each_button_of_an_own_experiment() -> None:
+    room = game_with("read-at-once")
+    room.take(room.panel().options[-1])
+    room.game.give(SetTimer("n1", 0))
+
+    bound = {key for it in RoomScreen.BINDINGS for key in it.key.split(",")}
+    assert {key for it in room.panel().buttons for key in it.key.split()} <= {*bound, "?"}

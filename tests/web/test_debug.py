@@ -500,7 +500,7 @@ def test_why_shows_a_step_of_the_diagnosis_only_in_the_words_of_the_diagnosis():
 
 def test_why_explains_the_lines_of_a_node_that_cannot_start():
     reader = dropped(OUTAGES / "disc-35" / "n1.log.gz")
-    assert "This node is just starting or has just ended, so the picture shows it as down." in reader.view.text
+    assert "The picture shows a node as down while its process starts or ends." in reader.view.text
 
     reader.use("Next event")
     reader.use("Next event")
@@ -1068,7 +1068,7 @@ def test_a_voter_that_starts_later_is_already_in_the_table(tmp_path):
     reader.use("Nodes")
 
     assert "d" in texts(reader, "th")
-    assert "perhaps not running: raftlab found no Raft line for this time" in texts(reader, "is-unknown")
+    assert "not known: the node logs nothing about Raft" in texts(reader, "is-unknown")
 
 
 def test_a_risk_without_a_command_is_bold_too():
@@ -2046,7 +2046,7 @@ def test_followers_that_are_silent_without_a_leader_do_not_look_healthy():
     legend = texts(outage("frozenfollowers-35"), "legend")[0]
 
     assert "doesn't show a problem" not in legend
-    assert "perhaps not running" in legend
+    assert "not known: the node" in legend
 
 
 def test_the_picture_marks_a_node_whose_new_process_waits_for_a_locked_database():

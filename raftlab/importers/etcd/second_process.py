@@ -27,6 +27,8 @@ _END_NOTE: Final = "the second process stops (error: {})"  # not for people
 
 _STARTS: Final = ("process_started", "settings", "new_raft")
 _RUNS: Final = ("new_raft", "leader_learned", "became_leader")
+_NAME_A_WINNER: Final = ("vote_cast", "higher_term", "leader_learned")
+"""These lines can name the winner of a term. Their last value is this term."""
 _EXPECTED_ID: Final = re.compile(r"ID mismatch(?: got|.*remote-peer-id-header:) (\w+)")
 
 
@@ -35,6 +37,7 @@ def without_borrowed_ids(streams: Sequence[Stream], names: Names) -> list[Stream
     hosts = {it: host for it in streams if (host := _host_of(it, streams, names))}
     kept = list(streams)
     for copy, host in [(it, host) for it, host in hosts.items() if _is_displaced(it, streams, hosts)]:
+        _rename_leader(copy, host, streams)
         borrowed, copy.node, copy.clock = copy.node, host, host
         for fact in copy.facts:
             fact.node = host
@@ -49,11 +52,20 @@ def without_borrowed_ids(streams: Sequence[Stream], names: Names) -> list[Stream
     return kept
 
 
+def _rename_leader(copy: Stream, host: str, streams: Sequence[Stream]) -> None:
+    """Name `host` in all lines about the terms that `copy` has won. Otherwise such a term would have two leaders."""
+    wins = [it for stream in streams for it in stream.facts if it.form == "became_leader"]
+    terms = {it.args[0] for it in wins if it in copy.facts} - {it.args[0] for it in wins if it not in copy.facts}
+    for stream in streams:
+        forms = (*_NAME_A_WINNER, "vote_received") if stream is copy else _NAME_A_WINNER
+        for fact in stream.facts:
+            if fact.form in forms and fact.args[-1] in terms and not any("PreVote" in (it or "") for it in fact.args):
+                fact.args = tuple(host if it == copy.node else it for it in fact.args)
+
+
 def _host_of(copy: Stream, streams: Sequence[Stream], names: Names) -> str:
     """Return the id of the node at whose address `copy` runs with another id, or ""."""
-    forms = {it.form for it in copy.facts}
-    # The other nodes know a leader by its id. So a leader must keep this id, or the term would have two leaders.
-    if "new_raft" not in forms or "became_leader" in forms:
+    if all(it.form != "new_raft" for it in copy.facts):
         return ""
     expected = {found[1] for it in copy.facts if it.form == "note" and (found := _EXPECTED_ID.search(it.args[0]))}
     flags = {flag for it in copy.facts if it.form in _STARTS for flag in it.args}

@@ -111,7 +111,9 @@ class Painting:
         if label := row.remark or row.fault:
             x = places.log_x + sum(cell.index in columns for cell in row.log) * places.column
             lines = wrap(label, max(2, places.width - x)) if places.high else []
-            for down, line in enumerate(lines if len(lines) == 2 else [cut(label, places.width - x)]):
+            if len(lines) not in (2, 3):  # Half of a label would only confuse the reader.
+                lines = [label] if cells(label) <= places.width - x else []
+            for down, line in enumerate(lines, -(len(lines) // 3)):
                 self.canvas.text(x, y + down, line, palette.ink if row.remark else palette.bad)
         self._deleted(row, y + 1 + places.high, palette)
         if columns and row.snapshot >= columns[0]:

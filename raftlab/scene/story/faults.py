@@ -261,7 +261,9 @@ class Faults:
         joint = any(node.config is not UNKNOWN and node.config.outgoing for node in cluster.nodes.values())
         share = share_in_words(len(good), len(voters), "nodes" if {*voters} == {*cluster.nodes} else "voters")
         names = good or rest
-        nodes = list_or_count(names if len(names) <= 3 else names[:1])
+        nodes = list_or_count(
+            names if len(names) <= 3 else [it.name for it in cluster.leaders() if it.name in names][:1] or names[:1]
+        )
         side = tr_count(
             "{share} runs on the side with {nodes}.",
             "{share} run on the side with {nodes}.",

@@ -48,7 +48,6 @@ class _Style(Struct, frozen=True):
     tells_missed_leader: bool = True  # If true, a lost message to a leader gets its note even in a full line.
     stresses_step_down: bool = False  # If true, an old leader that hears from a new leader gets a beat of its own.
     stresses_lost_commit: bool = False  # If true, a node that deletes a committed entry gets a beat of its own.
-    stresses_retry: bool = False  # If true, a beat says that a leader's message follows a refused message.
     has_details: bool = False  # If true, the story tells the small changes, and all lost or slow messages.
 
 
@@ -61,7 +60,6 @@ _GAME: Final = _Style(
     tells_missed_leader=False,  # The picture shows why a message is lost.
     stresses_step_down=True,
     stresses_lost_commit=True,
-    stresses_retry=True,
 )
 
 
@@ -360,7 +358,7 @@ def _tell(step: NodeStep, beats: list[Beat], style: _Style) -> None:
         elif style.stresses_step_down and step.leads_on() and isinstance(first.message, m.AppendEntries):
             beats += (step.beat(it.sentence, *it.facts["notes"], arrivals=[step.start]) for it in _results(step))
             return
-        elif style.stresses_retry and (again := _sent_again(step, first)):
+        elif (again := _sent_again(step, first)) and not _committed(step).intersection(_deleted(step)):
             text = tr("{sender} tries again, and now sends {entries} to {name}.")
             sentence = text.format(sender=first.sender, name=step.name, entries=_named(again))
             beats.append(step.beat(sentence, *notes, arrivals=[step.start]))
@@ -616,6 +614,8 @@ def _arrival(step: NodeStep, event: e.MessageReceived, *, is_copy: bool, is_late
         return tr("{sender}'s message makes {name} delete {entries}.", sender=sender, name=name, entries=_named(gone))
     if message and is_heartbeat(message) and any(it.reason == "log" for it in step.all(e.AppendRefused)):
         return tr("{sender}'s heartbeat shows that {name}'s log is different.", sender=sender, name=name)
+    if message and is_heartbeat(message):
+        return tr("{sender}'s heartbeat tells {name}: “I lead”.", sender=sender, name=name)
     if isinstance(message, m.RequestVote):
         return tr("{name} gets a vote request from {sender}.", name=name, sender=sender)
     if isinstance(message, m.AppendEntries) and (stored := [it for it in step.new_entries() if it in message.entries]):

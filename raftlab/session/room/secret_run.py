@@ -375,14 +375,18 @@ def _with_deletions(start: Picture, end: Picture) -> Picture:
 
 
 def _lacks(row: Row, picture: Picture) -> str:
-    """Name the committed entry that should follow a node's last entry, or return ""."""
-    index = row.log[-1].index + 1 if row.log else 1
-    cells = (it for other in picture.rows for it in other.log if it.index == index and it.state == "committed")
+    """Name the committed entry that should follow a node's last entry, or return "". For a leader, any index counts."""
+    index, stored = row.log[-1].index + 1 if row.log else 1, {(it.index, it.term) for it in row.log}
+    committed = (it for other in picture.rows for it in other.log if it.state == "committed")
+    cells = (
+        it for it in committed if (it.index, it.term) not in stored and (it.index == index or row.role == "leader")
+    )
     own = {it.text for it in row.log}  # A player can send the same command twice.
     if (cell := next(cells, None)) is None:
         return ""
-    has_name = cell.command and cell.text not in own
-    return tr("lacks {command}", command=cell.text if has_name else tr("entry {index}", index=index))
+    entry = tr("entry {index} of term {term}") if cell.index < index else tr("entry {index}")
+    name = cell.text if cell.command and cell.text not in own else entry.format(index=cell.index, term=cell.term)
+    return tr("lacks {command}", command=name)
 
 
 def _votes(row: Row, timeline: Timeline, position: int) -> str:

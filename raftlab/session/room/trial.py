@@ -167,7 +167,7 @@ class Trial:
             # The verdict and the reason for the rule don't fit together in a small terminal.
             text, main = self._judged(text), Button(tr("Next"), self._toggle_why, "enter")
         else:
-            text = paragraphs(self._rule.asides.get(player.beat, ""), text)
+            text = paragraphs(self._rule.asides.get(player.beat) or _usual_aside(player), text)
             self._shows_why = False  # On the site, the reader can click an earlier picture.
         if self._shows_why:
             text = ""
@@ -223,17 +223,24 @@ class Trial:
         )
 
 
+def _usual_aside(player: Player) -> str:
+    """Explain an election while a leader runs, or two leaders that are allowed. For other pictures, return ""."""
+    show, number = player.show, player.beat
+    before, now = ({row.role for row in it.rows} for it in (show.shown_before(number), show.act(number).end))
+    if "candidate" in now - before and "leader" in before:
+        return tr("A node's timer runs out if the node hears no leader for a while. That can happen at any time.")
+    if "old" in now - before:
+        return tr("A grey crown marks an old leader. Two leaders are allowed if their terms differ.")
+    return ""
+
+
 def _with_lost_entries(earlier: Picture, act: Act, beat: Beat, _: object) -> Act:
     """In the last beat, cross out each committed entry of the `earlier` picture that its node has deleted."""
     if beat.kind != "broken":
         return act
     kept = {(row.name, it.index, it.term) for row in act.end.rows for it in row.log}
     committed = ((row.name, it) for row in earlier.rows for it in row.log if it.state in ("committed", "untold"))
-    lost = tuple(
-        (name, replace(it, state="committed").crossed_out())
-        for name, it in committed
-        if (name, it.index, it.term) not in kept
-    )
+    lost = tuple((name, it.crossed_out()) for name, it in committed if (name, it.index, it.term) not in kept)
     return replace(act, start=replace(act.start, deleted=lost), end=replace(act.end, deleted=lost))
 
 

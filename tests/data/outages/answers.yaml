@@ -340,3 +340,6 @@ dbwait-35:
 longtimeout-34:
 - Leader n1 ended suddenly. n2 replaced it late, because n2's election timeout was 30 s.
 - n2 and n3 were restarted, one after the other.
+copyleads-34:
+- n3 started with n2's ID, probably because it got a copy of n2's data.
+- n2 started elections although the cluster had a leader. n2's higher term made the leader step down.

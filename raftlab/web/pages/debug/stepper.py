@@ -74,7 +74,7 @@ _WENT_ON: Final = {
     -1: tr("The search started again at the last event."),
 }
 _ENDS: Final = tr("This error stops {node}, so the picture shows that {node} is down.")
-_NOT_RUNNING: Final = tr("This node is just starting or has just ended, so the picture shows it as down.")
+_NOT_RUNNING: Final = tr("The picture shows a node as down while its process starts or ends.")
 _LEVELS: Final = {
     "warning": tr("{node} logs a warning."),
     "error": tr("{node} logs an error."),

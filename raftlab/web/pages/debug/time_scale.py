@@ -29,10 +29,10 @@ _MOST_LANES: Final = 15
 _TWO_COLUMNS: Final = 1200
 """From this width of the window on, debug.css puts the diagnosis beside the time scale."""
 _KINDS: Final = {
-    "unknown": tr("perhaps not running: raftlab found no Raft line for this time"),
+    "unknown": tr("not known: the node logs nothing about Raft"),
     "quiet": tr("pale line: the node logs nothing about Raft (often normal)"),
     "first-line": tr("the node's first Raft line"),
-    "silent": tr("perhaps already down"),
+    "silent": tr("the node went down at some point in this time"),
     "leads": tr("leader"),
     "unsure": tr("perhaps the leader"),
     "old": tr("old leader"),
