@@ -56,13 +56,13 @@ examples:
 safe:
   - rules: [vote-without-comparing, append-without-comparing, truncate-without-conflict, commit-past-message, acknowledge-past-message, commit-old-term-by-counting]
     guarantees: [Election Safety]
-    why: Here the voters never change, and each of the 3 voters votes only once in a term. If you see two crowns, the two leaders have different terms.
+    why: Each of these 3 nodes still votes only once in a term, and a winner needs 2 votes. If you see two crowns, the two leaders have different terms.
   - rules: [vote-without-comparing, truncate-without-conflict, commit-past-message, acknowledge-past-message, commit-old-term-by-counting]
     guarantees: [Log Matching]
     why: Here a follower stores an entry only if the previous entry is the same as the leader's. So two logs that share an entry also share all earlier entries.
   - rules: [commit-past-message]
     guarantees: [Leader Completeness]
-    why: The rules for votes and logs are still on. So a new leader has each entry that an earlier leader has committed.
+    why: Only followers make this mistake, and it changes no log and no vote. So a new leader has each entry that an earlier leader has committed.
   - rules: [read-at-once]
     guarantees: [Election Safety, Leader Completeness, Log Matching, State Machine Safety]
     why: This rule only decides when a leader answers a read. The rules for votes and logs are still on.
@@ -156,6 +156,8 @@ rules:
     protects: Leader Completeness
     also_breaks: [Linearizable Read]
     why: Later entries in the follower's log can differ from the leader's entries. If the follower confirms them, the leader counts copies that don't exist. Then the leader commits without a majority.
+    asides:
+      7: n2 has no entry 1 yet. But a leader trusts its followers, so n2 just notes the number 1. Later, n2 will count n1 for its own entry 1.
     with_rule: n1 doesn't confirm an entry that it never got from n2. So n2 counts only one copy of `x=2`, and doesn't commit it.
     remarks:
       5: n1 steps down. n2's log is empty, so n1 has no entry to confirm.
@@ -171,7 +173,7 @@ rules:
       0: This run is like Figure 8 of the Raft paper, with 3 nodes and no crashes. n1 acts as the paper's S1, and n2 as S5.
       11: In the paper, S5 stores its entry earlier, before S1 leads again. This order changes nothing, because no other node stores `x=2` before term 4.
     goes_on: But n2 doesn't have the committed `x=1`. Watch what happens to this entry.
-    with_rule: n2 still replaces `x=1`. But this time, n1 has not committed or applied `x=1`. Raft protects only committed entries, so no guarantee is broken. A client that gets no confirmation can send its command again.
+    with_rule: n2 still replaces `x=1`. But this time, n1 has not committed or applied `x=1`. Raft protects only committed entries, so no guarantee is broken. The client has got no confirmation for `x=1`.
     remarks:
       8: n3 stores `x=1`. But this entry is from an older term, so n1 doesn't commit it.
   acknowledge-before-fsync:
@@ -189,7 +191,7 @@ rules:
     sentence: A new leader commits an entry of its term before it adds or removes a voter.
     protects: Leader Completeness
     also_breaks: [Election Safety, Log Matching, Linearizable Read]
-    why: Here, n2 misses n1's change, and makes another change. n1 and n3 are a majority of n1's list. n2 and n4 are a majority of n2's list. These majorities share no node. With the rule, n2 first commits an entry of term 2. Then n1's log is behind, so n1 can't win with its change.
+    why: Here, n2 misses n1's change, and makes another change. n1 and n3 are a majority of n1's list. n2 and n4 are a majority of n2's list. These majorities share no node. With the rule, n2 would first have to commit an entry of term 2. Then n1's log would be behind, so n1 couldn't win.
     with_rule: n1 and n2 have committed no entry, so each of them refuses to change the voters. The list still has 4 voters, so n1 needs 3 votes. Here only n3 gets n1's request. So even when n3's vote arrives, n1 has only 2 votes.
     asides:
       2: The picture follows n1's new list, so n4 looks like a node without a vote. But the other nodes still use the old list.
@@ -246,7 +248,7 @@ definitions:
   higher_term: A node that sees a higher term takes this term.
   client: A **client** is a program that uses the nodes.
   set: The command `x=1` means “set `x` to 1”.
-  entry: A node stores each command as an **entry** in its **log**, a numbered list. Dots lead from a node to its log.
+  entry: A node stores each command as an **entry** in its **log**, a numbered list. The log is in the node's row.
   follower: The leader sends copies to the other nodes, its **followers**.
   commit: When the leader hears that a majority has a new entry, it **commits** the entry. Now the entry must never get lost.
   dashed: An entry is dashed until its node knows of the commit. This news can come much later.
@@ -417,7 +419,7 @@ experiments:
         why: Then n3 crashed. No other node got this entry.
       - moves: [restart n3, elect n2]
         sentence: n3 restarts, and n2 becomes the leader of term 2.
-        why: All nodes take term 2. n2 doesn't need n3's vote. n1 has an empty log, too, and votes for n2.
+        why: n1 votes for n2, and 2 votes are enough. All nodes take term 2.
     moves: [cut n3, write n2, heal all, write n2 y=3]
     purposes:
       cut n3: "{crown} {majority} The next step cuts off n3, so that n3 misses the next command."

@@ -1004,7 +1004,7 @@ class _Writer:
             one = tr("From {time} on, the files show no leader for at least {length}.")
         several = tr(
             "The cluster had no leader at least {count} times, for at least {length} in total. "
-            "One such gap is at {time}, and another at {last}."
+            "These gaps begin between {time} and {last}."
         )
         if stalls == gaps:
             several = tr(

@@ -160,7 +160,7 @@ def _is_part_of(main: Case, case: Case, stops: int) -> bool:
     """Return whether a case only repeats the main case, or is its effect. `stops` says how often its node stopped."""
     if case.kind == "majority-lost":  # The remarks already say that nobody can write.
         return set(case.values["failed"]) >= set(case.nodes) and "back" not in case.marks
-    if main.marks.get("refusal") in case.signs:
+    if main.marks.get("refusal") in case.signs or main.marks.get("still_slow") in case.signs:
         return True
     if main.kind == "rare-heartbeats" and case.kind == "returning-node" and case.first.node == main.node:
         return main.start_us <= case.first.at_us <= main.end_us and not case.values.get("away")

@@ -77,6 +77,10 @@ def explore(
     if off and all(map(needs_clocks, off)) and limits is None and reach is None:
         for setting in (SETTINGS[variant] for variant in off):
             if guarantee is None or _typed(guarantee) == _typed(setting.property):
+                if len(set(off)) > 1:
+                    raise RaftlabError(
+                        tr("each of these variants needs its own timing. Search with one of them at a time")
+                    )
                 return RandomRuns(off, setting)
     if guarantee is None and reach is None and limits is None:
         guarantee = AIMS.get(off)
@@ -348,7 +352,7 @@ class AllRuns(SearchedRuns):
         if guarantee == "Linearizable Read" and not limits.reads:
             yield tr("In these runs, no client reads."), "reads=1"
         if guarantee == "At Most Once" and not limits.retries:
-            yield tr("In these runs, no client repeats a command."), "retries=1"
+            yield tr("This check covers only commands that a client repeats, and these runs have none."), "retries=1"
 
     def _never_happened(self) -> Iterator[str]:
         """Yield warnings if the limits were too small to test much, for example if no node became the leader."""

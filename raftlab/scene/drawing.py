@@ -132,10 +132,8 @@ class Drawing:
         for flight in scene.arrived:
             flying += (it for it in self._flight(Flying(replace(flight, stays=True), 1), picture) if " way" in it.key)
             if flight.kind == "vote" and (way := self.way(flight, picture)) and way[0] - way[6] > 200:
-                key, x = (
-                    f"{flight.name} answer",
-                    way[0] - _tag_width(_HAS_IT) / 2 + self.painting(picture).places.fan - 4,
-                )  # not for people
+                key = f"{flight.name} answer"  # not for people
+                x = way[0] - _tag_width(_HAS_IT) / 2 + self.painting(picture).places.fan - 4
                 flying += _tag(key, self.theme, x, way[1], 56, _HAS_IT, self.way_colour(flight))
         flying.sort(key=lambda it: " way" not in it.key)  # Trails go first, so that they cross no label.
         return Frame(still, flying)
@@ -348,6 +346,7 @@ class Painting:
         self.row_height, self.ys = self.places.rows(picture)
         self.y = {row.name: y for row, y in zip(picture.rows, self.ys, strict=True)}
         self.rows = {row.name: row for row in picture.rows}
+        self.has_rivals = sum(it.role != "follower" for it in picture.rows) > 1
         self.radius = min(52.0, self.row_height * 0.40)
         # A small circle has room for a name, but not for a term.
         self.has_pills = self.row_height < (65 if picture.without_terms else 100)
@@ -806,7 +805,8 @@ class Painting:
         cells = [cell for name, cell in self.picture.deleted if name == row.name and cell.index in self.columns]
         if not cells:
             return []
-        is_tight = self.are_rows_close or row is not self.picture.rows[-1]  # Between two rows, whose entry would it be?
+        # Between two rows, whose entry would it be? If one row has this problem, all rows use the same place.
+        is_tight = self.are_rows_close or any(name != self.picture.rows[-1].name for name, _ in self.picture.deleted)
         has_check = self.picture.check is not None and row is self.picture.rows[-1]  # The columns matter.
         if is_tight and not has_check and (beside := self._deleted_beside(row, cells, y)):
             return beside
@@ -1117,18 +1117,12 @@ class Painting:
                 found += self._bar(bar, place, y, step * 0.76, title, beside=250)
             return found
         if self.places.bars_on_top:
-            if sum(it.role != "follower" for it in self.picture.rows) > 1:  # A bar is far from its node, so name it.
-                named = tr("{node}: {quotation}")
-                bars = tuple(
-                    replace(
-                        it,
-                        label=it.label and named.format(node=it.node, quotation=it.label),
-                        title=tr("majority for {node}", node=it.node) if it.title == tr("majority") else it.title,
-                    )
-                    for it in bars
-                )
             for place, bar in enumerate(bars):
-                found += self._bar(bar, place, 130 + 200 * place, 84, bar.title)
+                label = bar.label
+                if self.has_rivals and label:  # A bar is far from its node, so name it.
+                    label = tr("{node}: {quotation}", node=bar.node, quotation=label)
+                title = "" if place and bar.title == bars[0].title else bar.title  # It would touch the upper label.
+                found += self._bar(replace(bar, label=label), place, 130 + 200 * place, 84, title)
             return found
         if not self.places.bar_width:
             return found
@@ -1225,7 +1219,7 @@ class Painting:
             size = size_to_fit(label, 40 if height > 60 else _SMALLEST, places.bar_width, bold=True)
             baseline = top + height + over + size * 0.9
             x = places.margin
-            if places.bars_on_top and sum(it.role != "follower" for it in self.picture.rows) > 1:
+            if places.bars_on_top and self.has_rivals:
                 x += places.bar_width - width_of(label, size, bold=True)  # At the left, it would be on a rival's crown.
             found.append(Text(f"{key} label", 1, x, baseline, label, size, theme.ink, bold=True))
         return found

@@ -95,7 +95,7 @@ class Hall:
         if view.keys:
             covered = ("beat", "clock", "sentence") if len(view.keys) > _KEYS_IN_LINE else ("beat", "clock")
             moving = [shape for shape in moving if not shape.key.startswith(covered)] + self._keys(view)
-        if view.is_modified and not view.is_rule:
+        if view.is_modified:
             moving = [*moving, *self._modified_label()]
         if view.is_rule:
             moving = [*self._rule_frame(), *moving]

@@ -86,13 +86,20 @@ def narrow(columns: int) -> Places:
 
 
 def fitted(
-    picture: Picture, *, is_narrow: bool, is_still: bool, is_tall: bool = False, has_message: bool = False
+    picture: Picture,
+    *,
+    is_narrow: bool,
+    is_still: bool,
+    is_tall: bool = False,
+    has_message: bool = False,
+    is_flat: bool = False,
 ) -> Places:
     """Return a layout that is just large enough for a picture with all its entries.
 
     With `is_still`, the layout keeps no room for bars or later entries.
     It then has room for a message only with `has_message`.
     With `is_narrow` and `is_tall`, the rows are higher. Only one bar or one client fits above them.
+    With `is_flat`, two wide pictures fit on a phone's screen.
     """
     cells, columns = [cell for row in picture.rows for cell in row.log], len(picture.columns)
     only_terms = columns > WIDE.columns
@@ -107,10 +114,12 @@ def fitted(
         gap = 126 if is_still or only_terms else 250
         places = replace(places, top=310) if is_tall else places
         if len(picture.rows) == 5:  # In lower rows, the nodes wouldn't be circles.
-            top = places.top + 24  # The first row's crown needs this room.
+            top = places.top + 40  # The first row's crown needs this room.
             places = replace(places, top=top, bottom=max(places.bottom, top + 5 * 108 + GAP * len(picture.cuts)))
     else:
         gap, height = 290 if columns > 3 or is_still else 400, 170 * max(3, len(picture.rows)) + GAP
+        if is_flat:
+            gap, height = 250, 124 * len(picture.rows) + GAP * len(picture.cuts)
         places = replace(places, bottom=min(places.bottom, places.top + height))
         if is_still:
             places = replace(places, forward_x=160)

@@ -179,7 +179,7 @@ def line_of(path: str, number: int, stamp: str = "", *, is_trusted: bool = False
             return tr("This line isn't text.")
         lines = _lines(path, source.size, max(0, number - 1) // _LINES_AT_ONCE)
         if number not in lines:
-            return _no_such_line(number)
+            return tr("The file has no line {number}. Perhaps the file has changed.", number=number)
         if not (is_trusted or _is_log_line(lines[number], source.head)):
             return tr("raftlab can't tell whether this is a log line. To see the line, open the file itself.")
         if _has_time(lines[number], (line for _, line in islice(source.lines(), number)), stamp):
@@ -192,13 +192,16 @@ def line_of(path: str, number: int, stamp: str = "", *, is_trusted: bool = False
 
 
 def lines_around(path: str, number: int, count: int) -> dict[int, str]:
-    """Return a line of a file that the user has opened, and up to `count` lines before and after it."""
-    lines = {it: line_of(path, it, is_trusted=True) for it in range(max(1, number - count), number + count + 1)}
-    return {it: text for it, text in lines.items() if text != _no_such_line(it)}
+    """Return a line of a text file that the user has opened, and up to `count` lines before and after it."""
+    from raftlab.importers.source import Source
 
-
-def _no_such_line(number: int) -> str:
-    return tr("The file has no line {number}. Perhaps the file has changed.", number=number)
+    try:
+        source = Source(path)
+        numbers = () if source.binary else range(max(1, number - count), number + count + 1)
+        blocks = {it: _lines(path, source.size, (it - 1) // _LINES_AT_ONCE) for it in numbers}
+    except (TraceError, OSError):
+        return {}  # `line_of` says what is wrong.
+    return {it: lines[it].decode("utf-8", "replace").strip() for it, lines in blocks.items() if it in lines}
 
 
 def _is_log_line(line: bytes, head: bytes) -> bool:

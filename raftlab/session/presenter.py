@@ -303,6 +303,8 @@ class Presenter:
         seen, self._ending = self._ending or ("keys" if self._is_stuck() else ""), ""
         if self.player.has_acted and not seen:
             self._ending = "keys"
+        elif seen == "keys" and (node := self._next_to_crash()):
+            self._do(Crash(node))
         elif seen == "keys" and self.part.is_live and self.part.rule:
             self._ending = "rule"
         elif not self.part.is_live and self.player.leave_actions():
@@ -497,13 +499,13 @@ class Presenter:
             self._do(commands[key])
         elif key == "w" and self.player.state().nodes[name].role is LEADER and status is UP:
             self._write(name)
-        elif key == "w":
+        elif key == "w" and self._leader():
             self._message = tr(
                 "Only a running leader takes commands, so {node} can't. To ask the leader, press only w.", node=name
             )
         elif key == "x":
             self._repair()
-        elif key in ("u", "?") or key.isdecimal():
+        elif key in ("u", "w", "?") or key.isdecimal():
             self._play(key)
 
     def _act(self, key: str) -> None:
@@ -649,7 +651,14 @@ class Presenter:
         }
         return tuple(key for key, helps in offers.items() if helps)
 
+    def _next_to_crash(self) -> str | None:
+        """Return the follower that PageDown crashes, while the scene's question needs more crashes."""
+        nodes = self.player.state().nodes.values() if self.player.question_waits_for else ()
+        return next((it.name for it in nodes if it.status is UP and it.role is not LEADER), None)
+
     def _leave_key(self) -> Key:
+        if node := self._next_to_crash():
+            return ("PageDown", tr("crash {node}", node=node))
         return ("PageDown", tr("end the scene") if self.part.is_live else tr("undo the changes"))
 
     def _last_step_keys(self) -> tuple[Key, ...]:
@@ -764,7 +773,7 @@ class Presenter:
         elif self._ending == "keys":
             keys = self._last_step_keys()
             if down := self.player.question_waits_for:
-                reason = tr("Crash more nodes, until {count} nodes are down.", count=down)
+                reason = tr("We want to see what happens when {count} nodes are down.", count=down)
                 scene = replace(scene, sentence=tr("Which node should crash next?"), reason=reason)
         is_what_if = self.player.has_acted and self.part.lecture and not self.part.is_live
         return View(

@@ -12,7 +12,7 @@ from msgspec.structs import replace
 from raftlab.language import sentences, tr
 from raftlab.scene.drawing import Drawing, Frame, Painting
 from raftlab.scene.picture import UNTOLD, Picture, Row
-from raftlab.scene.places import GAP, Places, fitted, narrow, wide
+from raftlab.scene.places import Places, fitted, narrow, wide
 from raftlab.scene.reach import share_of
 from raftlab.scene.scene import STAYS_AT, Scene
 from raftlab.scene.sheet import Sheet
@@ -25,8 +25,6 @@ Area = tuple[float, float, float, float]
 _WIDE: Final = (30, 190, 1860, 790)
 _WIDE_WITHOUT_LOGS: Final = (30, 210, 1160, 810)
 _NARROW: Final = (0, 10, 820, 960)
-_LOW_ROW: Final = 124
-_SHORT_WAY: Final = 250
 _STATES: Final = {
     "up": tr("{name} runs."),
     "follower": tr("{name} is a follower."),
@@ -131,15 +129,14 @@ class Stage:
             self.was_crowded |= is_crowded(shown)
             needs_height = len(shown.rows) > 3 or not self._browser.is_phone
             is_tall = is_narrow and needs_height and (is_still or not self.was_crowded)
-            places = fitted(shown, is_narrow=is_narrow, is_still=is_still, is_tall=is_tall, has_message=has_message)
-            if self.is_wide:  # Two pictures share a phone's screen. With lower rows, their letters can be larger.
-                closer = max(0, round(places.line_x - places.forward_x) - _SHORT_WAY)
-                places = replace(
-                    places, width=places.width - closer, line_x=places.line_x - closer, log_x=places.log_x - closer
-                )
-                places = replace(
-                    places, bottom=min(places.bottom, places.top + _LOW_ROW * len(shown.rows) + GAP * len(shown.cuts))
-                )
+            places = fitted(
+                shown,
+                is_narrow=is_narrow,
+                is_still=is_still,
+                is_tall=is_tall,
+                has_message=has_message,
+                is_flat=self.is_wide,
+            )
             left, top = (0, 10) if is_narrow else (56, 190)
             top = int(places.top) - 70 if is_still or (is_narrow and self.has_rows_only) else top
             drawing = self._drawings.setdefault((is_dark, places), Drawing(theme, lambda _: places))

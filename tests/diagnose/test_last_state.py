@@ -1,5 +1,6 @@
 """The answer must follow the last facts in the files."""
 
+import gzip
 from pathlib import Path
 
 import pytest
@@ -107,3 +108,11 @@ def test_a_copy_that_becomes_the_leader_is_no_restart_of_the_original() -> None:
 
     assert text.startswith("n3 started with n2's ID")
     assert not any(it in text for it in ("n2 restarts", "17 s", "two leaders"))
+
+
+def test_a_long_election_timeout_is_a_cause_even_if_nobody_has_changed_it(tmp_path: Path) -> None:
+    for path in (OUTAGES / "longtimeout-34").iterdir():
+        text = gzip.decompress(path.read_bytes())
+        (tmp_path / path.stem).write_bytes(text.replace(b"election = 1000ms", b"election = 30000ms"))
+
+    assert "election timeout was 30 s" in diagnosed(tmp_path).headline

@@ -13,6 +13,7 @@ from msgspec.structs import replace
 
 from raftlab.cli import main
 from raftlab.core.commands import Crash
+from raftlab.core.errors import RaftlabError
 from raftlab.core.events import ClusterCreated
 from raftlab.core.invariants import Checker
 from raftlab.core.model import Parameters
@@ -822,3 +823,8 @@ def test_a_story_tells_entries_with_one_index_apart(variant: str, guarantee: str
     assert timeline is not None
 
     assert any(words in it.reason for it in tell(timeline).beats)
+
+
+def test_random_runs_take_only_one_variant() -> None:
+    with pytest.raises(RaftlabError, match="one of them at a time"):
+        explore(("no-pre-vote", "timeout-below-round-trip"))

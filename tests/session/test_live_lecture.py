@@ -1327,3 +1327,17 @@ def test_a_buyer_still_waits_beside_the_bar_of_the_teachers_entry() -> None:
 
 def test_a_bar_counts_voters_if_some_nodes_have_no_vote() -> None:
     assert [it.label for it in after(11, 4, "").after.bars] == ["reaches 1 of 3 voters"]
+
+
+def test_the_clicker_alone_reaches_the_question_after_one_crash_of_the_teacher() -> None:
+    it = at_first("crash-any-node", "own")
+    press(it, "1", "c")
+
+    assert any(press(it, "pagedown") or scene_of(it).question for _ in range(25))
+
+
+def test_the_bar_of_a_leader_below_a_cut_stays_on_its_side() -> None:
+    picture = after(5, 1, "1 c > > > 4 / > > > 4 w").after
+    painting = Drawing(DARK).painting(picture)
+
+    assert [painting._bar_y(it) >= painting.y["n4"] for it in picture.bars] == [True]

@@ -594,10 +594,10 @@ def test_figure_8_explains_the_heartbeat_the_mistake_and_the_last_vote() -> None
     assert "term 4. n3 votes for n2. n2's last entry has a higher term than n3's." in story
     assert story.count("last entry has a higher term") == 1
     assert "Entry 1 is on n1 and n3. The entry is from term 1, but n1 leads term 3." in story
-    assert "n2's message makes n3 delete `x=1`. n3 stores `x=2` as entry 1." in story
+    assert "n2's message makes n3 delete the committed `x=1`. n3 stores `x=2` as entry 1." in story
     assert "gets a message" not in story
     assert player.show.beats[-1].reason == "n2 leads term 4, but lacks `x=1`. n1 committed it as entry 1 in term 3."
-    assert player.show.beats[-2].sentence == "n2's message makes n1 delete `x=1`."
+    assert player.show.beats[-2].sentence == "n2's message makes n1 delete the committed `x=1`."
     press(room, "enter")
     assert "n1 and n3 had `x=1` from term 1" in room.panel().news
     assert player.show.timeline.state(player.show.beats[-1].position).nodes["n2"].log.last_term == 2

@@ -532,3 +532,20 @@ def find_lasting_slowness(case: Case) -> bool:
     if {it.node for it in slow} == {case.node} and case.end_us + 2 * OLD_NEWS < history.end_us:
         case.mark("still_slow", slow[-1])
     return True
+
+
+def timers_stand_still(case: Case) -> bool:
+    """Check that followers still treat the node as their leader, although it asks for votes for several timeouts."""
+    firsts, lasts = ({it.node: it for it in signs} for signs in (reversed(case.signs), case.signs))
+    stuck = []
+    for node, first in sorted(firsts.items()):
+        follows = case.history.last("follows", node, end_us=lasts[node].at_us)
+        is_long = lasts[node].at_us - first.at_us > max(10 * SECOND, 3 * _election_timeout(case, first)[1])
+        if is_long and follows and follows.peer == case.node and follows.at_us < first.at_us:
+            stuck.append(node)
+    case.mark("gave_up", case.history.last("lost-majority", case.node, case.start_us - OLD_NEWS, case.first.at_us))
+    case.mark("back", case.history.first("new-leader", start_us=case.last.at_us))
+    case.values["stuck"], case.nodes = stuck, [*stuck, case.node]
+    case.start_us = case.marks.get("gave_up", case.first).at_us
+    case.values["are_needed"] = bool(case.voters) and not is_majority({*case.voters} - {*stuck}, case.voters)
+    return bool(stuck)

@@ -158,6 +158,10 @@ advice:
   votes-refused: [{text: "Read the log files of {others} at {refusal.time}. These files can show why the candidate didn't get the votes.", reason: "A node refuses if the candidate's log is behind, if the candidate's term is too low, or if it has already voted."}]
   many-elections: &check-timeouts [{text: Check that the election timeouts are random and much longer than a round trip.}]
   late-answers: *check-timeouts
+  stuck-followers:
+    - {text: "Look for a hanging disk on {stuck}.", command: iostat -x 1 5; dmesg | tail, reason: "The files don't show the cause. But a node that waits for its disk can stop its timers and its answers."}
+    - text: "{?not_back}If the disks work, restart {stuck} with <stuck:its|their> old data."
+      risk: "Risk: if this step leaves no majority running, nobody can write until you start enough nodes."
   leader-lost:
     - text: "{?absent}Also give raftlab the log file of {node}."
     - {text: "{?still_slow}Send the clients to the other nodes. Then check whether {node}'s disk hangs.", command: iostat -x 1 5; dmesg | tail, reason: "The files don't show the cause. But a hanging disk can stop both heartbeats and requests."}

@@ -1048,6 +1048,18 @@ cut:
     - "This lasts from {time} until the trace ends. {new_leader} became the leader {until_leader} after the network failed."
     - "This lasts from {time} until the trace ends."
   steps: {first: "The network is cut.", new_leader: *leads, back: "Messages pass again."}
+stuck-followers:
+  sign: refused-lease
+  about: peer
+  when: [timers_stand_still]
+  unless: [cut]
+  headline: "{stuck} seemed to hang, and didn't notice that {node} was no longer the leader."
+  effect: ["{?are_needed}So nobody could win an election. From {time} to at least {end}, nobody could write.", "From {time} to {end}, {node} asked for votes several times."]
+  steps:
+    first: "{node} asks for votes. {first} ignores this, because it still takes {node} for its leader."
+    gave_up: "{node} steps down, because no majority answers."
+    last: "{last} ignores one more request from {node}."
+    back: "{back} leads."
 one-way-network:
   symptom: true
   sign: refused-lease
@@ -1057,7 +1069,7 @@ one-way-network:
   headline:
     - "In region {region}, peer {node} tried to become the leader, but <others:peer|peers> {others} ignored its requests."
     - "{node} could not hear leader {leader}, but its own messages reached {others}."
-    - "{node} heard nothing from a leader, but {others} still had a leader."
+    - "{node} heard nothing from a leader, but {others} still believed in a leader."
   effect:
     - "From {time} to {end}, peer {node} knew no leader and asked for votes. But {others} believed that region {region} still had a leader. raftlab can't tell whether the region really had a leader. Without a leader, nobody can write to this region."
     - "From {time} to {end}, {node} asked for votes several times."

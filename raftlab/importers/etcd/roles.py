@@ -34,6 +34,7 @@ _EARLY_ERRORS: Final = ("listen tcp", "discovery failed")  # not for people
 """etcd can stop with these errors before or after it logs its start."""
 _FIRST_SETTINGS: Final = ("--etcd-version=", f"--{ON_COMMAND_LINE[0]}=")
 """A new process first logs its version or its command line. The facts of these lines begin like this."""
+_LONG_TIMEOUT: Final = re.compile(r"--election-timeout=([5-9]\d{3}|\d{5,})")
 _NO_FLAG: Final = re.compile("^--(?=etcd-version=|listen-peer-urls=[^/]+$)")
 """These settings must not look like flags. etcd has no flag for its version, and refuses a URL without `http://`."""
 
@@ -55,7 +56,7 @@ def settings(builder: Builder, member: Member, fact: Fact, first: int = 0) -> st
         if not text.startswith("--"):
             note = stored("raftlab found a risky setting: {setting}", setting=text)
             builder.trace.emit(e.SourceNoted, member.name, text=note)
-        elif max(map(len, values)) > 1:
+        elif max(map(len, values)) > 1 or _LONG_TIMEOUT.fullmatch(text):
             builder.trace.emit(e.SourceNoted, member.name, text=_NO_FLAG.sub("", text))
         if text.startswith("--data-dir="):  # A repair can need the node's data directory and URL.
             place = _place_note(text.partition("=")[2], builder.names.urls(member.id))

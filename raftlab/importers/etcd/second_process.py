@@ -27,8 +27,8 @@ _END_NOTE: Final = "the second process stops (error: {})"  # not for people
 
 _STARTS: Final = ("process_started", "settings", "new_raft")
 _RUNS: Final = ("new_raft", "leader_learned", "became_leader")
-_NAME_A_WINNER: Final = ("vote_cast", "higher_term", "leader_learned")
-"""These lines can name the winner of a term. Their last value is this term."""
+_NAME_A_WINNER: Final = {"vote_cast": 4, "higher_term": 2, "leader_learned": 0}
+"""These lines can name the winner of a term, in the value with this index. Their last value is this term."""
 _EXPECTED_ID: Final = re.compile(r"ID mismatch(?: got|.*remote-peer-id-header:) (\w+)")
 
 
@@ -57,10 +57,11 @@ def _rename_leader(copy: Stream, host: str, streams: Sequence[Stream]) -> None:
     wins = [it for stream in streams for it in stream.facts if it.form == "became_leader"]
     terms = {it.args[0] for it in wins if it in copy.facts} - {it.args[0] for it in wins if it not in copy.facts}
     for stream in streams:
-        forms = (*_NAME_A_WINNER, "vote_received") if stream is copy else _NAME_A_WINNER
-        for fact in stream.facts:
-            if fact.form in forms and fact.args[-1] in terms and not any("PreVote" in (it or "") for it in fact.args):
-                fact.args = tuple(host if it == copy.node else it for it in fact.args)
+        places = _NAME_A_WINNER | {"vote_received": 2} if stream is copy else _NAME_A_WINNER
+        for fact in (it for it in stream.facts if it.form in places and it.args[-1] in terms):
+            place = places[fact.form]
+            if fact.args[place] == copy.node and not any("PreVote" in (it or "") for it in fact.args):
+                fact.args = (*fact.args[:place], host, *fact.args[place + 1 :])
 
 
 def _host_of(copy: Stream, streams: Sequence[Stream], names: Names) -> str:

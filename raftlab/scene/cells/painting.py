@@ -113,7 +113,7 @@ class Painting:
             lines = wrap(label, max(2, places.width - x)) if places.high else []
             if len(lines) not in (2, 3):  # Half of a label would only confuse the reader.
                 lines = [label] if cells(label) <= places.width - x else []
-            for down, line in enumerate(lines, -(len(lines) // 3)):
+            for down, line in enumerate(lines, -1 if len(lines) == 3 else 0):
                 self.canvas.text(x, y + down, line, palette.ink if row.remark else palette.bad)
         self._deleted(row, y + 1 + places.high, palette)
         if columns and row.snapshot >= columns[0]:

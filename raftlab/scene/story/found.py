@@ -47,7 +47,6 @@ class _Style(Struct, frozen=True):
     tells_every_request: bool = True  # If false, a request that changes nothing gets no beat.
     tells_missed_leader: bool = True  # If true, a lost message to a leader gets its note even in a full line.
     stresses_step_down: bool = False  # If true, an old leader that hears from a new leader gets a beat of its own.
-    stresses_lost_commit: bool = False  # If true, a node that deletes a committed entry gets a beat of its own.
     has_details: bool = False  # If true, the story tells the small changes, and all lost or slow messages.
 
 
@@ -59,7 +58,6 @@ _GAME: Final = _Style(
     tells_every_request=False,
     tells_missed_leader=False,  # The picture shows why a message is lost.
     stresses_step_down=True,
-    stresses_lost_commit=True,
 )
 
 
@@ -335,16 +333,22 @@ def _tell(step: NodeStep, beats: list[Beat], style: _Style) -> None:
                 words = (words[0], *_old_leader(step.before, leaders), *words[1:])
             misses_leader = any(it.name in step.loses_messages_to() for it in leaders)
             beats.append(step.beat(*words, missing=list(_missing(step)), sends=sends, misses_leader=misses_leader))
+            if results := [
+                *step.all(e.BecameLeader),
+                *(it for it in step.all(e.CommitAdvanced) if it.rule == "advance_commit"),
+            ]:
+                beats[-1].position = step.start + step.events.index(results[0]) - 1  # The next beat shows the result.
             if any(it.reads for it in step.all(e.ClientAsked)):
                 beats[-1].facts["client_words"] = tr_as("client", "asks")
     else:
         effects, cause = _effects(step, tells_applying=style.tells_applying), first.cause or 0
         notes = [*effects, *(_details(step, first.sender) if style.has_details else ())]
         is_copy = isinstance(step.timeline.event(cause), e.MessageDuplicated)
+        is_late = step.at_us - step.timeline.event(cause).at_us > _LATE_US
         if conflict := _conflict(step, first) or _unnoticed_conflict(step, first.message):
             sentence, why = conflict
             beats.append(step.beat(sentence, *(it for it in notes if it != sentence), why, arrivals=[step.start]))
-        elif style.stresses_lost_commit and (lost := [it for it in _deleted(step) if it in _committed(step)]):
+        elif not (is_copy or is_late) and (lost := [it for it in _deleted(step) if it in _committed(step)]):
             text = tr("{sender}'s message makes {name} delete the committed {entries}.")
             sentence = text.format(sender=first.sender, name=step.name, entries=_named(lost))
             told = tr("{name} deletes {entries}.", name=step.name, entries=_named(lost))
@@ -358,7 +362,7 @@ def _tell(step: NodeStep, beats: list[Beat], style: _Style) -> None:
         elif style.stresses_step_down and step.leads_on() and isinstance(first.message, m.AppendEntries):
             beats += (step.beat(it.sentence, *it.facts["notes"], arrivals=[step.start]) for it in _results(step))
             return
-        elif (again := _sent_again(step, first)) and not _committed(step).intersection(_deleted(step)):
+        elif again := _sent_again(step, first):
             text = tr("{sender} tries again, and now sends {entries} to {name}.")
             sentence = text.format(sender=first.sender, name=step.name, entries=_named(again))
             beats.append(step.beat(sentence, *notes, arrivals=[step.start]))
@@ -367,7 +371,6 @@ def _tell(step: NodeStep, beats: list[Beat], style: _Style) -> None:
             beats[-1].facts["arrivals"].append(step.start)
             beats[-1].facts["notes"] += notes
         elif notes or is_copy or (isinstance(first.message, _REQUESTS) and style.tells_every_request):
-            is_late = step.at_us - step.timeline.event(cause).at_us > _LATE_US
             sentence = _arrival(step, first, is_copy=is_copy, is_late=is_late)
             if is_late and isinstance(first.message, m.AppendEntries) and first.message.entries:
                 notes.insert(0, tr("This message has only {entries}.", entries=_named(first.message.entries)))
@@ -605,7 +608,7 @@ def _arrival(step: NodeStep, event: e.MessageReceived, *, is_copy: bool, is_late
     """Return the sentence for a message that has a beat of its own. Name what is special about the message."""
     name, sender, message = event.node, event.sender, event.message
     if is_copy and isinstance(message, m.RequestVoteReply) and message.granted:
-        return tr("{name} gets another copy of {sender}'s vote.", name=name, sender=sender)
+        return tr("{sender}'s vote reaches {name} more than once.", name=name, sender=sender)
     if is_copy:
         return tr("{name} gets another copy of an old message from {sender}.", name=name, sender=sender)
     if is_late:

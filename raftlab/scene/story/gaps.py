@@ -105,8 +105,11 @@ def with_open_election(timeline: Timeline, beats: list[Beat], action: int, seen:
         if node.role is CANDIDATE and node.current_term == term
     ]
     why = tr("Nobody has a majority.")
-    behind = [it for it in members(cluster) if runs(cluster, it) and cluster.nodes[it].current_term < term]
-    if behind and not cluster.leaders():  # With a leader, a node can also ignore a request.
+    arrivals = (it for it in timeline.events(0, end + 1) if isinstance(it, e.MessageReceived))
+    requests = [it for it in arrivals if isinstance(it.message, RequestVote) and it.message.term == term]
+    asked = {it.node for it in requests} | {it.name for it in cluster.nodes.values() if it.role is CANDIDATE}
+    behind = [it for it in members(cluster) if runs(cluster, it) and it not in asked]
+    if behind and has_majority(cluster):
         why = tr_count(
             "{nodes} has missed the vote requests.",
             "{nodes} have missed the vote requests.",
@@ -360,5 +363,5 @@ def _left_waiting(timeline: Timeline, before: int, beat: Beat) -> str:
             if node.log.term_at(index) in committed:
                 return tr("{person}'s entry is committed. To get the ticket, {person} must ask again.", person=person)
             why = tr("{node} no longer leads, so {person} must ask again.", person=person, node=node.name)
-            return sentences(why, tr("Only a later leader can commit or delete dashed entries."))
+            return sentences(why, tr("The leader of a higher term decides about dashed entries."))
     return ""

@@ -113,6 +113,7 @@ def _correction(step: NodeStep, right: Node, correct: list[e.Event]) -> str:
         (bool(extra & {e.EntryAppended, e.EntriesAppended}), tr("It should store nothing.")),
         (e.ReadAnswered in extra, tr("It should not answer yet.")),
         (e.ReadAnswered in real and e.CommitAdvanced in missing, tr("It should first commit an entry of its term.")),
+        (_confirmed(step.events) > _confirmed(correct) == 0, tr("It should confirm no entry.")),
         (_confirmed(step.events) > _confirmed(correct), tr("It should confirm fewer entries.")),
         (_applies_twice(step), tr("It should commit the copy, but skip its command.")),
     )

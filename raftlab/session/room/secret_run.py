@@ -320,6 +320,9 @@ def with_labels(act: Act, beat: Beat, timeline: Timeline) -> Act:
     No node is pale, because players take a pale node for a crashed one.
     """
     start, end = (_with_remarks(it.without_pale_nodes(), timeline) for it in (act.start, act.end))
+    if beat.kind == "found.mistake":
+        rows = (replace(it, remark=tr("makes the mistake")) if it.name == beat.facts["node"] else it for it in end.rows)
+        start = end = replace(end, rows=tuple(rows))
     return with_own_commits(Act(start, _with_deletions(start, end), act.flights), beat, timeline)
 
 

@@ -47,6 +47,10 @@ def _follower(event: e.BecameFollower) -> str:
     return followed_by(by_term(event.term, known, unknown, **values), recorded_reason(event.reason))
 
 
+_GOT_TERM: Final = (
+    tr("{node} becomes a follower in term {term}: it got this higher term from {sender}"),
+    tr("{node} becomes a follower of {leader} in term {term}: it got this higher term from {sender}"),
+)
 _REASONS: Final = (
     (
         re.compile(r"(?P<message>(?!Msg)\w+) of a higher term from (?P<sender>\S+)"),
@@ -54,10 +58,10 @@ _REASONS: Final = (
         tr("{node} becomes a follower of {leader} in term {term}: {sender} sent {message} with a higher term"),
     ),
     (
-        re.compile(r"(Msg\w+ of a higher term from )?(?P<sender>\S+)(?(1)| is in term \d+)"),  # Hide etcd's own names.
-        tr("{node} becomes a follower in term {term}: it got this higher term from {sender}"),
-        tr("{node} becomes a follower of {leader} in term {term}: it got this higher term from {sender}"),
+        re.compile(r"Msg\w+ of a higher term from (?P<sender>\S+)"),  # Hide etcd's own names of messages.
+        *_GOT_TERM,
     ),
+    (re.compile(r"(?P<sender>\S+) is in term \d+"), *_GOT_TERM),
     (
         re.compile(r"\S+ leads term \d+"),
         "",

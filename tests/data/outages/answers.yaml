@@ -343,3 +343,5 @@ longtimeout-34:
 copyleads-34:
 - n3 started with n2's ID, probably because it got a copy of n2's data.
 - n2 started elections although the cluster had a leader. n2's higher term made the leader step down.
+stuckfollowers-35:
+- n2 and n3 seemed to hang, and didn't notice that n1 was no longer the leader.

@@ -52,6 +52,7 @@ from raftlab.view.node_words import log_words, node_facts, unknown_fields, witho
 from raftlab.view.quorum import majority
 from raftlab.web.elements import Child, Element, button, highlighted, marked, tag
 from raftlab.web.page import Browser
+from raftlab.web.pages.debug.time_scale import TWO_COLUMNS_PX
 from raftlab.web.stage import Stage, caption
 
 _ROWS: Final = 40
@@ -68,7 +69,6 @@ _PLAIN_ERROR: Final = re.compile(r" [A-Z] \| (.*?) (error: )(.*)")
 """This matches a message and its error in a line of etcd that isn't JSON."""
 _NAMED_LINES: Final = 5
 _LINES_AROUND: Final = 5
-_TWO_COLUMNS_PX: Final = 1200
 _WENT_ON: Final = {
     1: tr("The search started again at the first event."),
     -1: tr("The search started again at the last event."),
@@ -167,15 +167,15 @@ class Stepper:
             is_unclear = ended - {event.node} or (message and f"`{message[:30]}" not in step.text)
             # No event shows a pause of a real node. Only the step says why its event is a sign of one.
             is_sign = self.findings()[0].kind in UNSEEN_PAUSES
-            if is_sign or isinstance(event, NodeObserved) or (isinstance(event, SourceNoted) and is_unclear):
-                self._scene = replace(self._scene, sentence=screen_text(step.text))
+            if event.node != proof.node or event.at_us < proof.at_us:
+                self._is_named_by_step, self.now_us = True, step.at_us
             # The picture can show a later event, such as the node's own vote. But all panels cite the step's line.
-            if isinstance(event, VoteCounted) or self.place(self.proofs[step]) != self.place(position):
+            is_later = isinstance(event, VoteCounted) or self.place(self.proofs[step]) != self.place(position)
+            if is_later or self._is_named_by_step:
                 self._scene = replace(self._scene, sentence=screen_text(step.text), reason=step.when)
                 self._marked = self.proofs[step]
-            if event.node != proof.node or event.at_us < proof.at_us:
-                self._is_named_by_step, self._marked, self.now_us = True, self.proofs[step], step.at_us
-                self._scene = replace(self._scene, sentence=screen_text(step.text), reason=step.when)
+            elif is_sign or isinstance(event, NodeObserved) or (isinstance(event, SourceNoted) and is_unclear):
+                self._scene = replace(self._scene, sentence=screen_text(step.text))
             # The panel also shows the step's line, but the panel can be far below the advice.
             self._step_line = self._line(self.proofs[step], "blockquote.line", step.text)
 
@@ -185,7 +185,7 @@ class Stepper:
         self.lane.position = position = max(0, min(position, len(timeline) - 1))
         self._search, self._said = None, ""
         # In one column, the list and the search field are below the picture. The page must not scroll away from them.
-        self._reveals += self._browser.width >= _TWO_COLUMNS_PX
+        self._reveals += self._browser.width >= TWO_COLUMNS_PX
         self._is_named_by_step = False
         self.now_us = timeline.time_of(position)  # The card shows this time. A step can be earlier than its event.
         self._step_line = None
@@ -384,13 +384,10 @@ class Stepper:
         self._found_line = None
         text, timeline = self._typed["find"].strip(), self.lane.timeline
         if _TIME.fullmatch(text) and (position := position_at(text, timeline)) is not None:
-            typed_us = typed_time_us(text, timeline)
-            before = timeline.index_at(typed_us - 1)
-            # "12:00:05" means a whole second. If this second has events, go to the first one.
-            if timeline.header.unit == "clock" and timeline.index_at(typed_us + 999_999) > before:
-                position = before + 1
-            later = range(position, timeline.index_at(typed_us + 999_999) + 1)
-            near = chain(later, range(position, 0, -1))
+            typed_us, second = typed_time_us(text, timeline), range(0)
+            if timeline.header.unit == "clock" and "." not in text:  # "12:00:05" means this second's first event.
+                second = range(timeline.index_at(typed_us - 1) + 1, timeline.index_at(typed_us + 999_999) + 1)
+            near = chain(second, range(position, 0, -1))
             self.seek(next((it for it in near if not self._tells_nothing(it)), position))
         elif text:
             self._search = self._text_search(text, self.lane.position, way)
@@ -479,6 +476,8 @@ class Stepper:
         origin = self.lane.timeline.origin(position)
         if origin is None or not self._has_lines:
             return None
+        if not (around := lines_around(origin.file, origin.line, _LINES_AROUND * self._shows_context)):
+            return self._line(position)
         words = tr("Show only this line") if self._shows_context else tr("Show the lines around it")
         switch = tag("button.around", words, on_click=partial(setattr, self, "_shows_context", not self._shows_context))
         if not self._shows_context:
@@ -488,7 +487,7 @@ class Stepper:
                 "p.raw", tag("b", self._place(origin.file, number)), " ", screen_text(text[:_LONGEST_LINE]),
                 data_centre=number == origin.line and str(position),
             )
-            for number, text in lines_around(origin.file, origin.line, _LINES_AROUND).items()
+            for number, text in around.items()
         )  # fmt: skip
         return tag("div.scrolls.context", lines, tabindex=0), switch
 
@@ -674,9 +673,14 @@ class Stepper:
             rows.append(
                 [tr("log, newest first"), *([tag("p", line) for line in log_words(it)] for it in nodes.values())]
             )
-        when = tr("The table shows this moment: {when}", when=self._when())
+        when: Child = tr("The table shows this moment: {when}", when=self._when())
         if self._has_lines or self.lane.timeline.origin(0):
             when = tr("The table shows the last known values at this moment: {when}", when=self._when())
+            when = (
+                when,
+                tag("br"),
+                tr("A follower stores entries silently. So raftlab knows its last entry only at a line that names it."),
+            )
             rows.insert(0, [tr("last event"), *map(self._last_event, nodes)])
         return tag("p.muted", when), tag("div.scrolls", table([["", *nodes], *rows]), ids, tabindex=0)
 

@@ -26,7 +26,7 @@ _SMALLEST_MARK: Final = 6
 _CRASH: Final = 8
 _ZOOM: Final = 3
 _MOST_LANES: Final = 15
-_TWO_COLUMNS: Final = 1200
+TWO_COLUMNS_PX: Final = 1200
 """From this width of the window on, debug.css puts the diagnosis beside the time scale."""
 _KINDS: Final = {
     "unknown": tr("not known: the node logs nothing about Raft"),
@@ -107,7 +107,7 @@ class TimeScale:
     @property
     def _width(self) -> int:
         width = self._browser.width
-        if width >= _TWO_COLUMNS:
+        if width >= TWO_COLUMNS_PX:
             return (width - 104) // 2 - 40
         return max(260, width - (60 if self._browser.is_phone else 120))
 
