@@ -77,9 +77,9 @@ def explore(
     if off and all(map(needs_clocks, off)) and limits is None and reach is None:
         for setting in (SETTINGS[variant] for variant in off):
             if guarantee is None or _typed(guarantee) == _typed(setting.property):
-                if len(set(off)) > 1:
+                if {*off} > {"timeout-below-round-trip"}:  # This variant exists only in its own cluster.
                     raise RaftlabError(
-                        tr("each of these variants needs its own timing. Search with one of them at a time")
+                        tr("`timeout-below-round-trip` needs its own timing. Search with this variant alone")
                     )
                 return RandomRuns(off, setting)
     if guarantee is None and reach is None and limits is None:

@@ -170,7 +170,7 @@ class RandomRuns:
             text = tr("A run breaks Liveness. At the end of this run, a client sends the commands `x=1` to `{last}`.")
             sentences = [
                 text.format(last=[it.text for it in timeline if isinstance(it, ClientAsked)][-1]),
-                tr("With this rule on, the cluster confirms at least 90% of these commands."),
+                tr("With all rules on, the cluster confirms at least 90% of these commands."),
             ]
         else:
             sentences = [tr("A run breaks {name}: a node answers a read with old data.", name=shown(name))]

@@ -81,7 +81,7 @@ def test_only_the_broken_rule_in_its_full_limits_breaks_a_guarantee(variant: str
     ("variant", "guarantee", "sentence"),
     [
         ("commit-old-term-by-counting", "Leader Completeness", "The entry is from term 1, but n1 leads term 3."),
-        ("count-vote-twice", "Election Safety", "n1 gets another copy of n2's vote."),
+        ("count-vote-twice", "Election Safety", "n2's vote reaches n1 more than once."),
         ("append-compacted-again", "Log Matching", "n3 gets a late message from n1."),
         ("count-vote-twice", "Election Safety", "Here n1 makes a mistake. It should wait for more votes."),
         ("stand-without-raising-term", "Election Safety", "Here n1 makes a mistake. It should raise its term."),
@@ -282,7 +282,7 @@ def test_the_story_ends_with_the_guarantee_of_the_headline(guarantee: str) -> No
         (None, "changes=1", "commands=1", "No run uses `changes=1`"),
         (None, "snapshots=1", "commands=1", "No run uses `snapshots=1`"),
         ("linearizable-read", "commands=1", "reads=1", "no client reads"),
-        ("at-most-once", "commands=1", "retries=1", "no client repeats"),
+        ("at-most-once", "commands=1", "retries=1", "only commands that a client repeats"),
         (None, "messages=0", "messages=1", "no message arrives late"),
     ],
 )
@@ -825,6 +825,6 @@ def test_a_story_tells_entries_with_one_index_apart(variant: str, guarantee: str
     assert any(words in it.reason for it in tell(timeline).beats)
 
 
-def test_random_runs_take_only_one_variant() -> None:
-    with pytest.raises(RaftlabError, match="one of them at a time"):
+def test_a_variant_with_its_own_timing_takes_no_other_variant() -> None:
+    with pytest.raises(RaftlabError, match="this variant alone"):
         explore(("no-pre-vote", "timeout-below-round-trip"))

@@ -895,7 +895,7 @@ def test_a_caption_says_why_a_buyer_must_ask_again_and_what_happens_to_the_entry
     ]
 
     assert f"{buyer.node} no longer leads, so {buyer.name} must ask again." in reason
-    assert reason.endswith("Only a later leader can commit or delete dashed entries.")
+    assert reason.endswith("The leader of a higher term decides about dashed entries.")
 
 
 @pytest.mark.parametrize(
@@ -919,7 +919,7 @@ def test_after_a_repair_the_rows_return_to_their_places() -> None:
     assert orders == ["12453", "12345", "12345", "12354"]
 
 
-@pytest.mark.parametrize("keys", ["2c", "2c3c4c"])
+@pytest.mark.parametrize("keys", ["2z", "2c3c4c"])
 def test_the_rule_of_the_live_scene_is_a_step_of_its_own(keys: str) -> None:
     it = at_first("crash-any-node", "own")
     press(it, *keys)
@@ -944,7 +944,7 @@ def test_after_the_last_step_the_teacher_gets_keys_and_the_picture_stays() -> No
     assert [key for key, _ in it.view().keys] == ["1-5", "c", "PageDown"]
 
 
-@pytest.mark.parametrize("keys", ["2c", "/L", "2z", "2c3c4c2r"])
+@pytest.mark.parametrize("keys", ["/L", "2z", "2c3c4c2r"])
 def test_after_any_action_in_the_live_scene_the_keys_appear_before_the_rule(keys: str) -> None:
     it = at_first("crash-any-node", "own")
     press(it, *keys)

@@ -520,18 +520,16 @@ def test_after_live_actions_the_rule_stands_over_the_cluster_that_the_hall_has_s
     assert given(it)
 
 
-def test_after_too_few_crashes_the_teacher_is_asked_once_for_another_one_and_then_the_rule_appears() -> None:
+def test_after_too_few_crashes_the_teacher_is_asked_once_for_another_one_and_then_a_follower_crashes() -> None:
     it = at_step(5, 1)
     press(it, "3", "c")
     it.player.go(len(it.player.show.beats) - 1)
     press(it, "pagedown")
 
     assert ("c", "crash") in it.view().keys
-    assert it.view().scene.sentence != it.part.rule
+    assert ("PageDown", "crash n2") in it.view().keys
     press(it, "pagedown")
-    assert it.view().is_rule
-    press(it, "pagedown")
-    assert it.at == 5
+    assert it.view().scene.sentence == "n2 crashes."
 
 
 @pytest.mark.parametrize(
