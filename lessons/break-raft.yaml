@@ -37,7 +37,7 @@ examples:
   Election Safety, Log Matching: Each leader of the term creates its own entry 1. A follower stores one leader's entry 1, and then the other leader's entry 2. Now the follower and this second leader have the same entry 2, but they differ at entry 1.
   Election Safety, State Machine Safety: Both leaders of a term commit their own command at the same index.
   Election Safety, Linearizable Read: One leader commits a new value. The other leader still answers with the old value.
-  Leader Completeness, State Machine Safety: A node has applied the committed entry. The new leader commits another command at this index.
+  Leader Completeness, State Machine Safety: A node has applied an entry that the new leader lacks. This leader commits another command with the same number.
   Leader Completeness, Linearizable Read: The new leader lacks the committed value. So it answers with an older value.
   Leader Completeness, Election Safety: A crash deletes a vote that isn't on disk yet. Then the node votes again in the same term.
   lead-on-in-higher-term, Leader Completeness: The old leader misses an entry that a new leader commits. Then it takes a still higher term, and keeps its crown.
@@ -99,6 +99,8 @@ rules:
     protects: Election Safety
     also_breaks: [Log Matching, State Machine Safety, Leader Completeness, Linearizable Read]
     why: The network can deliver a message twice. If a candidate counts both copies, it can win without a majority. Then another candidate can win, too.
+    asides:
+      1: n2 has sent only one vote. But the network can deliver a message twice.
     with_rule: The copies of the votes don't count. Each candidate has only 2 of 4 votes, so term 1 gets no leader.
     remarks:
       1: n1 counts n2 only once. So n1 has 2 of 4 votes, but it needs 3 votes.
@@ -124,6 +126,9 @@ rules:
     also_breaks: [Linearizable Read]
     why: A committed entry is on at least 2 of 3 nodes. These nodes don't vote for a candidate that lacks the entry. So this candidate can't win.
     goes_on: But n2 doesn't have the committed `x=1`. Watch what happens to this entry.
+    asides:
+      5: n2's log is **behind** n3's log, because it lacks the last entry.
+      7: A **heartbeat** is a leader's message without entries. So far, no log changes.
     with_rule: n2 doesn't have `x=1`, so n3 refuses to vote for n2. n2 doesn't become the leader.
   append-without-comparing:
     title: Check the previous entry
@@ -131,6 +136,9 @@ rules:
     protects: Log Matching
     also_breaks: [Leader Completeness, Linearizable Read]
     why: A follower can have an old leader's wrong entry. The check makes this follower refuse. So the leader sends the right entry again.
+    asides:
+      2: Watch n1. It will keep `x=1`, while the other nodes get a different entry 1.
+      9: n3 is a new leader, and guesses that n1 has the same entry 1. So n3 sends only entry 2.
     with_rule: n1 refuses `x=3` at first, because its entry 1 differs. Then n3 sends both entries, and the two logs are the same. `x=1` was never committed, so n1 can delete it.
   truncate-without-conflict:
     title: Delete only after a conflict
@@ -138,6 +146,10 @@ rules:
     protects: Leader Completeness
     also_breaks: [Linearizable Read]
     why: A late message can have fewer entries than the follower's log. Perhaps the leader has already committed the other entries. So the follower must keep them.
+    goes_on: But n2 doesn't have the committed `x=2`. Watch what happens to this entry.
+    asides:
+      3: n2 hasn't confirmed `x=1`, so n1's second message has both entries. This message overtakes the slow first message.
+      5: Now the slow first message arrives. Without the rule, n2 replaces its entries with the entries of this message.
     with_rule: The late message deletes nothing. So the new leader n2 has both committed entries.
     remarks:
       5: The message has only `x=1`, and n2 already has this entry. So n2 keeps its log.
@@ -148,7 +160,7 @@ rules:
     also_breaks: [Linearizable Read]
     why: The leader sends only the index of its last committed entry. A follower can have a different entry at this index. So the follower must compare the logs first.
     asides:
-      7: A heartbeat is a message without entries. n2 sends one, although n1 still needs `x=2`. Raft allows this, but our leader does it only for this rule.
+      7: A heartbeat is a message without entries. n2 sends one, although n1 still needs `x=2`. Raft allows this. We have changed the leader a little, so that it can happen here.
     with_rule: The heartbeat doesn't show that n1 has the same entry 1 as n2. So n1 doesn't commit its own `x=1`, and applies nothing wrong.
   acknowledge-past-message:
     title: Don't confirm too much
@@ -182,6 +194,9 @@ rules:
     protects: Leader Completeness
     also_breaks: [Election Safety, Log Matching, Linearizable Read]
     why: A leader commits an entry when a majority has confirmed it. But a crash deletes a copy that is only in memory. Then the nodes without the entry can be a majority.
+    asides:
+      1: The missing rule is only about answers. A node still waits for its disk before it leads, and before it counts its own entry.
+      3: A node first stores an entry in its memory. Saving it on the disk takes longer, and only the disk survives a crash.
     mistake: n2 confirms `x=1` before saving it. So a crash can still delete this copy.
     with_rule: n2 saves `x=1` before it confirms this entry. So the crash deletes nothing, and the new leader n2 has `x=1`.
     remarks:
@@ -311,7 +326,7 @@ experiments:
     damage_notes: &two-leaders
       - "{client} {set} {entry} {follower}"
       - *commit
-      - n1 is a leader, too, and knows nothing about `x=1`. n2 listens to both leaders.
+      - n1 is a leader, too, and knows nothing about `x=1`. n2 follows the leader that reaches it.
       - n1's log was empty, so `x=2` becomes its entry 1.
       - "With one leader in a term, an entry's number and term are enough to recognise it. But term 1 has two leaders. So n2 wrongly tells n1: “I have your entry 1”."
       - n1 trusts n2's answer, and counts 2 copies of `x=2`. That looks like a majority.
@@ -400,7 +415,7 @@ experiments:
     damage_notes:
       - n1 still leads, so it has ignored `x=1`. But n2 is a follower, so it stores the entry.
       - *commit
-      - n1 is a leader, too, and knows nothing about `x=1`. n2 listens to both leaders.
+      - n1 is a leader, too, and knows nothing about `x=1`. n2 follows the leader that reaches it.
       - n1's log was empty, so `x=2` becomes its entry 1.
       - "With one leader in a term, an entry's number and term are enough to recognise it. But term 2 has two leaders. So n2 wrongly tells n1: “I have your entry 1”."
       - n1 trusts n2's answer, and counts 2 copies of `x=2`. That looks like a majority.

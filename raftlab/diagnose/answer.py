@@ -550,6 +550,8 @@ class _Writer:
         # These findings have steps that already name the cause.
         if finding.kind in ("short-timeout", "rare-heartbeats") or "long_timeout" in last.marks:
             changes = []
+        if finding.kind == "already-running" and "stop" not in last.marks:  # A second process is no restart.
+            changes = [it for it in changes if it.node != last.node]
         if finding.kind in ("overloaded", "heartbeat-late", "killed", "stopped"):  # Only the node's own changes matter.
             changes = [it for it in changes if it.values.get("node") in finding.nodes]
         if finding.kind in ("updated-address", "unused-address", "other-address"):

@@ -23,7 +23,15 @@ _DATA_CAN_DIFFER: Final = frozenset({
     "stranger", "new-instead-of-join", "majority-removed", "removal-unseen", "restored", "revision-back",
 })  # fmt: skip
 """After these kinds of trouble, only the user can tell which node has the right data."""
-_SPARES_THE_NODE: Final = ("no-space", "killed", "stopped", "leaders-killed", "rolling-restart", "majority-lost")
+_SPARES_THE_NODE: Final = (
+    "no-space",
+    "killed",
+    "stopped",
+    "leaders-killed",
+    "rolling-restart",
+    "new-voter-missing",
+    "majority-lost",
+)
 """After these kinds of trouble, a node that works with the majority again can answer our commands."""
 
 

@@ -70,9 +70,7 @@ OUTSIDE: Final = tr("{down} <down:is|are> down."), tr("{searching} <searching:kn
 UNREACHED: Final = tr(
     "The last logged <unreached:attempt|attempts> to connect to <unreached:voter|voters> {unreached} failed."
 )
-COPY_COUNTS: Final = tr(
-    "The majority includes {copy}. {copy} answers with {owner}'s ID, so {leader} counts it as {owner}."
-)
+COPY_COUNTS: Final = tr("{leader} takes {copy} for {owner}, and so counts {copy} for this majority.")
 ALL_RESTORED: Final = tr("{?all_follow}{?all_restored}All {size} voters now form one cluster, with restored data.")
 SAME_TERM: Final = (
     tr("{?restored}Term numbers restart after a restore, so term {term} appears more than once."),

@@ -37,7 +37,7 @@ def two_runs(search: Exploration, *, goes_on: bool = False) -> tuple[Timeline, T
     bad.deliver(sent if goes_on else (), confirms=False)  # A confirmation could lead to a second mistake.
     good = _with_rules_on(bad)
     if goes_on:
-        bad.write_into_empty_log(action.node)
+        bad.cause_a_conflict(action.node)
     guarantee = search.model.broken(path[-1]) or ""
     return replay(bad.model, bad.actions, guarantee, stops=not goes_on)[0], replay(good.model, good.actions)[0]
 
@@ -100,9 +100,10 @@ class _Run:
             if confirms or not (isinstance(it.message, AppendEntriesReply) and it.message.success):
                 waiting += self.take(it)
 
-    def write_into_empty_log(self, leader: str) -> None:
-        """Give a command to a leader without entries. Only a conflict with an entry makes followers delete theirs."""
-        if not self.model.cluster(self._state).nodes[leader].log.last_index:
+    def cause_a_conflict(self, leader: str) -> None:
+        """Give a command to a leader whose log is too short. Only a conflict makes followers delete entries."""
+        ends = {name: it.log.last_index for name, it in self.model.cluster(self._state).nodes.items()}
+        if ends[leader] < max(ends.values()):
             number = 1 + sum(isinstance(it, Propose) for it in self.actions)
             self.deliver(self.take(Propose(leader, f"x={number}", session=False)), confirms=False)
 

@@ -303,8 +303,8 @@ class Presenter:
         seen, self._ending = self._ending or ("keys" if self._is_stuck() else ""), ""
         if self.player.has_acted and not seen:
             self._ending = "keys"
-        elif seen == "keys" and (node := self._next_to_crash()):
-            self._do(Crash(node))
+        elif seen == "keys" and (command := self._next_live_action()):
+            self._do(command)
         elif seen == "keys" and self.part.is_live and self.part.rule:
             self._ending = "rule"
         elif not self.part.is_live and self.player.leave_actions():
@@ -464,6 +464,8 @@ class Presenter:
             self._skipped = self.player.scene().sentence.replace("`", "")
             if self.player.show.beats[self.player.beat].facts.get("with_older"):
                 self._skipped = sentences(self._skipped, tr("All entries before it are committed, too."))
+            elif self.player.show.is_lecture and self.player.show.beats[self.player.beat].kind == "entry.commit":
+                self._skipped = sentences(self._skipped, tr("With a majority, a leader commits and answers at once."))
 
     def _node_keys(self, name: str) -> tuple[Key, ...]:
         node = self.player.state().nodes[name]
@@ -651,14 +653,18 @@ class Presenter:
         }
         return tuple(key for key, helps in offers.items() if helps)
 
-    def _next_to_crash(self) -> str | None:
-        """Return the follower that PageDown crashes, while the scene's question needs more crashes."""
-        nodes = self.player.state().nodes.values() if self.player.question_waits_for else ()
-        return next((it.name for it in nodes if it.status is UP and it.role is not LEADER), None)
+    def _next_live_action(self) -> Crash | Restart | None:
+        """Return what PageDown does in a live scene: crashes until its question, then restarts until a majority runs."""
+        nodes = self.player.state().nodes.values() if self.part.is_live else ()
+        if self.player.question_waits_for:
+            return next((Crash(it.name) for it in nodes if it.status is UP and it.role is not LEADER), None)
+        is_needed = self._is_stuck() and not self._is_network_cut()
+        return next((Restart(it.name) for it in nodes if it.status is CRASHED and is_needed), None)
 
     def _leave_key(self) -> Key:
-        if node := self._next_to_crash():
-            return ("PageDown", tr("crash {node}", node=node))
+        if command := self._next_live_action():
+            words = tr("crash {node}") if isinstance(command, Crash) else tr("restart {node}")
+            return ("PageDown", words.format(node=command.node))
         return ("PageDown", tr("end the scene") if self.part.is_live else tr("undo the changes"))
 
     def _last_step_keys(self) -> tuple[Key, ...]:
@@ -746,7 +752,7 @@ class Presenter:
                 return View(scene, keys=(*rule, *self._watching_keys()), message=_ONLY_WATCH)
             return View(scene, keys=(self._node_hint(), *keys, *rule, *self._watching_keys()), message=_HELP)
         if self._is_back:
-            sentence = tr("We return to the moment before your change.")
+            sentence = tr("We leave your change, and return to the story.")
             scene = replace(scene, sentence=sentence, reason=scene.sentence)
         if self._ending == "rule":
             return View(replace(scene, sentence=self.part.rule, reason="", question=None), is_rule=True)

@@ -1675,7 +1675,7 @@ def test_the_room_says_that_a_variant_also_changes_the_leader() -> None:
     while "heartbeat tells" not in (player := room.panel().player).show.beats[player.beat].sentence:
         press(room, "left")
 
-    assert "leader does it only for this rule" in room.panel().note
+    assert "We have changed the leader a little" in room.panel().note
 
 
 def test_the_story_says_why_a_leader_that_does_not_step_down_lacks_the_entry() -> None:

@@ -1383,7 +1383,7 @@ def test_a_note_explains_the_stripes_that_replace_the_bar_of_a_snapshot():
 def test_a_short_id_does_not_look_like_a_number():
     short = run._short_names({"4587a0c8d9ee1f04", "5b6620c8d9ee1f04", "6587001234ee1f04"})
 
-    assert sorted(short.values()) == ["4587a", "5b6", "6587001234e"]
+    assert sorted(short.values()) == ["458…", "5b6", "658…"]
 
 
 def test_a_note_gives_the_name_in_raft_for_the_message_in_a_log_line():
@@ -1816,7 +1816,7 @@ def test_the_chain_of_causes_in_why_has_a_heading():
 
     reader.use("Previous event")
 
-    assert "The chain of events below ends here: n1 " in reader.view.text
+    assert "The events below lead to this result: n1 " in reader.view.text
 
 
 @pytest.mark.parametrize(

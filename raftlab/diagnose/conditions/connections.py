@@ -291,3 +291,10 @@ def in_many_groups(case: Case) -> bool:
     case.values["only_candidate"] = candidates.pop() if len(candidates) == 1 else ""
     case.values["only_votes"] = len(voted_in) == groups and (not own or case.values["own_vote"])
     return groups > 1
+
+
+def find_failed_snapshot(case: Case) -> bool:
+    """Mark the first snapshot that doesn't reach the node during this case."""
+    signs = case.history.all("snapshot-fails", "", case.start_us - OLD_NEWS, case.end_us + OLD_NEWS)
+    case.mark("snapshot", next((it for it in signs if it.peer == case.node), None))
+    return True

@@ -846,15 +846,17 @@ paused-leader:
 updated-address:
   sign: unreachable
   about: peer
-  when: [should_answer, address_was_updated]
+  when: [should_answer, address_was_updated, find_failed_snapshot]
   unless: [node]
   headline: "Somebody changed the address of {node} to {new_url}. {others} could not reach this address."
   effect:
+    - "{?is_last_update}The address changes at {update.time}. At {snapshot.time}, {node} is behind and needs a snapshot, but the snapshot doesn't reach it. Without this snapshot, {node} can't catch up."
     - "{?is_last_update}The address changes at {update.time}. The files show no later change of this address. A node with a wrong address often keeps working, because it opens its own connections. But if it falls behind, no snapshot can reach it."
     - "The address changes at {update.time}."
   steps:
     update: "The cluster stores the new address of {node}."
     first: &no-connection ["{?was_open}{first} gets no data from {node}: `{error}`.", "{first} can't connect to {node}: `{error}`.", "{first} gets no answer from {node}."]
+    snapshot: "{snapshot} can't send a snapshot to {node}."
 not-listening:
   until: works-again
   symptom: true
@@ -902,7 +904,7 @@ killed:
     back: *restarts
 leaders-killed:  # chains.py makes this kind from several cases of `killed`.
   headline: "At least {count} times in a row, the leader ended suddenly."
-  effect: "This happened to {nodes}, from {time} to {last.time}. These cases probably have the same cause. A killed process logs nothing, so a step can cite another node's line."
+  effect: "This happened to {nodes}, from {time} to {last.time}. These cases probably have the same cause. A killed process can't log its own end, so the proof is often a broken connection."
   steps:
     first: "The process of leader {first} ends (case 1 of {count})."
     second: "The process of leader {second} ends (case 2 of {count})."

@@ -348,7 +348,9 @@ def _tell(step: NodeStep, beats: list[Beat], style: _Style) -> None:
         if conflict := _conflict(step, first) or _unnoticed_conflict(step, first.message):
             sentence, why = conflict
             beats.append(step.beat(sentence, *(it for it in notes if it != sentence), why, arrivals=[step.start]))
-        elif not (is_copy or is_late) and (lost := [it for it in _deleted(step) if it in _committed(step)]):
+        elif not (is_copy or is_late) and (
+            lost := [it for it in _deleted(step) if it in _committed(step) - {*step.after.log}]
+        ):
             text = tr("{sender}'s message makes {name} delete the committed {entries}.")
             sentence = text.format(sender=first.sender, name=step.name, entries=_named(lost))
             told = tr("{name} deletes {entries}.", name=step.name, entries=_named(lost))
@@ -520,7 +522,11 @@ def _own_step(step: NodeStep, *, has_timers: bool) -> tuple[str, ...]:
             if saved
             else tr("{name} finishes saving its term and vote.", name=name),
             *([not_saved.format(name=name, entries=_named(later))] if later else []),
-            *([tr("Only now does {name} count its own vote.", name=name)] if step.all(e.BecameLeader) else []),
+            *(
+                [tr("{name} can become the leader only when its own vote is on its disk.", name=name)]
+                if step.all(e.BecameLeader)
+                else []
+            ),
             *(
                 tr("Now {name} sends its vote to {candidate}.", name=name, candidate=it.to)
                 for it in step.all(e.MessageSent)

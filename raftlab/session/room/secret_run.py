@@ -389,7 +389,8 @@ def _lacks(row: Row, picture: Picture) -> str:
         return ""
     entry = tr("entry {index} of term {term}") if cell.index < index else tr("entry {index}")
     name = cell.text if cell.command and cell.text not in own else entry.format(index=cell.index, term=cell.term)
-    return tr("lacks {command}", command=name)
+    later = {it.index for other in picture.rows for it in other.log if it.state == "committed" and it.index >= index}
+    return tr("lacks {count} entries", count=len(later)) if len(later) > 1 else tr("lacks {command}", command=name)
 
 
 def _votes(row: Row, timeline: Timeline, position: int) -> str:

@@ -15,6 +15,7 @@ from raftlab.core.scenario import Scenario
 from raftlab.language import tr, tr_as
 from raftlab.scene.picture import Picture, Row
 from raftlab.scene.scene import AFTER_A_KEY_MS, Scene, Show
+from raftlab.scene.story.after_action import waits_for_new_entry
 from raftlab.session.lane import Lane
 from raftlab.session.player import Player
 from raftlab.web.elements import Element, button, header, lecture_links, menu, tag
@@ -68,6 +69,8 @@ class Home(Page):
         elif beat.kind == "entry.commit" and scene.reason:
             text = tr("A majority has confirmed the entry, so {node} doesn't wait for more answers.")
             scene = replace(scene, reason=text.format(**beat.facts))
+        elif beat.kind == "stays" and waits_for_new_entry(self._player.state()):
+            scene = replace(scene, reason=tr("A new leader commits older entries only together with a new entry."))
         words = caption(scene)
         # A screen reader reads the caption only after a click. Otherwise it would interrupt the reader all the time.
         words.attributes["aria-live"] = "polite" if self._has_clicked and not self._alone else "off"

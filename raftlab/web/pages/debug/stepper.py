@@ -570,7 +570,7 @@ class Stepper:
             remark = tr("Step {number} of the diagnosis is part of this chain of events:", number=numbers[0])
         else:
             result = screen_text(self._now.words_at(max(causes)))
-            remark = tr("The chain of events below ends here: {quotation}", quotation=result)
+            remark = tr("The events below lead to this result: {quotation}", quotation=result)
         return remark, causes, steps
 
     def _without_chain(self) -> _Causes:
