@@ -146,7 +146,6 @@ rules:
     protects: Leader Completeness
     also_breaks: [Linearizable Read]
     why: A late message can have fewer entries than the follower's log. Perhaps the leader has already committed the other entries. So the follower must keep them.
-    goes_on: But n2 doesn't have the committed `x=2`. Watch what happens to this entry.
     asides:
       3: n2 hasn't confirmed `x=1`, so n1's second message has both entries. This message overtakes the slow first message.
       5: Now the slow first message arrives. Without the rule, n2 replaces its entries with the entries of this message.
@@ -228,7 +227,7 @@ rules:
     with_rule: n3 first asks whether it could win. No answer arrives, because neither n1 nor n2 can reach n3. So n3 stays in term 1, and n1 stays the leader. n1 commits all 30 commands.
     failure: 12 commands find no leader. For 3 more, n2 steps down before it can answer.
     asides:
-      12: Without a leader, the client doesn't know where to send a command. 2 of the 15 unconfirmed commands are committed anyway.
+      12: Without a leader, the client doesn't know where to send a command. It gets no “OK” for 15 commands, but 2 of them are committed.
 
 famous:
   double-vote:

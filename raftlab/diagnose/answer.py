@@ -175,7 +175,9 @@ class Diagnosis(Struct, frozen=True):
 
 def id_warning(findings: Sequence[Finding]) -> str:
     """Return a warning if a process has the ID of another node, or "". Log lines name other nodes only by their IDs."""
-    text = tr("So a message or a vote can appear here under the name of the wrong node.")
+    text = tr(
+        "Log lines name nodes by their IDs. So a message or a vote can appear here under the name of the wrong node."
+    )
     return next((sentences(it.headline, text) for it in findings if it.kind in MIXED_IDS), "")
 
 
@@ -834,6 +836,8 @@ class _Writer:
             return any(it.kind == "restore-mistake" and "restored_too" in it.marks for it in self.outcomes)
         if case.kind == "leaders-killed" and self.history.end_us - case.last.at_us < case.last.at_us - case.first.at_us:
             return False  # The files end too soon to show that the series has stopped.
+        if case.kind == "unreachable" and case.node in self.history.gone():
+            return True
         continues = case.kind == "paused" or (case.kind == "paused-follower" and "wakes" in case.marks)
         return continues or "back" in case.marks or self.outcomes[case].works_again
 

@@ -802,13 +802,15 @@ class Painting:
 
     def _deleted(self, row: Row, y: float) -> list[Shape]:
         """If a node has just deleted entries, draw them crossed out, beside the node or below their old places."""
-        cells = [cell for name, cell in self.picture.deleted if name == row.name and cell.index in self.columns]
+        every = [cell for name, cell in self.picture.deleted if name == row.name]
+        cells = [cell for cell in every if cell.index in self.columns]
         if not cells:
             return []
         # Between two rows, whose entry would it be? If one row has this problem, all rows use the same place.
         is_tight = self.are_rows_close or any(name != self.picture.rows[-1].name for name, _ in self.picture.deleted)
         has_check = self.picture.check is not None and row is self.picture.rows[-1]  # The columns matter.
-        if is_tight and not has_check and (beside := self._deleted_beside(row, cells, y)):
+        beside = self._deleted_beside(row, every, y) or self._deleted_beside(row, cells, y)
+        if is_tight and not has_check and beside:
             return beside
         if self.gap < 40:
             return []

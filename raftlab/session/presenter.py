@@ -654,7 +654,7 @@ class Presenter:
         return tuple(key for key, helps in offers.items() if helps)
 
     def _next_live_action(self) -> Crash | Restart | None:
-        """Return what PageDown does in a live scene: crashes until its question, then restarts until a majority runs."""
+        """Return what PageDown does in a live scene: crashes until the question, and then restarts."""
         nodes = self.player.state().nodes.values() if self.part.is_live else ()
         if self.player.question_waits_for:
             return next((Crash(it.name) for it in nodes if it.status is UP and it.role is not LEADER), None)

@@ -452,7 +452,7 @@ def test_a_found_run_can_go_on_from_each_event() -> None:
         (
             "--off commit-past-message",
             1,
-            "n2's heartbeat tells n1: “Entry 1 is committed”. The heartbeat has no entries. Its previous index is 0",
+            "n2's heartbeat tells n1: “Entry 1 is committed”. But the heartbeat doesn't say which command or term",
         ),
         ("--off acknowledge-before-fsync", 1, "n2 confirms `x=1` without waiting for its disk.\n  Here n2 makes a"),
         pytest.param(
@@ -484,7 +484,7 @@ def test_a_found_run_can_go_on_from_each_event() -> None:
         (
             "--off no-sessions --limit nodes=1",
             1,
-            "Here n1 makes a mistake. It should commit the copy, but skip its command.",
+            "Here n1 makes a mistake. It should not apply the command again.",
         ),
         ("--off timeout-below-round-trip", 1, "the votes will arrive after the election has ended."),
         ("--off timeout-below-round-trip", 1, "83 terms in a row had no winner. Term 84 begins."),
@@ -508,7 +508,7 @@ def test_a_found_run_can_go_on_from_each_event() -> None:
         ),
         ("--off vote-twice", 1, "It doesn't wait for more votes. Its heartbeats are lost."),
         ("--limit terms=1 --reach n1.commit>n1.applied", 0, "applies an entry as soon as it knows"),
-        ("--off acknowledge-before-fsync --limit commands=0", 1, "Only now does n1 count its own vote."),
+        ("--off acknowledge-before-fsync --limit commands=0", 1, "only when its own vote is on its disk."),
         ("--property linearizable-read --limit terms=1 --limit reads=1 --limit commands=0", 0, "No client sends a"),
         ("--off acknowledge-before-fsync --limit terms=1", 1, "n2 falls back to term 0."),
         ("--off read-before-own-commit --limit nodes=1 --limit restarts=1", 1, "forgets which entries are committed"),
@@ -699,6 +699,7 @@ def test_a_node_that_applies_a_request_for_the_first_time_makes_no_mistake() -> 
 
     resent = next(number for number, line in enumerate(lines) if "again" in line)
     assert not any("mistake" in line for line in lines[:resent])
+    assert "n1 commits" in lines[resent + 1], "storing and committing the copy are right, too"
 
 
 def test_a_node_that_had_no_vote_is_not_blamed_for_forgetting_it() -> None:

@@ -919,7 +919,7 @@ def test_after_a_repair_the_rows_return_to_their_places() -> None:
     assert orders == ["12453", "12345", "12345", "12354"]
 
 
-@pytest.mark.parametrize("keys", ["2z", "2c3c4c"])
+@pytest.mark.parametrize("keys", ["2z", "2c3c4c2r"])
 def test_the_rule_of_the_live_scene_is_a_step_of_its_own(keys: str) -> None:
     it = at_first("crash-any-node", "own")
     press(it, *keys)
@@ -1341,3 +1341,11 @@ def test_the_bar_of_a_leader_below_a_cut_stays_on_its_side() -> None:
     painting = Drawing(DARK).painting(picture)
 
     assert [painting._bar_y(it) >= painting.y["n4"] for it in picture.bars] == [True]
+
+
+def test_the_picture_shows_a_deleted_entry_whose_column_is_off_screen() -> None:
+    scene = after(5, 1, "1 c > > w > > / 4 5 enter w > > > 1 r > > > x > > > >")
+    painting = Drawing(DARK).painting(scene.after)
+    shapes = painting._deleted(scene.after.rows[-1], painting.y["n5"])
+
+    assert {"You2", "Eva", "Dan"} <= {it.text for it in shapes if isinstance(it, Text)}

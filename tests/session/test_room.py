@@ -856,13 +856,13 @@ def story_of(room: Room) -> list[str]:
 WITH_THE_RULE = {
     "vote-twice": "n2 has already voted in term 1, so it refuses to vote for n3",
     "forget-vote-at-restart": "n2 has already voted in term 1, so it refuses to vote for n3",
-    "count-vote-twice": "another copy of n2's vote. n1 counts n2 only once",
+    "count-vote-twice": "more than once. n1 counts n2 only once",
     "stand-without-raising-term": "n2 becomes the leader of term 2",
     "lead-on-in-higher-term": "n1 steps down",
     "vote-without-comparing": "n3 refuses to vote: n2's log is behind",
     "append-without-comparing": "to n1. n1 deletes `x=1`. n1 stores `x=2` as entry 1. n1 stores `x=3`",
     "truncate-without-conflict": "late message from n1. The message has only",
-    "commit-past-message": "checks no entry. n1 steps down.",
+    "commit-past-message": "this entry has. n1 steps down.",
     "acknowledge-past-message": "without entries. n1 steps down. n2's log is empty",
     "commit-old-term-by-counting": "n1 sends `x=1`. n3 stores `x=1`. But",
     "acknowledge-before-fsync": "n2 finishes saving `x=1` on its disk. Now n2 can confirm",
@@ -1797,7 +1797,7 @@ def test_the_partition_of_2020_says_why_commands_fail() -> None:
     assert [outcomes.count(it) for it in ("ok", "nobody", "unknown")] == [15, 12, 3]
     assert max(it.commit_index for it in timeline.state(len(timeline) - 1).nodes.values()) == 17
     assert "15 of 30 commands. 12 commands find no leader. For 3 more" in story[-2]
-    assert "2 of the 15 unconfirmed commands are committed" in panel.note
+    assert "for 15 commands, but 2 of them are committed" in panel.note
     assert "elect a leader 4 more times" in story[-3]
 
 

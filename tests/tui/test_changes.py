@@ -28,7 +28,7 @@ def task(allow: str) -> LearnScreen:
         ("e 3", [SetTimer("n3", 0)]),
         ("l 2 3 1 l 3 2 2", [SetLink("n2", "n3", both=True, cut=True), SetLink("n3", "n2", cut=False)]),
         ("l 2 2 3 3 l 2 3 1", [SetLink("n3", "n2", cut=True), SetLink("n2", "n3", both=True, cut=False)]),
-        ("o 1 1 s enter", [TIMEOUTS]),
+        ("o 1 1 s minus 2 s enter", [TIMEOUTS]),
         ("o 3 o 3", [SetParameters({"pre_vote": True}), SetParameters({"pre_vote": False})]),
     ],
 )

@@ -2027,7 +2027,12 @@ def test_the_card_keeps_a_whole_message_if_it_has_room():
 
 
 def test_a_short_bar_of_the_last_leader_has_its_label_beside_it():
-    assert texts(outage("dead-35"), "beside") == ["term 3"]
+    reader = outage("dead-35")
+    assert not texts(reader, "beside"), "the scale opens with the last seconds, in which this bar is long"
+
+    reader.use("Show all")
+
+    assert texts(reader, "beside") == ["term 3"]
 
 
 def test_a_quiet_follower_does_not_look_like_a_node_that_can_be_down():

@@ -538,7 +538,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       reason: *start-one
       risk: *start-one-risk
     - text: "{?works_again}Check whether clients have lost writes from around {time} or later."
-      reason: Only one cluster's data is left. If only the other cluster had a write, this write is lost, even if it was confirmed.
+      reason: If only the other cluster had a write, this write is missing now, even if it was confirmed. If you have saved that cluster's data, look for the write there.
     - text: "{?same_id}{?no_later_start}Remove `--force-new-cluster` from {node}'s flags."
       reason: With this flag, the node removes all other nodes from its cluster at each restart.
   certificate-expired:

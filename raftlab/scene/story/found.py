@@ -383,7 +383,7 @@ def _tell(step: NodeStep, beats: list[Beat], style: _Style) -> None:
     beats += _results(step)
     sent = step.all(e.MessageSent) if beats and beats[-1].kind == "elect.win" and step.all(e.BecameLeader) else []
     if sent and all(is_heartbeat(it.message) and it.fate != "deliver" for it in sent):
-        beats[-1].facts["missing"] = [tr("Its first messages as the leader are lost.")]
+        beats[-1].facts["missing"] = [tr("Its heartbeats are lost.")]
 
 
 def _sent_again(step: NodeStep, event: e.MessageReceived) -> Sequence[Entry]:

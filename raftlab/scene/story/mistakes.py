@@ -58,7 +58,8 @@ def add_mistakes(steps: list[NodeStep], beats: list[Beat]) -> None:
             own = [it for it in beats if it.facts["start"] <= step.start <= it.position]
             # Show the mistake before the beats that follow from it.
             place = next((beats.index(it) + 1 for it in own if _is_wrong(it, step, correct)), len(beats))
-            mistake = _beat((own or [step.beat("")])[0], step.name, _mistake(step, right, correct), variant)
+            cause = (own or [step.beat("")])[-1 if _applies_twice(step) else 0]  # Applying comes after the commit.
+            mistake = _beat(cause, step.name, _mistake(step, right, correct), variant)
             mistake.facts["start"] = step.start
             beats.insert(place, mistake)
     for first, second in pairwise([it for it in beats if it.kind == "found.mistake"]):
@@ -115,7 +116,7 @@ def _correction(step: NodeStep, right: Node, correct: list[e.Event]) -> str:
         (e.ReadAnswered in real and e.CommitAdvanced in missing, tr("It should first commit an entry of its term.")),
         (_confirmed(step.events) > _confirmed(correct) == 0, tr("It should confirm no entry.")),
         (_confirmed(step.events) > _confirmed(correct), tr("It should confirm fewer entries.")),
-        (_applies_twice(step), tr("It should skip the repeated command.")),
+        (_applies_twice(step), tr("It should not apply the command again.")),
     )
     return next((words for differs, words in differences if differs), "")
 

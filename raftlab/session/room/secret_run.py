@@ -295,11 +295,9 @@ def _stop_note(command: AnyCommand, timeline: Timeline, start: int, stop: int) -
 
 
 def _for_players(act: Act, beat: Beat, timeline: Timeline) -> Act:
-    """Return the act with its own bars, check, message and refusals."""
+    """Return the act with its own bars, check and message."""
     end = replace(act.end, bars=beat.facts.get("bars") or act.end.bars, check=beat.facts.get("check"))
     end = replace(end, lit=beat.facts.get("compared", end.lit))
-    if reasons := dict(_refusals(timeline, beat)):  # In the game, each answer arrives, but a "no" gets no beat.
-        end = replace(end, refused=tuple(reasons), reasons=tuple(reasons.items()))
     flights = act.flights
     if not end.bars:  # A confirmation has its sender's name only so that it can land in a bar.
         flights = tuple(replace(it, kind="value", text=_CONFIRMS) if it.kind == "vote" else it for it in flights)
@@ -320,6 +318,8 @@ def with_labels(act: Act, beat: Beat, timeline: Timeline) -> Act:
     No node is pale, because players take a pale node for a crashed one.
     """
     start, end = (_with_remarks(it.without_pale_nodes(), timeline) for it in (act.start, act.end))
+    if reasons := dict(_refusals(timeline, beat)):  # A "no" gets no beat of its own.
+        end = replace(end, refused=tuple(reasons), reasons=tuple(reasons.items()))
     if beat.kind == "found.mistake":
         rows = (replace(it, remark=tr("makes the mistake")) if it.name == beat.facts["node"] else it for it in end.rows)
         start = end = replace(end, rows=tuple(rows))
