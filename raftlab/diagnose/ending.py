@@ -70,7 +70,7 @@ OUTSIDE: Final = tr("{down} <down:is|are> down."), tr("{searching} <searching:kn
 UNREACHED: Final = tr(
     "The last logged <unreached:attempt|attempts> to connect to <unreached:voter|voters> {unreached} failed."
 )
-COPY_COUNTS: Final = tr("{leader} takes {copy} for {owner}, and so counts {copy} for this majority.")
+COPY_COUNTS: Final = tr("{leader} thinks that {copy} is {owner}. So this majority includes {copy}.")
 ALL_RESTORED: Final = tr("{?all_follow}{?all_restored}All {size} voters now form one cluster, with restored data.")
 SAME_TERM: Final = (
     tr("{?restored}Term numbers restart after a restore, so term {term} appears more than once."),

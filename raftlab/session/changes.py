@@ -91,7 +91,7 @@ def parameter_change(parameters: Parameters, word: str, text: str) -> SetParamet
     text = text.strip()
     if PARAMETERS[word].fields[0].endswith("_us") and text[:1].isdecimal() and text[-1].isdecimal():
         text = re.sub(r"(\d)(?=\s*-|$)", r"\1ms", text)
-    if word == "election-timeout" and len(re.findall(r"[\d.]+", text)) < 2:  # A file would double a single time.
+    if word == "election-timeout" and len(re.findall(r"[\d.]+", text)) < 2:  # The parser reads "1s" as "1s-2s".
         raise CommandError(_RANGE)
     try:
         document = Document(f"{word}: {text}", word, ScenarioError)

@@ -30,7 +30,7 @@ from raftlab.scene.reach import (
 from raftlab.scene.story.beat import Beat
 from raftlab.scene.story.elections import Elections
 from raftlab.scene.story.entries import Entries
-from raftlab.scene.story.faults import Faults
+from raftlab.scene.story.faults import NO_PART, Faults
 from raftlab.scene.story.found import found_beats, is_found
 from raftlab.scene.story.lines import WRITTEN, add_lines, follow
 from raftlab.scene.story.mistakes import add_timing_mistake
@@ -213,7 +213,7 @@ def _no_majority(cluster: Cluster) -> str:
         )
         return tr("Too few nodes can vote, so nobody can win an election.") if is_stuck else ""
     if all(is_voter(cluster, node) for node in cluster.nodes.values()):
-        return tr("No part of the network has enough running nodes for a majority.")
+        return NO_PART
     return tr("No part of the network has enough running voters for a majority.")
 
 

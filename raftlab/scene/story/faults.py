@@ -31,7 +31,7 @@ if TYPE_CHECKING:
     from raftlab.scene.story.walk import Walk
 
 _DONE_TO_NODES: Final = (e.NodeCrashed, e.NodePaused, e.NodeRemoved, e.NodeRestarted, e.NodeResumed)
-_NO_PART: Final = tr("No part of the network has enough running nodes for a majority.")
+NO_PART: Final = tr("No part of the network has enough running nodes for a majority.")
 _TO_LEADER: Final = {
     e.NodeCrashed: tr("Leader {node} crashes."),
     e.NodePaused: tr("Leader {node} pauses."),
@@ -217,7 +217,7 @@ class Faults:
         if away and (len(parts) == 2 or all(len(part) == 1 for part in parts[:-1])):
             return self._cut_off(parts[0] if len(parts) == 2 else away, others)
         if len(parts) > 2:
-            return tr("The network is in {count} parts.", count=len(parts)), "" if has_majority(cluster) else _NO_PART
+            return tr("The network is in {count} parts.", count=len(parts)), "" if has_majority(cluster) else NO_PART
         return self._some_links(links)
 
     def _cut_off(self, away: list[str], rest: list[str]) -> tuple[str, str]:
@@ -253,7 +253,7 @@ class Faults:
                 side = tr("Leader {leader} has {count} voters on its side.", leader=leader, count=count)
             return text, sentences(side, end)
         if not has_majority(cluster):
-            return text, _NO_PART
+            return text, NO_PART
         good = [name for name in voters if name in rest and runs(cluster, name)]
         end = _is_enough(len(good) >= majority(len(voters)))
         if len(good) >= majority(len(voters)) and not _can_elect(cluster, Config(voters=voters), good):

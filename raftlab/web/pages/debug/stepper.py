@@ -679,7 +679,7 @@ class Stepper:
             when = (
                 when,
                 tag("br"),
-                tr("A follower stores entries silently. So raftlab knows its last entry only at a line that names it."),
+                tr("A follower stores entries silently. raftlab knows its last entry only if a log line names it."),
             )
             rows.insert(0, [tr("last event"), *map(self._last_event, nodes)])
         return tag("p.muted", when), tag("div.scrolls", table([["", *nodes], *rows]), ids, tabindex=0)
