@@ -18,7 +18,7 @@ symptoms:
   Election Safety: One term gets two leaders.
   Leader Completeness: A new leader is missing a committed entry.
   Log Matching: Two logs share an entry, but an earlier entry differs.
-  State Machine Safety: Two nodes apply different entries with the same number.
+  State Machine Safety: Two nodes apply different entries at the same log position.
   Linearizable Read: A client reads an old value.
   Liveness: The data stays correct, but many commands fail.
 
@@ -121,7 +121,7 @@ rules:
     with_rule: n1 sees term 2, and becomes a follower. So n2 is the only leader of term 2.
   vote-without-comparing:
     title: Compare logs before a vote
-    sentence: A node doesn't vote for a candidate whose log is behind.
+    sentence: A node doesn't vote for a candidate whose log is behind its own.
     protects: Leader Completeness
     also_breaks: [Linearizable Read]
     why: A committed entry is on at least 2 of 3 nodes. These nodes don't vote for a candidate that lacks the entry. So this candidate can't win.
@@ -433,7 +433,7 @@ experiments:
         why: Then n3 crashed. No other node got this entry.
       - moves: [restart n3, elect n2]
         sentence: n3 restarts, and n2 becomes the leader of term 2.
-        why: n1 votes for n2, and 2 votes are enough. All nodes take term 2.
+        why: n1 and n2 have equal logs, and both vote for n2. So n2 doesn't need n3's vote.
     moves: [cut n3, write n2, heal all, write n2 y=3]
     purposes:
       cut n3: "{crown} {majority} The next step cuts off n3, so that n3 misses the next command."
@@ -447,8 +447,8 @@ experiments:
       7: n2 can't commit `y=3` yet, because n1's answer hasn't arrived.
       8: n2's message with `x=2` never reached n3. n2 doesn't know that yet, so it now sends only the next entry, `y=3`. This is normal in Raft.
     surprises:
-      10: "n2's message also says: “Entry 1 is committed”. n2 means its `x=2`. But n3 wrongly marks its own `x=1` as committed."
-    predict: Entry 1 is the **previous entry**, because it comes just before `y=3`. On n3, it is from term 1. With all rules on, does n3 notice the difference now?
+      10: "**n3 should have refused.** The message also reports that entry 1 is committed. So n3 even marks the wrong `x=1` as committed."
+    predict: Entry 1 is the **previous entry**, because it comes just before `y=3`. n3's entry 1 is from term 1. With all rules on, does n3 notice the difference now?
     is_yes: true
     verdict: With all rules on, n3 refuses the message, because its entry 1 isn't from term 2.
     ending:

@@ -224,10 +224,7 @@ class AllRuns(SearchedRuns):
             if self.limits.elections == "won":
                 yield tr("To include elections that the candidate doesn't win in one round, try `elections=any`.")
             elif self.limits.step == "round" and not advice:
-                yield tr(
-                    "One step includes a node's messages and the answers to them. To check the states in the middle "
-                    "of a step, try `step=message`."
-                )
+                yield tr("If your condition is true only while a message is on its way, try `step=message`.")
             yield tr("The search doesn't include some parts of Raft, such as PreVote and leases.")
             yield tr(
                 "In a search, a new leader stores an empty entry only if a read or a membership change needs this "

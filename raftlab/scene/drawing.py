@@ -338,6 +338,9 @@ class Painting:
     """Computes the positions and the shapes of one picture."""
 
     def __init__(self, theme: Theme, picture: Picture, later: Picture, places: Places) -> None:
+        alone = picture.rows[-1].name if len(picture.rows) - 1 in picture.cuts else None
+        if picture.client and picture.client.node == alone and any(it.node == alone for it in picture.bars):
+            picture = replace(picture, client=None)  # The client would push the bar across the partition line.
         self.theme, self.picture, self.later, self.places = theme, picture, later, places
         # If not all entries fit, we show the last ones, or those up to the highlighted entry.
         last = picture.lit or max((cell.index for row in picture.rows for cell in row.log), default=0)

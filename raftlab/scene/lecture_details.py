@@ -14,7 +14,6 @@ from raftlab.language import tr, tr_as
 from raftlab.scene.acts import look_of
 from raftlab.scene.picture import Client
 from raftlab.scene.reach import reached, runs
-from raftlab.scene.story.after_action import YOU
 from raftlab.scene.story.words import is_person
 from raftlab.view.quorum import configuration, voters_of
 
@@ -196,14 +195,13 @@ def _buyer(leader: Node, lit: int, sold: Sequence[Sale], untold: Sequence[Sale])
 
     Prefer the buyer of the entry `lit`, then a waiting reader, a waiting buyer, and the buyer of the last entry.
     """
-    found = [(-1, it.client, "", True) for it in leader.reads.values()]  # A read has no entry.
-    found += [(it.index, it.client, it.command, True) for it in untold if it.node == leader.name]
-    found += [(it.index, leader.waiting[it.index][0], it.text, True) for it in leader.log if it.index in leader.waiting]
+    found = [(-1, it.client, True) for it in leader.reads.values()]  # A read has no entry.
+    found += [(it.index, it.client, True) for it in untold if it.node == leader.name]
+    found += [(it.index, leader.waiting[it.index][0], True) for it in leader.log if it.index in leader.waiting]
     recent = [it for it in sold if it.node == leader.name and it.index in (lit, leader.log.last_index)]
-    found += [(it.index, it.client, it.command, False) for it in recent[::-1]]
-    for index, client, command, is_waiting in sorted(found, key=lambda it: it[0] != lit):
-        # An automatic client sends only the name of each buyer.
-        if name := next((it for it in (client, command) if is_person(it) and it != YOU), ""):
+    found += [(it.index, it.client, False) for it in recent[::-1]]
+    for index, client, is_waiting in sorted(found, key=lambda it: it[0] != lit):
+        if is_person(client):
             words = tr_as("client", "waits") if is_waiting else tr_as("client", "has a ticket")
-            return index, Client(name, words, leader.name, is_waiting=is_waiting)
+            return index, Client(client, words, leader.name, is_waiting=is_waiting)
     return 0, None

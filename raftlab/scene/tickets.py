@@ -11,7 +11,6 @@ from raftlab.language import tr
 from raftlab.scene.measure import width_of
 from raftlab.scene.places import WIDE
 from raftlab.scene.shapes import Box, Shape, Text
-from raftlab.scene.story.after_action import YOU
 from raftlab.scene.story.words import is_person
 
 if TYPE_CHECKING:
@@ -41,7 +40,7 @@ class Sale(Struct, frozen=True):
 
 def buyer_of(command: str) -> str:
     """Return the person for whom a command buys a ticket, or "" if it is another kind of command."""
-    name = command.rpartition("=")[2].rstrip("0123456789")
+    name = command.rpartition("=")[2]
     return name if is_person(name) else ""
 
 
@@ -63,7 +62,7 @@ def buyer_without_ticket(timeline: Timeline, entry: Cell) -> str:
     """Return the buyer of `entry`, if this buyer gets no ticket for it in the whole run. Otherwise return ""."""
     command = entry.command or entry.text
     is_sold = any(it.command == command for it in sales_in(timeline))
-    return "" if is_sold or buyer_of(command) == YOU else buyer_of(command)
+    return "" if is_sold else buyer_of(command)
 
 
 def uncollected(timeline: Timeline, position: int, sales: list[Sale]) -> dict[str, int]:
@@ -78,7 +77,7 @@ def uncollected(timeline: Timeline, position: int, sales: list[Sale]) -> dict[st
         it for node, (index, at) in highest.items() for it in timeline.state(at).nodes[node].log if it.index <= index
     )
     sold = {it.command for it in sales if it.position <= position or not it.is_read}
-    return {it.text: it.index for it in entries if it.text not in sold and buyer_of(it.text) not in ("", YOU)}
+    return {it.text: it.index for it in entries if it.text not in sold and buyer_of(it.text)}
 
 
 def _late_sales(timeline: Timeline) -> list[Sale]:

@@ -21,6 +21,7 @@ from raftlab.documents.settings import PARAMETERS
 from raftlab.language import tr
 from raftlab.scene.scene import Show
 from raftlab.scene.story.choose import damage_in
+from raftlab.scene.tickets import buyer_of
 from raftlab.session.changes import LEAST_HEARTBEAT_US, OFFERED
 from raftlab.session.lane import Lane
 from raftlab.session.opening import open_scenario, scenario_names
@@ -168,7 +169,7 @@ def _is_offered(command: c.AnyCommand) -> bool:
         case c.Crash(node):
             return command == c.Crash(node)
         case c.Propose(text, node):
-            return command == c.Propose(text, node)
+            return command in (c.Propose(text, node), c.Propose(text, node, client=buyer_of(text) or "you"))
         case c.Read():
             return command.consistency in ("linearizable", "serializable")
         case c.SetLink(source, target, both, cut):

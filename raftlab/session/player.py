@@ -14,17 +14,17 @@ from raftlab.core.errors import CommandError
 from raftlab.core.events import CommandGiven
 from raftlab.core.model import CRASHED
 from raftlab.core.scenario import StoryLine
-from raftlab.language import tr
+from raftlab.language import sentences, tr
 from raftlab.scene.log_details import with_commit_news
 from raftlab.scene.reach import members, reached, runs
 from raftlab.scene.scene import Show
 from raftlab.scene.story.after_action import (
-    end_of_story,
     name_buyers,
-    name_new_buyers,
     name_other_client,
     name_own_entry,
     nothing_missing,
+    request_in_words,
+    waits_for_new_entry,
     who_still_runs,
 )
 from raftlab.scene.story.beat import Beat
@@ -75,7 +75,6 @@ class Player:
 
     def __init__(self, lane: Lane, show: Show, *, is_live: bool = False) -> None:
         self._questions = [(it, _down(show, it)) for it in show.beats if it.question] if is_live else []
-        self._is_live = is_live
         self.lane = lane
         self.show = show
         self.beat = 0
@@ -366,8 +365,7 @@ class Player:
         self._before.append((self.lane, self.show, self.beat, command))
         self._ahead.clear()
         self.lane = lane
-        stop = end_of_story(lane.timeline, position) if is_lecture else None
-        self.show = Show(lane.timeline, start=position + 1, stop=stop, is_lecture=is_lecture, is_complete=True)
+        self.show = Show(lane.timeline, start=position + 1, is_lecture=is_lecture, is_complete=True)
         beats = with_open_election(lane.timeline, self.show.beats, position, self._seen())
         if is_lecture:
             beats = with_late_entries(lane.timeline, beats)
@@ -376,10 +374,10 @@ class Player:
             given = next(at for at in lane.timeline.postings("CommandGiven") if at > position)
             asked = next((at for at in lane.timeline.postings("ClientAsked") if at > given), None)
             if asked and (node := lane.timeline.event(asked).node):
-                say = tr("You send `{command}` to {node}.", command=command.text, node=node)
+                say = request_in_words(command, node)
                 beats = [Beat("own", given, at_us, {}, sentence=say), *beats]
         if len(beats) > len(self.show.beats):
-            self.show = Show(lane.timeline, beats=beats, start=position + 1, stop=stop, is_lecture=is_lecture)
+            self.show = Show(lane.timeline, beats=beats, start=position + 1, is_lecture=is_lecture)
         if is_lecture:
             self.show.simplify_commits()
         if has_commit_news:
@@ -396,9 +394,12 @@ class Player:
             name_skipped_elections(lane.timeline, self.show.beats, position)
         explain_surprises(lane.timeline, self.show.beats, position, self._seen())
         if is_lecture:
-            name_buyers(self.show.beats, sum(isinstance(it, Propose) for _, it in self.actions))
+            if isinstance(command, Propose) and (first := self.show.beats[0]).is_about("entry."):
+                first.reason = sentences(request_in_words(command, first.facts["node"]), first.reason)
+            name_buyers(self.show.beats)
         last = self.show.beats[-1]
-        if self._is_live and not last.reason and not lane.timeline.postings("InvariantBroken"):
+        is_safe = lane.timeline.postings("CommitAdvanced") and not lane.timeline.postings("InvariantBroken")
+        if is_lecture and is_safe and not last.reason and not waits_for_new_entry(lane.state()):
             columns = self.show.act(len(self.show.beats) - 1).end.columns
             last.reason = nothing_missing(columns[0] - 1)
         for beat, down in self._open_questions():
@@ -410,7 +411,6 @@ class Player:
                 self.show.ask_after(max(commits, default=0), beat)
         if is_lecture:
             explain_lost_answers(lane.timeline, self.show.beats, position)
-            name_new_buyers(lane.timeline, self.show.beats, position)
         if style := self._before[0][1].style:
             style(self.show)
         self._begin(0, by_key=True)

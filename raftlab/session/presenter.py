@@ -20,7 +20,7 @@ from raftlab.core.model import CRASHED, LEADER, PAUSED, UP
 from raftlab.language import listed, sentences, tr, tr_as
 from raftlab.scene.hall import PLACES, Key, View
 from raftlab.scene.reach import has_majority, longer_logs, sides
-from raftlab.scene.story.after_action import YOU, waits_for_new_entry
+from raftlab.scene.story.after_action import waits_for_new_entry
 from raftlab.scene.story.beat import LETTERS
 from raftlab.session.player import Player
 from raftlab.session.real_player import RealPlayer
@@ -57,8 +57,8 @@ _LAST_KEYS: Final = (
 """The help lists these keys in the last picture."""
 _WATCHING_KEYS: Final = (("PageDown", tr("go on")), *_LAST_KEYS)
 """The help lists these keys in all other pictures."""
-_FREE_SEATS: Final = "zvutsrqpnmkjhgfedcba"
-"""The teacher buys these seats with the key `w`. The lecture's own buyers want the seats w, x and y."""
+_BUYERS: Final = ("Kim", "Mia", "Max", "Zoe", "Sam", "Amy", "Joe", "Liz", "Ben", "Sue", "Ted", "Pam")
+"""The key `w` sends these buyers, one after another. They want the seats a, b, c and so on."""
 _NODE_FIRST: Final = tr(
     "Press a node's number first. Then c crashes the node, r restarts it, z pauses it, and / cuts it off."
 )
@@ -539,16 +539,21 @@ class Presenter:
             self._message = tr("There is no leader now, so no node can store your entry.")
         elif (task := self._open_task()) and count < len(task.entries):
             self._do(Propose(task.entries[count], leader))
-        elif self.player.show.is_lecture:  # In the lecture's story, each entry has a buyer. So you buy a free seat.
-            text = f"{_FREE_SEATS[count % len(_FREE_SEATS)]}={YOU}"
-            if any(it.workload and it.workload.text == "{name}" for it in cluster.clients.values()):
-                text = f"{YOU}{count + 1}" if count else YOU  # This scene's entries are only names.
-            self._do(Propose(text, leader))
+        elif self.player.show.is_lecture:
+            self._do(self._next_buyer(leader))
         else:
             used, number = self.player.used_commands(), last + 1
             while f"z={number}" in used:  # Two entries with the same command would look like copies of one entry.
                 number += 1
             self._do(Propose(f"z={number}", leader))
+
+    def _next_buyer(self, leader: str | None = None) -> Propose:
+        """Return a new buyer's request for a free seat. In a live scene, an entry has only the buyer's name."""
+        count = sum(isinstance(it, Propose) for _, it in self.player.actions)
+        rounds, place = divmod(count, len(_BUYERS))
+        suffix = str(rounds + 1) if rounds else ""
+        name, seat = _BUYERS[place] + suffix, ascii_letters[place] + suffix
+        return Propose(name if self.part.is_live else f"{seat}={name}", leader, client=name)
 
     def _is_network_cut(self) -> bool:
         cluster = self.player.state()
@@ -653,8 +658,14 @@ class Presenter:
         }
         return tuple(key for key, helps in offers.items() if helps)
 
-    def _next_live_action(self) -> Crash | Restart | None:
-        """Return what PageDown does in a live scene: crashes until the question, and then restarts."""
+    def _next_live_action(self) -> Crash | Restart | Propose | None:
+        """Return what PageDown does in a live scene: crashes until the question, and then restarts.
+
+        After each of these actions, a buyer tests the cluster, if the cluster has a leader.
+        """
+        last = self.player.actions[-1][1] if self.player.has_acted else None
+        if self.part.is_live and not isinstance(last, Propose) and self.player.state().leader():
+            return self._next_buyer()
         nodes = self.player.state().nodes.values() if self.part.is_live else ()
         if self.player.question_waits_for:
             return next((Crash(it.name) for it in nodes if it.status is UP and it.role is not LEADER), None)
@@ -662,7 +673,9 @@ class Presenter:
         return next((Restart(it.name) for it in nodes if it.status is CRASHED and is_needed), None)
 
     def _leave_key(self) -> Key:
-        if command := self._next_live_action():
+        if isinstance(command := self._next_live_action(), Propose):
+            return ("PageDown", tr("next buyer"))
+        if command:
             words = tr("crash {node}") if isinstance(command, Crash) else tr("restart {node}")
             return ("PageDown", words.format(node=command.node))
         return ("PageDown", tr("end the scene") if self.part.is_live else tr("undo the changes"))
@@ -778,7 +791,9 @@ class Presenter:
             keys = self._keys_without_majority()
         elif self._ending == "keys":
             keys = self._last_step_keys()
-            if down := self.player.question_waits_for:
+            if isinstance(self._next_live_action(), Propose):
+                scene = replace(scene, sentence=tr("Can the cluster sell a ticket now?"), reason=scene.sentence)
+            elif down := self.player.question_waits_for:
                 reason = tr("We want to see what happens when {count} nodes are down.", count=down)
                 scene = replace(scene, sentence=tr("Which node should crash next?"), reason=reason)
         is_what_if = self.player.has_acted and self.part.lecture and not self.part.is_live

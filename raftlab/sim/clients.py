@@ -18,7 +18,6 @@ if TYPE_CHECKING:
 
 _MOST_HINTS = 3
 """A client asks at most this many nodes in a row. Otherwise two nodes could redirect it to each other for ever."""
-_NAMES = "Ann Bob Eva Dan Kim Leo Mia Tom Ida Max Zoe Sam Amy Joe Liz Ben Pam Ted Sue Ian"  # not for people
 
 
 def propose(simulation: Simulation, name: str, due_us: int, now_us: int) -> int:
@@ -33,16 +32,9 @@ def propose(simulation: Simulation, name: str, due_us: int, now_us: int) -> int:
     if load.retry_us is not None and any(it.retry_us is not None for it in client.outstanding):
         simulation.emit(TurnSkipped(now_us, None, None, None, name, next_us))
         return next_us
-    text = load.text.replace("{n}", str(client.sequence + 1)).replace("{name}", _name(client.sequence))
+    text = load.text.replace("{n}", str(client.sequence + 1))
     ask(simulation, name, text, load.node, now_us, None, next_us, load.reads, load.retry_us)
     return next_us
-
-
-def _name(number: int) -> str:
-    """Return a different first name for each number from 0 on. After the last name comes "Ann2"."""
-    names = _NAMES.split()
-    rounds, place = divmod(number, len(names))
-    return f"{names[place]}{rounds + 1}" if rounds else names[place]
 
 
 def ask(

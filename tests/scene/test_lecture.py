@@ -11,7 +11,6 @@ import pytest
 from msgspec.structs import replace
 
 from raftlab.content import data_path
-from raftlab.core.events import ClientAsked
 from raftlab.scene.acts import Act
 from raftlab.scene.colours import DARK, TERMS, term_colour
 from raftlab.scene.drawing import Drawing
@@ -248,8 +247,6 @@ def test_the_hall_sees_a_sale_while_2_nodes_are_down() -> None:
 def test_the_hall_hears_that_a_buyer_gets_no_ticket_while_3_nodes_are_down() -> None:
     (step,) = steps(scene(5), "elect.lost")
     beat = scene(5).beats[step]
-    requests = [it for it in scene(5).timeline.events(0) if isinstance(it, ClientAsked) and it.at_us < beat.at_us]
-    assert requests[-1].text == "Dan"
     assert "nobody gets a ticket" in beat.reason
 
 
@@ -625,7 +622,7 @@ def step_with(words: str, show: Show) -> int:
     [
         (4, "have newer logs", "no: my log is newer", ["n2", "n3", "n5"]),
         (8, "have already voted", "no: already voted", []),
-        (8, "has the newer log", "", ["n2", "n3", "n5"]),
+        (8, "So n2 and n3 vote for n5", "", ["n2", "n3", "n5"]),
         (9, "have already voted", "no: already voted", []),
         (9, "have newer logs", "no: my log is newer", ["n2", "n3", "n5"]),
     ],

@@ -240,7 +240,7 @@ def test_after_three_quick_crashes_the_third_one_has_its_picture_and_the_questio
     ("name", "step", "reason"),
     [
         ("9-new-entry-saves", 2, "No part of the network has enough running nodes for a majority."),
-        ("6-two-leaders", 3, ""),
+        ("6-two-leaders", 3, "The cluster has lost no committed entry."),
     ],
 )
 def test_the_last_picture_says_if_no_part_has_a_majority(name: str, step: int, reason: str) -> None:
@@ -331,7 +331,7 @@ def test_an_entry_that_has_arrived_does_not_fly_again_after_an_action() -> None:
 
 def test_the_live_question_waits_for_a_commit_that_the_third_crash_cannot_stop() -> None:
     it = at_first("crash-any-node", "own")
-    press(it, *"2c3c", "pagedown", *"4c")
+    press(it, *"2c3cw4c")
     assert [beat.kind for beat in it.player.show.beats[:3]] == ["fault", "entry.commit", "ask"]
 
 
@@ -346,7 +346,7 @@ def test_the_live_question_shows_no_earlier_sale_and_no_ticket_follows_it(keys: 
     assert asked.tickets == show.act(len(show.beats) - 1).end.tickets
 
 
-@pytest.mark.parametrize(("keys", "result"), [("1cnnwn/L", "n4 commits your entry."), ("1cnnnn4c", "n4 commits Eva's")])
+@pytest.mark.parametrize(("keys", "result"), [("1cnnwn/L", "n4 commits Kim's"), ("1cnnwn4c", "n4 commits Kim's")])
 def test_an_action_cannot_take_back_a_majority_that_the_bar_has_shown(keys: str, result: str) -> None:
     it = at_first("crash-any-node", "own")
     press(it, *keys[:-2])
@@ -358,14 +358,8 @@ def test_an_action_cannot_take_back_a_majority_that_the_bar_has_shown(keys: str,
 
 def test_a_skipped_commit_mentions_the_older_entries_that_it_commits() -> None:
     it = at_first("crash-any-node", "own")
-    press(it, *"1cnnn4cnnnn2c")
-    assert it.view().message == "Just before that: n3 commits Dan's entry. All entries before it are committed, too."
-
-
-def test_the_caption_names_a_buyer_whose_entry_joins_the_teachers_entry() -> None:
-    it = at_first("crash-any-node", "own")
-    press(it, *"1cnnwn/Lw")
-    assert "Eva asks for a ticket, too." in scene_of(it).reason
+    press(it, *"1cnnw4cnnwn2c")
+    assert it.view().message == "Just before that: n2 commits Mia's entry. All entries before it are committed, too."
 
 
 def test_after_an_action_no_picture_needs_the_rule_about_older_terms() -> None:
@@ -379,7 +373,7 @@ def test_after_an_action_no_picture_needs_the_rule_about_older_terms() -> None:
 
 def test_the_logs_of_the_live_scene_never_move_back_and_never_jump() -> None:
     it, firsts = at_first("crash-any-node", "own"), []
-    for keys in ("1c", "2c", "3c", "1r", "2r"):
+    for keys in ("1c", "w", "2c", "w", "3c", "w", "1r", "w", "2r", "w"):
         press(it, *keys)
         show = it.player.show
         firsts += [show.act(number).end.columns[0] for number in range(len(show.beats))]
@@ -417,12 +411,12 @@ def test_a_key_that_cannot_work_says_why(keys: str, message: str) -> None:
 def test_w_writes_to_the_chosen_node_if_it_leads_and_otherwise_to_the_leader(keys: str, leader: str) -> None:
     it = at_first("two-leaders", "own")
     press(it, *keys)
-    assert it.player.state().nodes[leader].log.tail(1)[0].text == "z=You"
+    assert it.player.state().nodes[leader].log.tail(1)[0].text == "a=Kim"
 
 
 def test_the_end_of_the_bet_names_the_entries_that_have_left_the_picture() -> None:
     it = at_first("crash-any-node", "own")
-    for keys in ("1c", "2c", "3c", "1r"):
+    for keys in ("1c", "w", "2c", "w", "3c", "w", "1r", "w"):
         press(it, *keys)
         it.player.go(99)
 
@@ -437,7 +431,7 @@ def after_a_lost_entry() -> Scene:
 
 def test_a_deleted_request_does_not_look_lost_if_the_leader_has_another_copy() -> None:
     scene = after_a_lost_entry()
-    assert scene.sentence == "n1 deletes `z=You` and `#3`."
+    assert scene.sentence == "n1 deletes Kim's entry and `#3`."
     assert scene.reason == "No leader has committed the deleted entries. But n4 has another copy of `#3`."
 
 
@@ -451,8 +445,8 @@ def test_the_steps_after_w_tell_what_becomes_of_your_entry(keys: str) -> None:
     it = at_first("crash-any-node", "own")
     press(it, *("pagedown" if key == "." else key for key in keys))
 
-    assert it.player.actions[-1][1].text == "You"
-    assert any("your entry" in beat.sentence for beat in it.player.show.beats[:2])
+    assert it.player.actions[-1][1].text == "Kim"
+    assert any("Kim's entry" in beat.sentence for beat in it.player.show.beats[:2])
 
 
 def test_the_last_step_says_that_w_commits_an_older_terms_entry() -> None:
@@ -466,14 +460,17 @@ def test_the_last_step_says_that_w_commits_an_older_terms_entry() -> None:
 
     press(it, "w")
     it.player.go(99)
-    assert (it.player.state().leader().commit_index, scene_of(it).reason) == (2, "")
+    assert (it.player.state().leader().commit_index, scene_of(it).reason) == (
+        2,
+        "The cluster has lost no committed entry.",
+    )
 
 
 @pytest.mark.parametrize(
     ("name", "keys", "reason"),
     [
-        ("crash-any-node", "w1/w", "`You2` is the entry that you have added."),
-        ("two-leaders", "4w", "`z=You` means that you want seat z."),
+        ("crash-any-node", "w1/w", "Mia asks n1 for a ticket."),
+        ("two-leaders", "4w", "Kim asks n4 for seat a."),
     ],
 )
 def test_the_first_caption_about_the_teachers_entry_says_whose_it_is(name: str, keys: str, reason: str) -> None:
@@ -488,7 +485,7 @@ def test_at_each_step_the_first_caption_after_w_is_about_your_entry(name: str) -
         it = at_step(parts()[name], step)
         press(it, "w")
         if given(it):
-            assert "`z=You`" in scene_of(it).sentence or "your entry" in scene_of(it).sentence, step
+            assert "Kim" in scene_of(it).sentence, step
 
 
 def test_a_deleted_entry_is_as_large_as_the_entry_that_replaces_it() -> None:
@@ -560,8 +557,8 @@ def test_the_caption_names_an_older_entry_that_is_filled_on_a_cut_off_node() -> 
     press(it, "w", "1", "c", *["pagedown"] * 2, "4", "/", "w", *["pagedown"] * 2)
 
     assert (scene_of(it).sentence, scene_of(it).reason) == (
-        "n3 commits `You2`.",
-        "`You` is committed, too. But n1 and n4 can't know about the commit.",
+        "n3 commits Mia's entry.",
+        "Kim's entry is committed, too. But nobody has told Kim, so Kim must ask again for the ticket.",
     )
 
 
@@ -690,23 +687,13 @@ def test_undo_or_another_action_ends_an_action_that_page_up_has_left(keys: list[
     assert len(it.player.actions) == count
 
 
-@pytest.mark.parametrize("keys", ["3c.1c", "1c...4/w"])
+@pytest.mark.parametrize("keys", ["3cw1c...w", "1c..w4/...w"])
 def test_the_caption_says_why_a_buyer_with_a_committed_entry_has_no_ticket(keys: str) -> None:
     it = at_first("crash-any-node", "own")
     press(it, *("pagedown" if key == "." else key for key in keys))
 
     reasons = [beat.reason for beat in it.player.show.beats]
-    assert "Eva's entry is committed, too. But nobody has told Eva, so Eva must ask again for the ticket." in reasons
-
-
-def test_after_a_restart_brings_back_the_majority_the_cluster_sells_a_ticket() -> None:
-    it = at_first("crash-any-node", "own")
-    press(it, "1", "c", *["pagedown"] * 3, "2", "c", "3", "c", "pagedown", "pagedown", "1", "r")
-    show = it.player.show
-
-    commits = [beat.sentence for beat in show.beats if beat.is_about("entry.commit", "entry.can")]
-    assert commits == ["n4 commits Dan's entry."]
-    assert show.act(len(show.beats) - 1).end.tickets == ("Ann", "Bob", "Eva", "Dan")
+    assert "Kim's entry is committed, too. But nobody has told Kim, so Kim must ask again for the ticket." in reasons
 
 
 def test_a_node_with_a_short_log_gets_the_entry_while_the_others_replace_theirs() -> None:
@@ -757,15 +744,6 @@ def test_a_candidate_with_another_list_is_not_dashed_and_the_captions_name_its_l
         "A leader that sees a higher term must step down. n2 is a voter in its own list, but not in n3's list.",
     ]
     assert "n3 adds an empty entry" in show.beats[5].reason
-
-
-def test_no_ticket_appears_without_a_step_that_names_its_buyer() -> None:
-    it = at_first("crash-any-node", "own")
-    press(it, *"1cnn2cn3cnnnnnnn1r")
-    show = it.player.show
-
-    assert show.act(len(show.beats) - 1).end.tickets[-1] == "Kim"
-    assert show.beats[-2].sentence == "Kim has asked for a ticket. n4 commits Kim's entry, too."
 
 
 def test_a_split_vote_names_the_nodes_that_refuse_because_of_their_logs() -> None:
@@ -838,7 +816,7 @@ def test_a_node_that_restarts_does_not_answer_a_request_that_it_has_missed() -> 
 def test_the_caption_says_why_ann_has_no_ticket_after_your_entry_commits_hers() -> None:
     scene = scene_of(acted(8, 11, "w.."))
 
-    assert scene.after.tickets == ("z=You",)
+    assert scene.after.tickets == ("a=Kim",)
     assert scene.reason.endswith("also commits `x=Ann`. Nobody has told Ann, who must ask again.")
 
 
@@ -884,23 +862,20 @@ def test_the_run_without_a_rule_ends_at_the_step_where_it_began(key: str) -> Non
 
 
 @pytest.mark.parametrize(
-    ("scene", "step", "keys"), [(3, 2, "1c"), (6, 5, "x"), (5, 1, "2c3c4c......2r1c"), (5, 1, "2c3c4c......1c")]
+    ("scene", "step", "keys"), [(3, 2, "1c"), (6, 5, "x"), (5, 1, "2c3c4cw2r1c"), (5, 1, "2c3c4cw1c")]
 )
-def test_a_caption_says_why_a_buyer_must_ask_again_and_what_happens_to_the_entry(
-    scene: int, step: int, keys: str
-) -> None:
+def test_a_caption_says_why_a_buyer_must_ask_again(scene: int, step: int, keys: str) -> None:
     show = acted(scene, step, keys).player.show
     ((buyer, reason),) = [
         (it, beat.reason) for at, beat in enumerate(show.beats) for it in show.act(at).end.waiting if it.has_left
     ]
 
     assert f"{buyer.node} no longer leads, so {buyer.name} must ask again." in reason
-    assert reason.endswith("The leader of a higher term decides about dashed entries.")
 
 
 @pytest.mark.parametrize(
     ("keys", "uncollected"),
-    [("1c...4/....", []), ("1c...4/.....", ["Eva"]), ("1c...4/......x.", ["Eva"]), ("4c....", [])],
+    [("1c..w4/..w", []), ("1c..w4/..w..", ["Kim"]), ("1c..w4/..w...x.", ["Kim"]), ("4c....", [])],
 )
 def test_a_committed_entry_without_an_answer_counts_as_an_uncollected_ticket(keys: str, uncollected: list[str]) -> None:
     frame = Hall(DARK).frame(acted(5, 1, keys).view())
@@ -919,7 +894,7 @@ def test_after_a_repair_the_rows_return_to_their_places() -> None:
     assert orders == ["12453", "12345", "12345", "12354"]
 
 
-@pytest.mark.parametrize("keys", ["2z", "2c3c4c2r"])
+@pytest.mark.parametrize("keys", ["2zw", "2c3c4c2rw"])
 def test_the_rule_of_the_live_scene_is_a_step_of_its_own(keys: str) -> None:
     it = at_first("crash-any-node", "own")
     press(it, *keys)
@@ -944,7 +919,7 @@ def test_after_the_last_step_the_teacher_gets_keys_and_the_picture_stays() -> No
     assert [key for key, _ in it.view().keys] == ["1-5", "c", "PageDown"]
 
 
-@pytest.mark.parametrize("keys", ["/L", "2z", "2c3c4c2r"])
+@pytest.mark.parametrize("keys", ["/Lw", "2zw", "2c3c4c2rw"])
 def test_after_any_action_in_the_live_scene_the_keys_appear_before_the_rule(keys: str) -> None:
     it = at_first("crash-any-node", "own")
     press(it, *keys)
@@ -1003,8 +978,8 @@ def test_the_first_page_up_closes_the_list_of_rules_after_a_live_scene() -> None
 
 
 def test_an_entry_that_is_committed_together_with_the_previous_entry_does_not_wait_again() -> None:
-    show = acted(5, 1, ".1c../Lw..x").player.show
-    number = [it.sentence for it in show.beats].index("n3 commits Eva's entry, too.")
+    show = acted(5, 1, "2c3c4cww2r").player.show
+    number = [it.sentence for it in show.beats].index("n1 commits Mia's entry, too.")
 
     assert show.lead_in(number) == ""
     assert show.act(number).start == show.act(number).end
@@ -1021,10 +996,6 @@ def test_a_scene_from_the_list_begins_with_its_title_slide() -> None:
 
 def test_all_candidates_that_will_lose_are_named() -> None:
     assert "n3 and n5 won't win term 5." in scene_of(acted(6, 5, "4c..w.w..x")).reason
-
-
-def test_the_caption_names_the_leader_that_gets_your_entry() -> None:
-    assert scene_of(acted(5, 1, "1/...w")).sentence == "You send your entry to n4."
 
 
 @pytest.mark.parametrize(("node", "leads"), [("1", True), ("4", True), ("2", False)])
@@ -1060,14 +1031,6 @@ def test_the_picture_and_the_sentence_name_the_nodes_in_both_majorities() -> Non
 
     assert view.scene.sentence == "n2 and n3 are in both majorities."
     assert labels == ["n2 is in both groups.", "n3 is in both groups."]
-
-
-def test_a_new_buyer_asks_before_the_leader_commits_the_entry() -> None:
-    it = at_first("crash-any-node", "own")
-    press(it, "2", "c", "3", "c", "4", "c", "w", "2", "r")
-
-    about_eva = [beat.sentence for beat in it.player.show.beats if "Eva" in beat.sentence]
-    assert about_eva == ["Eva has asked for a ticket. n1 commits Eva's entry, too."]
 
 
 def lines_at(scene: str, step: int) -> dict[str, Path]:
@@ -1108,14 +1071,6 @@ def test_an_election_that_a_crash_interrupts_gets_its_result() -> None:
     result = it.player.show.beats[1]
     assert result.sentence == "Nobody wins term 1."
     assert result.reason == "n1 has 2 of 4 votes. n4 has 2 of 4 votes. Nobody has a majority."
-
-
-def test_the_first_picture_with_a_new_buyer_names_this_buyer() -> None:
-    beats = acted(5, 2, "1c../Lw..x").player.show.beats
-
-    assert beats[1].kind == "log.catchup"
-    assert beats[1].reason.startswith("Eva has asked for a ticket.")
-    assert beats[2].reason.endswith("n3 commits Eva's entry at the same time.")
 
 
 def false_confirmations(show: Show) -> list[tuple[str, str]]:
@@ -1286,7 +1241,7 @@ def test_a_waiting_reader_stays_in_the_picture_after_an_action() -> None:
         (2, 13, "5 c > > > > 4 c > > > >", "Too few nodes can vote"),
         (2, 13, "5 c > > > > 2 / 4 z > >", "None is connected to enough running nodes to win."),
         (3, 4, "1 c > > > >", "learn of the commit"),
-        (2, 12, "3 r >", "n3 has missed the vote requests."),
+        (2, 12, "3 r >", "The vote requests never reached n3."),
         (6, 5, "4 c > x > > >", "Next, n2 must move to this term"),
     ],
 )
@@ -1312,17 +1267,19 @@ def test_a_write_at_a_follower_says_why_nothing_happens() -> None:
 
 
 def test_the_live_scene_asks_for_the_next_crash_until_its_question_has_appeared() -> None:
-    assert after(5, 1, "4 c > > > > >").sentence == "Which node should crash next?"
+    assert after(5, 1, "4 c > >").sentence == "Can the cluster sell a ticket now?"
+    assert after(5, 1, "4 c > > >").reason.startswith("Kim asks n1 for a ticket.")
+    assert after(5, 1, "4 c > > > > > > >").sentence == "Which node should crash next?"
 
 
 def test_entries_on_their_way_stay_in_the_picture_when_their_leader_crashes() -> None:
     assert [it.flight.target for it in after(3, 2, "1 c").flying] == ["n4", "n5"]
 
 
-def test_a_buyer_still_waits_beside_the_bar_of_the_teachers_entry() -> None:
+def test_the_newest_buyer_waits_beside_the_bar() -> None:
     client = after(6, 5, "1 w").after.client
     assert client is not None
-    assert client.name == "Bob"
+    assert client.name == "Kim"
 
 
 def test_a_bar_counts_voters_if_some_nodes_have_no_vote() -> None:
@@ -1344,8 +1301,8 @@ def test_the_bar_of_a_leader_below_a_cut_stays_on_its_side() -> None:
 
 
 def test_the_picture_shows_a_deleted_entry_whose_column_is_off_screen() -> None:
-    scene = after(5, 1, "1 c > > w > > / 4 5 enter w > > > 1 r > > > x > > > >")
+    scene = after(5, 1, "1 c > > w > > / 4 5 enter w w w > > > 1 r > > > x > > w >")
     painting = Drawing(DARK).painting(scene.after)
     shapes = painting._deleted(scene.after.rows[-1], painting.y["n5"])
 
-    assert {"You2", "Eva", "Dan"} <= {it.text for it in shapes if isinstance(it, Text)}
+    assert {"Mia", "Max", "Zoe"} <= {it.text for it in shapes if isinstance(it, Text)}

@@ -513,7 +513,9 @@ def committed(it: Presenter) -> set[str]:
 def test_after_live_actions_the_rule_stands_over_the_cluster_that_the_hall_has_seen() -> None:
     it = part_of_lecture("crash-any-node")
     press(it, "1", "c", "2", "c", "3", "c", "1", "r", "2", "r")
-    it.player.go(len(it.player.show.beats) - 1)
+    it.player.go(99)
+    press(it, "w")
+    it.player.go(99)
     press(it, "pagedown", "pagedown")  # The first press shows the teacher's keys.
 
     assert it.view().scene.sentence == it.part.rule
@@ -522,7 +524,7 @@ def test_after_live_actions_the_rule_stands_over_the_cluster_that_the_hall_has_s
 
 def test_after_too_few_crashes_the_teacher_is_asked_once_for_another_one_and_then_a_follower_crashes() -> None:
     it = at_step(5, 1)
-    press(it, "3", "c")
+    press(it, "3", "c", "w")
     it.player.go(len(it.player.show.beats) - 1)
     press(it, "pagedown")
 

@@ -1920,7 +1920,7 @@ def test_an_early_right_guess_continues_the_experiment_and_explains_the_mistake(
     press(room, "n", "5", "enter")
     room.tick(10_000)
 
-    assert "wrongly marks" in room.panel().note
+    assert "should have refused" in room.panel().note
 
 
 def test_experiment_6_shows_the_message_that_fills_the_entry_of_n1() -> None:

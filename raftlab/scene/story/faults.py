@@ -295,8 +295,8 @@ class Faults:
                 "If you include the node itself, that is {most} of {total} nodes.", most=most + 1, total=n
             )
         if len(best) < len(live) / 2 and most > 1:
-            cause = tr("The cause: {sentence}", sentence=_on_links(new, "cut")) if len(new) == 2 else ""
-            return _only(best, near[best[0]], n), cause
+            result = _only(best, near[best[0]], n)
+            return (_on_links(new, "cut"), result) if len(new) == 2 else (result, "")
         return _on_links(new, "cut"), ""
 
     def _machines(self, now: list[tuple[e.Event, Role | None]]) -> list[str]:

@@ -869,11 +869,16 @@ def _results(step: NodeStep) -> Iterator[Beat]:
         why = tr(
             "This read began earlier, and has waited. It doesn't have to see commands that finished while it waited."
         )
+        unapplied = [it for it in new.log if it.index > new.last_applied and _names_key(it, read.key)]
+        if not _is_overtaken(step, read):
+            known = [it for it in unapplied if it in _committed(step)]
+            text = tr("{name} has {entries}, but doesn't know of the commit.")
+            why = text.format(name=name, entries=_named(known)) if known and known[0].index > new.commit_index else ""
         yield step.beat(
             sentence
             if read.value is not None
             else tr("{name} answers that the key `{key}` doesn't exist.", name=name, key=read.key),
-            why if _is_overtaken(step, read) else "",
+            why,
             kind="found.still",
             client_words=_client_words(read),
         )

@@ -12,7 +12,6 @@ from raftlab.language import listed, sentence_count, sentences, tr, tr_count
 from raftlab.scene.colours import TERMS
 from raftlab.scene.marks import Marks
 from raftlab.scene.reach import config_of, has_majority, members, runs, sides
-from raftlab.scene.story.after_action import YOU
 from raftlab.scene.story.beat import Beat
 from raftlab.scene.story.words import entry_name, is_person, list_or_count
 from raftlab.view.quorum import count_words, voters_of
@@ -110,12 +109,7 @@ def with_open_election(timeline: Timeline, beats: list[Beat], action: int, seen:
     asked = {it.node for it in requests} | {it.name for it in cluster.nodes.values() if it.role is CANDIDATE}
     behind = [it for it in members(cluster) if runs(cluster, it) and it not in asked]
     if behind and has_majority(cluster):
-        why = tr_count(
-            "{nodes} has missed the vote requests.",
-            "{nodes} have missed the vote requests.",
-            len(behind),
-            nodes=list_or_count(behind),
-        )
+        why = tr("The vote requests never reached {nodes}.", nodes=list_or_count(behind))
     sentence, reason = tr("Nobody wins term {term}.", term=term), sentences(*counts, why)
     if not counts or any(it.sentence.startswith(sentence) for it in seen):  # An author's beat has no facts.
         return beats
@@ -353,15 +347,11 @@ def _left_waiting(timeline: Timeline, before: int, beat: Beat) -> str:
             if beat.kind == "fault":
                 text = tr("{node} hasn't answered {person}'s read, so {person} must ask again.")
             return text.format(node=node.name, person=readers[0])
-        # An automatic client sends only the name of each buyer.
-        waiting = [it for it in node.log if it.index in node.waiting]
-        names = [(it.index, name) for it in waiting for name in (node.waiting[it.index][0], it.text)]
-        people = [(index, name) for index, name in names if is_person(name) and name != YOU]
+        people = [(index, it[0]) for index, it in sorted(node.waiting.items()) if is_person(it[0])]
         if people and node.name in gone and not (beat.kind == "fault" and cluster.nodes[node.name].waiting):
             index, person = people[0]
             committed = [it.log.term_at(index) for it in cluster.nodes.values() if it.commit_index >= index]
             if node.log.term_at(index) in committed:
                 return tr("{person}'s entry is committed. To get the ticket, {person} must ask again.", person=person)
-            why = tr("{node} no longer leads, so {person} must ask again.", person=person, node=node.name)
-            return sentences(why, tr("The leader of a higher term decides about dashed entries."))
+            return tr("{node} no longer leads, so {person} must ask again.", person=person, node=node.name)
     return ""

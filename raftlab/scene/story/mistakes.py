@@ -31,6 +31,8 @@ def add_timing_mistake(beats: list[Beat], variant: str) -> None:
     from raftlab.explore.random_runs import SETTINGS  # We import this late, because other stories need no search.
 
     kind, correction = SETTINGS[variant].mistake if variant in SETTINGS else ("", "")
+    if kind in ("elect.start", "down.term"):  # The story is about lost leaders, so a single command would confuse.
+        beats[:] = [it for it in beats if not it.is_about("entry.", "log.")]
     for beat in [it for it in beats if it.kind == kind][:1]:
         name = beat.facts["nodes"][0] if kind == "elect.no" else beat.facts["node"]
         mistake = _beat(beat, name, _corrected(name, correction), variant)

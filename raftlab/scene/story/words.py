@@ -304,4 +304,4 @@ def entry_name(entry: Entry) -> str:
 
 def is_person(client: str) -> bool:
     """Return whether a client is a person in the story, such as "Ann". A name in small letters is a program."""
-    return client.isalpha() and not client[0].islower()
+    return client.rstrip("0123456789").isalpha() and not client[0].islower()

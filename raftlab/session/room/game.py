@@ -44,7 +44,7 @@ _HARMLESS: Final = {
     "vote-twice": tr("In this experiment, each term has only one candidate."),
     "forget-vote-at-restart": tr("No node votes twice in one term in this experiment."),
     "lead-on-in-higher-term": tr("No leader sees a higher term in this experiment."),
-    "vote-without-comparing": tr("In this experiment, no node votes for a candidate whose log is behind."),
+    "vote-without-comparing": tr("In this experiment, no node votes for a candidate whose log is behind its own."),
     "append-without-comparing": tr("In this experiment, no follower stores an entry after a wrong entry."),
     "read-at-once": tr("No client reads in this experiment."),
 }
