@@ -158,7 +158,7 @@ class Adviser:
             return finding
         first, *rest = suspects
         text = tr(
-            "Ask your team whether the change at {time} was a mistake. This is the change: {change}",
+            "Check the change at {time}. {change} Ask your team whether this was a mistake.",
             time=time_text(first.sign.at_us),
             change=fill(first.text, first.values),
         )

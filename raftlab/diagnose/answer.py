@@ -349,7 +349,7 @@ def _earlier_restarts(cases: list[Case]) -> str:
     """Return a sentence that names the nodes which restart just before their trouble. A failed start doesn't count."""
     ran = (it for it in cases if "ends" not in it.marks or "start" in kinds()[it.kind].steps)
     nodes = sorted(it.node for it in ran if "start" in it.marks)
-    return fill(tr("{nodes} restarted shortly before the files show <nodes:its|their> trouble."), {"nodes": nodes})
+    return fill(tr("On {nodes}, the files show the trouble soon after a restart."), {"nodes": nodes})
 
 
 def _peer_confirms_its_cluster(history: ClusterHistory, sign: Sign) -> bool:
@@ -1071,7 +1071,7 @@ class _Writer:
         history = self.history
         changes = (it for it in history.all("new-leader") if it.peer not in ("", it.node))
         found = [it for it in changes if is_handover(history, it) and not history.period("down", it.peer, it.at_us)]
-        if history.simulated or not found:
+        if history.simulated or not found or (len(found) == 1 and found[0].at_us < trouble_us - 10 * SECOND):
             return ""
         one = tr("At {time}, {old} transferred its leadership to {new}.")
         if found[0].at_us < trouble_us:

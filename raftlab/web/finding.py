@@ -88,7 +88,7 @@ class Findings:
     def _link(self, finding: Finding) -> Element:
         time = next((it.when for it in finding.steps if it.event == finding.main), "")
         if time and finding.last_when not in ("", time):
-            time = tr("{first} to {last}", first=time, last=finding.last_when)
+            time = tr("first at {time}", time=time)
         words = tr("{time} or earlier", time=time) if finding.can_be_earlier else time
         when = bool(time) and (tag("time", words), " ")
         return tag("li", when, tag("button", _words(finding.headline), on_click=partial(self._choose, finding)))

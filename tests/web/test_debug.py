@@ -11,13 +11,12 @@ from pathlib import Path
 from unittest.mock import Mock
 
 import pytest
-from msgspec.structs import replace
 
 from raftlab.content import data_path
 from raftlab.core.commands import Crash
 from raftlab.core.events import CommandGiven
 from raftlab.diagnose.answer import Diagnosis, diagnose, history_of
-from raftlab.diagnose.finding import Finding, ProofStep
+from raftlab.diagnose.finding import ProofStep
 from raftlab.diagnose.periods import Period, lifetimes, periods, shown_at
 from raftlab.diagnose.playbook import Action
 from raftlab.scene.colours import DARK
@@ -777,7 +776,7 @@ def test_a_drop_replaces_files_of_another_cluster_and_offers_to_open_all(old):
 
 def test_a_voter_that_never_started_is_in_the_picture_the_table_and_the_reasons():
     reader = dropped(*sorted((OUTAGES / "addstop-35").iterdir()))
-    new = re.search("Somebody added node (\\w+)", texts(reader, "h1")[0])[1]
+    new = re.search(r"a new node \((\w+)", texts(reader, "h1")[0])[1]
 
     reader.use("steps down: it reaches at most")
 
@@ -818,7 +817,7 @@ def test_the_picture_shows_each_removed_node_that_a_line_names():
     reader.wait()
 
     assert "1d8ea38984f3624d" in texts(reader, "blockquote")[0]
-    assert "1d8ea38984f3624d is the ID of n2." in texts(reader, "card")[-1]
+    assert "n2 has the ID 1d8ea38984f3624d." in texts(reader, "card")[-1]
     assert "n2 was removed from the cluster." in "".join(texts(reader, "unseen"))
 
 
@@ -1735,10 +1734,10 @@ def test_alternatives_in_the_advice_share_one_number():
     assert "5b. Or, if" in advice
 
 
-def test_a_link_to_a_finding_about_several_nodes_has_the_times_of_the_first_and_the_last_node():
+def test_a_link_to_a_finding_about_several_nodes_has_the_time_of_the_first_node():
     links = texts(dropped(*(OUTAGES / "restore-35").glob("*.gz")), "li")
 
-    assert "07:24:28 to 07:24:33 n1, n2 and n3 started from a restored snapshot." in links
+    assert "first at 07:24:28 n1, n2 and n3 started from a restored snapshot." in links
 
 
 def test_no_dotted_line_points_to_an_unknown_log():
@@ -1768,15 +1767,6 @@ def test_the_table_of_nodes_marks_no_change_of_a_node_without_a_log_file():
     reader.use(texts(reader, "proof")[-1])
 
     assert texts(reader, "ins") == ["follower", "nobody"]
-
-
-def test_a_link_has_both_times_even_if_the_later_time_comes_first_in_the_alphabet():
-    step = ProofStep("n1 stops.", 7, 900_000, "900 ms", "trace", 9)
-    finding = Finding("stopped", "Two nodes stopped.", "", (), 0, 0, (step,), 7, (), last_when="1.2 s")
-
-    view = Findings(Diagnosis(False, "", (replace(finding, last_when=""), finding)), lambda _: "", None).view()
-
-    assert "900 ms to 1.2 s Two nodes stopped." in view.text
 
 
 def test_the_election_after_a_forced_start_names_the_flag_and_shows_the_removed_nodes():
@@ -2038,7 +2028,7 @@ def test_a_short_bar_of_the_last_leader_has_its_label_beside_it():
 def test_a_quiet_follower_does_not_look_like_a_node_that_can_be_down():
     reader = outage("frozen-35")
 
-    assert "(often normal)" in texts(reader, "legend")[0]
+    assert "(normal for a follower)" in texts(reader, "legend")[0]
     assert not texts(reader, "dots")
 
 

@@ -199,7 +199,7 @@ def find_new_listen_address(case: Case) -> bool:
         has_moved = any(tried[1] in it for it in addresses)
         case.values["other_port"] = not has_moved and f"{tried[2]}:" in re.findall(r"[\d.]+:", addresses[-1])
         case.values["new_address"] = addresses[-1] if has_moved or case.values["other_port"] else ""
-        scheme = re.match(r"https?://", addresses[-1]) if case.values["other_port"] else None
+        scheme = re.match(r"https?://", next((it for it in addresses if tried[1] in it), addresses[-1]))
         case.values["old_address"] = (scheme[0] if scheme else "") + tried[1]
     case.values["opens"] = "connected" in case.marks or _connects_from_new_address(case)
     return True

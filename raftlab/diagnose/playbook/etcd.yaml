@@ -813,9 +813,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: "{?!new_address}Compare {node}'s `--listen-peer-urls` with {node}'s peer URL in the output of this command."
       command: etcdctl member list -w table
       reason: If the node has moved, run `etcdctl member update`. If the addresses match, look for a firewall or a proxy.
-    - text: "{?still_searches}If no node leads, `member update` fails. In that case, let each node listen at the peer URL that the cluster has stored. Or restore all nodes with the peer URLs that you want."
-      wipes: true
-      risk: "Risk: you lose all changes that are newer than the snapshot. Keep the old data directories."
+    - text: "{?still_searches}{?!new_address}If no node leads, `member update` fails. In that case, let each node listen at the peer URL that the cluster has stored."
   snapshot-fails: &smaller
     - {text: "Check the bandwidth, and make the database smaller with `etcdctl compact` and `etcdctl defrag`.", risk: "Risk: a node doesn't answer during its `defrag`."}
   snapshot-slow: *smaller

@@ -571,7 +571,7 @@ already-running:
     - "{node} failed to start at least {starts} times: another process was using {address}."
     - "An attempt to start {node} failed: another process was using {address}."
     - "{?first.fatal}An attempt to start {node} failed: another process had locked a file that {node} needed."
-    - "{node} waited for its database file. Perhaps another process had locked this file."
+    - "{node}'s start had to wait, perhaps because another process had locked its database file."
   together: "{nodes} could not start: another process was using {address}."
   effect: "{?!stop}The files show this at {time}. Check whether somebody has started {node} twice."
   steps:
@@ -601,7 +601,7 @@ file-limit:
     - "{node} needed a higher limit for open files and connections."
   together: ["{?ran_out}{nodes} ran out of open files.", "{nodes} needed a higher limit for open files and connections."]
   effect: *can-be-fatal
-  steps: {<<: *line-steps, new_leader: *leads}
+  steps: {<<: *line-steps, first: ["{?first.fatal}{first} stops with this message: `{text}`.", *logs], new_leader: *leads}
 no-memory:
   headline: "{node} could not get enough memory."
   together: "{nodes} could not get enough memory."
@@ -1124,9 +1124,9 @@ new-voter-missing:
   when: [few_answer, needs_the_new_voter, name_all_who_search]
   unless: [node, cut, pause]
   headline:
-    - "{?signalled}Somebody added node {new}, but it didn't answer. {also} <also:was|were> stopped with a signal, so leader {node} lost its majority."
-    - "Somebody added node {new}, but it didn't answer. {also} didn't answer either, so leader {node} lost its majority."
-    - "Somebody added node {new}, but it didn't answer. So leader {node} lost its majority."
+    - "{?signalled}Somebody added a new node ({new}), but it didn't answer. {also} <also:was|were> stopped with a signal, so leader {node} lost its majority."
+    - "Somebody added a new node ({new}), but it didn't answer. {also} didn't answer either, so leader {node} lost its majority."
+    - "Somebody added a new node ({new}), but it didn't answer. So leader {node} lost its majority."
   effect: *no-leader
   steps:
     added: "{new} becomes a voter. From now on, it counts for the majority, even if it isn't running."
