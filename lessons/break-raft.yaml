@@ -18,7 +18,7 @@ symptoms:
   Election Safety: One term gets two leaders.
   Leader Completeness: A new leader is missing a committed entry.
   Log Matching: Two logs share an entry, but an earlier entry differs.
-  State Machine Safety: Two nodes apply different entries at the same log position.
+  State Machine Safety: Two nodes apply different entries at the same place in the log.
   Linearizable Read: A client reads an old value.
   Liveness: The data stays correct, but many commands fail.
 
@@ -56,10 +56,10 @@ examples:
 safe:
   - rules: [vote-without-comparing, append-without-comparing, truncate-without-conflict, commit-past-message, acknowledge-past-message, commit-old-term-by-counting]
     guarantees: [Election Safety]
-    why: Each of these 3 nodes still votes only once in a term, and a winner needs 2 votes. If you see two crowns, the two leaders have different terms.
+    why: The 3 voters never change here. Each votes only once in a term, and a winner needs 2 votes. So two crowns always have different terms.
   - rules: [vote-without-comparing, truncate-without-conflict, commit-past-message, acknowledge-past-message, commit-old-term-by-counting]
     guarantees: [Log Matching]
-    why: Here a follower stores an entry only if the previous entry is the same as the leader's. So two logs that share an entry also share all earlier entries.
+    why: In this room, nodes take no snapshots, and the voters don't change. A follower stores an entry only if the previous entry is the same as the leader's. So two logs that share an entry also share all earlier entries.
   - rules: [commit-past-message]
     guarantees: [Leader Completeness]
     why: Only followers make this mistake, and it changes no log and no vote. So a new leader has each entry that an earlier leader has committed.
@@ -227,6 +227,7 @@ rules:
     with_rule: n3 first asks whether it could win. No answer arrives, because neither n1 nor n2 can reach n3. So n3 stays in term 1, and n1 stays the leader. n1 commits all 30 commands.
     failure: 12 commands find no leader. For 3 more, n2 steps down before it can answer.
     asides:
+      4: PreVote is an optional extension of Raft. Without it, the data stays safe, but the cluster can stop working.
       12: Without a leader, the client doesn't know where to send a command. It gets no “OK” for 15 commands, but 2 of them are committed.
 
 famous:
@@ -317,7 +318,7 @@ experiments:
       6: &two-crowns "**Now term 1 has two leaders.**"
     predict: n3 has received no message, and is still in term 0. So its own election will have term 1, too. A term must never have two leaders. With all rules on, does n2 vote for n3?
     answer: n2 has already voted in term 1, so only n1 wins. If n2 had voted again, n3 would have a majority, too. Then term 1 would have two leaders, and they could give the nodes different data.
-    harm: &obeys n1 and n3 have the same term, so n2 would accept commands from both. Then the nodes can get different data.
+    harm: &obeys n1 and n3 have the same term, so n2 would obey both. Then the nodes can get different data.
     finds: vote-twice
     danger: Without the rule, two leaders of a term can give the nodes different data.
     symptom: One term gets two leaders. A term is the number of an election.
@@ -341,7 +342,7 @@ experiments:
     purposes:
       crash n2: "{term} {crown}"
       restart n2: A crash deletes the data in a node's memory. The data on its disk stays, such as its term.
-      cut n1: You can't see whether n2 still knows its vote. A second election will test this. The next step reconnects n3 and cuts off n1.
+      cut n1: You can't see whether n2 still knows its vote. n3's vote request will test this. The next step reconnects n3 and cuts off n1.
       elect n3: With all rules on, n2 refuses, because its vote for n1 is on its disk.
     asides:
       4: "{candidate} {majority}"
@@ -376,7 +377,7 @@ experiments:
       5: *commit
     surprises:
       8: "**n1's answer breaks a rule.** n1 hasn't asked the other nodes."
-    predict: "n2 has told a client that `x=2` is done. But n1 still has `x=1`. A client must never get an old value. A client can still reach n1, and will now ask for `x`. With all rules on, does n1 answer?"
+    predict: "n2 has committed `x=2`, but n1 still has `x=1`. n1 is cut off only from the other nodes, so a client can still ask n1 for `x`. With all rules on, does n1 answer?"
     answer: n1 can't know whether a newer leader exists, because no node replies. So n1 doesn't answer. That is better than an old value. The client can give up, and ask n2 instead.
     finds: read-at-once
     danger: Without the rule, a client can get an old value.

@@ -271,6 +271,12 @@ def _matters_more(other: Case, case: Case) -> bool:
         # The failed elections matter more than a crash, and more than a fault that ended long before they did.
         is_over_early = "back" in case.marks and 2 * case.end_us < other.start_us + other.end_us
         return case.kind == "crashed" or is_over_early
+    if (
+        case.kind == "unreachable"
+        and (other.kind, other.node) == ("leader-lost", case.node)
+        and "new_leader" not in case.marks
+    ):
+        return case.end_us - case.start_us < OLD_NEWS and case.end_us < other.start_us and "back" in case.marks
     if case.kind == "removed-still-running" and other.kind in _STOP_WRITES:
         return True  # The cluster only refuses the removed node, and this harms nobody.
     if case.kind in _RESTARTS and case.node in other.values.get("also", ()):

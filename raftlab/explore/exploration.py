@@ -335,8 +335,8 @@ class AllRuns(SearchedRuns):
             yield tr("This guarantee is about the leader of a higher term."), "terms=2"
         elif not limits.terms and "stand-without-raising-term" not in self.off:
             yield tr("No node can start an election."), "terms=1"
-        if limits.nodes == 1 and not limits.changes and guarantee in ("Election Safety", "Log Matching"):
-            yield tr("The cluster has only one node."), "nodes=3"
+        if limits.nodes == 1 and not limits.changes and guarantee == "Election Safety":
+            yield tr("The cluster has only one voter."), "nodes=3"
         # Membership changes, reads and retries can add entries, too.
         has_other_entries = limits.changes or limits.reads or (limits.commands and limits.retries)
         if guarantee in ("Linearizable Read", "At Most Once") or not has_other_entries:

@@ -448,9 +448,14 @@ class Stage:
         event = self.timeline.event(wins[count - 1]) if count else None
         return event.term if isinstance(event, e.BecameLeader) and event.term is not UNKNOWN else 0
 
+    def _is_stepping_down(self, leader: Node, position: int) -> bool:
+        """Return whether a leader has just taken a higher term. It becomes a follower only in the next event."""
+        event = self.timeline.event(position) if position >= 0 else None
+        return isinstance(event, e.TermAdvanced) and event.node == leader.name
+
     def _row(self, cluster: Cluster, node: Node, top: int, newest: int, position: int, columns: tuple[int, ...]) -> Row:
         role = "follower"
-        if node.role is LEADER and node.status is not CRASHED:
+        if node.role is LEADER and node.status is not CRASHED and not self._is_stepping_down(node, position):
             has_no_rival = node.current_term is UNKNOWN and len(cluster.leaders()) == 1
             role = "leader" if node.current_term == top or has_no_rival else "old"
         elif node.role is CANDIDATE and node.status is UP and node.current_term == newest > top:
@@ -498,11 +503,15 @@ class Stage:
         return index + min(self.width - 3, 2 if len(self.end.nodes) <= 3 else 1)
 
     def cuts(self, cluster: Cluster) -> tuple[int, ...]:
-        """Return the numbers of the rows that get a partition line above them. Ignore a single crashed node."""
+        """Return the numbers of the rows that get a partition line above them.
+
+        A single crashed node between other rows gets no lines, because they would separate connected nodes.
+        """
         side_of = {name: number for number, side in enumerate(sides(cluster)) for name in side}
         present = self._order_in(cluster)
         side = [side_of[name] for name in present]
-        down = {it for it in side if side.count(it) > 1} - {side_of[name] for name in present if runs(cluster, name)}
+        down = {it for it in side if side.count(it) > 1 or it in (side[0], side[-1])}
+        down -= {side_of[name] for name in present if runs(cluster, name)}
         pairs = pairwise(place for place, name in enumerate(present) if runs(cluster, name) or side[place] in down)
         return tuple(side.index(side[below], above) for above, below in pairs if side[above] != side[below])
 

@@ -395,7 +395,7 @@ class Player:
         explain_surprises(lane.timeline, self.show.beats, position, self._seen())
         if is_lecture:
             if isinstance(command, Propose) and (first := self.show.beats[0]).is_about("entry."):
-                first.reason = sentences(request_in_words(command, first.facts["node"]), first.reason)
+                first.reason = sentences(first.reason, tr("{person} is a new buyer.", person=command.client))
             name_buyers(self.show.beats)
         last = self.show.beats[-1]
         is_safe = lane.timeline.postings("CommitAdvanced") and not lane.timeline.postings("InvariantBroken")

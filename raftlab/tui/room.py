@@ -47,7 +47,7 @@ _ACTION_BINDINGS: Final = (
     *(it for action in _ACTIONS for it in Acting.BINDINGS if isinstance(it, Binding) and it.action == action),
     shown("m", "ask_for('read')", tr_as("key", "read"), tr("read a value")),
 )
-_ON, _OFF = tr_as("switch", "on"), tr_as("switch", "off")
+_ON = tr_as("switch", "on")
 _GREEN: Final = 3
 """This term's colour is green."""
 
@@ -356,7 +356,7 @@ def _words(panel: Panel, width: int, *, enter_works: bool = True, has_room: bool
     lines: list[Line] = [(Said(panel.title, "ink", BOLD),), ()] if is_wide else []
     if panel.switch:
         sentence, is_on = panel.switch
-        label = _ON if is_on else _OFF
+        label = tr("rule on") if is_on else tr("rule off")
         if has_room:
             label = tr("This rule is on") if is_on else tr("This rule is off")
             sentence = tr("The rule: {sentence}", sentence=sentence)

@@ -300,7 +300,7 @@ def test_missing_entries_prove_no_loss_of_data_if_the_process_has_worked_for_a_w
 def test_the_owner_of_a_copied_id_starts_before_the_copy_is_removed() -> None:
     text = as_text(diagnosed(OUTAGES / "copyrun-34"), 500)
 
-    assert re.search(r"n2 stops: .*stop n3.*If n2 is down, start it.*remove n3", text, re.S)
+    assert re.search(r"n2 stops: .*stop n3.*If it is down, start it.*remove n3", text, re.S)
 
 
 def test_the_ending_names_the_nodes_that_a_forced_cluster_has_stopped() -> None:

@@ -91,7 +91,7 @@ def test_the_headlines_say_what_was_done(name: str) -> None:
         ("clone-35/n3.log.gz", "Don't remove n2"),
         ("cid-35/n1.log.gz", "n1 and n3 had different cluster IDs. raftlab can't tell which"),
         ("jwt-35", "`open no.pub: no such file or directory`"),
-        ("clone-35", "If n2 is down"),
+        ("clone-35", "Check that n2 is running"),
         ("forcenew-35", "n1 and n2 stopped"),
         ("forcerest-35", "n2 and n3 stopped: another node told them"),
         ("../etcd/part_leader3-zap", "higher term (6) and steps down.  (n3.log:183)"),

@@ -506,7 +506,13 @@ def test_a_found_run_can_go_on_from_each_event() -> None:
             0,
             "The run also breaks “Election Safety”.",
         ),
-        ("--off vote-twice", 1, "It doesn't wait for more votes. Its heartbeats are lost."),
+        (
+            "--off commit-past-message --property log-matching --limit commands=3 --limit elections=won"
+            " --limit snapshots=1",
+            1,
+            "entry 1 is `x=1` in n1's snapshot, and `x=2` on n2.",
+        ),
+        ("--off vote-twice", 1, "That is a majority. Its heartbeats are lost."),
         ("--limit terms=1 --reach n1.commit>n1.applied", 0, "applies an entry as soon as it knows"),
         ("--off acknowledge-before-fsync --limit commands=0", 1, "only when its own vote is on its disk."),
         ("--property linearizable-read --limit terms=1 --limit reads=1 --limit commands=0", 0, "No client sends a"),
@@ -780,7 +786,7 @@ def test_the_advice_names_all_limits_that_are_too_small(guarantee: str, more: st
     [
         ((), "", None, "too small to test Linearizable Read. In these runs, no client reads."),
         ((), "", None, "too small to test At Most Once."),
-        ((), "nodes=1", "election-safety", "too small to test Election Safety. The cluster has only one node."),
+        ((), "nodes=1", "election-safety", "too small to test Election Safety. The cluster has only one voter."),
         ((), "", None, "too small to test Log Matching and State Machine Safety."),
         (("commit-past-message",), "reads=1", "linearizable-read", "can miss an old answer"),
     ],

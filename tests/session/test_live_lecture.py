@@ -16,9 +16,10 @@ from raftlab.core.scenario import StoryLine
 from raftlab.scene.colours import DARK
 from raftlab.scene.drawing import Drawing
 from raftlab.scene.hall import Hall, View
-from raftlab.scene.picture import YES
+from raftlab.scene.picture import YES, Stage
 from raftlab.scene.scene import Show
 from raftlab.scene.shapes import Box, Path, Text
+from raftlab.scene.story.walk import Commits
 from raftlab.session.opening import open_scenario
 from raftlab.session.parts import lecture_parts, recorded, scenario_part
 from raftlab.session.player import Player
@@ -27,8 +28,8 @@ from tests.runs import BUSY_CRASH
 from tests.session.test_presenter import given, press
 
 if TYPE_CHECKING:
-    from raftlab.scene.picture import Picture
-    from raftlab.scene.scene import Scene
+    from raftlab.scene.picture import Picture, Stage
+from raftlab.scene.scene import Scene
 
 
 @cache
@@ -469,14 +470,14 @@ def test_the_last_step_says_that_w_commits_an_older_terms_entry() -> None:
 @pytest.mark.parametrize(
     ("name", "keys", "reason"),
     [
-        ("crash-any-node", "w1/w", "Mia asks n1 for a ticket."),
-        ("two-leaders", "4w", "Kim asks n4 for seat a."),
+        ("crash-any-node", "w1/w", "Mia is a new buyer."),
+        ("two-leaders", "4w", "Kim is a new buyer."),
     ],
 )
 def test_the_first_caption_about_the_teachers_entry_says_whose_it_is(name: str, keys: str, reason: str) -> None:
     it = at_first(name, "own")
     press(it, *keys)
-    assert scene_of(it).reason.startswith(reason)
+    assert reason in scene_of(it).reason
 
 
 @pytest.mark.parametrize("name", ["3-ann-buys", "4-promise", "5-crash-any-node", "6-two-leaders"])
@@ -1268,7 +1269,7 @@ def test_a_write_at_a_follower_says_why_nothing_happens() -> None:
 
 def test_the_live_scene_asks_for_the_next_crash_until_its_question_has_appeared() -> None:
     assert after(5, 1, "4 c > >").sentence == "Can the cluster sell a ticket now?"
-    assert after(5, 1, "4 c > > >").reason.startswith("Kim asks n1 for a ticket.")
+    assert after(5, 1, "4 c > > >").reason.endswith("Kim is a new buyer.")
     assert after(5, 1, "4 c > > > > > > >").sentence == "Which node should crash next?"
 
 
@@ -1306,3 +1307,23 @@ def test_the_picture_shows_a_deleted_entry_whose_column_is_off_screen() -> None:
     shapes = painting._deleted(scene.after.rows[-1], painting.y["n5"])
 
     assert {"Mia", "Max", "Zoe"} <= {it.text for it in shapes if isinstance(it, Text)}
+
+
+def test_the_partition_line_stays_when_the_cut_off_node_crashes() -> None:
+    assert after(3, 7, "1 / w 1 c").after.cuts == (1,)
+
+
+def test_after_two_restarts_the_story_has_each_vote_and_sends_each_entry_once() -> None:
+    beats = {it.kind: it for it in acted(5, 1, "2c3cw4c.........1c2r3r").player.show.beats}
+
+    assert "entry.copy" not in beats
+    assert beats["log.catchup"].facts["nodes"] == ["n2", "n3"]
+    assert beats["elect.no"].reason.endswith("A yes from n2 won't be enough.")
+
+
+def test_a_leader_has_no_crown_in_the_term_that_makes_it_step_down() -> None:
+    show = acted(6, 5, "x").player.show
+    events = ((at, show.timeline.event(at)) for at in show.timeline.postings("TermAdvanced"))
+    position = max(at for at, it in events if it.node == "n1")
+
+    assert [it.name for it in Stage(show.timeline, Commits()).rows_at(position, ()) if it.role != "follower"] == ["n4"]

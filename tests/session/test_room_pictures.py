@@ -77,7 +77,7 @@ def test_the_label_of_a_restarted_node_does_not_say_that_the_node_remembers_its_
     press(room, "3")
     watched(room, "reconnects n3")
 
-    assert room.panel().player.scene().after.row("n2").remark == "voted for n1 before its crash"
+    assert room.panel().player.scene().after.row("n2").remark == "voted for n1, then crashed"
 
 
 def test_the_questions_about_a_vote_have_the_same_form_and_other_answers_differ() -> None:
@@ -89,16 +89,6 @@ def test_a_bar_of_the_game_says_how_many_votes_a_candidate_needs() -> None:
     show = after_experiment("vote-twice", "1").game.run.player.show
 
     assert [it.title for it in show.act(1).end.bars] == ["needs 2"]
-
-
-def test_the_site_marks_the_button_that_leaves_a_result() -> None:
-    room = game_with("read-at-once")
-    page = RoomPage(Browser(), room)
-    press(room, "2")
-    assert any(it.attributes.get("id") == "go-on" for it in page.view().walk())
-
-    watched(room, "Nothing went wrong")
-    assert any("data-leaves-reply" in it.attributes for it in page.view().walk())
 
 
 async def test_the_help_of_the_game_has_its_keys_and_no_signs_of_other_screens() -> None:
@@ -212,7 +202,7 @@ def test_an_old_leader_that_lacks_an_entry_has_no_red_label() -> None:
 def test_two_leaders_get_a_reason_in_words_that_the_player_knows(number: int) -> None:
     news = after_experiment(content().experiments[number - 1].finds, str(number)).panel().news
 
-    assert "commands from both" in news
+    assert "obey both" in news
     assert not any(word in news for word in ("entry", "commit", "follower"))
 
 

@@ -776,7 +776,7 @@ def test_a_drop_replaces_files_of_another_cluster_and_offers_to_open_all(old):
 
 def test_a_voter_that_never_started_is_in_the_picture_the_table_and_the_reasons():
     reader = dropped(*sorted((OUTAGES / "addstop-35").iterdir()))
-    new = re.search(r"a new node \((\w+)", texts(reader, "h1")[0])[1]
+    new = re.search(r"(\w+) becomes a voter", " ".join(texts(reader, "proof")))[1]
 
     reader.use("steps down: it reaches at most")
 

@@ -227,7 +227,7 @@ def test_the_teachers_window_shows_the_notes_and_what_comes_next():
     hall = Reader("#/present/lecture?scene=7&step=2")
     assert not teacher()
     hall.use("Teacher's window")
-    assert "Nextn1 still thinks that it leads." in teacher()
+    assert "Nextn1 hasn't heard of leader n4." in teacher()
     press(hall, "pagedown")
     for letter in "AB":
         assert f"NextHands up for {letter}!" in teacher()

@@ -204,8 +204,8 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       risk: "Risk: {owner} is down at the end of these files. So this step stops all writes until a majority runs again."
     - text: "{?copy_can_run}{?!copy_is_needed}If {node} has a copy of {owner}'s data, stop {node}."
       risk: "Risk: if another node is down, the cluster can lose its majority until that node runs again."
-    - text: "{?owner_can_be_down}If {owner} is down, start it with its old data."
-      reason: "If {owner} then stops with the error `tocommit`, restart the leader, and start {owner} again."
+    - text: "{?owner_can_be_down}Check that {owner} is running. If it is down, start it with its old data."
+      reason: "Two processes had {owner}'s ID, and that can stop {owner}, too. If {owner} stops with the error `tocommit` at each start, first restart the leader. Writes pause during this restart."
     - text: "If {node} has a copy of {owner}'s data, wait until the other nodes have a leader. Then remove {node} from the cluster. Add it again with an empty data directory."
       wipes: true
       command: &add-again |-
@@ -538,7 +538,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       reason: *start-one
       risk: *start-one-risk
     - text: "{?works_again}Check whether clients have lost writes from around {time} or later."
-      reason: If only the other cluster had a write, this write is missing now, even if it was confirmed. If you have saved that cluster's data, look for the write there.
+      reason: For some time, the nodes were in two separate clusters. Only one cluster's data has survived, so confirmed writes can be missing. Look for them in your copies of the old data directories.
     - text: "{?same_id}{?no_later_start}Remove `--force-new-cluster` from {node}'s flags."
       reason: With this flag, the node removes all other nodes from its cluster at each restart.
   certificate-expired:

@@ -651,7 +651,7 @@ rare-heartbeats:
   when: [followers_lose_patience]
   headline: "Leader {node} was set to send a heartbeat only every {setting}, and {asks} started an election."
   effect: ["The rare heartbeats made followers ask for votes at least {rounds} times. The first time was at {asks.time}.", "This election begins at {asks.time}."]
-  steps: {asks: "{asks} asks for votes.", first: "{node} starts with a heartbeat interval of {setting}.", timeout: "{timeout} starts with an election timeout of {timeout.value} ms. That is shorter than {node}'s heartbeat interval.", new_leader: *leads, leads: "{node} becomes the leader.", stop: *stops}
+  steps: {asks: "{asks} asks for votes.", first: "{node} starts with a heartbeat interval of {setting}.", timeout: "{timeout} starts with an election timeout of {timeout.value} ms.", new_leader: *leads, leads: "{node} becomes the leader.", stop: *stops}
 term-won-twice:
   until: unknown
   sign: started
@@ -935,8 +935,8 @@ stopped:
 rolling-restart:  # chains.py makes this kind from several cases of `stopped`.
   headline:
     - "{nodes} were restarted. {changed} changed to etcd {version}, but {unchanged} did not."
-    - "{nodes} were restarted, one after the other. {changed} changed to etcd {version}."
-    - "{nodes} were restarted, one after the other."
+    - "{nodes} were restarted, one at a time. {changed} changed to etcd {version}."
+    - "{nodes} were restarted, one at a time."
   effect: "This lasted from {time} to {end}. The longest time from a node's shutdown to its restart was {longest}."
   steps:
     first: "{first} gets a signal. It shuts down, and then restarts."
@@ -1124,9 +1124,9 @@ new-voter-missing:
   when: [few_answer, needs_the_new_voter, name_all_who_search]
   unless: [node, cut, pause]
   headline:
-    - "{?signalled}Somebody added a new node ({new}), but it didn't answer. {also} <also:was|were> stopped with a signal, so leader {node} lost its majority."
-    - "Somebody added a new node ({new}), but it didn't answer. {also} didn't answer either, so leader {node} lost its majority."
-    - "Somebody added a new node ({new}), but it didn't answer. So leader {node} lost its majority."
+    - "{?signalled}Somebody added a new node, but it didn't answer. {also} <also:was|were> stopped with a signal, so leader {node} lost its majority."
+    - "Somebody added a new node, but it didn't answer. {also} didn't answer either, so leader {node} lost its majority."
+    - "Somebody added a new node, but it didn't answer. So leader {node} lost its majority."
   effect: *no-leader
   steps:
     added: "{new} becomes a voter. From now on, it counts for the majority, even if it isn't running."

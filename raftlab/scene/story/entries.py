@@ -323,7 +323,8 @@ class Entries:
                 event.peer in it.facts["nodes"] and it.facts["index"] <= index for it in walk.noted("log.drop")
             )
             dropped |= any(it.facts["start"] <= stored_at <= it.position for it in walk.noted("log.drop"))
-            if term == leader.current_term and not dropped:  # A "log.drop" beat already shows the entry's arrival.
+            dropped |= any(it.facts["start"] <= stored_at <= it.position for it in walk.noted("log.catchup"))
+            if term == leader.current_term and not dropped:  # Another beat already shows the entry's arrival.
                 what = indices(sent[0].index, sent[-1].index) if len(sent) > 3 else listed(map(entry_name, sent))
                 walk.note(
                     "entry.copy", stored_at, node=leader.name, to=event.peer, nodes=[event.peer],

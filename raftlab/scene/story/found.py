@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import re
-from itertools import pairwise
+from itertools import pairwise, product
 from typing import TYPE_CHECKING, Final
 
 from msgspec import Struct
@@ -110,6 +110,7 @@ def broken_beat(timeline: Timeline, position: int, broken: e.InvariantBroken) ->
         found = sorted(_lacking_entries(timeline, position), key=lambda it: it[0].kind != "normal")
     elif broken.invariant == "Log Matching" and broken.node:
         found = [*_log_differences(timeline, position, broken.node), *_earlier_twins(timeline, position, broken.node)]
+        found += _snapshot_differences(timeline, position, broken.node)
     elif broken.invariant == "State Machine Safety":
         found = list(_applied_differences(timeline, position))
     lit, reason = next(((entry.index, sentence) for entry, sentence in found), (0, reason))
@@ -256,6 +257,24 @@ def _log_differences(timeline: Timeline, position: int, name: str) -> Iterator[t
                 name=name, other=other.name, last=last, term=own.term, index=own.index, own=own.text, theirs=theirs.text
             )
             yield own, sentence
+
+
+def _snapshot_differences(timeline: Timeline, position: int, name: str) -> Iterator[tuple[Entry, str]]:
+    """Yield a node's last entry if another node has it, but differs from the node's own snapshot. Add a sentence."""
+    nodes = timeline.state(position).nodes
+    last = nodes[name].log.entry(nodes[name].log.last_index)
+    text = tr(
+        "{name} and {other} share entry {last}. But entry {index} is {own} in {name}'s snapshot, and {theirs} on "
+        "{other}. A follower doesn't check the entries in its snapshot, because they should all be committed."
+    )
+    for at, taken in enumerate(timeline.events(0, position)):
+        if not (last and isinstance(taken, e.SnapshotTaken) and taken.node == name):
+            continue
+        for own, other in product(timeline.state(at - 1).nodes[name].log, nodes.values()):
+            theirs = other.log.entry(own.index)
+            if own.index <= taken.index and other.log.entry(last.index) == last and theirs and theirs != own:
+                contents = {"own": _content(own), "theirs": _content(theirs)}
+                yield last, text.format(name=name, other=other.name, last=last.index, index=own.index, **contents)
 
 
 def _earlier_twins(timeline: Timeline, position: int, name: str) -> Iterator[tuple[Entry, str]]:
@@ -850,7 +869,7 @@ def _results(step: NodeStep) -> Iterator[Beat]:
         if has_changes or len(voters) != len(step.timeline.header.nodes):
             notes.append(tr("Its list of voters is: {voters}.", voters=_voters(new.config)))
         elif majority(len(voters)) <= len(new.votes) == len(yes) < len(voters):
-            notes.append(tr("It doesn't wait for more votes."))
+            notes.append(tr("That is a majority."))
         empty = [entry.index for entry in step.new_entries() if entry.kind == "noop"]
         longer = notes + [tr("It stores an empty entry {index}.", index=index) for index in empty]
         if cells(sentences(*longer)) <= LONGEST_REASON:

@@ -31,10 +31,22 @@ def explain_gaps(timeline: Timeline, beats: list[Beat]) -> None:
             won = max((term for at, term in wins.items() if at < beat.position), default=0)
             explain = _why_it_wins if beat.kind == "elect.win" else _why_this_term
             beat.reason = sentences(explain(timeline, beat, won) or beat.reason, _empty_entry(timeline, beat))
+        elif beat.kind == "elect.no" and beat.facts["term"] not in wins.values():
+            beat.reason = sentences(beat.reason, _other_votes(timeline, beat))
         elif beat.kind == "entry.copy" and not beat.reason:
             beat.reason = tr("A leader also copies its entries from older terms.")
         elif beat.is_about("down.", "fault"):
             beat.reason = sentences(beat.reason, _former_voter(timeline, beat))
+
+
+def _other_votes(timeline: Timeline, refusal: Beat) -> str:
+    """Name the nodes that have voted for a refused candidate, if it hasn't counted them yet. Otherwise return ""."""
+    nodes = timeline.state(refusal.position).nodes
+    own = nodes[refusal.facts["node"]]
+    yes = (it for it in nodes.values() if (it.voted_for, it.current_term) == (own.name, own.current_term))
+    if not (late := [it.name for it in yes if it is not own and it.name not in own.votes]):
+        return ""
+    return tr("A yes from {nodes} won't be enough.", nodes=listed(late))
 
 
 def explain_lost_answers(timeline: Timeline, beats: list[Beat], action: int) -> None:

@@ -117,6 +117,8 @@ class Walk:
         self.now_us = 0
         self.situation = 0
         self.returned: dict[str, int] = {}
+        if start > 1 and timeline.header.is_simulation:  # A node can have restarted just before this story.
+            self.note_return(*(it.name for it in self.cluster.nodes.values() if it.leader is None))
         self.actions: list[int] = []
         self.commits = Commits(partial(_before_snapshot, timeline) if timeline.header.is_simulation else None)
         for node in self.cluster.nodes.values():

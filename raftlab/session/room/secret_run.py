@@ -401,7 +401,7 @@ def _votes(row: Row, timeline: Timeline, position: int) -> str:
             names = list(dict.fromkeys([*names, event.candidate]))
             text = tr("voted for {names}", names=listed(names))
         elif isinstance(event, NodeCrashed) and event.node == row.name and names:
-            text = tr("voted for {names} before its crash", names=listed(names))
+            text = tr("voted for {names}, then crashed", names=listed(names))
     return text
 
 

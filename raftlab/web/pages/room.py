@@ -107,12 +107,9 @@ class RoomPage(Page):
         if "enter" not in button.key:
             return self._element("button", button, button.label, data_look=button.look)
         keys = f"{button.key} right" if panel.goes_on else button.key  # not for people
-        # These two attributes make app.js ignore a press that was meant for the button before the result.
-        is_result = panel.look in ("good", "bad") and not panel.goes_on
-        pause = {"id": "go-on" if panel.goes_on else None, "data_leaves_reply": is_result}
         label = marked(button.label)
         return self._element(
-            "button.main", button, label, data_focus=button.label, data_keys=keys, data_opens_in_place=True, **pause
+            "button.main", button, label, data_focus=button.label, data_keys=keys, data_opens_in_place=True
         )
 
     def _options(self, *offers: Button, focused: Button | None = None) -> Element:
@@ -153,11 +150,11 @@ def _progress(player: Player, scene: Scene, to_come: int | None) -> Child:
     labels = [tr("Picture {number} of {count}", number=it + 1, count=count) for it in range(count)]
     marks = (
         tag(
-            "button", on_click=partial(player.go, place), style=f"--term:{term_colour(term)}", tabindex=-1,
+            "button", on_click=partial(player.go, place), style=f"--term:{term_colour(1)}", tabindex=-1,
             aria_label=labels[place], title=player.show.beats[place].sentence.replace("`", ""),
             aria_current=place == scene.beat and "step",
         )
-        for place, term in enumerate(scene.terms)
+        for place in range(len(scene.terms))
     )  # fmt: skip
     coming = (tag("button", disabled=True, aria_label=it) for it in labels[len(scene.terms) :])
     return tag("span.muted", labels[scene.beat]), tag("div.beat-marks", marks, coming)

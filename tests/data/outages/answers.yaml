@@ -1,24 +1,24 @@
 # Outages caused on purpose on real etcd clusters (3.5 with zap, 3.4 mostly with capnslog), and their headlines.
 # Each headline was compared with what was done to the cluster.
 addlater-34:
-- Somebody added a new node (30889a40c994c89e), but it didn't answer. n3 didn't answer either, so leader n2 lost its majority.
+- Somebody added a new node, but it didn't answer. n3 didn't answer either, so leader n2 lost its majority.
 - n3 ended suddenly.
 - n1 had a higher term and made the leader step down.
 killloop-34:
 - At least 3 times in a row, the leader ended suddenly.
 addrepair-35:
-- Somebody added a new node (72b0ebd01a503979), but it didn't answer. n2 didn't answer either, so leader n3 lost its majority.
+- Somebody added a new node, but it didn't answer. n2 didn't answer either, so leader n3 lost its majority.
 - n2 ended suddenly.
 addreturn-35:
-- Somebody added a new node (6933d48a1e26e548), but it didn't answer. n3 was stopped with a signal, so leader n1 lost its majority.
+- Somebody added a new node, but it didn't answer. n3 was stopped with a signal, so leader n1 lost its majority.
 addrestart-35:
-- Somebody added a new node (32d4bed68e6298d2), but it didn't answer. So leader n1 lost its majority.
+- Somebody added a new node, but it didn't answer. So leader n1 lost its majority.
 - n1 ended suddenly.
 addtypo-35:
-- Somebody added a new node (e0dc0bde8ac6a8f4), but it didn't answer. So leader n1 lost its majority.
+- Somebody added a new node, but it didn't answer. So leader n1 lost its majority.
 addwrongport-34:
 - "n2 could not join: its `--initial-cluster` didn't list http://127.0.0.1:22019. The cluster had stored this address."
-- Somebody added a new node (n2), but it didn't answer. So leader n1 lost its majority.
+- Somebody added a new node, but it didn't answer. So leader n1 lost its majority.
 away-35:
 - n1 was cut off from the majority. The other nodes continued with leader n3.
 bridge-34:
@@ -141,7 +141,7 @@ restore-35:
 - At first, only n3 was restored from a snapshot. So the other nodes ignored n3.
 - n1, n2 and n3 started from a restored snapshot.
 rolling-34:
-- n1, n2 and n3 were restarted, one after the other.
+- n1, n2 and n3 were restarted, one at a time.
 snapdefrag-35:
 - n1 ended suddenly.
 starved-35:
@@ -164,7 +164,7 @@ torn-35:
 - n1 ended suddenly.
 upgrade-34:
 - 'n3 could not start because of a setting: `flag provided but not defined: -log-package-levels`.'
-- n1 and n2 were restarted, one after the other. n1 and n2 changed to etcd 3.5.1.
+- n1 and n2 were restarted, one at a time. n1 and n2 changed to etcd 3.5.1.
 wipe-34:
 - n3 lost its data and could not start.
 wipenew-35:
@@ -197,7 +197,7 @@ login-34:
 - etcd refused clients, because their login failed or they had no permission.
 httpclient-35:
 - 'TLS connections from 127.0.0.1 to n1 failed: `tls: first record does not look like a TLS handshake`.'
-- n1, n2 and n3 were restarted, one after the other.
+- n1, n2 and n3 were restarted, one at a time.
 twice-34:
 - n2's start had to wait, perhaps because another process had locked its database file.
 emptywal-34:
@@ -206,7 +206,7 @@ silent-35:
 - Leader n1 became silent, and n2 replaced it.
 - n3 was stopped with a signal, and then restarted.
 addstop-35:
-- Somebody added a new node (faba8cadbe63476e), but it didn't answer. n3 was stopped with a signal, so leader n1 lost its majority.
+- Somebody added a new node, but it didn't answer. n3 was stopped with a signal, so leader n1 lost its majority.
 porttwo-35:
 - 'n1 and n2 could not start: another process was using 127.0.0.1:27773.'
 oldclient-35:
@@ -259,7 +259,7 @@ addressfixed-35:
 - n2 started with the address 127.0.0.1:24789, but n3 tried to connect to it at 127.0.0.1:24782.
 forcerejoined-35:
 - n2 was started with `--force-new-cluster`, and formed a cluster without the other nodes.
-- Somebody added node n1 (new ID), but it didn't answer. So leader n2 lost its majority.
+- Somebody added a new node, but it didn't answer. So leader n2 lost its majority.
 - etcd refused a membership change, because the cluster could lose its majority.
 - Leader n2 was stopped with a signal, and then restarted.
 forcereadd-35:
@@ -268,7 +268,7 @@ forcereadd-35:
 - etcd refused a membership change, because the cluster could lose its majority.
 - n3 lost its role as the leader. raftlab can't tell why.
 addlate-35:
-- Somebody added a new node (3d58d89fff6995b7), but it didn't answer. n1 was stopped with a signal, so leader n3 lost its majority.
+- Somebody added a new node, but it didn't answer. n1 was stopped with a signal, so leader n3 lost its majority.
 - n3 ended suddenly.
 - n2 ended suddenly.
 - n1, n2 and n3 could not reach 3d58d89fff6995b7.
@@ -298,12 +298,12 @@ twodamaged-34:
 slowlinks-34:
 - "n1, n2 and n3 asked for votes, but answers came too late: the election was already over."
 addghost-34:
-- Somebody added a new node (98fe54c5cd3f474), but it didn't answer. n3 was stopped with a signal, so leader n2 lost its majority.
+- Somebody added a new node, but it didn't answer. n3 was stopped with a signal, so leader n2 lost its majority.
 addleaderkill-34:
 - Somebody added voter 5004395e016e3021, but it didn't answer. Then leader n3 went down, and 2 of 4 voters were no majority.
 - n3 ended suddenly.
 addkill-34:
-- Somebody added a new node (40cfea60cc3490d0), but it didn't answer. n1 didn't answer either, so leader n2 lost its majority.
+- Somebody added a new node, but it didn't answer. n1 didn't answer either, so leader n2 lost its majority.
 - n1 ended suddenly.
 copyvote-34:
 - n2 started with n3's ID, probably because it got a copy of n3's data. Then n3 crashed.
@@ -320,7 +320,7 @@ timers-34:
 - Leader n1 was set to send a heartbeat only every 1 s, and n3 started an election.
 - n3 was stopped with a signal, and then restarted.
 addcrash-34:
-- Somebody added a new node (f32f0b43437e3fe1), but it didn't answer. n3 didn't answer either, so leader n2 lost its majority.
+- Somebody added a new node, but it didn't answer. n3 didn't answer either, so leader n2 lost its majority.
 - n3 ended suddenly.
 nofilestays-34:
 - n2 ran out of open files.
@@ -339,7 +339,7 @@ dbwait-35:
 - n3's start had to wait, perhaps because another process had locked its database file.
 longtimeout-34:
 - Leader n1 ended suddenly. n2 replaced it late, because n2's election timeout was 30 s.
-- n2 and n3 were restarted, one after the other.
+- n2 and n3 were restarted, one at a time.
 copyleads-34:
 - n3 started with n2's ID, probably because it got a copy of n2's data.
 - n2 started elections although the cluster had a leader. n2's higher term made the leader step down.
