@@ -5,7 +5,7 @@ tour:
   - A **node** is one computer, such as n1. The number beside its name is its **term**, the number of an election. Each term has a colour.
   - In an **election**, a **candidate** adds 1 to its term, and votes for itself. It asks each node for a **vote**. A node that sees a higher term takes this term.
   - A **majority** is more than half of the nodes. A candidate with a majority becomes the **leader**, and gets a crown. The others are its **followers**.
-  - A **client** sends **commands**, such as `x=1`, to the leader. Each node stores a command as an **entry** in its **log**, a numbered list. Dots lead from a node to its log.
+  - A **client** sends **commands**, such as `x=1`, to the leader. Each node stores a command as an **entry** in its **log**, a numbered list. Each node's log is in its row.
   - When the leader hears that a majority has a new entry, it **commits** the entry. Now the entry must never get lost. The leader's dashed entry becomes filled. The followers hear of this later.
 words:
   - "Followers **confirm** an entry: “I have it”. To **apply** it means to run its command."
@@ -25,7 +25,7 @@ symptoms:
 # Each harm must be possible in every run that breaks the guarantee. The symptom of Liveness is already its harm.
 harms:
   Election Safety: If both lead at the same time, the other nodes accept commands from both. Then the data can differ.
-  Leader Completeness: A leader never fetches entries. The followers must copy its log, so this entry can get lost.
+  Leader Completeness: Followers replace their entries with the leader's entries. So this entry can get lost.
   Log Matching: The nodes don't notice the difference, so they can get different data.
   State Machine Safety: If the commands differ, the nodes can get different data and give different answers.
   Linearizable Read: The client can't tell that the value is old.
@@ -194,7 +194,7 @@ rules:
     also_breaks: [Election Safety, Log Matching, Linearizable Read]
     why: A leader commits an entry when a majority has confirmed it. But a crash deletes a copy that is only in memory. Then the nodes without the entry can be a majority.
     asides:
-      1: The missing rule is only about answers. A node still waits for its disk before it leads, and before it counts its own entry.
+      1: Without the rule, messages don't wait for the disk. But a node still waits for its disk before it leads, and before it counts its own entry.
       3: A node first stores an entry in its memory. Saving it on the disk takes longer, and only the disk survives a crash.
     mistake: n2 confirms `x=1` before saving it. So a crash can still delete this copy.
     with_rule: n2 saves `x=1` before it confirms this entry. So the crash deletes nothing, and the new leader n2 has `x=1`.
@@ -205,8 +205,8 @@ rules:
     sentence: A new leader commits an entry of its term before it adds or removes a voter.
     protects: Leader Completeness
     also_breaks: [Election Safety, Log Matching, Linearizable Read]
-    why: Here, n2 misses n1's change, and makes another change. n1 and n3 are a majority of n1's list. n2 and n4 are a majority of n2's list. These majorities share no node. With the rule, n2 would first have to commit an entry of term 2. Then n1's log would be behind, so n1 couldn't win.
-    with_rule: n1 and n2 have committed no entry, so each of them refuses to change the voters. The list still has 4 voters, so n1 needs 3 votes. Here only n3 gets n1's request. So even when n3's vote arrives, n1 has only 2 votes.
+    why: Here, n2 misses n1's change, and makes another change. n1 and n3 are a majority of n1's list. n2 and n4 are a majority of n2's list. These majorities share no node. With the rule, n2 would first have to commit an entry of term 2. Then n1 couldn't win without this entry, which replaces n1's change.
+    with_rule: n1 and n2 have committed no entry, so each of them refuses to change the voters. All nodes keep the same list of 4 voters, so all majorities share a node. n1 wins with 3 votes, and lacks no committed entry.
     asides:
       2: The picture follows n1's new list, so n4 looks like a node without a vote. But the other nodes still use the old list.
     on_limits: [commands=1, depth=6]
@@ -258,7 +258,7 @@ definitions:
   term: A **term** is the number of an election. Each node shows its term, and each term has its own colour.
   crown: A crown marks a leader.
   old_leader: An old leader's crown is grey. Two leaders are allowed if their terms differ. Nodes in the higher term refuse the old leader's messages.
-  candidate: A **candidate** adds 1 to its term, votes for itself, and asks the other nodes for their votes. To win, it needs 2 votes. Each vote fills a box.
+  candidate: A **candidate** adds 1 to its term, votes for itself, and asks the other nodes for their votes. To win, it needs 2 votes. Each vote fills a box when it arrives.
   majority: A **majority** is at least 2 of 3 nodes.
   higher_term: A node that sees a higher term takes this term.
   client: A **client** is a program that uses the nodes.
@@ -301,7 +301,7 @@ experiments:
       - n3's log was empty, so `y=2` becomes its entry 1. But n1 has already committed `x=1` as entry 1.
       - A follower always makes its log match the leader's log. That is safe only if the leader has all committed entries.
       - A majority has `y=2`, so n3 commits it. Only n1 still has `x=1`.
-      - "{apply} n1 committed `x=1`, and told the client “done”. But the new leader has no `x`, so this command is lost. Repairing the network doesn't help, because a leader never fetches entries from other nodes."
+      - "{apply} n1 committed `x=1`, and told the client “done”. But n3 has applied `y=2` as entry 1 instead. Clients of the new leader n3 will never see `x=1`."
     hint: Look at the logs of n2 and n3. Should n2 vote for n3?
   - title: Two candidates
     question: n2 votes for n1. What does n2 do when n3 asks, too?
@@ -321,7 +321,7 @@ experiments:
     harm: &obeys n1 and n3 have the same term, so n2 would obey both. Then the nodes can get different data.
     finds: vote-twice
     danger: Without the rule, two leaders of a term can give the nodes different data.
-    symptom: One term gets two leaders. A term is the number of an election.
+    symptom: Two nodes both win the same election.
     damage: [write n3, cut n3, write n1]
     damage_notes: &two-leaders
       - "{client} {set} {entry} {follower}"
@@ -353,7 +353,7 @@ experiments:
     answer: n2 still knows its vote for n1, so it refuses to vote for n3. If n2 forgot this vote, it would vote for n3, too. Then term 1 would have two leaders, and they could give the nodes different data.
     harm: *obeys
     finds: forget-vote-at-restart
-    symptom: One term gets two leaders. A term is the number of an election.
+    symptom: Two nodes both win the same election.
     compare_with: 2
     damage: [write n3, cut n3, write n1]
     damage_notes: *two-leaders

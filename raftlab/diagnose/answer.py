@@ -260,7 +260,8 @@ def _diagnosis(timeline: Timeline, name: str, history: ClusterHistory) -> Diagno
         return Diagnosis(
             False, findings[0].headline, findings, sentences(*remarks, cut), writer.surely_missing(),
             ending=sentences(writes, ending) if is_verdict else sentences(ending, writes),
-            cannot_write=writer.ending["too_few"] or writer.has_alarm(), endangers_data=endangers_data,
+            cannot_write=bool(writer.ending["too_few"] or writer.ending["unreplaced"]) or writer.has_alarm(),
+            endangers_data=endangers_data,
             write_test=write_test, write_command=urls.in_text(_WRITE_COMMAND), lacks_leader=writer.lacks_leader(),
             is_over=writer.is_over() and not endangers_data,
         )  # fmt: skip
@@ -864,7 +865,7 @@ class _Writer:
             writes = tr("The trouble seems to have ended before the shutdown.")
         elif ending["enough"] and not ending["shutdown"] and any(ending[it] for it in ("leader", "down")):
             can_run = self.missing or not {*self.history.files} <= {*self.ending["down"]}
-            writes = _WRITES_UNKNOWN if can_run else ""
+            writes = _WRITES_UNKNOWN if can_run and not ending["unreplaced"] else ""
         lists = (it.values for it in self.history.all("voters"))
         listed = {original_name(node) for it in lists for node in (*it["voters"], *it.get("learners", ()))}
         if ending["leader"] in listed:  # Leave out the nodes that have never joined.

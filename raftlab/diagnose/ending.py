@@ -38,6 +38,7 @@ SENTENCES: Final = (
     tr("{?no_leader}{?!shutdown}At the end of these files, neither {one_lost} nor {other_lost} knows a leader."),
     tr("{?no_leader}{?!shutdown}At the end of these files, none of the nodes {all_lost} knows a leader."),
     tr("At the end of these files, {searching} <searching:knows|know> no leader."),
+    tr("At the end of these files, nobody can write: leader {unreplaced} is down, and no node has replaced it."),
     tr("At the end of these files, a node of another cluster answers at {replaced}'s address."),
     tr("{?shutdown}The files end with a shutdown. Just before the shutdown, {down} <down:is|are> down."),
     tr("At the end of these files, {down} <down:is|are> down."),
@@ -281,6 +282,17 @@ def _borrowed_ids(history: ClusterHistory) -> dict[str, str]:
     return {it.node: it.values["owner"] for it in own if not history.first("started", it.node, it.at_us + 1)}
 
 
+def unreplaced_leader(history: ClusterHistory) -> str:
+    """Return the last leader if it stays down, and all other voters log for 5 more seconds without an election."""
+    leader = history.last("new-leader")
+    down = leader and history.last("down", leader.node)
+    if not (history.is_etcd and down and "back" not in down.marks) or history.shutdown:
+        return ""
+    others = [it for it in history.voters() if it != down.node]
+    do_log = others and all(history.first("line", it, down.at_us + 5 * SECOND) for it in others)
+    return down.node if do_log and not history.first("election", "", down.at_us) else ""
+
+
 def state_at_the_end(history: ClusterHistory) -> dict[str, Any]:
     """Return the values for `SENTENCES` and `LAST_LEADER`.
 
@@ -353,6 +365,7 @@ def state_at_the_end(history: ClusterHistory) -> dict[str, Any]:
         "all_follow": len(supporters) > 1 and supporters == voters and not (down or searching),
         "all_restored": bool(voters) and voters <= {*_restored(history)},
         "is_split": is_split,
+        "unreplaced": unreplaced_leader(history),
         "shutdown": bool(history.shutdown),
         "too_few": too_few,
         "enough": not too_few,

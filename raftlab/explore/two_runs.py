@@ -60,11 +60,16 @@ def _with_rules_on(bad: _Run) -> _Run:
     """
     good = _Run(ClusterModel((), bad.model.limits, rules=without_mistake(bad.model.scenario.off)))
     counterparts: dict[Receive, Receive | None] = {}
+    extra: list[Receive] = []
     for action, bad_sent in zip(bad.actions, bad.sent, strict=True):
         sent = _by_route(good.take(counterparts[action] if isinstance(action, Receive) else action))
         counterparts |= {it: sent.get(route) for route, it in _by_route(bad_sent).items()}
+        extra = extra if isinstance(action, Receive) else []
+        extra += [it for route, it in sent.items() if route not in _by_route(bad_sent)]
     # A rule can send extra messages at the end, as before a read. Only their replies show what the rule does.
-    good.deliver(it for route, it in sent.items() if route not in _by_route(bad.sent[-1]))
+    for reply in [reply for it in extra for reply in good.take(it)]:
+        more = good.take(reply)
+        good.deliver(more if isinstance(reply.message, AppendEntriesReply) else ())  # A winner's heartbeats are lost.
     return good
 
 

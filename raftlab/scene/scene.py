@@ -274,7 +274,7 @@ class Show:
                 act = with_buyers_of(act, [self.beats[number].facts["node"]])
             if self.is_lecture and self._follows_action and self.beats[number].kind == "fault":
                 act = with_buyers_of(act, [row.name for row in act.end.rows if row.status == "crashed"])
-            if self.is_lecture and not self._follows_action and self.beats[number].kind == "entry.send":
+            if self.is_lecture and beat.kind == "entry.send":
                 # A slow message that vanishes would look like a lost message.
                 act = replace(act, flights=tuple(replace(it, stays=it.is_late) for it in act.flights))
             if self._groups:

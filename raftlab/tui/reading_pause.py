@@ -8,8 +8,6 @@ from typing import TYPE_CHECKING, Final
 from raftlab.language import tr
 
 if TYPE_CHECKING:
-    from collections.abc import Callable
-
     from raftlab.tui.keys import KeyLine
 
 READING_S: Final = 1.0
@@ -21,13 +19,10 @@ REACTION_S: Final = 0.3
 
 
 class ReadingPause:
-    """A short pause in which `enter` doesn't work. The last line shows `words`, or asks the user to read the result.
+    """A short pause in which `enter` doesn't work. The last line asks the user to read the result."""
 
-    While `is_on` is true, the screen must hide `enter` or show it in grey. The pause calls `redraw` after each change.
-    """
-
-    def __init__(self, keys: KeyLine, redraw: Callable[[], None] = lambda: None, words: str = "") -> None:
-        self._keys, self._redraw, self._words = keys, redraw, words or tr("Read the result first.")
+    def __init__(self, keys: KeyLine) -> None:
+        self._keys = keys
         self._end_s = 0.0
 
     @property
@@ -52,7 +47,6 @@ class ReadingPause:
 
     def _show(self) -> None:
         left_s = self._end_s - monotonic()
-        self._keys.say(self._words if left_s > 0 else "")
-        self._redraw()
+        self._keys.say(tr("Read the result first.") if left_s > 0 else "")
         if left_s > 0:
             self._keys.set_timer(left_s, self._show)

@@ -27,7 +27,6 @@ from raftlab.tui.modal import is_open
 from raftlab.tui.pane import Line, Pane, Said
 from raftlab.tui.playing import Clock
 from raftlab.tui.prose import ProsePane, flow, prose
-from raftlab.tui.reading_pause import REACTION_S, ReadingPause
 from raftlab.tui.scene_view import LEAST, SceneView
 from raftlab.tutor.progress import state_directory
 
@@ -72,7 +71,7 @@ class RoomScreen(Acting):
         hidden("down", "move(1)", tr("the line below")),
         hidden("home", "end(-1)", tr("go to the beginning")),
         hidden("end", "end(1)", tr("go to the end")),
-        hidden("enter", "enter", tr("choose the marked line, or continue")),
+        hidden("enter", "press('enter')", tr("choose the marked line, or continue")),
         hidden("right,space", "next", tr("show the next picture")),
         hidden("left", "press('left')", tr("show the previous picture")),
         hidden("escape", "press('escape')", tr("go back")),
@@ -102,7 +101,6 @@ class RoomScreen(Acting):
         self._saved = ""
         self._refusal = ""  # This text says why the last key did nothing.
         self._keys = KeyLine(id="keys", is_tight=True)
-        self._pause = ReadingPause(self._keys, self.update_views, tr("Read the result. Then press enter again."))
 
     def compose(self) -> ComposeResult:
         yield TitleLine(id="title")
@@ -113,18 +111,11 @@ class RoomScreen(Acting):
         self.call_after_refresh(self.update_views)
 
     def _tick(self, elapsed_ms: float) -> None:
-        had_result = self._has_result()
         self.room.tick(elapsed_ms)
         if (player := self.room.panel().player) and player.moving:
             self._show_scene(player)
         else:
-            if self._has_result() and not had_result:  # The user has waited, so a short pause is enough.
-                self._pause.begin(REACTION_S)
             self.update_views()
-
-    def _has_result(self) -> bool:
-        panel = self.room.panel()
-        return panel.look in ("good", "bad") and not panel.goes_on
 
     def _show_scene(self, player: Player) -> None:
         # Most runs here have no real timers. The title counts the pictures, because a bar would end too early.
@@ -144,9 +135,9 @@ class RoomScreen(Acting):
         if is_wide and not (panel.player or panel.options or panel.page):  # The right side would be empty.
             panel = replace(panel, text="", news="", page=paragraphs(panel.text, panel.news))
         most = height - 2 - (LEAST[1] if panel.player else 9)
-        words = _words(panel, width, enter_works=not self._pause.is_on)
+        words = _words(panel, width)
         if not is_wide and self._words.height_of(words, width) + 1 > most:  # Shorten before you scroll.
-            words = _words(panel, width, enter_works=not self._pause.is_on, has_room=False)
+            words = _words(panel, width, has_room=False)
         self.query_one("#room").set_class(is_wide, "beside").set_class(bool(panel.player), "playing")
         needed = min(self._words.height_of(words, width) + 1, most)
         self._words.styles.height = "1fr" if is_wide else max(7 if panel.player else 0, needed)
@@ -250,12 +241,6 @@ class RoomScreen(Acting):
         if self.room.panel().goes_on:
             self.action_press("enter")
 
-    def action_enter(self) -> None:
-        if not self._pause.blocks_enter():
-            self.action_press("enter")
-            if self._has_result():
-                self._pause.begin()
-
     def action_press(self, key: str) -> None:
         panel = self.room.panel()
         offers = [it for it in (*panel.options, *panel.buttons) if key in it.key.split()]
@@ -284,7 +269,6 @@ class RoomScreen(Acting):
             self._cursors.update(experiments=0, guessing=0)
         self._refusal = ""
         self.room.take(button)
-        self._pause.end()
         self._words.top = self._list.top = 0
         self.update_views()
         self.call_after_refresh(self.update_views)  # Draw again, because scrolling needs the list's new height.
@@ -347,7 +331,7 @@ def _in_rows(buttons: list[Line], width: int) -> list[Line]:
     return rows
 
 
-def _words(panel: Panel, width: int, *, enter_works: bool = True, has_room: bool = True) -> list[Line]:
+def _words(panel: Panel, width: int, *, has_room: bool = True) -> list[Line]:
     """Return the lines with the texts and the buttons. A narrow window gets no empty lines.
 
     Without `has_room`, leave out the legend, and say only "on" or "off" before the rule.
@@ -369,7 +353,7 @@ def _words(panel: Panel, width: int, *, enter_works: bool = True, has_room: bool
         key = _KEYS.get(it.key, it.key.split()[0]).ljust(6 if is_wide else 0)
         if "enter" in it.key or it.look == "answer":
             label = f" {key} {it.label.replace('`', '')}"
-            lines += [(Said(label, "ink", BOLD | REVERSE) if enter_works else Said(label, "muted"),), ()]
+            lines += [(Said(label, "ink", BOLD | REVERSE),), ()]
         else:
             others.append((Said(f" {key} ", "ink", BOLD), Said(f"{it.label}  ", "muted")))
     about_terms = tr("Each entry shows its term first, and then its command.")

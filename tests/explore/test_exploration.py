@@ -463,7 +463,7 @@ def test_a_found_run_can_go_on_from_each_event() -> None:
         ),
         ("--off no-check-quorum --off no-pre-vote", 1, "with a correct cluster that has `pre-vote: true`"),
         ("--off listen-to-anybody", 1, "in n2's message and steps down.\n  Here n1 makes a mistake."),
-        ("--off config-from-commit", 1, "n2 stores an empty entry 4. It needs an entry of its own term"),
+        ("--off config-from-commit", 1, "n2 stores an empty entry 4. A leader can commit an older"),
         (
             "--off lead-on-in-higher-term --property leader-completeness --limit commands=1",
             0,
@@ -512,6 +512,7 @@ def test_a_found_run_can_go_on_from_each_event() -> None:
             1,
             "entry 1 is `x=1` in n1's snapshot, and `x=2` on n2.",
         ),
+        ("--off append-compacted-again --limit commands=3 --limit disk=slow", 1, "store only the new entries."),
         ("--off vote-twice", 1, "That is a majority. Its heartbeats are lost."),
         ("--limit terms=1 --reach n1.commit>n1.applied", 0, "applies an entry as soon as it knows"),
         ("--off acknowledge-before-fsync --limit commands=0", 1, "only when its own vote is on its disk."),

@@ -157,7 +157,7 @@ CLAIMS: dict[str, Callable[..., object]] = {
     r"(n\d) (?:leads\.|leads, and (?:all|both)|becomes the leader)": lambda m, who: m.nodes[who].role is LEADER,
     r"^(n\d.*) confirms? ": lambda m, who: names(who) <= m.confirmed(),
     r"(\d of .*) have confirmed": lambda m, count: m.counts(count, m.confirmed()),
-    r"new voters have the entry": lambda m: m.is_majority(m.confirmed()),
+    r"new voters have sent a confirmation": lambda m: m.is_majority(m.confirmed()),
     r"That isn't enough": lambda m: not m.is_majority(m.confirmed()),
     r"on its own disk": lambda m: m.node.name in m.confirmed(),
     r"n\d commits": lambda m: m.node.commit_index >= m.index,

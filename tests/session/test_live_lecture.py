@@ -1327,3 +1327,8 @@ def test_a_leader_has_no_crown_in_the_term_that_makes_it_step_down() -> None:
     position = max(at for at, it in events if it.node == "n1")
 
     assert [it.name for it in Stage(show.timeline, Commits()).rows_at(position, ()) if it.role != "follower"] == ["n4"]
+
+
+def test_a_message_stays_in_the_picture_until_the_next_step_shows_its_conflict() -> None:
+    act = acted(5, 1, "1c...w../Lw....x....").player.show.act(0)
+    assert [it.target for it in act.flights if it.stays] == ["n4"]

@@ -1116,12 +1116,12 @@ def test_the_last_picture_of_experiment_6_highlights_the_different_entry() -> No
     assert player.scene().after.lit == 1
 
 
-def test_the_rule_of_2015_says_that_the_last_vote_is_still_on_its_way() -> None:
+def test_with_the_rule_of_2015_the_last_candidate_wins_safely() -> None:
     room = at_the_end("change-before-own-commit", "1")
     press(room, "enter", "enter")
 
-    assert "n3's vote hasn't arrived yet" in story_of(room)[-1]
-    assert "when n3's vote arrives" in content().rules["change-before-own-commit"].with_rule
+    assert "votes from n1, n3 and n4" in story_of(room)[-1]
+    assert "n1 wins with 3 votes" in content().rules["change-before-own-commit"].with_rule
 
 
 def test_experiment_3_asks_whether_the_restart_causes_its_problem() -> None:
@@ -1602,7 +1602,7 @@ def test_the_second_hint_keeps_the_first_hint() -> None:
 
     press(room, "1", "h", "h")
 
-    assert all(it in room.panel().hint for it in ("One term gets two leaders", "Try experiment 2"))
+    assert all(it in room.panel().hint for it in ("both win the same election", "Try experiment 2"))
 
 
 def test_the_actions_do_not_reveal_that_an_experiment_will_go_wrong() -> None:

@@ -77,22 +77,6 @@ async def test_p_sends_a_command_in_an_experiment() -> None:
         assert isinstance(room.game.run.commands[-1], Propose)
 
 
-async def test_quick_presses_of_enter_stop_at_the_result_of_an_experiment(monkeypatch: pytest.MonkeyPatch) -> None:
-    now_s = 0.0
-    monkeypatch.setattr("raftlab.tui.reading_pause.monotonic", lambda: now_s)
-    room = Room("game")
-    room.game = Game(["read-at-once"])
-    async with showing(lambda: RoomScreen(room), SMALL) as (app, pilot):
-        await pilot.press("3", "enter", "enter", "enter", "1", *["enter"] * 3)
-        assert all(it in words_on(app) for it in ("Nothing went wrong", "Then press enter again", "esc Experiments"))
-
-        now_s = 0.4  # One early press doesn't make the pause longer.
-        await pilot.press("enter")
-        now_s = 1.1
-        await pilot.press("enter")
-        assert room.panel().id == "experiments"
-
-
 def test_the_help_offers_escape_only_where_it_works() -> None:
     room = Room("game")
     screen = RoomScreen(room)
@@ -113,24 +97,6 @@ async def test_a_game_continues_after_raftlab_has_ended() -> None:
         await pilot.press("h")
 
     assert room_with_saved_game("").game.saved() == first.game.saved() != ""
-
-
-async def test_enter_works_soon_after_an_animation_has_ended_by_itself(monkeypatch: pytest.MonkeyPatch) -> None:
-    now_s = 0.0
-    monkeypatch.setattr("raftlab.tui.reading_pause.monotonic", lambda: now_s)
-    room = Room("game")
-    room.game = Game(["read-at-once"])
-    screen = RoomScreen(room)
-    async with showing(lambda: screen, SMALL) as (_, pilot):
-        await pilot.press("3", "enter", "enter", "enter", "1")
-        room.take(room.panel().buttons[0])
-        screen._tick(10_000)
-        await pilot.press("enter")  # The player meant the button "Next", which has just gone.
-        assert room.panel().look == "good"
-
-        now_s = 0.7
-        await pilot.press("enter")
-        assert room.panel().id == "experiments"
 
 
 @pytest.mark.parametrize(

@@ -11,6 +11,7 @@ from msgspec.structs import replace
 from raftlab.core.model import is_etcd_id
 from raftlab.core.times import logged_duration
 from raftlab.diagnose.case import Case, election_before, is_handover
+from raftlab.diagnose.ending import unreplaced_leader
 from raftlab.diagnose.history import EVER, MOMENT, OLD_NEWS, is_majority
 from raftlab.diagnose.signs import SECOND, Sign
 
@@ -92,13 +93,19 @@ def _election_timeout(case: Case, sign: Sign) -> tuple[Sign | None, int]:
 
 
 def find_long_timeout(case: Case) -> bool:
-    """Mark the new leader's election timeout, if it is at least 5 s and explains why the election is late."""
+    """Mark a follower's election timeout, if it is at least 5 s and explains why the election is late or missing."""
     if election := case.marks.get("election"):
         setting, timeout_us = _election_timeout(case, election)
         waited_us = election.at_us - case.first.at_us
         if timeout_us >= 5 * SECOND and timeout_us - SECOND <= waited_us <= 2 * timeout_us + SECOND:
             case.mark("long_timeout", setting)
             case.values["timeout_us"] = timeout_us
+    elif case.node == unreplaced_leader(case.history) and "back" not in case.marks:
+        others = (case.history.last("line", it) for it in case.history.voters() if it != case.node)
+        setting, timeout_us = min((_election_timeout(case, it) for it in others if it), key=lambda it: it[1])
+        if timeout_us >= 5 * SECOND and case.history.end_us - case.first.at_us <= 2 * timeout_us:
+            case.mark("long_timeout", setting)
+            case.values |= {"timeout_us": timeout_us, "all_wait": True}
     return True
 
 

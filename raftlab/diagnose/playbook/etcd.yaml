@@ -691,13 +691,13 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - <<: *copy-urls
       text: "{?too_few}If {node} still can't start, list the nodes with the command below. Copy their names and peer URLs to `--initial-cluster` and `--initial-advertise-peer-urls`. Without a majority, the command can fail."
   already-running:
-    - {text: "Find the other process that blocks {node} on its machine.", command: ss -ltnp; lslocks; pgrep -a etcd, reason: Don't stop this process until you know whether it is a working node.}
-    - text: "{?!address}{?not_back}If that process is a working node, don't start {node} a second time. Otherwise end that process, and then restart {node}."
-    - text: "{?address}{?is_other_port}{?not_back}If that process isn't a working node, free the port or give {node} another port. Then start {node}."
+    - {text: "Find the other process that blocks {node} on its machine.", command: ss -ltnp; lslocks; pgrep -a etcd, reason: Don't stop this process yet. Perhaps it is an etcd node that the cluster needs.}
+    - text: "{?!address}{?not_back}If that process is an older, healthy copy of {node}, keep it, and stop the new one. If it is another program, such as a backup, end it, so that {node} can start."
+    - text: "{?address}{?is_other_port}{?not_back}If that process isn't an etcd node that you need, free the port or give {node} another port. Then start {node}."
       reason: "Other nodes connect to {node} at port {raft_port}. So the busy port is probably {node}'s port for clients, in `--listen-client-urls`. If you change that flag, also change `--advertise-client-urls` and the settings of your clients."
-    - text: "{?is_raft_port}{?not_back}If that process isn't a working node, free the port or give {node} another port. Then start {node}."
+    - text: "{?is_raft_port}{?not_back}If that process isn't an etcd node that you need, free the port or give {node} another port. Then start {node}."
       reason: "Port {raft_port} is {node}'s port for other nodes, in `--listen-peer-urls`. If you change it, the cluster must store the new URL. So without a leader, you can only free the port. With a leader, look up the node's ID with `etcdctl member list`, and run `etcdctl member update ID --peer-urls=NEW_URL`."
-    - text: "{?address}{?!is_raft_port}{?!is_other_port}{?not_back}If that process isn't a working node, free the port or give {node} another port. Then start {node}."
+    - text: "{?address}{?!is_raft_port}{?!is_other_port}{?not_back}If that process isn't an etcd node that you need, free the port or give {node} another port. Then start {node}."
       reason: If you change the port that other nodes connect to, the cluster must store the new URL. So without a leader, you can only free the port. With a leader, look up the node's ID with `etcdctl member list`, and run `etcdctl member update ID --peer-urls=NEW_URL`.
   version-skew: [{text: "Start {node} with the version that the cluster uses.", reason: "Upgrade only one minor version at a time. To return to an older minor version, it isn't enough to replace the program."}]
   no-access:

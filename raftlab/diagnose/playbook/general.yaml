@@ -160,6 +160,7 @@ advice:
   late-answers: *check-timeouts
   stuck-followers:
     - {text: "Look for a hanging disk on {stuck}.", command: iostat -x 1 5; dmesg | tail, reason: "The files don't show the cause. But a node that waits for its disk can stop its timers and its answers."}
+    - text: "{?not_back}If a disk hangs, repair its storage first. Don't delete the data on this disk."
     - text: "{?not_back}If the disks work, restart {stuck} with <stuck:its|their> old data."
       risk: "Risk: if this step leaves no majority running, nobody can write until you start enough nodes."
   leader-lost:

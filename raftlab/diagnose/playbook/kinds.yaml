@@ -571,7 +571,7 @@ already-running:
     - "{node} failed to start at least {starts} times: another process was using {address}."
     - "An attempt to start {node} failed: another process was using {address}."
     - "{?first.fatal}An attempt to start {node} failed: another process had locked a file that {node} needed."
-    - "{node}'s start had to wait, perhaps because another process had locked its database file."
+    - "{node}'s start was blocked, perhaps because another process had locked its database file."
   together: "{nodes} could not start: another process was using {address}."
   effect: "{?!stop}The files show this at {time}. Check whether somebody has started {node} twice."
   steps:
@@ -884,6 +884,7 @@ killed:
   when: [without_a_word, find_long_timeout]
   unless: [node, empty-majority, all-ended, crashed]
   headline:
+    - "{?all_wait}Leader {node} ended suddenly. The other nodes started no election, because their election timeout was at least {timeout}."
     - "Leader {node} ended suddenly. {long_timeout} replaced it late, because {long_timeout}'s election timeout was {timeout}."
     - "Leader {node} ended suddenly, and {new_leader} replaced it."
     - "{?begins_later}{node} ended suddenly. Perhaps an older part of its log file shows why."

@@ -253,7 +253,7 @@ class Entries:
         elif is_own and (self._told_in != walk.situation or self._is_users_first(entry, stored_at)):
             because = can_commit
             if config.outgoing:
-                because = tr("A majority of the old voters and a majority of the new voters have the entry.")
+                because = tr("A majority of the old voters and a majority of the new voters have sent a confirmation.")
             # Log files don't always say who has confirmed an entry.
             confirm = tr_count("{nodes} confirms it.", "{nodes} confirm it.", len(others), nodes=list_or_count(others))
             sends = tr("{leader} sends {entries}.", leader=leader.name, entries=entry_name(entry))

@@ -371,6 +371,8 @@ def _tell(step: NodeStep, beats: list[Beat], style: _Style) -> None:
             lost := [it for it in _deleted(step) if it in _committed(step) - {*step.after.log}]
         ):
             text = tr("{sender}'s message makes {name} delete the committed {entries}.")
+            if step.steps_down():  # A leader never deletes entries. Note 0 is the step-down.
+                text, notes = tr("{name} steps down. Then it deletes the committed {entries}."), notes[1:]
             sentence = text.format(sender=first.sender, name=step.name, entries=_named(lost))
             told = tr("{name} deletes {entries}.", name=step.name, entries=_named(lost))
             beats.append(step.beat(sentence, *(it for it in notes if it != told), arrivals=[step.start]))
@@ -442,8 +444,8 @@ def _unnoticed_conflict(step: NodeStep, message: m.Message | None) -> tuple[str,
     if not (isinstance(message, m.AppendEntries) and message.entries) or step.all(e.AppendRefused):
         return None
     sent = message.entries[-1]
-    own = step.after.log.entry(sent.index)
-    if step.after.role is LEADER or own is None or own == sent or own.term != sent.term:
+    own = step.before.log.entry(sent.index)
+    if step.after.role is LEADER or own is None or own == sent or own.term != sent.term or step.new_entries():
         return None
     sentence = tr("{name} confuses {what} with {own}: both are entry {index} of term {term}.")
     why = tr("Raft compares only an entry's number and term. So {name} keeps {own}.")
@@ -502,7 +504,7 @@ def _own_step(step: NodeStep, *, has_timers: bool) -> tuple[str, ...]:
         if not step.new_entries():
             return (tr("A client sends `{text}` to {name}, but {name} doesn't store it.", text=asked.text, name=name),)
         if step.all(e.RetryDue):
-            return (tr("The client sends `{text}` again. {name} stores it again.", text=asked.text, name=name),)
+            return (tr("The client sends `{text}` again. {name} stores it.", text=asked.text, name=name),)
         sentence = tr("{name} gets `{text}` from a client, and stores it.", name=name, text=asked.text)
         commits_alone = step.all(e.CommitAdvanced) and len(step.timeline.header.nodes) > 1
         return (sentence, tr("No message with this entry has reached another node.")) if commits_alone else (sentence,)
@@ -878,7 +880,7 @@ def _results(step: NodeStep) -> Iterator[Beat]:
         yield step.beat(sentence, *notes, kind="elect.win", voters=yes, term=new.current_term)
         for index in empty:
             sentence = tr("{name} stores an empty entry {index}.", name=name, index=index)
-            why = tr("It needs an entry of its own term to finish an older membership change.")
+            why = tr("A leader can commit an older term's entry only together with a new entry.")
             yield step.beat(sentence, why, kind="found.still")
     yield from _commits_and_lists(step)
     if any(it.rule == "leave_cluster" for it in step.all(e.BecameFollower)):
@@ -973,7 +975,10 @@ def _commit(step: NodeStep, entries: list[Entry], arrivals: list[int]) -> Beat:
                 )
             )
         elif new.config_index and not (step.before.config.outgoing and entry.index < new.config_index):
-            notes.append(tr("{name}'s list of voters is: {voters}.", name=name, voters=_voters(new.config)))
+            text = tr("{name}'s list of voters is: {voters}.")
+            if new.config != step.before.config and not step.new_entries():
+                text = tr("Only now does {name} use the new list: {voters}.")
+            notes.append(text.format(name=name, voters=_voters(new.config)))
         notes += [
             tr("{name} hasn't saved the entry on disk yet.", name=it)
             for it in have

@@ -199,7 +199,7 @@ httpclient-35:
 - 'TLS connections from 127.0.0.1 to n1 failed: `tls: first record does not look like a TLS handshake`.'
 - n1, n2 and n3 were restarted, one at a time.
 twice-34:
-- n2's start had to wait, perhaps because another process had locked its database file.
+- n2's start was blocked, perhaps because another process had locked its database file.
 emptywal-34:
 - 'n1 could not start: one of its data files was damaged or missing.'
 silent-35:
@@ -217,7 +217,7 @@ serveronly-35:
 restoreone-35:
 - 'c could not start: somebody restored it from a snapshot while the cluster was running.'
 dblock-35:
-- c's start had to wait, perhaps because another process had locked its database file.
+- c's start was blocked, perhaps because another process had locked its database file.
 readd-35:
 - n3 was removed and added again, so it got a new ID. But it started with its old ID.
 statenew-34:
@@ -336,7 +336,7 @@ authon-35:
 killfour-35:
 - At least 4 times in a row, the leader ended suddenly.
 dbwait-35:
-- n3's start had to wait, perhaps because another process had locked its database file.
+- n3's start was blocked, perhaps because another process had locked its database file.
 longtimeout-34:
 - Leader n1 ended suddenly. n2 replaced it late, because n2's election timeout was 30 s.
 - n2 and n3 were restarted, one at a time.
@@ -345,3 +345,6 @@ copyleads-34:
 - n2 started elections although the cluster had a leader. n2's higher term made the leader step down.
 stuckfollowers-35:
 - n2 and n3 seemed to hang, and didn't notice that n1 was no longer the leader.
+noelection-35:
+- Leader n2 ended suddenly. The other nodes started no election, because their election timeout was at least 50 s.
+- n1 and n3 were restarted, one at a time.
