@@ -228,7 +228,8 @@ rules:
     failure: 12 commands find no leader. For 3 more, n2 steps down before it can answer.
     asides:
       4: PreVote is an optional extension of Raft. Without it, the data stays safe, but the cluster can stop working.
-      12: Without a leader, the client doesn't know where to send a command. It gets no “OK” for 15 commands, but 2 of them are committed.
+      11: A client has begun to send 30 commands, from `x=1` to `x=30`.
+      12: Without a leader, the client doesn't know where to send a command. So half of its commands get no “OK”.
 
 famous:
   double-vote:
@@ -288,7 +289,7 @@ experiments:
       1: &election "{candidate} {higher_term}"
       4: &copies "{entry} {follower}"
       5: &commit "{commit} {dashed}"
-      8: &old-leader n1 doesn't know about this election. {old_leader}
+      8: n1 doesn't know about this election, so it keeps a grey crown. But look at the new leader's log.
     surprises:
       7: "**Something is wrong.** Compare the entries of n2 and n3. What has n2 overlooked?"
     predict: n3 will now start an election. A node can refuse to vote, and `x=1` must never get lost. With all rules on, does n2 vote for n3?
@@ -316,7 +317,7 @@ experiments:
     surprises:
       5: &second-vote "**Something is wrong.** This is n2's second vote in term 1."
       6: &two-crowns "**Now term 1 has two leaders.**"
-    predict: n3 has received no message, and is still in term 0. So its own election will have term 1, too. A term must never have two leaders. With all rules on, does n2 vote for n3?
+    predict: n3 has received no message, and is still in term 0. So it will ask for votes in term 1, too. With all rules on, does n2 vote for n3?
     answer: n2 has already voted in term 1, so only n1 wins. If n2 had voted again, n3 would have a majority, too. Then term 1 would have two leaders, and they could give the nodes different data.
     harm: &obeys n1 and n3 have the same term, so n2 would obey both. Then the nodes can get different data.
     finds: vote-twice
@@ -349,7 +350,7 @@ experiments:
     surprises:
       4: *second-vote
       5: *two-crowns
-    predict: n3 has missed n1's election, and is still in term 0. So its own election will have term 1, too. A term must never have two leaders. With all rules on, does n2 vote for n3?
+    predict: n3 has missed n1's election, and is still in term 0. So it will ask for votes in term 1, too. With all rules on, does n2 vote for n3?
     answer: n2 still knows its vote for n1, so it refuses to vote for n3. If n2 forgot this vote, it would vote for n3, too. Then term 1 would have two leaders, and they could give the nodes different data.
     harm: *obeys
     finds: forget-vote-at-restart

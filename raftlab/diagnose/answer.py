@@ -863,7 +863,9 @@ class _Writer:
             writes = SEEMS_OVER
         elif ending["shutdown"] and ending["leader"] and self._seems_over():
             writes = tr("The trouble seems to have ended before the shutdown.")
-        elif ending["enough"] and not ending["shutdown"] and any(ending[it] for it in ("leader", "down")):
+        elif (
+            ending["enough"] and not ending["shutdown"] and any(map(ending.get, ("leader", "doubtful_leader", "down")))
+        ):
             can_run = self.missing or not {*self.history.files} <= {*self.ending["down"]}
             writes = _WRITES_UNKNOWN if can_run and not ending["unreplaced"] else ""
         lists = (it.values for it in self.history.all("voters"))
@@ -1011,7 +1013,7 @@ class _Writer:
             one = tr("From {time} on, the files show no leader for at least {length}.")
         several = tr(
             "The cluster had no leader at least {count} times, for at least {length} in total. "
-            "These gaps begin between {time} and {last}."
+            "The first gap begins at {time}, and the last one at {last}."
         )
         if stalls == gaps:
             several = tr(

@@ -212,7 +212,7 @@ class AllRuns(SearchedRuns):
             yield from self._skipped()
             yield from self._needed_limits(self.reach) if self.reach else ()
         elif self.model.nodes.stuck:
-            yield tr("The answer is partial: the search skipped some steps. It has found nothing in the other runs.")
+            yield tr("The answer is partial: the search skipped some steps. It has found nothing.")
             yield from self._skipped()
             yield from self._needed_limits(self.reach) if self.reach else ()
         elif self.reach:
@@ -263,6 +263,8 @@ class AllRuns(SearchedRuns):
                 )
         if "read-at-once" in self.off and self.limits.commands < 2:
             yield tr("Even with `read-at-once`, a leader must commit an entry of its term before it answers a read.")
+        if "truncate-without-conflict" in self.off and self.limits.commands < 2:
+            yield tr("In this variant, a heartbeat deletes nothing. If it did, one command would be enough for a loss.")
         if self.done:
             yield from self._never_happened()
         yield from self._untested()

@@ -203,5 +203,8 @@ def _buyer(leader: Node, lit: int, sold: Sequence[Sale], untold: Sequence[Sale])
     for index, client, is_waiting in sorted(found, key=lambda it: it[0] != lit):
         if is_person(client):
             words = tr_as("client", "waits") if is_waiting else tr_as("client", "has a ticket")
+            others = {it[1] for it in found if it[2] and is_person(it[1])} - {client}
+            if is_waiting and others and index > 0:  # The picture has room for only one person.
+                words = tr("waits with {people}", people=min(others) if len(others) == 1 else tr("others"))
             return index, Client(client, words, leader.name, is_waiting=is_waiting)
     return 0, None

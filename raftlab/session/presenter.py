@@ -661,16 +661,24 @@ class Presenter:
     def _next_live_action(self) -> Crash | Restart | Propose | None:
         """Return what PageDown does in a live scene: crashes until the question, and then restarts.
 
-        After each of these actions, a buyer tests the cluster, if the cluster has a leader.
+        In any scene of a lecture, a new buyer can come first.
         """
         last = self.player.actions[-1][1] if self.player.has_acted else None
-        if self.part.is_live and not isinstance(last, Propose) and self.player.state().leader():
+        if last and not isinstance(last, Propose) and self._needs_buyer():
             return self._next_buyer()
         nodes = self.player.state().nodes.values() if self.part.is_live else ()
         if self.player.question_waits_for:
             return next((Crash(it.name) for it in nodes if it.status is UP and it.role is not LEADER), None)
         is_needed = self._is_stuck() and not self._is_network_cut()
         return next((Restart(it.name) for it in nodes if it.status is CRASHED and is_needed), None)
+
+    def _needs_buyer(self) -> bool:
+        """Return whether only a new entry can show the result of the teacher's last action."""
+        show = self.player.show
+        if not (show.is_lecture and (cluster := self.player.state()).leader()):
+            return False
+        has_sold = has_majority(cluster) and any(it.is_about("entry.commit", "entry.can") for it in show.beats)
+        return bool((self.part.is_live and not has_sold) or longer_logs(cluster) or waits_for_new_entry(cluster))
 
     def _leave_key(self) -> Key:
         if isinstance(command := self._next_live_action(), Propose):
@@ -791,7 +799,7 @@ class Presenter:
             keys = self._keys_without_majority()
         elif self._ending == "keys":
             keys = self._last_step_keys()
-            if isinstance(self._next_live_action(), Propose):
+            if self.part.is_live and isinstance(self._next_live_action(), Propose):
                 scene = replace(scene, sentence=tr("Can the cluster sell a ticket now?"), reason=scene.sentence)
             elif down := self.player.question_waits_for:
                 reason = tr("We want to see what happens when {count} nodes are down.", count=down)

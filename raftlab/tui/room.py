@@ -67,8 +67,8 @@ class RoomScreen(Acting):
     """Shows a text and its keys. Beside or below them is a list of options or the cluster."""
 
     BINDINGS: ClassVar[list[BindingType]] = [
-        hidden("up", "move(-1)", tr("the line above")),
-        hidden("down", "move(1)", tr("the line below")),
+        hidden("up,pageup", "move(-1)", tr("the line above")),
+        hidden("down,pagedown", "move(1)", tr("the line below")),
         hidden("home", "end(-1)", tr("go to the beginning")),
         hidden("end", "end(1)", tr("go to the end")),
         hidden("enter", "press('enter')", tr("choose the marked line, or continue")),
@@ -150,7 +150,7 @@ class RoomScreen(Acting):
             self._list.show_lines([row for it in prose(panel.page) for row in (*flow(it, width), *gap)])
         else:
             self._list.show_lines(self._options(panel, width, height) if panel.options else [])
-        title = " · ".join(filter(None, (panel.title, panel.progress)))
+        title = " · ".join(filter(None, (panel.title, panel.progress) if is_wide else (panel.progress, panel.title)))
         self.query_one(TitleLine).show(tr("Break Raft"), title if self.room.name else "")
         self._keys.redraw()
         self._clock.follow()

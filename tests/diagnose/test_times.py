@@ -30,7 +30,7 @@ def test_the_time_without_a_leader_is_named_whatever_the_cause_is() -> None:
     remarks = diagnosed(OUTAGES / "slowvotes-35").remarks
 
     assert re.search(
-        r"no leader at least 3 times, .* begin between 07:45:27 and",
+        r"no leader at least 3 times, .* begins at 07:45:27, and",
         remarks,
     )
 

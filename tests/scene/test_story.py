@@ -252,10 +252,10 @@ def test_a_rule_of_raft_is_given_as_a_reason_only_once() -> None:
 def test_a_joint_change_shows_that_one_majority_is_not_enough() -> None:
     first, last = [beat for beat in show("joint-consensus").beats if beat.kind == "conf.yes"]
 
-    assert first.reason == "3 of 3 old voters and 1 of 3 new voters have sent a confirmation. That isn't enough."
+    assert first.reason == "3 of 3 old voters and 1 of 3 new voters have confirmed it. That isn't enough."
     assert (last.sentence, last.reason) == (
         'n5 confirms "old+new", too.',
-        "Now a majority of the old voters and a majority of the new voters have sent a confirmation.",
+        "Now majorities of the old voters and of the new voters have sent a confirmation.",
     )
 
 

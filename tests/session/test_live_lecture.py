@@ -1332,3 +1332,19 @@ def test_a_leader_has_no_crown_in_the_term_that_makes_it_step_down() -> None:
 def test_a_message_stays_in_the_picture_until_the_next_step_shows_its_conflict() -> None:
     act = acted(5, 1, "1c...w../Lw....x....").player.show.act(0)
     assert [it.target for it in act.flights if it.stays] == ["n4"]
+
+
+def test_a_repair_does_not_blame_lost_requests_if_a_rival_has_won() -> None:
+    assert "never reached" not in after(3, 8, "1 / w 1 c > > x").reason
+
+
+def test_no_waiting_buyer_is_forgotten() -> None:
+    assert [it.words for it in after(6, 5, "1 w > 4 c").after.waiting] == ["waits with Kim"]
+    assert "Bob and Kim must ask again" in after(6, 5, "1 w > 4 c > x >").reason
+
+
+def test_pagedown_sends_the_buyer_that_finishes_a_what_if() -> None:
+    it = acted(3, 2, "1c")
+    it.player.go(99)
+    press(it, "pagedown", "pagedown")
+    assert "`a=Kim`" in scene_of(it).sentence

@@ -543,6 +543,8 @@ def find_lasting_slowness(case: Case) -> bool:
 
 def timers_stand_still(case: Case) -> bool:
     """Check that followers still treat the node as their leader, although it asks for votes for several timeouts."""
+    if case.history.first("wrong-id") or case.history.first("second-process"):
+        return False  # Two processes can have the same name, so the candidate needn't be the old leader.
     firsts, lasts = ({it.node: it for it in signs} for signs in (reversed(case.signs), case.signs))
     stuck = []
     for node, first in sorted(firsts.items()):

@@ -319,7 +319,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - *repair
   damaged-files:
     - &copy {text: "Copy the data directory of {node} to a safe place.", command: "cp -a {directory} BACKUP_DIR"}
-    - text: "{?behind}If somebody only moved {node}'s file `member/snap/db`, stop {node}, put the file back, and start {node}. If {node} then runs, skip the next steps."
+    - text: "{?behind}If somebody only moved {node}'s file `member/snap/db`, put the file back while {node} isn't running. Then start {node}. If {node} then runs, skip the next steps."
       stops: [node]
       reason: If the file was moved, etcd has made an empty one in its place. You can overwrite this empty file.
     - *repair
@@ -696,9 +696,9 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: "{?address}{?is_other_port}{?not_back}If that process isn't an etcd node that you need, free the port or give {node} another port. Then start {node}."
       reason: "Other nodes connect to {node} at port {raft_port}. So the busy port is probably {node}'s port for clients, in `--listen-client-urls`. If you change that flag, also change `--advertise-client-urls` and the settings of your clients."
     - text: "{?is_raft_port}{?not_back}If that process isn't an etcd node that you need, free the port or give {node} another port. Then start {node}."
-      reason: "Port {raft_port} is {node}'s port for other nodes, in `--listen-peer-urls`. If you change it, the cluster must store the new URL. So without a leader, you can only free the port. With a leader, look up the node's ID with `etcdctl member list`, and run `etcdctl member update ID --peer-urls=NEW_URL`."
+      reason: "Port {raft_port} is {node}'s port for other nodes, in `--listen-peer-urls`. If you change it, the cluster must store the new URL. That needs a leader. Look up the node's ID with `etcdctl member list`, and run `etcdctl member update ID --peer-urls=NEW_URL`."
     - text: "{?address}{?!is_raft_port}{?!is_other_port}{?not_back}If that process isn't an etcd node that you need, free the port or give {node} another port. Then start {node}."
-      reason: If you change the port that other nodes connect to, the cluster must store the new URL. So without a leader, you can only free the port. With a leader, look up the node's ID with `etcdctl member list`, and run `etcdctl member update ID --peer-urls=NEW_URL`.
+      reason: If you change the port that other nodes connect to, the cluster must store the new URL. That needs a leader. Look up the node's ID with `etcdctl member list`, and run `etcdctl member update ID --peer-urls=NEW_URL`.
   version-skew: [{text: "Start {node} with the version that the cluster uses.", reason: "Upgrade only one minor version at a time. To return to an older minor version, it isn't enough to replace the program."}]
   no-access:
     - text: "Check {node}'s setting `--data-dir`. {node} used `{old_directory}` before, but the error names `{directory}`."

@@ -265,9 +265,9 @@ def _why_term_is_old(cluster: Cluster, node: str, term: int) -> str:
 def _lost_requests(timeline: Timeline, action: int) -> str:
     """If a partition has stopped requests of a candidate that won't win, name all candidates that won't win."""
     cluster = timeline.state(action)
-    winners = {(timeline.event(at).node, _term_at(timeline, at)) for at in timeline.postings("BecameLeader")}
+    won = {_term_at(timeline, at) for at in timeline.postings("BecameLeader")}  # There, a rival is the reason.
     terms = {name: it.current_term for name, it in cluster.nodes.items() if it.role is CANDIDATE}
-    losers = {name: term for name, term in terms.items() if runs(cluster, name) and (name, term) not in winners}
+    losers = {name: term for name, term in terms.items() if runs(cluster, name) and term not in won}
     if not losers or len(cluster.leaders()) > 1:  # With two crowns, nobody looks at a candidate.
         return ""
     fates = {
@@ -276,7 +276,7 @@ def _lost_requests(timeline: Timeline, action: int) -> str:
         if isinstance(it, e.MessageSent) and isinstance(it.message, RequestVote)
         if losers.get(str(it.node)) == it.message.term
     }
-    cut = [to for (_, to), fate in fates.items() if fate == "cut"]
+    cut = [to for (_, to), fate in fates.items() if fate == "cut" and runs(cluster, to)]
     if not cut:
         return ""
     cause = tr("Some vote requests never arrived.")
@@ -365,5 +365,6 @@ def _left_waiting(timeline: Timeline, before: int, beat: Beat) -> str:
             committed = [it.log.term_at(index) for it in cluster.nodes.values() if it.commit_index >= index]
             if node.log.term_at(index) in committed:
                 return tr("{person}'s entry is committed. To get the ticket, {person} must ask again.", person=person)
-            return tr("{node} no longer leads, so {person} must ask again.", person=person, node=node.name)
+            names = listed([name for _, name in people])
+            return tr("{node} no longer leads, so {person} must ask again.", person=names, node=node.name)
     return ""

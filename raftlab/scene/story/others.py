@@ -186,7 +186,7 @@ class Members:
             return
         before = () if self._half is None else self._half.facts["nodes"]
         who = [name for name in self._counted[1:] if name not in before]
-        because = tr("Now a majority of the old voters and a majority of the new voters have sent a confirmation.")
+        because = tr("Now majorities of the old voters and of the new voters have sent a confirmation.")
         if self._counted and not self._own and not is_quorum(joint[1], self._counted[1:]):
             beat = self._confirm(self._counted[:1], because, self._counted[1:])
             beat.facts["text"] = tr("{node} has saved the new list on its own disk.", node=event.node)

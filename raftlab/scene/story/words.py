@@ -35,7 +35,7 @@ TEXTS: Final[dict[str, tuple[int, str, str]]] = {
     "elect.many": (
         9,
         tr("In {time} s, the nodes elect a leader {count} more times."),
-        tr("The cluster is in term {term} now."),
+        tr("Each election raises the term, even a failed one. The term is {term} now."),
     ),
     "elect.seen": (9, tr("{yes} of {n} nodes vote for {node} in term {term}."), ""),
     "pre.ask": (

@@ -229,7 +229,7 @@ def _usual_aside(player: Player) -> str:
     before, now = ({row.role for row in it.rows} for it in (show.shown_before(number), show.act(number).end))
     if "candidate" in now - before and "leader" in before:
         return tr("A node's timer runs out if the node hears no leader for a while. That can happen at any time.")
-    if "old" in now - before:
+    if "old" in now - before and not any(row.fault for row in show.act(number).end.rows):
         return tr("A grey crown marks an old leader. Two leaders are allowed if their terms differ.")
     return ""
 

@@ -348,3 +348,6 @@ stuckfollowers-35:
 noelection-35:
 - Leader n2 ended suddenly. The other nodes started no election, because their election timeout was at least 50 s.
 - n1 and n3 were restarted, one at a time.
+swapleads-35:
+- n1 and n2 had swapped their data directories or their addresses.
+- n1 and n2 were down, so the cluster of 3 nodes lost its majority.

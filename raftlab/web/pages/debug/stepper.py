@@ -676,11 +676,11 @@ class Stepper:
         when: Child = tr("The table shows this moment: {when}", when=self._when())
         if self._has_lines or self.lane.timeline.origin(0):
             when = tr("The table shows the last known values at this moment: {when}", when=self._when())
-            when = (
-                when,
-                tag("br"),
-                tr("A follower stores entries silently. raftlab knows its last entry only if a log line names it."),
-            )
+            if any(it.log.last_index is not UNKNOWN for it in nodes.values()):
+                note = tr(
+                    "A follower stores entries silently. raftlab knows its last entry only if a log line names it."
+                )
+                when = when, tag("br"), note
             rows.insert(0, [tr("last event"), *map(self._last_event, nodes)])
         return tag("p.muted", when), tag("div.scrolls", table([["", *nodes], *rows]), ids, tabindex=0)
 
