@@ -206,11 +206,13 @@ rules:
     protects: Leader Completeness
     also_breaks: [Election Safety, Log Matching, Linearizable Read]
     why: Here, n2 misses n1's change, and makes another change. n1 and n3 are a majority of n1's list. n2 and n4 are a majority of n2's list. These majorities share no node. With the rule, n2 would first have to commit an entry of term 2. Then n1 couldn't win without this entry, which replaces n1's change.
-    with_rule: n1 and n2 have committed no entry, so each of them refuses to change the voters. All nodes keep the same list of 4 voters, so all majorities share a node. n1 wins with 3 votes, and lacks no committed entry.
+    with_rule: n1 had committed nothing, so it refused its change. For n2, we added the command `x=1`. n2 committed it on 3 of 4 nodes before its change. n1 lacks this entry, so n1 can't win.
     asides:
       2: The picture follows n1's new list, so n4 looks like a node without a vote. But the other nodes still use the old list.
+    remarks:
+      5: This command is new. With the rule, n2 must commit an entry before its change.
     on_limits: [commands=1, depth=6]
-    on_note: This search adds one command, so that a leader can commit and then change the voters. It tries only short runs, so it can miss rival changes.
+    on_note: This search adds one command, so that a leader can commit and then change the voters. Only one leader can do this, so the search is too small to prove the rule.
   read-at-once:
     title: Ask before a read
     sentence: A leader answers a read only if a majority still follows it.
@@ -229,7 +231,7 @@ rules:
     asides:
       4: PreVote is an optional extension of Raft. Without it, the data stays safe, but the cluster can stop working.
       11: A client has begun to send 30 commands, from `x=1` to `x=30`.
-      12: Without a leader, the client doesn't know where to send a command. So half of its commands get no “OK”.
+      12: A command without an answer can still take effect. For example, `x=21` is committed, but its client doesn't know that.
 
 famous:
   double-vote:

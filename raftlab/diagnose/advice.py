@@ -158,7 +158,7 @@ class Adviser:
             return finding
         first, *rest = suspects
         text = tr(
-            "Check the change at {time}. {change} Ask your team whether this was a mistake.",
+            "Ask your team whether this change at {time} was a mistake: “{change}”",
             time=time_text(first.sign.at_us),
             change=fill(first.text, first.values),
         )

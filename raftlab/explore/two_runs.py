@@ -61,7 +61,11 @@ def _with_rules_on(bad: _Run) -> _Run:
     good = _Run(ClusterModel((), bad.model.limits, rules=without_mistake(bad.model.scenario.off)))
     counterparts: dict[Receive, Receive | None] = {}
     extra: list[Receive] = []
+    winner = bad.actions[-1].node
     for action, bad_sent in zip(bad.actions, bad.sent, strict=True):
+        if isinstance(action, Change) and action.node != winner:
+            # A correct leader commits an entry before a change. This entry is what stops the winner of the bad run.
+            good.deliver(it for it in good.take(Propose(action.node, "x=1", session=False)) if it.node != winner)
         sent = _by_route(good.take(counterparts[action] if isinstance(action, Receive) else action))
         counterparts |= {it: sent.get(route) for route, it in _by_route(bad_sent).items()}
         extra = extra if isinstance(action, Receive) else []

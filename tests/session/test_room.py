@@ -866,7 +866,7 @@ WITH_THE_RULE = {
     "acknowledge-past-message": "without entries. n1 steps down. n2's log is empty",
     "commit-old-term-by-counting": "n1 sends `x=1`. n3 stores `x=1`. But",
     "acknowledge-before-fsync": "n2 finishes saving `x=1` on its disk. Now n2 can confirm",
-    "change-before-own-commit": "n2 refuses to change the voters",
+    "change-before-own-commit": "n1 refuses to change the voters",
     "read-at-once": "asks n1 for `x`. n1 first sends heartbeats",
     "no-pre-vote": "It stays in term 1",
 }
@@ -1116,12 +1116,12 @@ def test_the_last_picture_of_experiment_6_highlights_the_different_entry() -> No
     assert player.scene().after.lit == 1
 
 
-def test_with_the_rule_of_2015_the_last_candidate_wins_safely() -> None:
+def test_with_the_rule_of_2015_the_last_candidate_loses() -> None:
     room = at_the_end("change-before-own-commit", "1")
     press(room, "enter", "enter")
 
-    assert "votes from n1, n3 and n4" in story_of(room)[-1]
-    assert "n1 wins with 3 votes" in content().rules["change-before-own-commit"].with_rule
+    assert "n1's log is behind" in story_of(room)[-1]
+    assert "n1 can't win" in content().rules["change-before-own-commit"].with_rule
 
 
 def test_experiment_3_asks_whether_the_restart_causes_its_problem() -> None:
@@ -1797,7 +1797,7 @@ def test_the_partition_of_2020_says_why_commands_fail() -> None:
     assert [outcomes.count(it) for it in ("ok", "nobody", "unknown")] == [15, 12, 3]
     assert max(it.commit_index for it in timeline.state(len(timeline) - 1).nodes.values()) == 17
     assert "15 of 30 commands. 12 commands find no leader. For 3 more" in story[-2]
-    assert "half of its commands" in panel.note
+    assert "`x=21` is committed" in panel.note
     assert "elect a leader 4 more times" in story[-3]
 
 

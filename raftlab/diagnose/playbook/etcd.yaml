@@ -691,7 +691,8 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - <<: *copy-urls
       text: "{?too_few}If {node} still can't start, list the nodes with the command below. Copy their names and peer URLs to `--initial-cluster` and `--initial-advertise-peer-urls`. Without a majority, the command can fail."
   already-running:
-    - {text: "Find the other process that blocks {node} on its machine.", command: ss -ltnp; lslocks; pgrep -a etcd, reason: Don't stop this process yet. Perhaps it is an etcd node that the cluster needs.}
+    - {text: "{?back}{node} has started at {back.time}. Find out which program blocked it before, so that this doesn't happen again."}
+    - {text: "{?not_back}Find the other process that blocks {node} on its machine.", command: ss -ltnp; lslocks; pgrep -a etcd, reason: Don't stop this process yet. Perhaps it is an etcd node that the cluster needs.}
     - text: "{?!address}{?not_back}If that process is an older, healthy copy of {node}, keep it, and stop the new one. If it is another program, such as a backup, end it, so that {node} can start."
     - text: "{?address}{?is_other_port}{?not_back}If that process isn't an etcd node that you need, free the port or give {node} another port. Then start {node}."
       reason: "Other nodes connect to {node} at port {raft_port}. So the busy port is probably {node}'s port for clients, in `--listen-client-urls`. If you change that flag, also change `--advertise-client-urls` and the settings of your clients."

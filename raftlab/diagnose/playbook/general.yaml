@@ -123,8 +123,8 @@ advice:
       reason: &leader-again "At {back.time}, the cluster had a leader again. If a node is still down, start it with its old data."
     - {text: "{?has_recovered}{?none_is_new}{?!silent}Find out why {node} found no majority at {time}. Read the log files of the other nodes.", reason: *leader-again}
     - {<<: *hangs, text: "{?!has_recovered}{?none_is_new}Check that {silent} <silent:is|are> running and not paused. If a node has stopped, start it with its old data."}
-    - {text: "{?!has_recovered}{?none_is_new}{?!silent}Check that the other nodes are running. If a node has stopped, start it with its old data.", reason: &others-can-lead "{?others_can_lead}If the other nodes are a majority without {node}, they can still have a leader."}
-    - {text: "Check that {old} <old:is|are> running. If a node has stopped, start it with its old data.", reason: *others-can-lead, starts: [voters]}
+    - {text: "{?!has_recovered}{?none_is_new}{?!silent}Check that the other nodes are running. If a node has stopped, start it with its old data.", reason: "{?others_can_lead}If the other nodes are a majority without {node}, they can still have a leader."}
+    - {text: "Check that {old} <old:is|are> running. If a node has stopped, start it with its old data.", starts: [voters]}
     - text: "If {new} has never run, start it with `--initial-cluster-state=existing`."
       reason: "Somebody added node {new} at {added.time}. The files show no successful connection to this node."
     - text: "{silent_node} didn't answer. If it is running and not paused, test the connection from {node} to {silent_node}."

@@ -581,6 +581,7 @@ already-running:
       - *logs
     attempt: "{?stop.seen}{?!start}{node} tries to restart."
     stop: *stops
+    back: "{?stop}{node} starts, this time without the error."
     last: *again
 version-skew:
   until: works-again
@@ -1114,7 +1115,9 @@ cut-off:
   steps: &search-steps
     first_try: &asks ["{?one_try}{node} asks for votes. It gets no answer from {silent}.", "{?one_try}{node} asks for votes.", "From this time on, {node} asks for votes at least {tries}, and gets no answer from {silent}.", "From this time on, {node} asks for votes at least {tries}."]
     gave_up: *gives-up
-    failed: &connection-fails "{node}'s connection to {failed.peer} fails: `{failed.error}`."
+    failed: &connection-fails
+      - "{?failed.other_id}A node with another ID answers at {failed.peer}'s address: `{failed.error}`."
+      - "{node}'s connection to {failed.peer} fails: `{failed.error}`."
     back: *follows
     new_leader: *leads
     last_try: &asks-again "{node} still has no leader, and asks for votes again."
@@ -1134,7 +1137,7 @@ new-voter-missing:
     gave_up: ["{node} steps down: it reaches at most {reached} of the {size} voters, including itself.", *gives-up]
     stopped: "{stopped} gets a signal and begins to shut down."
     restarted: "{restarted} restarts."
-    failed: "{node}'s connection to {failed.peer} fails: `{failed.error}`."
+    failed: *connection-fails
     back: *follows
     crashed: "{?crashed.seen}{crashed.witness} loses contact with {crashed}. Probably {crashed}'s process has ended suddenly."
 all-cut-off:

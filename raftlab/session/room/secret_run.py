@@ -242,7 +242,7 @@ def _on_its_way(timeline: Timeline, beat: Beat) -> Iterator[Beat]:
         sentence=tr("The message also asks: “Is your entry {index} from term {term}, like mine?”").format(
             index=check.index, term=check.term
         ),
-        reason=tr("Two entries with the same number and the same term are equal."),
+        reason=tr("With all rules on, two entries with the same number and term are equal."),
     )
 
 

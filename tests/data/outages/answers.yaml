@@ -351,3 +351,5 @@ noelection-35:
 swapleads-35:
 - n1 and n2 had swapped their data directories or their addresses.
 - n1 and n2 were down, so the cluster of 3 nodes lost its majority.
+portfreed-34:
+- 'n1 failed to start at least 3 times: another process was using 127.0.0.1:28561.'
