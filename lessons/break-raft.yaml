@@ -209,10 +209,11 @@ rules:
     with_rule: n1 had committed nothing, so it refused its change. For n2, we added the command `x=1`. n2 committed it on 3 of 4 nodes before its change. n1 lacks this entry, so n1 can't win.
     asides:
       2: The picture follows n1's new list, so n4 looks like a node without a vote. But the other nodes still use the old list.
+      9: n1 counts votes with its own list, which has n1, n2 and n3. Neither n1 nor n3 has heard that n2 removed n3.
     remarks:
       5: This command is new. With the rule, n2 must commit an entry before its change.
     on_limits: [commands=1, depth=6]
-    on_note: This search adds one command, so that a leader can commit and then change the voters. Only one leader can do this, so the search is too small to prove the rule.
+    on_note: This search adds one command, so that a leader can commit and then change the voters. Its runs have at most 6 steps, so it is only a quick test.
   read-at-once:
     title: Ask before a read
     sentence: A leader answers a read only if a majority still follows it.
@@ -231,7 +232,7 @@ rules:
     asides:
       4: PreVote is an optional extension of Raft. Without it, the data stays safe, but the cluster can stop working.
       11: A client has begun to send 30 commands, from `x=1` to `x=30`.
-      12: A command without an answer can still take effect. For example, `x=21` is committed, but its client doesn't know that.
+      12: A command without an answer can still take effect. For example, `x=21` is committed, although its client never got an “OK”.
 
 famous:
   double-vote:

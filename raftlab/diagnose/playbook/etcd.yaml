@@ -538,7 +538,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       reason: *start-one
       risk: *start-one-risk
     - text: "{?works_again}Check whether clients have lost writes from around {time} or later."
-      reason: For some time, the nodes were in two separate clusters. Only one cluster's data has survived, so confirmed writes can be missing. Look for them in your copies of the old data directories.
+      reason: For some time, the nodes were in two separate clusters. If you emptied a node's data directory during the repair, look for missing writes in its old copy.
     - text: "{?same_id}{?no_later_start}Remove `--force-new-cluster` from {node}'s flags."
       reason: With this flag, the node removes all other nodes from its cluster at each restart.
   certificate-expired:
