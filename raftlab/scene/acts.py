@@ -61,6 +61,7 @@ class Flight(Struct, frozen=True):
         kind: This is "ask", "vote", "no", "entry", "snapshot", "term" or "value". Confirmations also use "vote".
         back: If true, the message flies to a leader, a candidate or a client.
         after_ms: The message leaves after this delay.
+        is_slow: If true, the message stays in the picture because it hasn't arrived. So it gets no whole arrow.
         is_late: If true, the message doesn't change its receiver in this beat.
         replaces: The receiver deletes these entries when the message arrives. Each is a pair (index, term).
         stays: If true, the message stops just before its receiver, and stays in the picture.
@@ -78,6 +79,7 @@ class Flight(Struct, frozen=True):
     replaces: tuple[tuple[int, int], ...] = ()
     stays: bool = False
     is_paired: bool = False
+    is_slow: bool = False
 
     @property
     def name(self) -> str:

@@ -267,7 +267,7 @@ class Drawing:
         key, colour = f"{flight.name} way", self.way_colour(flight)  # not for people
         points = tuple(value for step in range(25) for value in _point(way, flying.progress * step / 24))
         trail: list[Shape] = [Path(key, 0.85 if flight.back else 0.5, points, colour, 6)]
-        if flight.stays and flight.source != flight.target:
+        if flight.stays and not flight.is_slow and flight.source != flight.target:
             (x, y), back = way[6:], 20 if way[4] > way[6] else -20
             x -= copysign(self.painting(picture).places.fan - 10, back)
             trail = _arrow_shapes(key, (*way[:6], x + back, y), (x, y), back, colour)
@@ -628,10 +628,8 @@ class Painting:
         key = f"rival {sender} {name}"  # not for people
         x, one, other = self.places.forward_x, self.y[sender], self.y[name]
         reach, down = max(self._reach(self.rows[it]) for it in (sender, name)) + 18, 1 if one < other else -1
-        forward = (self.y[it.name] for it in self.picture.rows if it.role != "follower")
         hits_crown = one < other and self.rows[name].role in ("leader", "old")
-        hits_node = any(min(one, other) < y < max(one, other) for y in forward)
-        if hits_crown or hits_node or abs(other - one) < 2 * reach + 56:
+        if hits_crown or self._has_node_between(one, other) or abs(other - one) < 2 * reach + 56:
             x, start, end = x + reach, one + 28 * down, other - 28 * down
             return _arrow_shapes(key, (x + 20, start, x + 64, start, x + 64, end, x + 20, end), (x, end), 20, colour)
         tip, base = other - reach * down, other - (reach + 20) * down
@@ -639,6 +637,11 @@ class Painting:
             Path(key, 1, (x, one + (reach + 20) * down, x, base), colour, 5),
             Path(f"{key} head", 1, (x, tip, x - 12, base, x + 12, base, x, tip), colour, 3, fill=colour),
         ]
+
+    def _has_node_between(self, one: float, other: float) -> bool:
+        """Return whether a leader or a candidate is between two values of y."""
+        forward = (self.y[it.name] for it in self.picture.rows if it.role != "follower")
+        return any(min(one, other) < y < max(one, other) for y in forward)
 
     def _reach(self, row: Row) -> float:
         """Return half the width of a node."""
@@ -746,8 +749,9 @@ class Painting:
         arrow = list[Shape]()
         if row.role != "follower" and len(asking) == 1 and self.rows[asking[0].node].role != "follower":
             arrow = self._rival_arrow(row.name, asking[0].node, colour)
-            if abs(self.y[asking[0].node] - y) > 2 * _CROWN_ROOM:  # The label has room on the arrow.
-                x, y = self.x(row), y + copysign(self._reach(row) + 84, self.y[asking[0].node] - y)
+            other = self.y[asking[0].node]
+            if abs(other - y) > 2 * _CROWN_ROOM and not self._has_node_between(y, other):  # The arrow has room.
+                x, y = self.x(row), y + copysign(self._reach(row) + 84, other - y)
         return [*arrow, *_tag(key, self.theme, x, y, min(60, self.cell_height), NO, colour)]
 
     def _entry_x(self, index: int) -> float:

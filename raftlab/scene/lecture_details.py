@@ -111,7 +111,7 @@ def entries_on_their_way(picture: Picture, cluster: Cluster) -> list[Flight]:
         sender, row = str(it.node), picture.row(it.to)
         is_new = row and {one.index for one in it.message.entries} - {cell.index for cell in row.log}
         if is_new and runs(cluster, it.to) and not (runs(cluster, sender) or cluster.is_cut(sender, it.to)):
-            found[it.to] = replace(look_of(it.message, sender, it.to).flight, stays=True)
+            found[it.to] = replace(look_of(it.message, sender, it.to).flight, stays=True, is_slow=True)
     return [*found.values()]
 
 

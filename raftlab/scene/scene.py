@@ -276,7 +276,8 @@ class Show:
                 act = with_buyers_of(act, [row.name for row in act.end.rows if row.status == "crashed"])
             if self.is_lecture and beat.kind == "entry.send":
                 # A slow message that vanishes would look like a lost message.
-                act = replace(act, flights=tuple(replace(it, stays=it.is_late) for it in act.flights))
+                flights = (replace(it, stays=it.is_late, is_slow=it.is_late) for it in act.flights)
+                act = replace(act, flights=tuple(flights))
             if self._groups:
                 act = without_covered_groups(act)
             if self.hidden:

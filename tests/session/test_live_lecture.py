@@ -1351,3 +1351,11 @@ def test_pagedown_sends_the_buyer_that_finishes_a_what_if() -> None:
     it.player.go(99)
     press(it, "pagedown", "pagedown")
     assert "`a=Kim`" in scene_of(it).sentence
+
+
+def test_a_candidates_refusal_covers_no_other_node() -> None:
+    picture = after(6, 8, "1 w > 4 z > > x > > >").after
+    painting = Drawing(DARK).painting(picture)
+    (label,) = [it for it in painting._refusal(picture.rows[-1], painting.y["n5"]) if isinstance(it, Text)]
+
+    assert abs(label.y - painting.y["n5"]) < 20

@@ -982,7 +982,7 @@ def test_a_caption_says_that_only_the_crashed_leader_knew_about_a_commit() -> No
     it.player.go([beat.kind for beat in it.player.show.beats].index("entry.commit"))
     press(it, "1", "c")
 
-    assert it.player.show.beats[0].reason.endswith("`z=3` stays filled: it is committed, so it is safe.")
+    assert it.player.show.beats[0].reason.endswith("All committed entries stay filled, because they are safe.")
 
 
 def test_a_caption_says_why_a_candidate_tries_a_term_that_has_a_leader() -> None:

@@ -242,6 +242,8 @@ def _explain_unknown_commit(timeline: Timeline, fault: Beat) -> None:
         if sentence_count(problem) > 1:
             return  # A third sentence would make the line too small.
         text = tr("{what} stays filled: it is committed, so it is safe.")
+        if entry.index > 1:
+            text = tr("All committed entries stay filled, because they are safe.")
         fault.facts["simple_reason"] = fault.reason
         fault.reason = sentences(problem, text.format(what=entry_name(entry)))
 

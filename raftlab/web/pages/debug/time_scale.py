@@ -276,7 +276,7 @@ class TimeScale:
                     ):
                         room = min(room, self._x(it.from_us) - x - 8)
                 words = next((it for it in texts if cells(it) * _LETTER < room), "")
-                shapes = bar, tag("text", words, x=x + 8, y=y) if words else self._beside(period, texts[-1])
+                shapes = bar, tag("text", words, x=x + 8, y=y) if words else self._beside(period, f"{texts[-1]} →")
             case "cut":  # Draw the line below the middle of the row, so it doesn't cross the text in a leader's bar.
                 shapes = tag("path", d=f"M{x} {y + 11}h{width}")
             case "unsure":
