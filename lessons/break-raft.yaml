@@ -129,6 +129,7 @@ rules:
     asides:
       5: n2's log is **behind** n3's log, because it lacks the last entry.
       7: A **heartbeat** is a leader's message without entries. So far, no log changes.
+      11: &unconfirmed The run ends before any confirmation reaches n2. So `x=2` stays dashed.
     with_rule: n2 doesn't have `x=1`, so n3 refuses to vote for n2. n2 doesn't become the leader.
   append-without-comparing:
     title: Check the previous entry
@@ -171,7 +172,7 @@ rules:
       7: n2 has no entry 1 yet. But a leader trusts its followers, so n2 just notes the number 1. Later, n2 will count n1 for its own entry 1.
     with_rule: n1 doesn't confirm an entry that it never got from n2. So n2 counts only one copy of `x=2`, and doesn't commit it.
     remarks:
-      5: n1 steps down. n2's log is empty, so n1 has no entry to confirm.
+      5: n1 steps down. The heartbeat compares no entry, so n1 confirms none.
       8: No other node has confirmed entry 1, so n2 can't commit it.
   commit-old-term-by-counting:
     title: Count only in your own term
@@ -183,6 +184,7 @@ rules:
     asides:
       0: This run is like Figure 8 of the Raft paper, with 3 nodes and no crashes. n1 acts as the paper's S1, and n2 as S5.
       11: In the paper, S5 stores its entry earlier, before S1 leads again. This order changes nothing, because no other node stores `x=2` before term 4.
+      18: *unconfirmed
     goes_on: But n2 doesn't have the committed `x=1`. Watch what happens to this entry.
     with_rule: n2 still replaces `x=1`. But this time, n1 has not committed or applied `x=1`. Raft protects only committed entries, so no guarantee is broken. The client has got no confirmation for `x=1`.
     remarks:
@@ -210,6 +212,7 @@ rules:
     asides:
       2: The picture follows n1's new list, so n4 looks like a node without a vote. But the other nodes still use the old list.
       9: n1 counts votes with its own list, which has n1, n2 and n3. Neither n1 nor n3 has heard that n2 removed n3.
+      11: This step follows another rule, which is still on. The damage is already done, because n1 lacks n2's entry 1.
     remarks:
       5: This command is new. With the rule, n2 must commit an entry before its change.
     on_limits: [commands=1, depth=6]

@@ -74,7 +74,7 @@ SETTINGS: Final = {
         replace(_PLAIN, link=LinkModel(15_000)),
         _CRASHES,
         (tr("In these runs, a message takes 15 to 20 ms. The broken rule uses election timeouts of 15 to 30 ms."),),
-        mistake=("elect.split", tr("Its timeout should be longer.")),
+        mistake=("elect.lost", tr("Its timeout should be longer.")),
     ),
     "no-pre-vote": Setting(
         replace(_LED, parameters=Parameters(pre_vote=True)),

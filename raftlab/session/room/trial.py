@@ -69,11 +69,7 @@ class Trial:
         assert self._search is not None
         self._broken = self.result.property or ""
         runs = two_runs(self._search, goes_on=bool(self._rule.goes_on))
-        shows = [Show(it) for it in runs]
-        if self._broken == "Liveness":  # not for people
-            # This story is about the commands that fail. One successful command explains nothing.
-            shows[0] = Show(runs[0], beats=[it for it in shows[0].beats if it.kind != "entry.can"])
-        bad, good = self._players = [Player(Lane(it.timeline), it) for it in shows]
+        bad, good = self._players = [Player(Lane(it), Show(it)) for it in runs]
         for player in self._players:
             player.show.add_detail(_with_links_between_followers)
             player.show.add_detail(with_own_commits if needs_clocks(self._variant) else with_labels)
