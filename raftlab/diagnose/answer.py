@@ -1172,6 +1172,7 @@ class _Writer:
         values["is_needed"] = bool(rest) and not too_few and not is_majority(running, rest)
         values["is_shut_out"] = self.ending["has_majority"] and self._is_shut_out(case)
         values["rest_is_down"] = {*values.get("rest", ())} <= {*self.ending["down"]}
+        values["all_run"] = {*case.nodes}.isdisjoint({*self.ending["down"], *history.gone()})
         values["not_needed"] = not values["is_needed"]
         if back := case.marks.get("back"):
             values["added_again"] = is_added_again(history, case.node, case.first.at_us, back.at_us)

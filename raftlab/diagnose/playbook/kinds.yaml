@@ -71,6 +71,7 @@ wrong-id:
     - "{?loaded_id}{node} started with {owner}'s ID, probably because it got a copy of {owner}'s data."
     - "The process at {node}'s address had the ID of {owner}."
   effect:
+    - "{?loaded_id}The files show the wrong ID at {first.time}. At {owner_asks.time}, the real {owner_asks} began to ask for votes. Perhaps the leader's messages went to the copy instead."
     - "{?loaded_id}The files show the wrong ID at {first.time}. A node reads its ID from its data directory."
     - "The files show this at {first.time}. The process used {owner}'s data or a copy of it, or the address was wrong."
   steps:
@@ -906,13 +907,14 @@ killed:
     back: *restarts
 leaders-killed:  # chains.py makes this kind from several cases of `killed`.
   headline: "At least {count} times in a row, the leader ended suddenly."
-  effect: "This happened to {nodes}, from {time} to {last.time}. These cases probably have the same cause. A killed process can't log its own end, so the proof is often a broken connection."
+  effect:
+    - "{?all_run}This happened to {nodes}, from {time} to {last.time}, probably for the same reason. Each time, the node restarted later."
+    - "This happened to {nodes}, from {time} to {last.time}, probably for the same reason."
   steps:
     first: "The process of leader {first} ends (case 1 of {count})."
     second: "The process of leader {second} ends (case 2 of {count})."
     last: "The process of leader {last} ends (case {count} of {count})."
     third: "The process of leader {third} ends (case 3 of {count})."
-    back: "{back} restarts."
 stopped:
   sign: down
   each: sign

@@ -509,7 +509,7 @@ class Stepper:
         raw = tag(element, tag("b", self._place(file, line)), " ", words, tabindex=0)
         nodes = self._now.cluster.nodes.values() if self._quote and element.startswith("blockquote") else ()
         named = (it for it in nodes if it.id != it.name and it.id in re.findall(r"[0-9a-f]{8,}", words))
-        ids = sentences(*(tr("{node} has the ID `{id}`.", id=it.id, node=it.name) for it in named))
+        ids = sentences(*(tr("The cluster knows {node} as `{id}`.", id=it.id, node=it.name) for it in named))
         return self._with_hits(raw), bool(ids) and tag("p.muted", marked(screen_text(ids))), _message_note(text)
 
     def _row(
