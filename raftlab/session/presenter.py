@@ -247,6 +247,8 @@ class Presenter:
             self._next()
         elif key in BACK:
             self._back()
+        elif key == "home" and self._is_what_if and not self.shows_rules:
+            self._is_back = player.leave_actions()
         elif key == "home":
             self.shows_rules = False
             player.go(0)
@@ -280,6 +282,11 @@ class Presenter:
         assert with_rule is not None
         del self.parts[self.at]  # Otherwise PageDown would lead to the scene without the rule again.
         self.at, self._message = self.parts.index(with_rule), tr("The rule is on again.")
+
+    @property
+    def _is_what_if(self) -> bool:
+        """Return whether the teacher has changed a scene of a lecture that has a fixed story."""
+        return bool(self.player.has_acted and self.part.lecture and not self.part.is_live)
 
     @property
     def _is_detour(self) -> bool:
@@ -595,6 +602,9 @@ class Presenter:
         return Partition(tuple(group for group in found if group))
 
     def _do(self, command: AnyCommand) -> None:
+        if isinstance(command, Partition) and len(command.groups) == len(sides(self.player.state())) > 1:
+            self._message = tr("The network is already cut there.")
+            return
         has_more_steps = not (self.player.has_acted or self.player.at_end or self.player.show.is_lecture)
         try:
             self._give_command(self.player, command)
@@ -804,7 +814,5 @@ class Presenter:
             elif down := self.player.question_waits_for:
                 reason = tr("We want to see what happens when {count} nodes are down.", count=down)
                 scene = replace(scene, sentence=tr("Which node should crash next?"), reason=reason)
-        is_what_if = self.player.has_acted and self.part.lecture and not self.part.is_live
-        return View(
-            scene, heading=tr("What if?") if is_what_if else "", keys=keys, message=self._message, is_rule=is_rule
-        )
+        heading = tr("What if? (The Home key returns to the story.)") if self._is_what_if else ""
+        return View(scene, heading=heading, keys=keys, message=self._message, is_rule=is_rule)

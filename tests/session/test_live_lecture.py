@@ -1359,3 +1359,15 @@ def test_a_candidates_refusal_covers_no_other_node() -> None:
     (label,) = [it for it in painting._refusal(picture.rows[-1], painting.y["n5"]) if isinstance(it, Text)]
 
     assert abs(label.y - painting.y["n5"]) < 20
+
+
+def test_home_leaves_all_changes_of_a_what_if() -> None:
+    it = acted(3, 2, "1c.2c")
+    press(it, "home")
+    assert (it.player.has_acted, it.player.beat) == (False, 1)
+
+
+def test_a_second_cut_in_the_same_place_changes_nothing() -> None:
+    it = acted(6, 5, "/")
+    press(it, "enter")
+    assert (it.player.has_acted, it.view().message) == (False, "The network is already cut there.")
