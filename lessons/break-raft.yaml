@@ -198,6 +198,7 @@ rules:
     asides:
       1: Without the rule, messages don't wait for the disk. But a node still waits for its disk before it leads, and before it counts its own entry.
       3: A node first stores an entry in its memory. Saving it on the disk takes longer, and only the disk survives a crash.
+      7: n2's disk now has term 1. So after a crash, n2's next election will have term 2, and its winner must have `x=1`.
     mistake: n2 confirms `x=1` before saving it. So a crash can still delete this copy.
     with_rule: n2 saves `x=1` before it confirms this entry. So the crash deletes nothing, and the new leader n2 has `x=1`.
     remarks:
@@ -212,7 +213,7 @@ rules:
     asides:
       2: The picture follows n1's new list, so n4 looks like a node without a vote. But the other nodes still use the old list.
       9: n1 counts votes with its own list, which has n1, n2 and n3. Neither n1 nor n3 has heard that n2 removed n3.
-      11: This step follows another rule, which is still on. The damage is already done, because n1 lacks n2's entry 1.
+      11: A new leader adds an empty entry here to finish its earlier change. That is allowed. The problem is that n1 lacks n2's entry 1.
     remarks:
       5: This command is new. With the rule, n2 must commit an entry before its change.
     on_limits: [commands=1, depth=6]

@@ -537,7 +537,9 @@ def _own_step(step: NodeStep, *, has_timers: bool) -> tuple[str, ...]:
     for done in step.all(e.FsyncDone):
         saved = node.log.between(step.before.durable_index + 1, done.up_to)
         later = node.log.between(node.durable_index + 1, node.log.last_index)
-        not_saved = tr("{name} began to save before it got {entries}. So the disk lacks {entries}.")
+        not_saved = tr(
+            "{name} began to save before it got {entries}. So a crash would keep the term, but delete {entries}."
+        )
         return (
             tr("{name} finishes saving {entries} on its disk.", name=name, entries=_named(saved))
             if saved
