@@ -911,6 +911,8 @@ class _Writer:
     def can_test_writes(self) -> bool:
         """Return whether one test write reaches the right cluster, and shows that the clients' writes work."""
         is_refused = any(it.kind in _REFUSED_CLIENTS for it in self.outcomes)
+        if any(it.kind in MIXED_IDS and not self._has_ended(it) for it in self.outcomes):
+            return False  # If two processes confirm entries with one ID, a write can crash one of them.
         return self.history.is_etcd and not (is_refused or self._stuck() or self.restored_alone())
 
     def _ends_early(self, nodes: list[str]) -> str:

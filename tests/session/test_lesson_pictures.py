@@ -268,8 +268,8 @@ def texts_in(scene: Scene) -> tuple[set[str], str]:
 @pytest.mark.parametrize(
     ("step", "label", "check", "result"),
     [
-        (4, "heartbeat", "entry 5 from term 2?", "No"),
-        (5, "x=5", "entry 4 from term 2?", "No"),
+        (3, "heartbeat", "entry 5 from term 2?", "No"),
+        (4, "x=5", "entry 4 from term 2?", "No"),
         (7, "x=3", "entry 2 from term 1?", "Yes"),
         (9, "x=2", "entry 1 from term 1?", "Yes"),
     ],
@@ -283,7 +283,7 @@ def test_a_question_about_a_message_shows_its_check(step: int, label: str, check
     assert all(f"{check} {result}" in it for it in texts_in(show.players[0].scene()))
 
 
-@pytest.mark.parametrize("step", [4, 5, 6, 7])
+@pytest.mark.parametrize("step", [3, 4, 5, 7])
 def test_the_check_covers_no_entry(step: int) -> None:
     next(results(show := at("log-replication", step)))
     boxes = {it.key: it for it in Drawing(DARK).nodes(show.players[0].scene()).still if isinstance(it, Box)}
@@ -299,14 +299,14 @@ def test_on_a_phone_the_checked_entries_show_their_terms() -> None:
 
 
 def test_the_check_goes_back_until_an_entry_matches() -> None:
-    show, checks = at("log-replication", 4), []
-    for _ in range(4):
+    show, checks = at("log-replication", 3), []
+    for _ in range(5):
         show.solve()
         story = show.players[0].show
         checks += [story.act(it).end.check for it in range(len(story.beats))]
         show.play.next()
         show.rest()
-    assert [(it.index, it.matches) for it in checks if it] == [(5, False), (4, False), (3, False), (2, True)]
+    assert [(it.index, it.matches) for it in checks if it] == [(5, False), (4, False), (3, False), (2, None), (2, True)]
 
 
 @pytest.mark.parametrize("step", [7, 11])
@@ -695,7 +695,7 @@ def test_the_lonely_nodes_step_says_why_n3_asks() -> None:
         ("05-split-votes", "In a new term, every node can vote again", "## narrow-or-wide"),
         ("05-split-votes", "every timer takes exactly 300 ms", "choose a better range"),
         ("06-log-replication", "still send `y=3` and `y=4` to n5", "What does n5 do with this message?"),
-        ("06-log-replication", "n4 leads term 3", "What does n5 do with this message?"),
+        ("06-log-replication", "The new leader n4", "What does n5 do with this message?"),
     ],
 )
 def test_a_lesson_tells_a_fact_before_it_relies_on_it(lesson: str, fact: str, before: str) -> None:
@@ -1255,11 +1255,11 @@ def test_a_side_keeps_its_candidate_before_the_lesson_about_terms(name: str, ste
 
 
 def test_a_waiting_message_has_an_arrow_and_a_caption_that_tells_its_two_parts() -> None:
-    scene = at("log-replication", 5).labelled_scene(0)
+    scene = at("log-replication", 4).labelled_scene(0)
     assert scene.sentence == "n4's message is on its way to n5."
     assert scene.reason == "The message checks entry 4, and brings entry 5 (term 2)."
     assert any(it.key.endswith("way head") for it in Drawing(DARK).nodes(scene).moving)
-    assert at("log-replication", 4).labelled_scene(0).reason == "The message checks entry 5, and brings no entry."
+    assert at("log-replication", 3).labelled_scene(0).reason == "The message checks entry 5, and brings no entry."
 
 
 def test_two_clusters_show_their_round_trips_at_the_nodes() -> None:
