@@ -135,7 +135,7 @@ def test_each_wiping_action_of_a_repair_has_its_own_mark() -> None:
         ("newips-35", "If there is no leader after 5 minutes, stop all nodes."),
         ("emptymajority-35", "Do this first: If n3 still runs, stop it at once."),
         ("emptyrepair-35", "2. Keep n2 stopped."),
-        ("forcenew-35", "to its cluster one by one. The command below adds the first node.\n"),
+        ("forcenew-35", "to its cluster one by one. The command below adds the first node. Send it to n3.\n"),
         ("forcenew-35", "etcdctl member add n1 --peer-urls=http://"),
         ("forcenew-35", "before you add the next one.\n  5b. Or, if you choose the old cluster"),
         ("forcenew-35", "When the old cluster has a leader, remove n3"),

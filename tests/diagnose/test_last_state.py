@@ -119,3 +119,7 @@ def test_a_long_election_timeout_is_a_cause_even_if_nobody_has_changed_it(tmp_pa
         (tmp_path / path.stem).write_bytes(text.replace(b"election = 1000ms", b"election = 30000ms"))
 
     assert "election timeout was 30 s" in diagnosed(tmp_path).headline
+
+
+def test_no_test_write_is_called_harmless_while_two_processes_share_an_id() -> None:
+    assert not diagnosed(OUTAGES / "copycounts-35").write_test

@@ -517,12 +517,12 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       command: etcdutl snapshot status DATA_DIR/member/snap/db -w table
       reason: "To compare the clusters, run this command on a stopped node of each. If your etcd is older than 3.5, use `etcdctl` instead of `etcdutl`. A higher `REVISION` means more writes. But each cluster can have writes that the other one lacks. If the flag was a mistake, the usual choice is the old cluster, because {node} can lack writes from before {time}."
       risk: "Risk: you lose the changes that only the other cluster has, even if it confirmed them to a client."
-    - text: "{?only_one}{?no_side_chosen}If you choose {node}'s cluster, stop the other nodes, and keep a copy of their data. Make sure that {node} runs, and add the other nodes to its cluster one by one. The command below adds the first node."
+    - text: "{?only_one}{?no_side_chosen}If you choose {node}'s cluster, stop the other nodes, and keep a copy of their data. Make sure that {node} runs, and add the other nodes to its cluster one by one. The command below adds the first node. Send it to {node}."
       wipes: true
       command: etcdctl member add {next_name} --peer-urls={next_url}
       reason: *start-one
       risk: *start-one-risk
-    - text: "{?only_one}{?no_side_chosen}Or, if you choose the old cluster, stop {node}, and keep a copy of its data. Don't start {node} with this data: the other nodes would stop. Start the other nodes with their old data. When the old cluster has a leader, remove {node} from it. Then add {node} again."
+    - text: "{?only_one}{?no_side_chosen}Or, if you choose the old cluster, stop {node}, and keep a copy of its data. Don't start {node} with this data: the other nodes would stop. Start the other nodes with their old data. When the old cluster has a leader, remove {node} from it. Then add {node} again. Send both commands to a node of the old cluster."
       risk: "Risk: after you stop {node}, nobody can write until the old cluster has a leader."
       is_fallback: true
       wipes: true

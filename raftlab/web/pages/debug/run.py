@@ -96,8 +96,10 @@ class RunView:
         self._short = _short_names({*lanes, *self.stepper.nodes, *(it.peer for it in history.signs)})
         restored = self.stepper.moments.restored = history.restored_names()
         new_ids = {it: plain_name(it, restored) for it in self.stepper.nodes if it != original_name(it)}
+        words = found.remarks + "".join(step.text for it in found.findings[:1] for step in it.steps)
+        mentioned = dict.fromkeys((*lanes, *sorted(it for it in self._short if it in words)))
         self._findings = Findings(
-            _with_id_note(found, [it for it in lanes if it in self._short]), self._proof, self._go
+            _with_id_note(found, [it for it in mentioned if it in self._short]), self._proof, self._go
         )
         self._short = new_ids | self._short
         self.stepper.findings = lambda: sorted(found.findings, key=lambda it: it is not self._findings.chosen)

@@ -87,6 +87,9 @@ class TimeScale:
 
         Otherwise, leave out the quiet end of a simulation. Then its marks have more room.
         """
+        lasting = (it.from_us for it in self._periods if it.kind == "gap" and it.to_us >= self._timeline.end_us)
+        # The view must not hide an outage that begins soon after these times, and never ends.
+        times = [*times, *(it for it in lasting if times and 0 < it - max(times) < 60_000_000)]
         if times and 10 * (length_us := max(max(times) - min(times), 5_000_000)) < self._length_us:
             self._zoom((min(times) + max(times)) // 2, 3 * length_us)
         elif len(set(times)) > 2 and 10 * (rest_us := self._timeline.end_us - min(times)) < self._length_us:
