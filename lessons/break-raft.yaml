@@ -48,7 +48,7 @@ examples:
   Log Matching, Leader Completeness: The follower with the wrong earlier entry wins the next election.
   Log Matching, Linearizable Read: A follower applies its own old entry instead of a committed command. Then it answers a read without this command's value.
   State Machine Safety, Linearizable Read: A follower applies its own old entry instead of a committed command. Then it answers a read without this command's value.
-  commit-old-term-by-counting, Linearizable Read: A node applies an entry. Later, a leader replaces this entry. The node never applies the new command, so it answers a read with old data.
+  commit-old-term-by-counting, Linearizable Read: A node applies an entry. Later, a leader replaces this entry. A node applies each index only once, so it skips the new command. Then it answers a read with old data.
   stand-without-raising-term, Leader Completeness: Two leaders of term 0 store different entries. One leader commits its entry. The other restarts, and wins term 0 again. So this new leader lacks a committed entry. But raftlab doesn't report Leader Completeness here, because that guarantee covers only leaders of higher terms.
 
 # With one of the `rules` off, no run breaks the `guarantees`. Each claim needs an argument: a search has limits.
@@ -198,7 +198,7 @@ rules:
     asides:
       1: Without the rule, messages don't wait for the disk. But a node still waits for its disk before it leads, and before it counts its own entry.
       3: A node first stores an entry in its memory. Saving it on the disk takes longer, and only the disk survives a crash.
-      7: n2's disk now has term 1. So after a crash, n2's next election will have term 2, and its winner must have `x=1`.
+      7: n2's disk now has term 1. So after a crash, n2's next election will have term 2. Raft promises that its winner has `x=1`.
     mistake: n2 confirms `x=1` before saving it. So a crash can still delete this copy.
     with_rule: n2 saves `x=1` before it confirms this entry. So the crash deletes nothing, and the new leader n2 has `x=1`.
     remarks:

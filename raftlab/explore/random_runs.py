@@ -73,8 +73,11 @@ SETTINGS: Final = {
     "timeout-below-round-trip": Setting(
         replace(_PLAIN, link=LinkModel(15_000)),
         _CRASHES,
-        (tr("In these runs, a message takes 15 to 20 ms. The broken rule uses election timeouts of 15 to 30 ms."),),
-        mistake=("elect.lost", tr("Its timeout should be longer.")),
+        (
+            tr("In these runs, a message takes 15 to 20 ms. The broken rule uses election timeouts of 15 to 30 ms."),
+            tr("All nodes have these timeouts from the start. The story shows one late election as an example."),
+        ),
+        mistake=("elect.lost", tr("All nodes need longer timeouts.")),
     ),
     "no-pre-vote": Setting(
         replace(_LED, parameters=Parameters(pre_vote=True)),

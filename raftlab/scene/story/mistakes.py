@@ -33,6 +33,8 @@ def add_timing_mistake(beats: list[Beat], variant: str) -> None:
     kind, correction = SETTINGS[variant].mistake if variant in SETTINGS else ("", "")
     if kind in ("elect.start", "down.term"):  # The story is about lost leaders, so a single command would confuse.
         beats[:] = [it for it in beats if not it.is_about("entry.", "log.")]
+    if kind == "elect.lost" and any(it.kind == kind for it in beats):  # A split vote would suggest another cause.
+        beats[:] = [it for it in beats if not it.is_about("elect.two", "elect.split")]
     for beat in [it for it in beats if it.kind == kind][:1]:
         name = beat.facts["nodes"][0] if kind == "elect.no" else beat.facts["node"]
         mistake = _beat(beat, name, _corrected(name, correction), variant)
