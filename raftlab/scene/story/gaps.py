@@ -210,8 +210,8 @@ def explain_late_votes(timeline: Timeline, beats: list[Beat]) -> None:
         voters = (it for it in nodes.values() if it.voted_for == name and it.current_term == nodes[name].current_term)
         if late := [it.name for it in voters if it.name not in (name, *win.facts["voters"])]:
             text = tr_count(
-                "{late} has voted for {node}, too, but this vote hasn't arrived.",
-                "{late} have voted for {node}, too, but these votes haven't arrived.",
+                "{late} has voted for {node}, too. But the picture stops at the vote that decides.",
+                "{late} have voted for {node}, too. But the picture stops at the vote that decides.",
                 len(late), late=listed(late), node=name,
             )  # fmt: skip
             win.reason = sentences(win.reason, text)
