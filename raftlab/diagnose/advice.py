@@ -409,7 +409,8 @@ def for_all_nodes(first: Finding, nodes: list[str], node: str) -> tuple[Action, 
         return tuple(
             replace(it, text=sentences(it.text, too)) if it in own and it not in once else it for it in first.do_first
         )
-    repeat = Action(fill(tr("The steps above are for {node}. Repeat them for {rest}."), values))
+    note = tr("Use each node's own ID, addresses and paths.") if any(it.command for it in own) else ""
+    repeat = Action(fill(tr("The steps above are for {node}. Repeat them for {rest}."), values), "", note)
     return (*first.do_first, repeat) if own else first.do_first
 
 

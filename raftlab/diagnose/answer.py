@@ -405,6 +405,8 @@ class _Writer:
         values = {**groups[0][-1].values, "nodes": nodes, "node": groups[0][-1].node}
         effect = self._when_shown([case.first.at_us for cases in groups for case in cases])
         lasts = [cases[-1] for cases in groups]
+        if all(it.values.get("opens") for it in lasts):
+            effect = sentences(effect, tr("These nodes opened connections themselves, so some messages could pass."))
         effect = sentences(effect, _earlier_restarts(lasts), self._writes_stop(lasts), self._how_all_ended(lasts))
         return replace(
             first, headline=_headline(kinds()[first.kind].together, values), effect=effect,
@@ -539,7 +541,7 @@ class _Writer:
         """Return a sentence with the earliest time."""
         if self.timeline.header.unit == "step":
             return ""
-        return fill(tr("The files show the first symptom at {time}."), {"time": self._time(min(times_us))})
+        return fill(tr("The files show this trouble at {time}."), {"time": self._time(min(times_us))})
 
     def with_changes(self, finding: Finding, last: Case) -> Finding:
         """Add recent changes, such as a new flag, to the steps of a finding. Then sort the steps by time.

@@ -206,6 +206,8 @@ class Stepper:
         if unit == "step":
             return tr("event {position:,}", position=position)
         when = self._in_seconds_if_needed(short_time(self._now.now_us, unit), position)
+        if (origin := self.lane.timeline.origin(position)) and not origin.stamp and ":" in when:
+            when = tr("about {time} (this line has no time)", time=when)
         return tr("{when} · event {position:,}", when=when, position=position)
 
     def _in_seconds_if_needed(self, time: str, position: int) -> str:
