@@ -59,7 +59,7 @@ safe:
     why: The 3 voters never change here. Each votes only once in a term, and a winner needs 2 votes. So two crowns always have different terms.
   - rules: [vote-without-comparing, truncate-without-conflict, commit-past-message, acknowledge-past-message, commit-old-term-by-counting]
     guarantees: [Log Matching]
-    why: In this room, nodes take no snapshots, and the voters don't change. A follower stores an entry only if the previous entry is the same as the leader's. So two logs that share an entry also share all earlier entries.
+    why: This search has no snapshots, and its voters don't change. Each term still has only one leader. And a follower still checks the previous entry before it stores a new one.
   - rules: [commit-past-message]
     guarantees: [Leader Completeness]
     why: Only followers make this mistake, and it changes no log and no vote. So a new leader has each entry that an earlier leader has committed.
@@ -129,7 +129,7 @@ rules:
     asides:
       5: n2's log is **behind** n3's log, because it lacks the last entry.
       7: A **heartbeat** is a leader's message without entries. So far, no log changes.
-      11: &unconfirmed The run ends before any confirmation reaches n2. So `x=2` stays dashed.
+      11: The run ends before any confirmation reaches n2. So `x=2` stays dashed.
     with_rule: n2 doesn't have `x=1`, so n3 refuses to vote for n2. n2 doesn't become the leader.
   append-without-comparing:
     title: Check the previous entry
@@ -184,7 +184,7 @@ rules:
     asides:
       0: This run is like Figure 8 of the Raft paper, with 3 nodes and no crashes. n1 acts as the paper's S1, and n2 as S5.
       11: In the paper, S5 stores its entry earlier, before S1 leads again. This order changes nothing, because no other node stores `x=2` before term 4.
-      18: *unconfirmed
+      18: Without the rule, confirmations would make n2 commit `x=2`. But the run ends before they arrive.
     goes_on: But n2 doesn't have the committed `x=1`. Watch what happens to this entry.
     with_rule: n2 still replaces `x=1`. But this time, n1 has not committed or applied `x=1`. Raft protects only committed entries, so no guarantee is broken. The client has got no confirmation for `x=1`.
     remarks:
@@ -211,8 +211,9 @@ rules:
     why: Here, n2 misses n1's change, and makes another change. n1 and n3 are a majority of n1's list. n2 and n4 are a majority of n2's list. These majorities share no node. With the rule, n2 would first have to commit an entry of term 2. Then n1 couldn't win without this entry, which replaces n1's change.
     with_rule: n1 had committed nothing, so it refused its change. For n2, we added the command `x=1`. n2 committed it on 3 of 4 nodes before its change. n1 lacks this entry, so n1 can't win.
     asides:
-      2: The picture follows n1's new list, so n4 looks like a node without a vote. But the other nodes still use the old list.
+      2: A node is dashed while no leader or candidate has it in its list. Only n1 uses the new list so far.
       9: n1 counts votes with its own list, which has n1, n2 and n3. Neither n1 nor n3 has heard that n2 removed n3.
+      10: Now two leaders use two lists. n1 and n3 are a majority of n1's list. n2 and n4 are a majority of n2's list.
       11: A new leader adds an empty entry here to finish its earlier change. That is allowed. The problem is that n1 lacks n2's entry 1.
     remarks:
       5: This command is new. With the rule, n2 must commit an entry before its change.

@@ -369,7 +369,8 @@ class Show:
             picture = replace(picture.without_pale_nodes(), frames=frames, bars=())  # The labels need the bars' room.
         if self.beats[number].has_timers:
             return with_timers(picture, self.timeline)
-        timed = racing_followers(picture, self.timeline) if self._follows_action else []
+        is_race = self._follows_action and shown.kind == "fault"  # Later, clocks would come and go.
+        timed = racing_followers(picture, self.timeline) if is_race else []
         return with_details(picture, cluster, timed, next_to_time_out(self.timeline, picture.position) if timed else ())
 
     def _start_us(self, number: int) -> int:

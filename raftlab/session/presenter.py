@@ -783,7 +783,7 @@ class Presenter:
                 return View(scene, keys=(*rule, *self._watching_keys()), message=_ONLY_WATCH)
             return View(scene, keys=(self._node_hint(), *keys, *rule, *self._watching_keys()), message=_HELP)
         if self._is_back:
-            sentence = tr("We leave your change, and return to the story.")
+            sentence = tr("We undo your change, and return to the story.")
             scene = replace(scene, sentence=sentence, reason=scene.sentence)
         if self._ending == "rule":
             return View(replace(scene, sentence=self.part.rule, reason="", question=None), is_rule=True)

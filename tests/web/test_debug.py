@@ -2086,3 +2086,12 @@ def test_the_search_for_a_second_goes_to_its_first_event_and_repeated_messages_s
 
     assert "timer runs out" in texts(reader, "sentence")[0]
     assert sum("A tick missed" in it for it in texts(reader, "event")) == 1
+
+
+def test_a_line_without_a_time_says_that_its_time_is_a_guess(tmp_path):
+    lines = gzip.decompress((OUTAGES / "noelection-35" / "n2.log.gz").read_bytes())
+    (tmp_path / "n2.log").write_bytes(lines + b"panic: boom\n")
+    reader = dropped(tmp_path / "n2.log")
+    reader.use("boom")
+
+    assert "this line has no time" in reader.view.text

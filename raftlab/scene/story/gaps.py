@@ -41,7 +41,7 @@ def explain_gaps(timeline: Timeline, beats: list[Beat]) -> None:
 
 def _other_votes(timeline: Timeline, refusal: Beat) -> str:
     """Name the nodes that have voted for a refused candidate, if it hasn't counted them yet. Otherwise return ""."""
-    nodes = timeline.state(refusal.position).nodes
+    nodes = timeline.state(timeline.index_at(refusal.at_us)).nodes
     own = nodes[refusal.facts["node"]]
     yes = (it for it in nodes.values() if (it.voted_for, it.current_term) == (own.name, own.current_term))
     if not (late := [it.name for it in yes if it is not own and it.name not in own.votes]):

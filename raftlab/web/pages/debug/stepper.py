@@ -206,7 +206,9 @@ class Stepper:
         if unit == "step":
             return tr("event {position:,}", position=position)
         when = self._in_seconds_if_needed(short_time(self._now.now_us, unit), position)
-        if (origin := self.lane.timeline.origin(position)) and not origin.stamp and ":" in when:
+        origin = self.lane.timeline.origin(position) if self._has_lines and ":" in when else None
+        line = line_of(origin.file, origin.line, is_trusted=True) if origin else ""
+        if line and not re.search(r"\d:\d\d|\d{9}", line[:_LONGEST_LINE]):  # A panic gets the previous line's time.
             when = tr("about {time} (this line has no time)", time=when)
         return tr("{when} · event {position:,}", when=when, position=position)
 
