@@ -34,7 +34,7 @@ from raftlab.scene.reach import longer_logs, runs
 from raftlab.scene.scene import STAYS_AT, Flying, Show
 from raftlab.scene.sheet import Box
 from raftlab.scene.story import status
-from raftlab.scene.story.gaps import explain_late_votes
+from raftlab.scene.story.gaps import explain_late_votes, name_old_candidates
 from raftlab.scene.story.words import RING
 from raftlab.session.board_show import BoardShow
 from raftlab.session.lane import Lane
@@ -589,6 +589,7 @@ def add_details(
         show.hide_terms(explains_ring=explains_ring)
     elif lesson.has_simple_commits:  # Such a lesson is for beginners.
         explain_late_votes(show.timeline, show.beats)
+        name_old_candidates(show.timeline, show.beats)
     if lesson.shows_commit_news:
         show.add_detail(with_commit_news)
     if show.timeline.postings("SnapshotTaken"):

@@ -210,11 +210,20 @@ def explain_late_votes(timeline: Timeline, beats: list[Beat]) -> None:
         voters = (it for it in nodes.values() if it.voted_for == name and it.current_term == nodes[name].current_term)
         if late := [it.name for it in voters if it.name not in (name, *win.facts["voters"])]:
             text = tr_count(
-                "{late} has voted for {node}, too. But the picture stops at the vote that decides.",
-                "{late} have voted for {node}, too. But the picture stops at the vote that decides.",
+                "{late} has voted for {node}, too. {node} wins before it counts this vote.",
+                "{late} have voted for {node}, too. {node} wins before it counts these votes.",
                 len(late), late=listed(late), node=name,
             )  # fmt: skip
             win.reason = sentences(win.reason, text)
+
+
+def name_old_candidates(timeline: Timeline, beats: list[Beat]) -> None:
+    """In a split vote, explain the ring of a node that is still a candidate in a lower term."""
+    for beat in (it for it in beats if it.is_about("elect.two", "elect.split") and not it.facts.get("is_written")):
+        candidates = (it for it in timeline.state(beat.position).nodes.values() if it.role is CANDIDATE)
+        if old := [it.name for it in candidates if it.current_term < beat.facts["term"]]:
+            text = tr("The ring of {nodes} is left over from an older election.", nodes=listed(old))
+            beat.reason = sentences(beat.reason, text)
 
 
 def _explain_shorter_log(timeline: Timeline, win: Beat) -> None:
