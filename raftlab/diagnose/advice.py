@@ -42,7 +42,7 @@ _NO_ENDPOINTS: Final = re.compile(r"\betcdctl(?: (?!--endpoints)[^\s;&|>]+)+(?= 
 _START: Final = tr(
     "If {also_down} <also_down:is|are> still down, start <also_down:it|them> with <also_down:its|their> old data."
 )
-RUNNING_NODE: Final = tr("RUNNING_NODE is the client URL of any running node, such as `http://HOST:2379`.")
+RUNNING_NODE: Final = tr("RUNNING_NODE is the client URL of a running node, such as `http://HOST:2379`.")
 EACH_NODE: Final = tr("EACH_NODE lists the client URLs of all nodes, with commas between them.")
 _STOPS_WRITES: Final = (
     tr("Risk: if you do this before {away} <away:works|work> again, nobody can write during this step."),

@@ -1007,7 +1007,7 @@ class _Writer:
         time, last, end = map(self._time, (gaps[0].from_us, gaps[-1].from_us, gaps[-1].to_us))
         one = tr("The files show no leader for {length}, until {end}.")
         if gaps[0].to_us + SECOND < findings[0].from_us:
-            one = tr("The files show no leader for {length}, until {end}. That is earlier than the main finding.")
+            one = tr("Earlier, the files show no leader for {length}, until {end}.")
         if not has_known_start(self.history, times, gaps[0]):
             one = tr("The files show no leader for at least {length}, from {time} or earlier to {end}.")
         if stalls:

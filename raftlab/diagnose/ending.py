@@ -252,6 +252,11 @@ def _follows_despite_errors(history: ClusterHistory, node: str) -> bool:
         return False
     news = (it for name in _CONNECTION_NEWS for it in history.all(name, "", follows.at_us - 2 * OLD_NEWS))
     own = [it for it in news if {it.node, it.peer} == {node, follows.peer}]
+    if any(it.peer == follows.peer for it in history.all("address-updated", end_us=follows.at_us)):
+        # The opposite case: the leader has a wrong address, so only the leader can open connections.
+        later = (it for it in own if it.at_us >= follows.at_us and it.name != "connected")
+        if {(it.name, it.node) for it in later} == {("unreachable", node)}:
+            return True
     only_errors = all(it.name == "unreachable" and it.peer == node for it in own if it.at_us >= follows.at_us)
     return history.is_etcd and only_errors and any(it.name == "unreachable" and it.at_us < follows.at_us for it in own)
 

@@ -353,3 +353,6 @@ swapleads-35:
 - n1 and n2 were down, so the cluster of 3 nodes lost its majority.
 portfreed-34:
 - 'n1 failed to start at least 3 times: another process was using 127.0.0.1:28561.'
+leaderurl-35:
+- n1 and n2 were down, so the cluster of 3 nodes lost its majority.
+- Somebody changed the address of n3 to http://127.0.0.1:28237. n1 and n2 could not reach this address.
