@@ -46,10 +46,10 @@ examples:
   Leader Completeness, Log Matching: A crash deletes a vote. Then a term gets two leaders. A follower stores one leader's entry 1, and then the other leader's entry 2.
   Log Matching, State Machine Safety: The leader commits the shared entry. Then each node applies its own earlier entries.
   Log Matching, Leader Completeness: The follower with the wrong earlier entry wins the next election.
-  Log Matching, Linearizable Read: A follower applies its own old entry instead of a committed command. Then it answers a read without this command's value.
-  State Machine Safety, Linearizable Read: A follower applies its own old entry instead of a committed command. Then it answers a read without this command's value.
+  Log Matching, Linearizable Read: A follower applies its own old entry instead of a committed command. Raft lets followers answer reads, after they have asked the leader what is committed. This follower's answer lacks the command.
+  State Machine Safety, Linearizable Read: A follower applies its own old entry instead of a committed command. Raft lets followers answer reads, after they have asked the leader what is committed. This follower's answer lacks the command.
   commit-old-term-by-counting, Linearizable Read: A node applies an entry. Later, a leader replaces this entry. A node applies each index only once, so it skips the new command. Then it answers a read with old data.
-  stand-without-raising-term, Leader Completeness: Two leaders of term 0 store different entries. One leader commits its entry. The other restarts, and wins term 0 again. So this new leader lacks a committed entry. But raftlab doesn't report Leader Completeness here, because that guarantee covers only leaders of higher terms.
+  stand-without-raising-term, Leader Completeness: Two leaders of term 0 store different entries. One leader commits its entry. The other restarts, and wins term 0 again. So this new leader lacks a committed entry. (A search doesn't report this case, because it checks only leaders of higher terms.)
 
 # With one of the `rules` off, no run breaks the `guarantees`. Each claim needs an argument: a search has limits.
 # Snapshots and membership changes can make a claim false. The room's searches for these rules have neither.
@@ -216,7 +216,7 @@ rules:
       10: Now two leaders use two lists. n1 and n3 are a majority of n1's list. n2 and n4 are a majority of n2's list.
       11: A new leader adds an empty entry here to finish its earlier change. That is allowed. The problem is that n1 lacks n2's entry 1.
     remarks:
-      5: This command is new. With the rule, n2 must commit an entry before its change.
+      5: We add this one command to the run, because n2 must now commit an entry first.
     on_limits: [commands=1, depth=6]
     on_note: This search adds one command, so that a leader can commit and then change the voters. Its runs have at most 6 steps, so it is only a quick test.
   read-at-once:
@@ -235,7 +235,7 @@ rules:
     with_rule: n3 first asks whether it could win. No answer arrives, because neither n1 nor n2 can reach n3. So n3 stays in term 1, and n1 stays the leader. n1 commits all 30 commands.
     failure: 12 commands find no leader. For 3 more, n2 steps down before it can answer.
     asides:
-      4: PreVote is an optional extension of Raft. Without it, the data stays safe, but the cluster can stop working.
+      4: Plain Raft allows this election. It is a mistake only in a cluster that should use PreVote, an optional extension.
       11: A client has begun to send 30 commands, from `x=1` to `x=30`.
       12: A command without an answer can still take effect. For example, `x=21` is committed, although its client never got an “OK”.
 

@@ -358,6 +358,9 @@ class AllRuns(SearchedRuns):
         nodes, limits = self.model.nodes.nodes, self.limits
         if not any(node.role is LEADER for node in nodes):
             yield tr("In these runs, no node becomes the leader.")
+            if limits.step == "message" and limits.terms and limits.messages < limits.nodes // 2:
+                text = tr("A candidate's requests reach too few nodes. So first add `--limit messages={count}`.")
+                yield text.format(count=limits.nodes // 2)
             return
         if not any(node.commit_index for node in nodes):
             yield tr("In these runs, no entry is committed.")

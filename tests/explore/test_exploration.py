@@ -514,6 +514,7 @@ def test_a_found_run_can_go_on_from_each_event() -> None:
         ),
         ("--off append-compacted-again --limit commands=3 --limit disk=slow", 1, "store only the new entries."),
         ("--off timeout-below-round-trip", 1, "election has ended.\n  Here n2 makes a mistake."),
+        ("--limit step=message --limit nodes=4 --limit terms=1", 0, "first add `--limit messages=2`"),
         ("--off vote-twice", 1, "That is a majority. Its heartbeats are lost."),
         ("--limit terms=1 --reach n1.commit>n1.applied", 0, "applies an entry as soon as it knows"),
         ("--off acknowledge-before-fsync --limit commands=0", 1, "only when its own vote is on its disk."),
