@@ -1184,7 +1184,7 @@ def test_an_early_lesson_says_why_a_voter_has_no_arrow() -> None:
 
     (win,) = (it for it in show.players[0].show.beats if it.kind == "elect.win")
 
-    assert win.reason.endswith("n2 has voted for n3, too. n3 wins before it counts this vote.")
+    assert win.reason.endswith("n2 has voted for n3, too. But n3 doesn't need this vote.")
 
 
 def test_a_filled_entry_is_committed_in_lesson_1_too_and_a_label_says_who_does_not_know_it() -> None:

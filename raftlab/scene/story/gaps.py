@@ -210,8 +210,8 @@ def explain_late_votes(timeline: Timeline, beats: list[Beat]) -> None:
         voters = (it for it in nodes.values() if it.voted_for == name and it.current_term == nodes[name].current_term)
         if late := [it.name for it in voters if it.name not in (name, *win.facts["voters"])]:
             text = tr_count(
-                "{late} has voted for {node}, too. {node} wins before it counts this vote.",
-                "{late} have voted for {node}, too. {node} wins before it counts these votes.",
+                "{late} has voted for {node}, too. But {node} doesn't need this vote.",
+                "{late} have voted for {node}, too. But {node} doesn't need these votes.",
                 len(late), late=listed(late), node=name,
             )  # fmt: skip
             win.reason = sentences(win.reason, text)
