@@ -212,6 +212,7 @@ rules:
     with_rule: n1 had committed nothing, so it refused its change. For n2, we added the command `x=1`. n2 committed it on 3 of 4 nodes before its change. n1 lacks this entry, so n1 can't win.
     asides:
       2: A node is dashed while no leader or candidate has it in its list. Only n1 uses the new list so far.
+      8: n1 lacks this committed entry, too. Its own entry 1 is a different one.
       9: n1 counts votes with its own list, which has n1, n2 and n3. Neither n1 nor n3 has heard that n2 removed n3.
       10: Now two leaders use two lists. n1 and n3 are a majority of n1's list. n2 and n4 are a majority of n2's list.
       11: A new leader adds an empty entry here to finish its earlier change. That is allowed. The problem is that n1 lacks n2's entry 1.

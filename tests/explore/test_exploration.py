@@ -484,7 +484,7 @@ def test_a_found_run_can_go_on_from_each_event() -> None:
         (
             "--off no-sessions --limit nodes=1",
             1,
-            "Here n1 makes a mistake. It applies the command a second time.",
+            "Here n1 makes a mistake. It should not apply the command again.",
         ),
         ("--off timeout-below-round-trip", 1, "the votes will arrive after the election has ended."),
         ("--off timeout-below-round-trip", 1, "83 terms in a row had no winner. Term 84 begins."),

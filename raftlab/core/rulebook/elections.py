@@ -277,7 +277,7 @@ ELECTIONS: tuple[Rule, ...] = (
             Variant(
                 "listen-to-anybody",
                 tr(
-                    "A node answers vote requests even while it hears from a leader. So a removed node can make a "
+                    "A node answers vote requests even while it leads or hears a leader. So a removed node can make a "
                     "healthy leader step down."
                 ),
                 "removed-server-disrupts",

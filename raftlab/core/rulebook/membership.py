@@ -21,7 +21,7 @@ MEMBERS: tuple[Rule, ...] = (
                 tr(
                     "A node uses a new configuration only when it knows that this configuration is committed. When the "
                     "node restarts, it forgets which entries are committed. So it might use an old configuration "
-                    "again. etcd waits for the commit, too, but has extra rules for this."
+                    "again."
                 ),
                 "config-before-commit",
                 ("Election Safety", "Log Matching", "State Machine Safety"),

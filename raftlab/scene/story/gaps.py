@@ -57,6 +57,11 @@ def explain_lost_answers(timeline: Timeline, beats: list[Beat], action: int) -> 
             before = timeline.step_start(beat.position) - 1
         if beat.is_about("down.", "fault"):
             beat.reason = _left_waiting(timeline, before, beat) or _just_answered(timeline, before, beat) or beat.reason
+        elif beat.kind == "stays" and sentence_count(beat.reason) < 2:  # A bar can take the place of a waiting buyer.
+            waiting = (it[0] for node in timeline.state(beat.position).leaders() for it in node.waiting.values())
+            if people := list(filter(is_person, waiting))[:3]:
+                text = tr_count("{people} still waits.", "{people} still wait.", len(people), people=listed(people))
+                beat.reason = sentences(beat.reason, text)
         before = beat.position
 
 

@@ -121,7 +121,7 @@ def _correction(step: NodeStep, right: Node, correct: list[e.Event]) -> str:
         (e.ReadAnswered in real and e.CommitAdvanced in missing, tr("It should first commit an entry of its term.")),
         (_confirmed(step.events) > _confirmed(correct) == 0, tr("It should confirm no entry.")),
         (_confirmed(step.events) > _confirmed(correct), tr("It should confirm fewer entries.")),
-        (_applies_twice(step), tr("It applies the command a second time.")),
+        (_applies_twice(step), tr("It should not apply the command again.")),
     )
     return next((words for differs, words in differences if differs), "")
 
