@@ -77,7 +77,7 @@ SETTINGS: Final = {
             tr("In these runs, a message takes 15 to 20 ms. The broken rule uses election timeouts of 15 to 30 ms."),
             tr("All nodes have these timeouts from the start. The story shows one late election as an example."),
         ),
-        mistake=("elect.lost", tr("All nodes need longer timeouts.")),
+        mistake=("elect.lost", tr("All timeouts should be longer.")),
     ),
     "no-pre-vote": Setting(
         replace(_LED, parameters=Parameters(pre_vote=True)),

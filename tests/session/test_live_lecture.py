@@ -244,7 +244,7 @@ def test_after_three_quick_crashes_the_third_one_has_its_picture_and_the_questio
     ("name", "step", "reason"),
     [
         ("9-new-entry-saves", 2, "No part of the network has enough running nodes for a majority."),
-        ("6-two-leaders", 3, "The cluster has lost no committed entry."),
+        ("6-two-leaders", 3, "The cluster has lost no committed entry. Bob still waits."),
     ],
 )
 def test_the_last_picture_says_if_no_part_has_a_majority(name: str, step: int, reason: str) -> None:
