@@ -499,7 +499,7 @@ def test_a_found_run_can_go_on_from_each_event() -> None:
         ("--off match-on-rejection", 1, "n2 sends nothing to n3: n2 still waits for an answer."),
         ("--property linearizable-read --limit terms=5 --max-seconds 1", 0, "no client reads"),
         ("--off no-pre-vote", 1, "n1 and n2 will send their votes, but the network will lose them."),
-        ("--off listen-to-anybody", 1, "n1 deletes `x=13`. No leader has committed it."),
+        ("--off listen-to-anybody", 1, "The term is 17 now.\n  n2 asks for votes again"),
         ("--off vote-twice --property log-matching", 0, "No client sends a command. Add `--limit commands=2`."),
         (
             '--off vote-twice --limit commands=2 --reach (n1.log_has("x=1"))and(n3.log_has("x=2"))and(n3.last_index<2)',
@@ -520,7 +520,7 @@ def test_a_found_run_can_go_on_from_each_event() -> None:
         ("--off acknowledge-before-fsync --limit commands=0", 1, "only when its own vote is on its disk."),
         ("--property linearizable-read --limit terms=1 --limit reads=1 --limit commands=0", 0, "No client sends a"),
         ("--off acknowledge-before-fsync --limit terms=1", 1, "n2 falls back to term 0."),
-        ("--off read-before-own-commit --limit nodes=1 --limit restarts=1", 1, "forgets which entries are committed"),
+        ("--off read-before-own-commit --limit nodes=1 --limit restarts=1", 1, "forgets what is committed"),
         ("--off read-before-own-commit --limit nodes=1 --limit restarts=1", 1, "It should first commit an entry of"),
         ("--limit terms=1 --reach commit==2", 0, "Your condition uses `commit==2`, so add `--limit commands=2`."),
         ("--limit terms=1 --reach n1.last_index>2", 0, "`--limit commands=3`"),
@@ -534,7 +534,7 @@ def test_a_found_run_can_go_on_from_each_event() -> None:
         ("--off quorum-of-the-union", 1, "Entry 1 has both lists"),
         ("--off lease-without-drift", 1, "`clock-drift: 50%`"),
         ("--off no-check-quorum", 1, "The cluster has 4 nodes.\n  n1 becomes"),
-        ("--off no-check-quorum", 1, "Now only n4 reaches all nodes. The cause: All messages between n1 and n3"),
+        ("--off no-check-quorum", 1, "between n1 and n3 are lost now. Now only n4 reaches all nodes."),
         ("--off vote-twice --property leader-completeness --limit terms=2 --limit commands=2", 1, "leads term 2, but"),
         (
             "--off commit-old-term-by-counting --property state-machine-safety",

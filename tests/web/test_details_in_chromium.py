@@ -475,4 +475,4 @@ def test_all_buttons_fit_a_laptop_at_the_end_of_an_experiment(visit, title):
 def test_w_sends_a_new_buyer_in_the_lecture(visit):
     page = visit("#/present/lecture?scene=5")
     page.keyboard.press("w")
-    page.wait_for_function("document.querySelector('#screen').textContent.includes('Kim is a new buyer.')")
+    page.locator("#screen", has_text="Kim is a new buyer.").wait_for()
