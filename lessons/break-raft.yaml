@@ -212,14 +212,14 @@ rules:
     with_rule: n1 had committed nothing, so it refused its change. For n2, we added the command `x=1`. n2 committed it on 3 of 4 nodes before its change. n1 lacks this entry, so n1 can't win.
     asides:
       2: A node is dashed while no leader or candidate has it in its list. Only n1 uses the new list so far.
-      8: n1 lacks this committed entry, too. Its own entry 1 is a different one.
+      8: n1 and n3 lack this committed entry. n1's entry 1 is a different one.
       9: n1 counts votes with its own list, which has n1, n2 and n3. Neither n1 nor n3 has heard that n2 removed n3.
       10: Now two leaders use two lists. n1 and n3 are a majority of n1's list. n2 and n4 are a majority of n2's list.
       11: A new leader adds an empty entry here to finish its earlier change. That is allowed. The problem is that n1 lacks n2's entry 1.
     remarks:
       5: We add this one command to the run, because n2 must now commit an entry first.
     on_limits: [commands=1, depth=6]
-    on_note: This search adds one command, so that a leader can commit and then change the voters. Its runs have at most 6 steps, so it is only a quick test.
+    on_note: This search adds one command, so that a leader can commit and then change the voters. Its runs have at most 6 steps, so it is too small to prove that the rule is enough.
   read-at-once:
     title: Ask before a read
     sentence: A leader answers a read only if a majority still follows it.

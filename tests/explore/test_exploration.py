@@ -496,7 +496,7 @@ def test_a_found_run_can_go_on_from_each_event() -> None:
             0,
             "no read",
         ),
-        ("--off match-on-rejection", 1, "n2 sends nothing to n3: n2 still waits for an answer."),
+        ("--off match-on-rejection", 1, "n3 gets one message at a time, until it accepts one."),
         ("--property linearizable-read --limit terms=5 --max-seconds 1", 0, "no client reads"),
         ("--off no-pre-vote", 1, "n1 and n2 will send their votes, but the network will lose them."),
         ("--off listen-to-anybody", 1, "The term is 17 now.\n  n2 asks for votes again"),

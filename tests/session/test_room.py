@@ -863,7 +863,7 @@ WITH_THE_RULE = {
     "append-without-comparing": "to n1. n1 deletes `x=1`. n1 stores `x=2` as entry 1. n1 stores `x=3`",
     "truncate-without-conflict": "late message from n1. The message has only",
     "commit-past-message": "this entry has. n1 steps down.",
-    "acknowledge-past-message": "without entries. n1 steps down. n2's log is empty",
+    "acknowledge-past-message": "n1 confirms none",
     "commit-old-term-by-counting": "n1 sends `x=1`. n3 stores `x=1`. But",
     "acknowledge-before-fsync": "n2 finishes saving `x=1` on its disk. Now n2 can confirm",
     "change-before-own-commit": "n1 refuses to change the voters",

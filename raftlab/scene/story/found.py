@@ -630,7 +630,10 @@ def _missing(step: NodeStep) -> Iterator[str]:
         yield tr("Its messages wait for the disk.")
     elif step.all(e.ClientAsked) and step.new_entries():
         for peer in sorted(step.after.progress.keys() - {step.name, *(it.to for it in sent)}):
-            yield tr("{name} sends nothing to {peer}: {name} still waits for an answer.", name=step.name, peer=peer)
+            text = tr("{name} sends nothing to {peer}: {name} still waits for an answer.")
+            if step.after.progress[peer].state == "probe":
+                text = tr("{peer} gets one message at a time, until it accepts one.")
+            yield text.format(name=step.name, peer=peer)
 
 
 def _arrival(step: NodeStep, event: e.MessageReceived, *, is_copy: bool, is_late: bool) -> str:
