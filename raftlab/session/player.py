@@ -394,7 +394,8 @@ class Player:
             name_skipped_elections(lane.timeline, self.show.beats, position)
         explain_surprises(lane.timeline, self.show.beats, position, self._seen())
         if is_lecture:
-            if isinstance(command, Propose) and (first := self.show.beats[0]).is_about("entry."):
+            first = self.show.beats[0]
+            if isinstance(command, Propose) and command.client != "you" and first.is_about("entry."):
                 first.reason = sentences(first.reason, tr("{person} is a new buyer.", person=command.client))
             name_buyers(self.show.beats)
         last = self.show.beats[-1]

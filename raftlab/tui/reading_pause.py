@@ -14,8 +14,6 @@ READING_S: Final = 1.0
 """After a result has appeared, `enter` doesn't work for this time."""
 TAPPING_S: Final = 0.6
 """Presses of `enter` that follow each other within this time make the pause longer."""
-REACTION_S: Final = 0.3
-"""A press of `enter` within this time after a button has changed was meant for the old button."""
 
 
 class ReadingPause:

@@ -281,8 +281,9 @@ def _why_term_is_old(cluster: Cluster, node: str, term: int) -> str:
 def _lost_requests(timeline: Timeline, action: int) -> str:
     """If a partition has stopped requests of a candidate that won't win, name all candidates that won't win."""
     cluster = timeline.state(action)
-    won = {_term_at(timeline, at) for at in timeline.postings("BecameLeader")}  # There, a rival is the reason.
+    won = {_term_at(timeline, at) for at in timeline.postings("BecameLeader")}
     terms = {name: it.current_term for name, it in cluster.nodes.items() if it.role is CANDIDATE}
+    # If a rival wins the term, lost requests don't explain why a candidate loses.
     losers = {name: term for name, term in terms.items() if runs(cluster, name) and term not in won}
     if not losers or len(cluster.leaders()) > 1:  # With two crowns, nobody looks at a candidate.
         return ""
