@@ -469,7 +469,10 @@ def _advice_for(case: Case, outcome: CaseOutcome, system: System, applies: Calla
     advice = system.advice.get(case.kind, system.advice["other"])
     last = max((place for place, it in enumerate(advice) if it.wipes), default=len(advice))
     if outcome.works_again:
-        advice = system.advice["works-again"] + advice[last + 1 :]
+        advice = (
+            *system.advice["works-again"],
+            *(it for at, it in enumerate(advice) if at > last or it.outlasts_restart),
+        )
     elif outcome.state is State.REMOVED:
         advice = system.advice.get("removed-later", advice)
     elif outcome.state is State.PERHAPS_REPAIRED and any(it.wipes and applies(it) for it in advice):

@@ -26,6 +26,7 @@ _DATA_CAN_DIFFER: Final = frozenset({
 _SPARES_THE_NODE: Final = (
     "no-space",
     "killed",
+    "all-ended",
     "stopped",
     "leaders-killed",
     "rolling-restart",
@@ -38,12 +39,12 @@ _SPARES_THE_NODE: Final = (
 class ClientUrls:
     """Replaces the placeholders RUNNING_NODE and EACH_NODE, and the sentences that explain them.
 
-    `logged` has each node's client URLs. `majority` has the nodes that work together at the end, the leader first.
+    `logged` has each node's client URLs. `running` has the nodes that can get our commands, the best one first.
     If raftlab isn't sure about a URL, the placeholder stays.
     """
 
     def __init__(
-        self, logged: dict[str, str], nodes: Collection[str], majority: Sequence[str], findings: Sequence[Finding]
+        self, logged: dict[str, str], nodes: Collection[str], running: Sequence[str], findings: Sequence[Finding]
     ) -> None:
         firsts = {node: logged.get(node, "").partition(",")[0] for node in sorted(nodes)}
         # If all nodes log `localhost:2379`, this URL names no particular node.
@@ -57,7 +58,7 @@ class ClientUrls:
             self._replacements[EACH_NODE] = fill(tr("The command has the client URLs of {nodes}."), {"nodes": [*urls]})
             self._replacements["EACH_NODE"] = ",".join(urls.values())
         troubled = {node for it in findings if it.kind not in _SPARES_THE_NODE for node in it.nodes}
-        if node := next((it for it in majority if it in urls and it not in troubled), None):
+        if node := next((it for it in running if it in urls and it not in troubled), None):
             note = tr("`{url}` is {node}'s client URL in the log files.")
             self._replacements[RUNNING_NODE] = fill(note, {"url": urls[node], "node": node})
             self._replacements["RUNNING_NODE"] = urls[node]

@@ -71,7 +71,7 @@ OUTSIDE: Final = tr("{down} <down:is|are> down."), tr("{searching} <searching:kn
 UNREACHED: Final = tr(
     "The last logged <unreached:attempt|attempts> to connect to <unreached:voter|voters> {unreached} failed."
 )
-COPY_COUNTS: Final = tr("{leader} thinks that {copy} is {owner}. So this majority includes {copy}.")
+COPY_COUNTS: Final = tr("{copy} is part of this majority, but it uses the ID of {owner}.")
 ALL_RESTORED: Final = tr("{?all_follow}{?all_restored}All {size} voters now form one cluster, with restored data.")
 SAME_TERM: Final = (
     tr("{?restored}Term numbers restart after a restore, so term {term} appears more than once."),

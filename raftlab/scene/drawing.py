@@ -1212,7 +1212,7 @@ class Painting:
         line_x = places.margin + need * width + (need - 1) * gap + line_gap / 2
         full = len(bar.counted) >= need and not (bar.blocked or bar.is_open or bar.twice)
         blocked = bool(bar.blocked) and not bar.is_open
-        colour = theme.gold if full else term_line(bar.blocked, theme) if blocked else theme.ink
+        colour = theme.gold if full else theme.bad if blocked else theme.ink
         over = height * 0.2
         found.append(Path(f"{key} line", 1, (line_x, top - over, line_x, top + height + over / 2), colour, 7))
         if title:

@@ -350,6 +350,8 @@ class Show:
         indexes = {it.command: it.index for it in told} | others
         order = tuple(sorted(indexes, key=indexes.__getitem__))
         picture = replace(with_buyers(picture, cluster, told, untold), uncollected=tuple(others), ticket_order=order)
+        if self.beats[number].kind == "stays" and any(it.is_waiting for it in picture.waiting):
+            picture = replace(picture, bars=())  # A bar would hide the buyer.
         if self.beats[number].facts.get("shows_reach") and picture.waiting:  # A bar makes room only for `client`.
             picture = replace(picture, client=picture.waiting[0], waiting=picture.waiting[1:])
         if self.beats[number].kind == "client.told":  # The copies on the other nodes are the reason for the answer.

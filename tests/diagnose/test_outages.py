@@ -66,7 +66,7 @@ def test_the_headlines_say_what_was_done(name: str) -> None:
         ("corrupt-35", "etcdctl member remove ID"),
         ("forcenew-35", "4. Choose whose data you keep: the old cluster or n3's cluster.\n"),
         ("forcenew-35", "If the flag was a mistake, the usual choice is the old cluster"),
-        ("copycounts-35", "n2 thinks that n1 is n3. So this majority includes n1."),
+        ("copycounts-35", "n1 is part of this majority, but it uses the ID of n3."),
         ("copycounts-35", "etcdctl --endpoints=EACH_NODE endpoint status"),
         ("majority-35", "From 07:23:03 on, nobody could write for at least 9 s."),
         ("patch-35", "Do this first: Find out who sent the signal to stop n1 and n2"),

@@ -1371,3 +1371,8 @@ def test_a_second_cut_in_the_same_place_changes_nothing() -> None:
     it = acted(6, 5, "/")
     press(it, "enter")
     assert (it.player.has_acted, it.view().message) == (False, "The network is already cut there.")
+
+
+def test_a_waiting_buyer_stays_in_the_last_picture_of_a_what_if() -> None:
+    picture = after(3, 7, "1 / w > > >").after
+    assert ([it.name for it in picture.waiting], picture.bars) == (["Kim"], ())

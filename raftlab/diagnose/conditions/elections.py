@@ -301,6 +301,7 @@ def needs_the_new_voter(case: Case) -> bool:
     case.values |= {"reached": len(set(case.voters).difference(silent)), "needed": len(case.voters) // 2 + 1}
     downs = [history.period("down", name, case.start_us) for name in case.values["also"]]
     case.values["signalled"] = all(it and it.values["how"] == "signal" for it in downs)
+    case.values["stopped_first"] = all(it and it.at_us < added.at_us for it in downs)
     only_stopped = all(it and it.values["how"] == "signal" and "back" not in it.marks for it in downs)
     case.values["only_stopped" if only_stopped else "state_unknown"] = True
     case.mark("crashed", next((it for it in downs if it and it.values.get("is_crash")), None))

@@ -199,9 +199,12 @@ def _sides_or_links(links: set[tuple[str, str]]) -> dict[str, str]:
 
 
 def all_end_together(case: Case) -> bool:
-    """Check that all voters end suddenly, and that none of them logs anything until the first voter restarts."""
+    """Check that all running voters end suddenly, and that none of them logs anything until the first restart."""
     history, back = case.history, case.marks.get("back")
-    downs = [history.first("down", name, case.start_us) for name in case.voters]
+    stops = (history.period("down", it, case.start_us - SECOND) for it in case.voters)
+    case.values["earlier"] = [it.node for it in stops if it and it.at_us < case.start_us - OLD_NEWS]
+    nodes = [it for it in case.voters if it not in case.values["earlier"]]
+    downs = [history.first("down", name, case.start_us) for name in nodes]
     if history.simulated or not back or len(downs) < 2:
         return False
     for down in downs:
@@ -211,7 +214,7 @@ def all_end_together(case: Case) -> bool:
             return False
         if down.at_us > min(case.start_us + MOMENT, back.at_us) and "unseen" not in down.values:
             return False
-    case.nodes, case.end_us = case.voters, max(it.end_us for it in downs if it)
+    case.nodes, case.end_us = nodes, max(it.end_us for it in downs if it)
     case.marks.pop("stop", None)  # An earlier stop of this node is a separate case.
     _mark_last_line(case)
     case.mark("leader_again", history.first("new-leader", start_us=back.at_us))

@@ -49,6 +49,7 @@ class Advice(Action, frozen=True):
     """This is an action in a YAML file. If it deletes or replaces the data of the node with the trouble, it `wipes`.
 
     If this node works again later, the diagnosis leaves out such an action and all actions before it.
+    An action with `outlasts_restart` stays when the node works again, because a restart doesn't remove the cause.
     If the files come from one of the system's `programs`, its entry in `commands` replaces `command`.
     If raftlab can't tell the program, `hint` replaces `reason`.
     If an action has `forbids_restart`, no advice to restart a node comes before it.
@@ -57,6 +58,7 @@ class Advice(Action, frozen=True):
     """
 
     wipes: bool = False
+    outlasts_restart: bool = False
     forbids_restart: bool = False
     commands: dict[str, str] = {}
     hint: str = ""

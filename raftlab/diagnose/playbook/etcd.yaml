@@ -728,7 +728,9 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       reason: *all-urls
     - text: "{?not_back}Do this only if the earlier steps have failed, and there is still no leader after 5 minutes. Stop all nodes, and copy {node}'s data. Start {node} with `--force-new-cluster`. Use this flag for only one start."
       wipes: true
-      command: *force
+      command: |-
+        cp -a {directory} BACKUP_DIR &&
+        etcd FLAGS --force-new-cluster
       risk: "Risk: you lose all changes that {node} doesn't have. The flag also removes all other nodes from the cluster. Later, add them again one by one, each with an empty data directory."
   late-answers: &measure-delay
     - text: "{?back}In your monitoring system, look at the network delay from shortly before {time} until {end}."
@@ -740,6 +742,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
   many-elections: *measure-delay
   file-limit:
     - text: Check etcd's limit for open files. If it is below 65536, raise it to 65536.
+      outlasts_restart: true
       command: grep 'open files' /proc/PID/limits
       reason: If the node is down, check a running node that has the same setup. With systemd, set `LimitNOFILE=65536` in etcd's service, and run `systemctl daemon-reload`. In a shell, run `ulimit -n 65536` before you start etcd. etcd gets the new limit only at its next start.
     - text: "{?ends}{?not_back}If {node} is still down, start it with its old data."

@@ -183,10 +183,10 @@ damaged-files:
       last: "{node} logs this error again."
       back: *works
     first:
-      - "{?behind}{node} stops with this error: `{error}`. Its file `member/snap/db` is missing or too old."
-      - "{?bad_length}{node} stops with this error: `{error}`. In its Raft log on disk (the WAL), a record has an impossible length."
-      - "{?wal}{?bad_sum}{node} stops with this error: `{error}`. In its Raft log on disk (the WAL), a record has a wrong checksum."
-      - "{?wal}{node} stops with this error: `{error}`. It can't use its Raft log on disk (the WAL)."
+      - "{?behind}{node} tries to start, and fails with this error: `{error}`. Its file `member/snap/db` is missing or too old."
+      - "{?bad_length}{node} tries to start, and fails with this error: `{error}`. In its Raft log on disk (the WAL), a record has an impossible length."
+      - "{?wal}{?bad_sum}{node} tries to start, and fails with this error: `{error}`. In its Raft log on disk (the WAL), a record has a wrong checksum."
+      - "{?wal}{node} tries to start, and fails with this error: `{error}`. It can't use its Raft log on disk (the WAL)."
       - "{node} stops with this error: `{error}`."
       - "{node} stops with this error: `{text}`."
     attempt: "{?stop.seen}{node} tries to restart."
@@ -735,7 +735,9 @@ all-ended:
   each: sign
   when: [all_end_together]
   unless: [all-ended, empty-majority]
-  headline: "All {size} nodes ended suddenly. raftlab can't tell why."
+  headline:
+    - "{nodes} ended suddenly while {earlier} <earlier:was|were> already down. So the whole cluster was down."
+    - "All {size} nodes ended suddenly. raftlab can't tell why."
   effect:
     - "{?unseen}The nodes ended between {alive.time} and {time}. At {leader_again.time} the cluster had a leader again."
     - "{?unseen}The nodes ended between {alive.time} and {time}."
@@ -1130,6 +1132,7 @@ new-voter-missing:
   when: [few_answer, needs_the_new_voter, name_all_who_search]
   unless: [node, cut, pause]
   headline:
+    - "{?signalled}{?stopped_first}{also} <also:was|were> stopped with a signal. Then somebody added a new node, but it didn't answer. So leader {node} lost its majority."
     - "{?signalled}Somebody added a new node, but it didn't answer. {also} <also:was|were> stopped with a signal, so leader {node} lost its majority."
     - "Somebody added a new node, but it didn't answer. {also} didn't answer either, so leader {node} lost its majority."
     - "Somebody added a new node, but it didn't answer. So leader {node} lost its majority."

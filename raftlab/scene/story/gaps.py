@@ -227,7 +227,12 @@ def name_old_candidates(timeline: Timeline, beats: list[Beat]) -> None:
     for beat in (it for it in beats if it.is_about("elect.two", "elect.split") and not it.facts.get("is_written")):
         candidates = (it for it in timeline.state(beat.position).nodes.values() if it.role is CANDIDATE)
         if old := [it.name for it in candidates if it.current_term < beat.facts["term"]]:
-            text = tr("The ring of {nodes} is left over from an older election.", nodes=listed(old))
+            text = tr_count(
+                "{nodes} is still a candidate in a lower term.",
+                "{nodes} are still candidates in lower terms.",
+                len(old),
+                nodes=listed(old),
+            )
             beat.reason = sentences(beat.reason, text)
 
 

@@ -356,3 +356,8 @@ portfreed-34:
 leaderurl-35:
 - n1 and n2 were down, so the cluster of 3 nodes lost its majority.
 - Somebody changed the address of n3 to http://127.0.0.1:28237. n1 and n2 could not reach this address.
+restended-34:
+- Leader n1 ran out of open files, and n2 replaced it.
+- n2 and n3 ended suddenly while n1 was already down. So the whole cluster was down.
+stopthenadd-34:
+- n1 was stopped with a signal. Then somebody added a new node, but it didn't answer. So leader n3 lost its majority.
