@@ -976,11 +976,12 @@ class _Writer:
         )
 
     def other_trouble(self, findings: Sequence[Finding]) -> str:
-        """Return a sentence with all voters whose trouble goes on, if the main finding and the ending hide one."""
+        """Return a sentence with the voters whose trouble goes on, unless the main finding or the ending names them."""
         nodes = {node for it in findings for node in self.adviser.still_troubled(it)}
-        if not nodes.difference(findings[0].nodes, self.ending["down"]):
-            return ""
-        return fill(tr("raftlab found no sign that the trouble of {nodes} has ended."), {"nodes": sorted(nodes)})
+        others = sorted(nodes.difference(findings[0].nodes, self.ending["down"]))
+        return fill(
+            tr("{nodes} <nodes:has|have> another problem, which seems to go on (see below)."), {"nodes": others}
+        )
 
     def time_without_leader(self, findings: Sequence[Finding]) -> str:
         """Return when and for how long there was no leader. Only the files of a majority can show this."""

@@ -57,6 +57,8 @@ class Change(NamedTuple):
     @property
     def text(self) -> Sentences:
         """Return the sentence that describes the change, still without its values."""
+        if self.is_new_flag and self.values["flag"] == "listen-peer-urls" and "//" not in self.values["new"]:
+            return tr("{node} restarts, and listens for other nodes at {new} instead of {old}.")  # etcd logs no URL.
         return _TEXTS[self.kind]
 
     @property

@@ -252,7 +252,9 @@ def _follows_despite_errors(history: ClusterHistory, node: str) -> bool:
         return False
     news = (it for name in _CONNECTION_NEWS for it in history.all(name, "", follows.at_us - 2 * OLD_NEWS))
     own = [it for it in news if {it.node, it.peer} == {node, follows.peer}]
-    if any(it.peer == follows.peer for it in history.all("address-updated", end_us=follows.at_us)):
+    settings = history.all("setting", follows.peer, end_us=follows.at_us)
+    has_moved = len({it.values["value"] for it in settings if it.values["flag"] == "listen-peer-urls"}) > 1
+    if has_moved or any(it.peer == follows.peer for it in history.all("address-updated", end_us=follows.at_us)):
         # The opposite case: the leader has a wrong address, so only the leader can open connections.
         later = (it for it in own if it.at_us >= follows.at_us and it.name != "connected")
         if {(it.name, it.node) for it in later} == {("unreachable", node)}:

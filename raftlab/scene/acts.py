@@ -591,7 +591,7 @@ class Director:
         facts = beat.facts
         position = self.after(beat.position)
         node, old = facts["node"], facts["old"]
-        title = tr("not enough in term {term}", term=facts["term"])
+        title = tr("majority, but too old")
         bars = tuple(
             replace(bar, blocked=facts["term"], title=title)
             for bar in _bars(self.state(position), node, facts["voters"], old, "old-term")

@@ -89,7 +89,10 @@ def with_removed_nodes(act: Act, beat: Beat, timeline: Timeline) -> Act:
             if node.name in voters_of(node.config) and node.log.last_index < it.config_index
             if node.name not in (*voters_of(it.config), *it.config.learners)
         }
-        rows = (replace(it, remark=tr("removed")) if it.name in removed and it.log else it for it in picture.rows)
+        rows = (
+            replace(it, remark=tr("{node} removed", node=it.name)) if it.name in removed and it.log else it
+            for it in picture.rows
+        )
         return replace(picture, rows=tuple(rows))
 
     return replace(act, start=labelled(act.start), end=labelled(act.end))
@@ -164,8 +167,8 @@ def _as_known(cell: Cell, node: Node, old_log: Log) -> Cell:
 def with_broken_links(act: Act, beat: Beat, timeline: Timeline) -> Act:
     """Return the animation with the broken links inside each part of the network.
 
-    A single leader or candidate already shows its own broken links. If it has some and is in a middle row, other curves
-    would cross them and look like more of them. In an election, the messages need the room.
+    A single leader or candidate already shows its own broken links. If it has some and is in a middle row, several
+    other curves would cross them and look like more of them. In an election, the messages need the room.
     """
 
     def marked(picture: Picture) -> Picture:
@@ -175,7 +178,7 @@ def with_broken_links(act: Act, beat: Beat, timeline: Timeline) -> Act:
         links = (it for it in combinations([row.name for row in picture.rows], 2) if side[it[0]] == side[it[1]])
         broken = [it for it in links if is_cut(*it) or is_cut(*reversed(it))]
         others = tuple(it for it in broken if single is None or single.name not in it)
-        if picture.arrows() or (single in picture.rows[1:-1] and len(others) < len(broken)):
+        if picture.arrows() or (single in picture.rows[1:-1] and 1 < len(others) < len(broken)):
             return picture
         return replace(picture, broken=others)
 

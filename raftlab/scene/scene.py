@@ -167,7 +167,9 @@ class Show:
                     beat.sentence = tr(
                         "{node} can't commit {what} yet.", node=beat.facts["node"], what=entry_name(entry)
                     )
-                    beat.reason = tr("A new leader commits older entries only together with a new entry.")
+                    beat.reason = tr(
+                        "For an earlier leader's entry, a majority isn't always safe. Figure 8 of the paper shows why."
+                    )
             elif beat.kind == "entry.commit" and beat.facts.get("with_older"):
                 beat.reason = tr("A majority has a new entry. So the new entry and all entries before it are safe.")
                 if self.is_lecture:

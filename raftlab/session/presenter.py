@@ -800,8 +800,6 @@ class Presenter:
             return View(scene, keys=self._task_keys(task), message=self._message)
         if self._needs_new_entry(scene):
             reason = tr("A new leader commits older entries only together with a new entry.")
-            if self.player.show.beats[self.player.beat - 1].reason == reason:
-                reason = tr("{node} waits for a new entry. Press w to write one.", node=self._leader())
             if not _has_dashed_entry(scene):
                 reason = tr("The nodes will learn of the commit when {node} commits a new entry.", node=self._leader())
             scene, keys = replace(scene, reason=scene.reason or reason), (_WRITE,)

@@ -77,12 +77,14 @@ def _tried_again(timeline: Timeline, event: e.Event) -> bool:
 
 
 def _timer(past: Past, event: e.TimerFired) -> list[Reason]:
-    return heard_nobody(past, event.node) if event.timer == "election" else []
+    return (
+        heard_nobody(past, event.node) if event.timer == "election" and not _forced_start(past, str(event.node)) else []
+    )
 
 
 def _election(past: Past, event: Any) -> list[Reason]:
     """Find out what stopped the leader's heartbeats. Do this only for an election without a `cause`."""
-    return heard_nobody(past, event.node) if event.cause is None else []
+    return heard_nobody(past, event.node) if event.cause is None and not _forced_start(past, str(event.node)) else []
 
 
 def _term(past: Past, event: e.TermAdvanced) -> list[Reason]:
@@ -147,7 +149,7 @@ def _leader(past: Past, event: e.BecameLeader) -> list[Reason]:
 
 
 def _forced_start(past: Past, name: str) -> list[Reason]:
-    """Find the start with `--force-new-cluster`, if the node now wins its first election as the only voter."""
+    """Find the start with `--force-new-cluster`, if the node is the only voter and hasn't led since then."""
     configs = (it.config for _, it in past.back(e.ConfigChanged, node=name))
     if not (config := next(configs, None)) or config.voters != (name,):
         return []

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Callable, Iterator
 from functools import partial
 from typing import TYPE_CHECKING, Final
@@ -188,7 +189,13 @@ class Acting:
 
     def _cut(self, draft: Cut) -> Child:
         nodes = (
-            switch(name, side == 0, partial(draft.move, name), data_keys=str(number), data_focus=number == 1)
+            switch(
+                name,
+                side == 0,
+                partial(draft.move, name),
+                data_keys=str(number),
+                data_focus=number == 1,
+            )
             for number, (name, side) in enumerate(draft.places.items(), 1)
         )
         return tag("div.row", nodes), self._send(tr("Cut"), draft)
@@ -239,10 +246,11 @@ def switch(label: str, is_on: bool, action: Callable[[], object], **attributes: 
 
 def _options(choice: Choice) -> Child:
     first = next((it for it in (choice.options[choice.place], *choice.options) if it.possible), None)
+    are_nodes = all(re.fullmatch(r"n\d", it.value) for it in choice.options)
     options = (
         tag(
             "button.button", it.label, " ", tag("small", it.note), on_click=partial(choice.then, it.value),
-            disabled=not it.possible, data_focus=it is first, data_keys=str(number),
+            disabled=not it.possible, data_focus=it is first, data_keys=it.value[1] if are_nodes else str(number),
         )
         for number, it in enumerate(choice.options, 1)
     )  # fmt: skip

@@ -7,6 +7,7 @@ from pathlib import Path
 import pytest
 from msgspec.structs import replace
 
+from raftlab.boards.recorded_lines import read_lines
 from raftlab.boards.recording import Files, Recording
 from raftlab.core.errors import CommandError
 from raftlab.session.lesson_play import LessonPlay
@@ -80,3 +81,10 @@ def test_a_file_that_is_no_log_ends_in_a_message(tmp_path: Path) -> None:
     assert "can't read this recording" in board.sheet().reason
     with pytest.raises(CommandError, match="can't read this recording"):
         board.move("open", "")
+
+
+def test_a_follower_finds_a_conflict_only_after_the_leader_has_gone_back() -> None:
+    lines = read_lines(tuple(sorted(ROOT.glob("lessons/22-*/outage/*.gz"))), "19:50:42.500")
+    place = [it.name for it in lines].index("n1:260")
+
+    assert "next=29" in lines[place - 1].text

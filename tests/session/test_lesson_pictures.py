@@ -662,7 +662,7 @@ def test_the_caption_and_a_line_explain_a_candidates_timer(name: str, step: int)
     scene = at(name, step).labelled_scene(0)
     shapes = {it.key: it for it in Drawing(DARK).nodes(scene).still}
 
-    assert scene.reason.startswith("A candidate has a timer, too.")
+    assert scene.reason.startswith("Each small clock is a timer. If a candidate")
     log, timer = (
         shapes.get("n3 compared text"),
         shapes["n3 time left"],
@@ -1223,7 +1223,7 @@ def test_a_removed_node_keeps_its_label_when_it_starts_an_election() -> None:
     show.finish()
 
     for picture in (before, show.players[0].scene().after):
-        assert [row.remark for row in picture.rows] == ["removed", "removed", "", "", ""]
+        assert [row.remark for row in picture.rows] == ["n1 removed", "n2 removed", "", "", ""]
 
 
 @pytest.mark.parametrize(("step", "shows_term"), [(6, False), (7, True)])

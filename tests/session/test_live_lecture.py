@@ -204,10 +204,7 @@ def test_entries_from_before_an_action_get_their_commit_and_repeated_ones_are_ex
 def test_logs_that_stay_different_get_their_reason_and_the_key_that_helps() -> None:
     it = at_first("two-leaders", "own")
     press(it, "x", "pagedown", "pagedown")
-    assert (
-        scene_of(it).reason
-        == "A heartbeat deletes nothing. n4's next entry will replace the extra entries of n1 and n2."
-    )
+    assert scene_of(it).reason == "n4's next entry will replace the extra part of the log on n1 and n2."
 
     press(it, "pagedown")
     assert ("w", "write") in it.view().keys
@@ -458,8 +455,8 @@ def test_the_last_step_says_that_w_commits_an_older_terms_entry() -> None:
     it.player.go(1)
     press(it, "1", "c")
     it.player.go(99)
-    assert it.player.show.beats[-2].reason == "A new leader commits older entries only together with a new entry."
-    assert scene_of(it).reason == "n3 waits for a new entry. Press w to write one."
+    assert it.player.show.beats[-2].reason.startswith("For an earlier leader's entry")
+    assert scene_of(it).reason == "A new leader commits older entries only together with a new entry."
     assert it.view().keys == (("w", "write"),)
 
     press(it, "w")

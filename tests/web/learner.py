@@ -119,7 +119,7 @@ class Learner(Reader):
         self.press(key.key)
         rest = text.removeprefix(key.move).strip()
         if key.options:
-            self.press(str([*dict(key.options)].index(rest) + 1))
+            self.press(rest[1] if rest[0] == "n" and rest[1:].isdigit() else str([*dict(key.options)].index(rest) + 1))
         elif key.question:
             self.write(rest)
 

@@ -803,9 +803,9 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: Check whether your team planned these restarts.
       reason: "If nobody planned them, find out who sent the signals: a person, an automatic update, or a liveness probe."
   not-listening:
-    - text: "{?other_port}If {node} can listen at {old_address}, put this URL into its `--listen-peer-urls`. Then restart {node}."
+    - text: "{?other_port}If {node} can listen at {old_address}, use this port in its `--listen-peer-urls`. Then restart {node}."
       stops: [node]
-    - text: "{?new_address}{?!other_port}If you didn't want to change {node}'s address, put {old_address} back into its `--listen-peer-urls`. Then restart {node}."
+    - text: "{?new_address}{?!other_port}If you didn't want to change {node}'s address, undo the change of its `--listen-peer-urls`. Then restart {node}."
       stops: [node]
     - text: "{?too_few}{?new_address}The cluster needs a leader. Start the nodes that are down. Each node must listen at the peer URL that the cluster has stored for it."
       starts: [voters]

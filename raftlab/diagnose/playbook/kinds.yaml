@@ -232,7 +232,7 @@ no-space:
     defragmented: "{defragmented} finishes a defragmentation. This doesn't remove the alarm."
     last: ["{?removed}The alarm is on again.", "{last} refuses writes, because the alarm is on."]
 disk-error:
-  headline: ["{?full}{node}'s disk was full.", "{node} could not write to its disk."]
+  headline: ["{?full}{node}'s disk was full.", "Leader {node} could not write to its disk, and {new_leader} replaced it.", "{node} could not write to its disk."]
   together: "{nodes} could not write to their disks."
   effect: &can-be-fatal
     - "{node} stops at {ends.time}, and restarts at {back.time}."
@@ -1133,7 +1133,7 @@ new-voter-missing:
   unless: [node, cut, pause]
   headline:
     - "{?signalled}{?stopped_first}{also} <also:was|were> stopped with a signal. Then somebody added a new node, but it didn't answer. So leader {node} lost its majority."
-    - "{?signalled}Somebody added a new node, but it didn't answer. {also} <also:was|were> stopped with a signal, so leader {node} lost its majority."
+    - "{?signalled}Somebody added a new node, but it didn't answer. <also:Another node|Other nodes>, {also}, <also:was|were> stopped with a signal, so leader {node} lost its majority."
     - "Somebody added a new node, but it didn't answer. {also} didn't answer either, so leader {node} lost its majority."
     - "Somebody added a new node, but it didn't answer. So leader {node} lost its majority."
   effect: *no-leader

@@ -8,6 +8,7 @@ from __future__ import annotations
 
 from bisect import bisect_right
 from collections import Counter
+from itertools import pairwise
 from operator import attrgetter
 from typing import TYPE_CHECKING, Final
 
@@ -65,7 +66,17 @@ def pair(streams: Sequence[Sequence[Fact]]) -> dict[str, Fact | str]:
     for fact in facts:
         if fact.form == "vote_ignored_lease":
             _link_ignored(fact, asked)
+    _order_repairs(streams)
     return leaders
+
+
+def _order_repairs(streams: Sequence[Sequence[Fact]]) -> None:
+    """A follower finds a conflict only after the leader has gone back. Keep this order if the times are equal."""
+    forms = ("conflict", "progress")
+    following = {fact: later for stream in streams for fact, later in pairwise(stream) if later.form in forms}
+    for refusal, conflict in following.items():
+        if refusal.arrival and (retry := following.get(refusal.arrival)) and retry.at_us == conflict.at_us:
+            conflict.needs = (*conflict.needs, retry)
 
 
 def _link(arrival: Fact, key: Key, sendings: Sequence[Fact]) -> None:

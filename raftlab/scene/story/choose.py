@@ -232,7 +232,7 @@ def _why_logs_differ(cluster: Cluster) -> str:
         )  # fmt: skip
     if leader is None or not longer:
         return ""
-    text = tr("A heartbeat deletes nothing. {leader}'s next entry will replace the extra entries of {nodes}.")
+    text = tr("{leader}'s next entry will replace the extra part of the log on {nodes}.")
     return text.format(leader=leader.name, nodes=list_or_count(longer))
 
 

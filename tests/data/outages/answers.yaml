@@ -10,7 +10,7 @@ addrepair-35:
 - Somebody added a new node, but it didn't answer. n2 didn't answer either, so leader n3 lost its majority.
 - n2 ended suddenly.
 addreturn-35:
-- Somebody added a new node, but it didn't answer. n3 was stopped with a signal, so leader n1 lost its majority.
+- Somebody added a new node, but it didn't answer. Another node, n3, was stopped with a signal, so leader n1 lost its majority.
 addrestart-35:
 - Somebody added a new node, but it didn't answer. So leader n1 lost its majority.
 - n1 ended suddenly.
@@ -206,7 +206,7 @@ silent-35:
 - Leader n1 became silent, and n2 replaced it.
 - n3 was stopped with a signal, and then restarted.
 addstop-35:
-- Somebody added a new node, but it didn't answer. n3 was stopped with a signal, so leader n1 lost its majority.
+- Somebody added a new node, but it didn't answer. Another node, n3, was stopped with a signal, so leader n1 lost its majority.
 porttwo-35:
 - 'n1 and n2 could not start: another process was using 127.0.0.1:27773.'
 oldclient-35:
@@ -268,7 +268,7 @@ forcereadd-35:
 - etcd refused a membership change, because the cluster could lose its majority.
 - n3 lost its role as the leader. raftlab can't tell why.
 addlate-35:
-- Somebody added a new node, but it didn't answer. n1 was stopped with a signal, so leader n3 lost its majority.
+- Somebody added a new node, but it didn't answer. Another node, n1, was stopped with a signal, so leader n3 lost its majority.
 - n3 ended suddenly.
 - n2 ended suddenly.
 - n1, n2 and n3 could not reach 3d58d89fff6995b7.
@@ -298,7 +298,7 @@ twodamaged-34:
 slowlinks-34:
 - "n1, n2 and n3 asked for votes, but answers came too late: the election was already over."
 addghost-34:
-- Somebody added a new node, but it didn't answer. n3 was stopped with a signal, so leader n2 lost its majority.
+- Somebody added a new node, but it didn't answer. Another node, n3, was stopped with a signal, so leader n2 lost its majority.
 addleaderkill-34:
 - Somebody added voter 5004395e016e3021, but it didn't answer. Then leader n3 went down, and 2 of 4 voters were no majority.
 - n3 ended suddenly.
@@ -361,3 +361,6 @@ restended-34:
 - n2 and n3 ended suddenly while n1 was already down. So the whole cluster was down.
 stopthenadd-34:
 - n1 was stopped with a signal. Then somebody added a new node, but it didn't answer. So leader n3 lost its majority.
+twoports-34:
+- 'n1 failed to start at least 2 times: another process was using 127.0.0.1:27221.'
+- n3 listened at 127.0.0.1:27239, but other nodes looked for it at 127.0.0.1:27233.
