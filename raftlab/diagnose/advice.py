@@ -29,6 +29,7 @@ _NEED_NO_FLAG: Final = ("rolling-restart", "forced-new-cluster", "plain-http", "
 """These kinds of trouble already have an explanation, so the advice doesn't suspect a new flag."""
 _NEED_ONLY_A_START: Final = ("majority-lost", "stopped", "killed", "heartbeat-late", "overloaded", "unreachable")
 """After these kinds of trouble, a node can start with its old data."""
+_STOP_AGAIN: Final = ("disk-error", "file-limit", "no-memory")
 REFUSALS: Final = ("certificate-expired", "certificate-early", "trusts-nobody", "tls-rejected", "own-certificate")
 """These kinds of trouble can cost the majority, and then no other finding reports this loss."""
 _TLS_FLAG: Final = re.compile("cert-|ca-file|key-file")
@@ -220,11 +221,20 @@ class Adviser:
         if self.ending["too_few"] and not self.history.shutdown:
             findings = self._with_starts(findings, missing)
         main = self._with_removals(self._with_late_stop(findings), unused)
-        findings = (self._with_leader_check(main), *findings[1:])
+        findings = (self._with_leader_check(self._with_earlier_error(main, findings[1:])), *findings[1:])
         ordered = (self._with_order(it, findings, unreached) for it in findings)
         if self.has_reserve(self.working) or not is_majority(self.working, self.voters):
             return tuple(ordered)
         return tuple(self._with_starts_before_stops(self._with_stop_risk(it), findings) for it in ordered)
+
+    def _with_earlier_error(self, main: Finding, others: tuple[Finding, ...]) -> Finding:
+        """If another error has stopped the same node earlier, advise to repair it first."""
+        found = (it for it in others if it.kind in _STOP_AGAIN and it.nodes == main.nodes and it.from_us < main.from_us)
+        if not (earlier := next(found, None)) or not {*main.nodes} <= {*self.ending["down"]}:
+            return main
+        text = tr("Follow the advice for the earlier trouble: “{headline}”", headline=earlier.headline)
+        reason = tr("If the node still can't start after that, go on here.")
+        return _with_action(main, 0, Action(text, "", reason, repair_first=main.nodes))
 
     def _with_late_stop(self, findings: tuple[Finding, ...]) -> Finding:
         """Return the main finding. If it is a crash that is over, first advise to start the nodes that are down."""

@@ -240,6 +240,7 @@ def _diagnosis(timeline: Timeline, name: str, history: ClusterHistory) -> Diagno
     findings = _with_name_notes(findings, writer)
     group = _group_note(timeline.header.group, findings)
     if findings:
+        # The advice must be complete first: later headlines and steps name the nodes that its first action starts.
         findings = writer.with_third_voter(findings[0]), *findings[1:]
         findings = writer.adviser.completed(findings, writer.missing, writer.unused_voters(), writer.unreached())
         main = writer.with_other_failed_starts(writer.with_other_stop(findings[0]))
@@ -1007,9 +1008,9 @@ class _Writer:
             return ""
         length = self._span(sum(it.to_us - it.from_us for it in gaps))
         time, last, end = map(self._time, (gaps[0].from_us, gaps[-1].from_us, gaps[-1].to_us))
-        one = tr("The files show no leader for {length}, until {end}.")
+        one = tr("The cluster seems to have had no leader for about {length}, until {end}.")
         if gaps[0].to_us + SECOND < findings[0].from_us:
-            one = tr("Earlier, the files show no leader for {length}, until {end}.")
+            one = tr("Earlier, the cluster seems to have had no leader for about {length}, until {end}.")
         if not has_known_start(self.history, times, gaps[0]):
             one = tr("The files show no leader for at least {length}, from {time} or earlier to {end}.")
         if stalls:
@@ -1247,6 +1248,7 @@ class _Writer:
         """Return a step with this text, and with the file and line that prove the event `sign`."""
         proof = sign.values.get("proof", sign.position)
         origin = None if self.is_live else self.timeline.origin(proof)
+        # In a trace file, line 1 is the header, so event 0 is in line 2.
         file, line = (origin.file, origin.line) if origin else (self.name, sign.position + 2)
         # The steps of a finding have their own numbers, so a second "step 8" would confuse the reader.
         when = "" if self.timeline.header.unit == "step" else self._time(at_us)

@@ -10,7 +10,6 @@ from raftlab.diagnose.playbook import Action
 
 UNSEEN_PAUSES: Final = ("paused-follower", "paused-voter", "paused-together")
 """In these kinds of findings, no event shows when the pause begins."""
-_STOP_AGAIN: Final = ("disk-error", "file-limit", "no-memory")
 
 
 class ProofStep(Struct, frozen=True):
@@ -54,6 +53,4 @@ class Finding(Struct, frozen=True):
     def waits_for(self, main: Finding) -> bool:
         """Return whether the main finding's advice comes first. It doesn't if it sends the user to this finding."""
         is_urgent = any(node in self.nodes for it in main.do_first for node in it.repair_first)
-        # The main finding's advice starts the node. So first repair what has stopped this node earlier.
-        is_urgent |= self.kind in _STOP_AGAIN and self.nodes == main.nodes and self.from_us < main.from_us
         return self.do_first != main.do_first and not is_urgent

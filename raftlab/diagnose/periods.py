@@ -366,9 +366,7 @@ def _lost_without_a_line(history: ClusterHistory) -> Iterator[Period]:
             yield Period("lost", sign.peer, raised.at_us, raised.at_us, key[1] or 0)
 
 
-def down_ranges(
-    history: ClusterHistory, timeline: Timeline, findings: Sequence[Finding] = ()
-) -> list[tuple[Event, range]]:
+def down_ranges(history: ClusterHistory, timeline: Timeline, findings: Sequence[Finding]) -> list[tuple[Event, range]]:
     """Return corrections for the status of real nodes, such as a crash that only the diagnosis finds.
 
     Each correction is an event, with the trace positions at which a screen must apply this event.

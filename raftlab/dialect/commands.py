@@ -16,7 +16,7 @@ from raftlab.dialect.member import Envelope
 from raftlab.dialect.ready import next_ready, process_append, process_apply, process_ready
 from raftlab.dialect.script import Block
 from raftlab.dialect.world import World
-from raftlab.engine.progress import believe
+from raftlab.engine.progress import set_progress
 from raftlab.language import stored, tr
 
 _MOST_NODES: Final = 50
@@ -100,7 +100,7 @@ def _report_unreachable(world: World, block: Block) -> None:
             SourceNoted(0, name, None, None, stored("it is told that {peer} can't be reached", peer=peer))
         )
         match = known.match_index
-        believe(world.enter(name, told), "back_off", peer, match, match + 1, match, "probe")
+        set_progress(world.enter(name, told), "back_off", peer, match, match + 1, match, "probe")
 
 
 def _send_snapshot(world: World, block: Block) -> None:

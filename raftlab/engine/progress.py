@@ -58,7 +58,7 @@ def record_progress(step: Step, peer: str, match: int) -> None:
     else:
         it = (match, match + 1, max(old.sent_index, match), "replicate", ())
     if it != (old.match_index, old.next_index, old.sent_index, old.state, old.inflight):
-        step.because(believe(step, "record_progress", peer, *it))
+        step.because(set_progress(step, "record_progress", peer, *it))
     if grown:
         if match > node.commit_index:
             step.rules.advance_commit(step)
@@ -84,7 +84,7 @@ def handle_heartbeat_reply(step: Step, peer: str, reply: HeartbeatReply) -> None
         step.rules.confirm_lead(step, peer, reply.clock_us)
     old = node.progress[peer]
     if old.state == "probe" and old.inflight:
-        believe(step, "record_progress", peer, old.match_index, old.next_index, old.sent_index, "probe")
+        set_progress(step, "record_progress", peer, old.match_index, old.next_index, old.sent_index, "probe")
     if old.match_index < node.log.last_index or old.state == "probe":
         step.rules.replicate(step, peer, "send_heartbeat")
     if node.catch_up is not None:
@@ -128,11 +128,11 @@ def retry_from(step: Step, peer: str, next_index: int) -> None:
     """Send entries again from `next_index`, one message at a time. Never send confirmed entries again."""
     old = step.node.progress[peer]
     next_index = max(next_index, old.match_index + 1)
-    step.because(believe(step, "back_off", peer, old.match_index, next_index, next_index - 1, "probe"))
+    step.because(set_progress(step, "back_off", peer, old.match_index, next_index, next_index - 1, "probe"))
     step.rules.replicate(step, peer, "back_off")
 
 
-def believe(
+def set_progress(
     step: Step,
     rule: str,
     peer: str,

@@ -18,7 +18,7 @@ from raftlab.core.events import (
 )
 from raftlab.core.messages import AppendEntries, AppendEntriesReply, Heartbeat, HeartbeatReply
 from raftlab.core.model import FOLLOWER, LEADER, Entry
-from raftlab.engine.progress import believe
+from raftlab.engine.progress import set_progress
 
 if TYPE_CHECKING:
     from raftlab.engine.step import Step
@@ -41,7 +41,7 @@ def replicate(step: Step, peer: str, rule: str) -> None:
         last = min(last_index, before + parameters.max_entries_per_message)
         entries = log.between(before + 1, last)
         if last != progress.sent_index:
-            believe(step, "replicate", peer, progress.match_index, before + 1, last, progress.state)
+            set_progress(step, "replicate", peer, progress.match_index, before + 1, last, progress.state)
     send_entries(step, peer, rule, before, entries)
 
 
@@ -72,10 +72,10 @@ def replicate_in_window(step: Step, peer: str, rule: str) -> None:
         last = entries[-1].index
         if progress.state == "replicate":
             inflight = (*inflight, last)
-            believe(step, "replicate", peer, progress.match_index, last + 1, last, "replicate", inflight)
+            set_progress(step, "replicate", peer, progress.match_index, last + 1, last, "replicate", inflight)
         else:
             inflight = (last,)
-            believe(step, "replicate", peer, progress.match_index, before + 1, last, "probe", inflight)
+            set_progress(step, "replicate", peer, progress.match_index, before + 1, last, "probe", inflight)
         send_entries(step, peer, rule, before, entries)
         progress, beat, rule = node.progress[peer], False, "replicate"  # Send more messages only for more entries.
 

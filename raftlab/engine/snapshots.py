@@ -12,7 +12,7 @@ from raftlab.core.events import ConfigChanged, SnapshotChunkStored, SnapshotInst
 from raftlab.core.messages import AppendEntries, InstallSnapshot, InstallSnapshotReply
 from raftlab.core.model import LEADER
 from raftlab.engine.configuration import config_at
-from raftlab.engine.progress import believe
+from raftlab.engine.progress import set_progress
 
 if TYPE_CHECKING:
     from raftlab.engine.step import Step
@@ -67,7 +67,7 @@ def send_chunk(step: Step, peer: str, offset: int) -> None:
     # While the leader sends a snapshot, two fields of Progress have a special meaning.
     # `sent_index` is the offset of the last chunk, and `inflight` has the time at which that chunk was sent.
     state = (match, snapshot.index + 1, offset, "snapshot", (clock_us,), snapshot.index)
-    step.because(believe(step, "send_snapshot", peer, *state))
+    step.because(set_progress(step, "send_snapshot", peer, *state))
     config = snapshot.config if done else None
     message = InstallSnapshot(
         node.current_term, snapshot.index, snapshot.term, offset, data, done, config, clock_us
@@ -148,7 +148,7 @@ def handle_install_snapshot_reply(step: Step, peer: str, reply: InstallSnapshotR
         return
     if reply.match_index >= node.log.snapshot_index and reply.match_index > 0:
         match = max(reply.match_index, progress.match_index)
-        step.because(believe(step, "record_progress", peer, match, match + 1, match, "probe"))
+        step.because(set_progress(step, "record_progress", peer, match, match + 1, match, "probe"))
         if match > node.commit_index:
             step.rules.advance_commit(step)
         step.rules.count_round(step, peer)

@@ -44,15 +44,16 @@ def facts(events: Sequence[e.Event], logs: Mapping[str, Log], has_clock: bool) -
 
 
 def _follower_behind(events: Sequence[e.Event], logs: Mapping[str, Log], win: e.BecameLeader) -> str:
-    """Return a hint if the last leader commits an entry of its term, and a node in this term has no such entry."""
+    """Return a hint if the last leader commits or keeps storing entries, and a node in its term gets none of them."""
     commit = max((it.index for it in events if type(it) is e.CommitAdvanced and it.node == win.node), default=0)
     terms = {it.node: it.term for it in events if type(it) is e.TermAdvanced}
     ends = {name: log.last_term for name, log in logs.items() if terms.get(name) == win.term}
     behind = sorted(name for name, term in ends.items() if term is not UNKNOWN and term < win.term)
-    if not behind or logs[str(win.node)].term_at(commit) != win.term:
+    log = logs[str(win.node)]
+    if not behind or win.term not in (log.term_at(commit), log.term_at(max(0, log.last_index - 2))):
         return ""
     return tr(
-        "{leader} commits an entry from term {term}. {node} reaches this term, but its log ends without an entry from "
+        "{leader} stores an entry from term {term}. {node} reaches this term, but its log ends without an entry from "
         "this term. Perhaps {node} has crashed or is cut off, or the test has ended too early. Otherwise check how the "
         "leader lowers `nextIndex` and tries again after a follower refuses entries.",
         leader=win.node,

@@ -33,7 +33,7 @@ RULES: Final = {
         "5.2",
         tr("A node votes for only one candidate in a term."),
         _TWO_LEADERS,
-        _REQUEST_VOTE,
+        tr("Look at the code that sets or resets the vote."),
         tr(
             "If the node has already voted for another candidate in this term, it must refuse to vote. Reset the vote "
             "only when a new term begins."
@@ -145,7 +145,8 @@ RULES: Final = {
         tr(
             "The node needs an entry at `prevLogIndex`, and this entry must have the term `prevLogTerm`. Otherwise the"
             " node must refuse the request. If an old entry conflicts with a new entry, delete the old entry and all "
-            "entries after it. Also check that only the leader creates entries."
+            "entries after it. Append only the entries that the log doesn't have yet. "
+            "Also check that only the leader creates entries."
         ),
     ),
     "Leader Completeness": RuleTexts(

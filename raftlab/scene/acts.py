@@ -1,6 +1,6 @@
 """Decide what each beat shows: a first picture, a last picture, and the messages that fly in between.
 
-There is one small method for each kind of beat. A node's step is atomic, so a picture never shows half of a step.
+Each method handles one or more kinds of beats. A node's step is atomic, so a picture never shows half of a step.
 """
 
 from __future__ import annotations
@@ -378,7 +378,7 @@ class Director:
         node, who, term = facts["node"], facts["nodes"], facts["term"]
         bars = _bars(cluster, node, (node,), term, "votes", who)
         start = self.show(position, about=(node, *who), bars=bars)
-        start = _with(start, {node: "candidate"})
+        start = _with_roles(start, {node: "candidate"})
         full = _bars(cluster, node, (node, *who), term, "votes")
         return Act(start, replace(start, bars=full), _answers(who, node, term))
 
@@ -390,7 +390,7 @@ class Director:
         votes = cluster.nodes[node].votes
         yes = (node,) if votes is UNKNOWN else tuple(name for name, granted in votes.items() if granted) or (node,)
         picture = self.show(position, about=(node, *who), bars=_bars(cluster, node, yes, term, "votes"))
-        picture = _with(picture, {node: "candidate"})
+        picture = _with_roles(picture, {node: "candidate"})
         flights = tuple(Flight("no", name, node, NO, term, back=True) for name in who)
         return Act(picture, self._with_reasons(replace(picture, refused=tuple(who)), node), flights)
 
@@ -408,9 +408,9 @@ class Director:
             votes = [name for name, granted in rival.votes.items() if granted]
             bars += _bars(cluster, rival.name, votes, rival.current_term, "votes")
         about = (node, *yes, *(it.name for it in cluster.leaders()), *(name for bar in bars for name in bar.counted))
-        end = _with(self.show(position, about=about, bars=bars), {it.name: "candidate" for it in rivals})
+        end = _with_roles(self.show(position, about=about, bars=bars), {it.name: "candidate" for it in rivals})
         role = "candidate" if beat.kind in ("elect.lost", "elect.seen") else "leader"
-        end = _with(end, {node: role})
+        end = _with_roles(end, {node: role})
         can_compare = any(it.last for it in end.rows)
         if (
             can_compare
@@ -419,7 +419,7 @@ class Director:
         ):
             # Log files don't show what a leader adds to its log. So we show where the log ends when the node wins.
             end = replace(end, rows=tuple(replace(it, last=winner.last) if it.name == node else it for it in end.rows))
-        start = _with(end, {node: "candidate"})
+        start = _with_roles(end, {node: "candidate"})
         if (last := self.state(self.before(beat.position)).nodes[node].log.last_index) is not UNKNOWN:
             # Only a leader adds the empty entry of its term.
             log = tuple(it for row in start.rows if row.name == node for it in row.log if it.index <= last)
@@ -435,7 +435,7 @@ class Director:
         full = tuple(bar for node, yes in counted.items() for bar in _bars(cluster, node, yes, term, "votes"))
         start = self.show(position, bars=empty)
         earlier = {row.name: "follower" for row in start.rows if row.role == "candidate"}
-        start = _with(start, earlier | dict.fromkeys(counted, "candidate"))
+        start = _with_roles(start, earlier | dict.fromkeys(counted, "candidate"))
         if beat.kind == "elect.two":
             voters = voters_of(config_of(cluster, next(iter(counted))))
             flights = [
@@ -516,7 +516,7 @@ class Director:
         soon = self.state(self._timeline.index_at(self._timeline.time_of(position) + SOON_US)).nodes
         term = cluster.nodes[node].log.term_at(index)
         late = {it for it in near if soon[it].log.last_index is not UNKNOWN and soon[it].log.term_at(index) != term}
-        end = _given(start, node, set(near) - late)
+        end = _with_copied_log(start, node, set(near) - late)
         flights = tuple(replace(it, is_late=it.target in late) for it in self._entries(cluster, node, near, index))
         if beat.kind == "entry.wait":
             flights = tuple(replace(it, text=_label(facts["entries"])) for it in flights)
@@ -591,7 +591,7 @@ class Director:
         facts = beat.facts
         position = self.after(beat.position)
         node, old = facts["node"], facts["old"]
-        title = tr("majority, but too old")
+        title = tr("the entry is too old")
         bars = tuple(
             replace(bar, blocked=facts["term"], title=title)
             for bar in _bars(self.state(position), node, facts["voters"], old, "old-term")
@@ -676,7 +676,7 @@ class Director:
         term = self.state(position).nodes[node].current_term
         end, leader = picture, picture.row(node)
         if leader is not None and not leader.snapshot:  # If the leader has a snapshot, the new nodes need that first.
-            end = _given(picture, node, reached)
+            end = _with_copied_log(picture, node, reached)
         flights = tuple(
             Flight("entry", node, name, tr_as("flight", "log"), term, is_late=name not in reached) for name in who
         )
@@ -700,7 +700,7 @@ class Director:
             soon = self.state(self._timeline.index_at(beat.at_us + SOON_US)).nodes
             have = [name for name in others if name in soon and soon[name].log.term_at(index) == term]
             flights = tuple(Flight("entry", node, name, JOINT, term, is_late=name not in have) for name in others)
-            return Act(start, _given(start, node, have), flights)
+            return Act(start, _with_copied_log(start, node, have), flights)
         full = _bars(cluster, node, (*already, *who), term, "confirmed")
         return Act(start, replace(start, bars=full), _answers([it for it in who if it != node], node, term))
 
@@ -860,7 +860,7 @@ def landed(picture: Picture, flight: Flight) -> Picture:
     if flight.replaces:
         return _crossed_out(_following(picture, flight.target, flight.source), (flight.target,), flight.replaces)
     if flight.kind == "entry":
-        return _given(picture, flight.source, {flight.target})
+        return _with_copied_log(picture, flight.source, {flight.target})
     if flight.kind != "vote":
         return picture
     bars = tuple(_counted(bar, flight.source) if bar.node == flight.target else bar for bar in picture.bars)
@@ -903,7 +903,7 @@ def _bars(
 def _asking(picture: Picture, cluster: Cluster, node: str, yes: Collection[str], *, is_pre: bool) -> Picture:
     """Return the picture with a candidate and its bar. With `is_pre`, the node asks only for pre-votes."""
     bars = _bars(cluster, node, yes, cluster.nodes[node].current_term or 0, "pre-votes" if is_pre else "votes")
-    picture = _with(replace(picture, bars=bars), {node: "candidate"})
+    picture = _with_roles(replace(picture, bars=bars), {node: "candidate"})
     return _changed(picture, (node,), lambda row: replace(row, is_pre_candidate=is_pre))
 
 
@@ -913,7 +913,7 @@ def _asked(picture: Picture, requests: Collection[Flight]) -> Picture:
     return replace(picture, bars=tuple(bars))
 
 
-def _with(picture: Picture, roles: dict[str, str]) -> Picture:
+def _with_roles(picture: Picture, roles: dict[str, str]) -> Picture:
     """Return the picture with these roles for some nodes. These nodes are no longer dimmed."""
     return _changed(
         picture, roles, lambda row: replace(row, role=roles[row.name], is_dim=False, is_pre_candidate=False)
@@ -928,7 +928,7 @@ def _in_term(picture: Picture, names: Collection[str], term: int) -> Picture:
     return _changed(picture, behind, lambda row: replace(row, term=term, is_passed_candidate=False))
 
 
-def _given(picture: Picture, source: str, targets: Collection[str]) -> Picture:
+def _with_copied_log(picture: Picture, source: str, targets: Collection[str]) -> Picture:
     """Return the picture after the nodes in `targets` have copied the log of `source`."""
     log = next((row.log for row in picture.rows if row.name == source), ())
     return _changed(picture, targets, lambda row: replace(row, log=log, last="", remark=""))

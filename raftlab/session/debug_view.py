@@ -133,7 +133,8 @@ def with_ends(cluster: Cluster, position: int, down: Sequence[tuple[Event, range
     """Return the cluster, changed by the crashes and pauses that the diagnosis found (see `down_ranges`)."""
     for event, positions in down:
         node = cluster.nodes.get(event.node or "") if position in positions else None
-        if node and (node.status in (UP, UNKNOWN)) != isinstance(event, NodeObserved):
+        should_run = isinstance(event, NodeObserved)  # The other corrections stop the node.
+        if node and (node.status in (UP, UNKNOWN)) != should_run:
             cluster = cluster.copy()
             event.evolve(cluster)
     return cluster

@@ -140,7 +140,7 @@ def test_each_wiping_action_of_a_repair_has_its_own_mark() -> None:
         ("forcenew-35", "before you add the next one.\n  5b. Or, if you choose the old cluster"),
         ("forcenew-35", "When the old cluster has a leader, remove n3"),
         ("addwrongport-34", "Do this first: Correct the address in n2's `--initial-cluster`"),
-        ("forcenew-35", "Risk: you lose the changes that only the other cluster has"),
+        ("forcenew-35", "Risk: you give up one cluster, and lose the changes"),
         ("forcenew-35", "stop n3, and keep a copy"),
         ("emptymajority-35", "even if no client uses this node"),
         ("wipe-34", "client URL in the log files"),
@@ -250,7 +250,7 @@ def test_no_command_has_a_made_up_address(source: str) -> None:
     [
         ("addstop-35", r"etcdctl member remove [0-9a-f]{12,16} --endpoints=RUNNING_NODE\n"),
         ("wipe-34", r"(?s)snapshot save FILE.*etcdctl member remove"),
-        ("forcenew-35", r"you lose the changes that only the other cluster has"),
+        ("forcenew-35", r"you give up one cluster, and lose the changes"),
     ],
 )
 def test_the_advice_has_the_commands_and_the_risks_of_its_steps(name: str, pattern: str) -> None:

@@ -23,7 +23,7 @@ def test_the_time_that_a_node_is_down_does_not_hide_the_time_without_a_leader(do
     found = diagnosed(f"healthy; 10 a stops; {election}; {10 + down_s} a starts 2; 23 a follows b 3", tmp_path)
 
     assert f"restarted {down_s} s later" in found.findings[0].effect
-    assert "The files show no leader for 2 s" in found.remarks
+    assert "no leader for about 2 s" in found.remarks
 
 
 BOTH_STOP = "healthy; 10 bc stops"
@@ -63,7 +63,7 @@ NEW_LEADER = "31 b asks 3; 32 b leads 3; 32 c follows b 3; 40 a starts 2; 41 a f
 @pytest.mark.parametrize(
     ("outage", "said"),
     [
-        (f"healthy; 30 a stops; {NEW_LEADER}", "no leader for 2 s, until 02:00:32"),
+        (f"healthy; 30 a stops; {NEW_LEADER}", "no leader for about 2 s, until 02:00:32"),
         (
             "healthy; 30 bc starts 2; 31 b asks 3; 32 b leads 3; 32 c follows b 3; 40 a starts 2; 41 a follows b 3",
             "no leader for at least 2 s, from 02:00:30 or earlier to 02:00:32",

@@ -304,7 +304,7 @@ def test_a_candidate_without_its_own_vote_is_not_a_missing_line(path):
             ["a stores entry 2 from term 1 again"],
             "doesn't delete",
         ),
-        (f"{SECOND}; b log=12; c log=22", ["b and c both store entry 2 from term 2"], "twice|again"),
+        (f"{SECOND}; b log=12; c log=22", ["b and c both have term 2 at index 2"], "twice|again"),
         (f"{SECOND}; b log=122; c log=122; b commit=3; c commit=3; c log=1", ["c deletes entry 2"], "snapshot"),
         (f"{SECOND}; b log=122; c log=122; b commit=3; c commit=3; c log=2", ["the field `first`"], "`boot`"),
         (f"{STORED}; a commit=1; a role=follower commit=0", ["Start the recorder again"], "`boot`"),
@@ -580,3 +580,12 @@ def test_an_event_says_that_the_commit_index_of_a_running_node_falls(path, chang
     sentences = map(describe, timeline.events(0, len(timeline)))
 
     assert ("Node b lowers its commit index from 1 to 0." in sentences) == is_said
+
+
+def test_a_leader_that_stores_many_entries_but_commits_none_gets_the_hint_too(path):
+    assert "`nextIndex`" in said(path, f"{ELECTED}; a log=111; c term=1")
+
+
+def test_the_proof_of_a_second_vote_shows_where_the_first_one_was_reset(path):
+    changes = f"{ELECTED}; b vote=null; c term=1 role=candidate vote=c; b vote=c"
+    assert "b resets its vote, although it is still in term 1." in said(path, changes)

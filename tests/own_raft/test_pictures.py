@@ -91,7 +91,7 @@ def test_a_node_is_not_down_before_its_own_crash(tmp_path):
     timeline = opened(
         tmp_path, {"boot": 1}, {"node": "b"}, {"boot": 1, "down": True}, {"node": "b", "down": True}, {"boot": 2}
     )
-    ranges = down_ranges(history_of(timeline, ()), timeline)
+    ranges = down_ranges(history_of(timeline, ()), timeline, ())
     assert [it.start for _, it in ranges] == list(timeline.postings("NodeCrashed"))
 
 

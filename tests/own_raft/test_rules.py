@@ -100,6 +100,7 @@ def test_a_bug_breaks_its_rule_first_and_all_faces_agree(tmp_path, rule, changes
     first = answer.first
     steps = 1 if changes.endswith("unsaved=true") else 2  # One line proves that a change is not saved.
     steps += rule in ("Needless Truncation", "Current Leader", "State Machine Safety")  # The leader's entry, too.
+    steps += rule == "Vote Once" and "vote=none" in changes
     steps += 2 * (rule == "Quorum Commit")  # Two more lines show the logs of the other nodes.
     assert (first.invariant, first.line, len(first.steps)) == (rule, answer.lines - changes.count("|"), steps)
     assert [timeline.origin(it.event).line for it in first.steps] == [it.line for it in first.steps]

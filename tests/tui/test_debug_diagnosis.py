@@ -95,3 +95,10 @@ async def test_the_debugger_warns_if_a_process_has_the_id_of_another_node(outage
         await pilot.press("right")
 
         assert ("the name of the wrong node" in " ".join(words_in(app, "#detail").split())) is warns
+
+
+async def test_the_picture_shows_a_pause_that_the_diagnosis_has_found() -> None:
+    opened = open_traces([str(it) for it in sorted((OUTAGES / "pause-34").iterdir())])
+    screen = DebugScreen(Session([Lane(opened.timeline)], speed=1.0), opened, "logs")
+    async with showing(lambda: screen, WIDE):
+        assert "NodePaused" in [type(event).__name__ for event, _ in screen._down]

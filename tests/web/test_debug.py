@@ -1073,7 +1073,7 @@ def test_a_voter_that_starts_later_is_already_in_the_table(tmp_path):
 def test_a_risk_without_a_command_is_bold_too():
     reader = dropped(*sorted((OUTAGES / "forcenew-35").iterdir()))
 
-    assert any(it.startswith("Risk: you lose the changes") for it in texts(reader, "b"))
+    assert any(it.startswith("Risk: you give up one cluster") for it in texts(reader, "b"))
 
 
 def test_the_page_opens_at_a_step_whose_picture_has_nodes(tmp_path):

@@ -516,7 +516,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       wipes: true
       command: etcdutl snapshot status DATA_DIR/member/snap/db -w table
       reason: "To compare the clusters, run this command on a stopped node of each. If your etcd is older than 3.5, use `etcdctl` instead of `etcdutl`. A higher `REVISION` means more writes. But each cluster can have writes that the other one lacks. If the flag was a mistake, the usual choice is the old cluster, because {node} can lack writes from before {time}."
-      risk: "Risk: you lose the changes that only the other cluster has, even if it confirmed them to a client."
+      risk: "Risk: you give up one cluster, and lose the changes that only this cluster has, even confirmed ones."
     - text: "{?only_one}{?no_side_chosen}If you choose {node}'s cluster, stop the other nodes, and keep a copy of their data. Make sure that {node} runs, and add the other nodes to its cluster one by one. The command below adds the first node. Send it to {node}."
       wipes: true
       command: etcdctl member add {next_name} --peer-urls={next_url}

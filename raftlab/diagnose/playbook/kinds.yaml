@@ -574,7 +574,7 @@ already-running:
     - "{?first.fatal}An attempt to start {node} failed: another process had locked a file that {node} needed."
     - "{node}'s start was blocked, perhaps because another process had locked its database file."
   together: "{nodes} could not start: another process was using {address}."
-  effect: "{?!stop}The files show this at {time}. Check whether somebody has started {node} twice."
+  effect: "{?!stop}{?!was_down}The files show this at {time}. Check whether somebody has started {node} twice."
   steps:
     first:
       - "{?stop.seen}{?attempt}{?!start}{?!retry}During this new start, {first} logs this message: `{text}`."

@@ -92,7 +92,7 @@ def _believe_hint(step: Step, peer: str, reply: AppendEntriesReply) -> bool:
     if match > old.match_index and old.state != "snapshot":
         following = max(old.next_index, match + 1)
         it = (match, following, old.sent_index, old.state, old.inflight)
-        step.because(progress.believe(step, "record_progress", peer, *it))
+        step.because(progress.set_progress(step, "record_progress", peer, *it))
         step.rules.advance_commit(step)
     return peer in node.progress
 

@@ -251,7 +251,9 @@ class Builder:
         member.emit(e.NodeObserved, last_index=index, last_term=term)
         member.end, member.tail_known = (term, index), True
 
-    def believe(self, leader: Member, peer: str, match: int, following: int, state: str, cause: int | None) -> None:
+    def set_progress(
+        self, leader: Member, peer: str, match: int, following: int, state: str, cause: int | None
+    ) -> None:
         """Emit a leader's matchIndex and nextIndex for a follower."""
         leader.progress[peer] = match, following, state
         leader.emit(

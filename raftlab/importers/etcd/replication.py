@@ -79,7 +79,7 @@ def progress(builder: Builder, member: Member, fact: Fact) -> str | None:
     name = builder.names.key(peer)
     if member.progress.get(name) == (match, following, state):
         return REPEATS
-    builder.believe(member, name, match, following, state, member.because(fact))
+    builder.set_progress(member, name, match, following, state, member.because(fact))
     return None
 
 

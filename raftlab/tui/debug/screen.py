@@ -178,8 +178,8 @@ class DebugScreen(Screen[None]):
     def _diagnose(self, opened: Opened, *, show: bool) -> None:
         """Diagnose the run. With `show`, open the diagnosis at once if the run comes from log files."""
         history = history_of(opened.timeline, opened.broken) if opened.files else None
-        self._down = down_ranges(history, opened.timeline) if history else []
         self._diagnosis = diagnose(opened.timeline, self._title, opened.broken, history, has_picture=True)
+        self._down = down_ranges(history, opened.timeline, self._diagnosis.findings) if history else []
         if history:
             times = periods(history, self._diagnosis.findings, opened.timeline.end_us)
             self.workbench.breakpoints.set_losses(hidden_losses(times, opened.timeline))
@@ -199,7 +199,7 @@ class DebugScreen(Screen[None]):
         def later() -> None:
             if opened is not self._opened:
                 return  # The files have grown, and a newer diagnosis will come.
-            with self.staying():
+            with self.catching_trace_errors():
                 self._diagnose(opened, show=is_first and place == (self.session.position, self.front))
             self.call_after_refresh(self.update_views)
 
@@ -263,7 +263,7 @@ class DebugScreen(Screen[None]):
     def update_views(self) -> None:
         """Redraw all widgets for the current event."""
         if is_open(self):
-            with self.staying():
+            with self.catching_trace_errors():
                 self._show_views()
                 self._shown = self.session.position
 
@@ -274,12 +274,12 @@ class DebugScreen(Screen[None]):
         if not (self.session.playing and is_beside_picture) or self._frames % FRAMES == 0:
             self.update_views()
         elif is_open(self):
-            with self.staying():
+            with self.catching_trace_errors():
                 self._keep_up()
                 self.query_one(SceneView).show(self._scene(self.view))
 
     @contextmanager
-    def staying(self) -> Iterator[None]:
+    def catching_trace_errors(self) -> Iterator[None]:
         """If the trace file has changed on disk, catch the TraceError. Show its message, and keep the position."""
         try:
             yield
@@ -423,7 +423,7 @@ class DebugScreen(Screen[None]):
         )  # fmt: skip
 
     def _work(self) -> None:
-        with self.staying():
+        with self.catching_trace_errors():
             self._do_a_slice()
 
     def _do_a_slice(self) -> None:
@@ -474,7 +474,7 @@ class DebugScreen(Screen[None]):
             self._jumped_from = here
         self._said = ""
         self.session.playing = False
-        with self.staying():
+        with self.catching_trace_errors():
             self.session.seek(position)
             self.update_views()
 
@@ -547,7 +547,10 @@ class DebugScreen(Screen[None]):
             self.say(earlier if way < 0 else reading if self.event_index.behind else later)
 
     def action_row(self, way: int) -> None:
-        self._go_on(self.query_one(EventList).step(way))
+        if self.front == "diagnosis" and self.has_class("-narrow", "-picture"):  # The list isn't on the screen.
+            self.action_scroll(way)
+        else:
+            self._go_on(self.query_one(EventList).step(way))
 
     def action_page(self, way: int) -> None:
         self._go_on(self.query_one(EventList).page(way))

@@ -1,4 +1,4 @@
-"""Describe each event in a plain sentence that is the same on every screen.
+"""Describe each event in a plain sentence.
 
 A sentence leaves out what the trace doesn't show. It must be true in every run, even in a run with a broken rule. Each
 module here has the sentences for one subject, such as elections or logs.

@@ -364,3 +364,6 @@ stopthenadd-34:
 twoports-34:
 - 'n1 failed to start at least 2 times: another process was using 127.0.0.1:27221.'
 - n3 listened at 127.0.0.1:27239, but other nodes looked for it at 127.0.0.1:27233.
+diskthenport-34:
+- 'n1 failed to start at least 3 times: another process was using 127.0.0.1:23361.'
+- Leader n1 could not write to its disk, and n2 replaced it.

@@ -78,6 +78,7 @@ class Elections:
                 "Vote Once",
                 stored("{node} votes twice in term {term}.", node=node, term=term),
                 _vote(first),
+                *_reset(state),
                 Proof(
                     state,
                     "vote",
@@ -181,7 +182,7 @@ class Elections:
         for (term, other), state in reversed(self.votes.items()):
             if state.vote == node and term < leader.term and other not in voters:
                 text = stored(
-                    "{node} votes for {vote}, but this vote is for the older term {term}.",
+                    "{node} votes for {vote}, but this vote is for the older term {term}. Perhaps {vote} counts it.",
                     node=other,
                     vote=node,
                     term=term,
@@ -251,6 +252,15 @@ class Elections:
                 Proof(first, "role", stored("{node} leads term {term}.", node=first.node, term=term)),
                 Proof(state, "role", stored("{node} leads term {term}, too.", node=node, term=term)),
             )
+
+
+def _reset(second: State) -> list[Proof]:
+    """Return the line in which the node resets its vote before this second vote in a term. Or return []."""
+    state = second
+    while state.previous.vote is None and state.previous.term == second.term:
+        state = state.previous
+    text = stored("{node} resets its vote, although it is still in term {term}.", node=state.node, term=state.term)
+    return [] if state is second or state.restarted else [Proof(state, "vote", text)]
 
 
 def _vote(state: State) -> Proof:

@@ -119,7 +119,7 @@ class Logs:
                 )
                 if first.node == node
                 else stored(
-                    "{first} and {node} both store entry {index} from term {term}, but after different entries.",
+                    "{first} and {node} both have term {term} at index {index}, but their earlier entries differ.",
                     first=first.node,
                     node=node,
                     index=entry.index,

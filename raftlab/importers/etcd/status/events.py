@@ -152,7 +152,7 @@ def _leader_view(observer: Observer, member: Member, status: RaftStatus) -> None
             or (observer.is_wired and known.match_index > peer.match)
         ):
             continue
-        observer.builder.believe(member, name, peer.match, peer.next, peer.word, None)
+        observer.builder.set_progress(member, name, peer.match, peer.next, peer.word, None)
     for name in [each for each in state.progress if each not in {observer.builder.names.key(it) for it in progress}]:
         member.emit(e.PeerForgotten, peer=name)
         member.progress.pop(name, None)

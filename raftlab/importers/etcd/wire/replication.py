@@ -251,7 +251,7 @@ class Replicas:
         if wire.index <= (known.match_index if known is not None else 0):
             return
         sent = max(wire.index, self.sent.get((leader.id, peer.id, wire.term), 0))
-        self.builder.believe(leader, peer.name, wire.index, sent + 1, "replicate", receipt)
+        self.builder.set_progress(leader, peer.name, wire.index, sent + 1, "replicate", receipt)
 
 
 def _reach(offer: Wire) -> int:
