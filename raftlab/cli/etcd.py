@@ -46,7 +46,8 @@ def explain_config(files: tuple[str, ...], with_comments: bool, form: str) -> No
     FILE is a file with lines such as ETCD_NAME=n1, or a YAML file for etcd. To check a cluster, give one file for each
     node.
 
-    raftlab reports an error if etcd 3.4 can't start a new node with these settings. If raftlab reports an error or a
+    raftlab doesn't check every setting.
+    An error means that etcd 3.4 can't start a new node with these settings. If raftlab reports an error or a
     warning, the exit code is 1.
     """
     configs = [open_config(file) for file in dict.fromkeys(files)]

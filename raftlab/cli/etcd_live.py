@@ -50,7 +50,7 @@ def up(
     trace: str | None,
     form: str,
 ) -> None:
-    """Start a real etcd cluster on this machine, and see how it handles faults.
+    """Start a real etcd cluster here, and try faults.
 
     Press `c` to crash a node, `/` to cut the network, `x` to repair it, and `p` to write a value. When you quit,
     raftlab stops the cluster and deletes the cluster's data. raftlab keeps the trace.
@@ -124,7 +124,7 @@ def attach(
     trace: str | None,
     form: str,
 ) -> None:
-    """Watch a cluster that is already running. raftlab changes nothing in this cluster.
+    """Watch a running cluster without changing it.
 
     Twice a second, raftlab asks each node for the node's state. If you give log files, you also see why elections
     start. If you give data folders, you also see the entries.

@@ -44,6 +44,7 @@ _START: Final = tr(
     "If {also_down} <also_down:is|are> still down, start <also_down:it|them> with <also_down:its|their> old data."
 )
 RUNNING_NODE: Final = tr("RUNNING_NODE is the client URL of a running node, such as `http://HOST:2379`.")
+CLIENT_URL: Final = tr("CLIENT_URL is an address in the node's `--listen-client-urls`.")
 EACH_NODE: Final = tr("EACH_NODE lists the client URLs of all nodes, with commas between them.")
 _STOPS_WRITES: Final = (
     tr("Risk: if you do this before {away} <away:works|work> again, nobody can write during this step."),
@@ -53,7 +54,7 @@ _PLACEHOLDERS: Final = {
     "ALL": tr("ALL lists the name and peer URL of each node, as in `n1=http://10.0.0.1:2380,n2=…`."),
     "BACKUP_DIR": tr("BACKUP_DIR is a new directory for the copy."),
     "CERT": tr("CERT is the certificate file."),
-    "CLIENT_URL": tr("CLIENT_URL is an address in the node's `--listen-client-urls`."),
+    "CLIENT_URL": CLIENT_URL,
     "CONTROLLER": tr("CONTROLLER is the host and port of a controller."),
     "DATA_DIR": tr("DATA_DIR is the node's data directory."),
     "DIRECTORY": tr("DIRECTORY is the node's data directory."),

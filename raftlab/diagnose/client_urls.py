@@ -8,7 +8,7 @@ from typing import Final
 
 from msgspec.structs import replace
 
-from raftlab.diagnose.advice import EACH_NODE, RUNNING_NODE
+from raftlab.diagnose.advice import CLIENT_URL, EACH_NODE, RUNNING_NODE
 from raftlab.diagnose.filling import fill
 from raftlab.diagnose.finding import Finding
 from raftlab.language import tr
@@ -51,7 +51,7 @@ class ClientUrls:
         urls = {node: it for node, it in firsts.items() if _HARMLESS.fullmatch(it) and [*firsts.values()].count(it) < 2}
         if not all(map(_LOOPBACK.search, firsts.values())):  # Then a loopback URL works only on the node's own machine.
             urls = {node: it for node, it in urls.items() if not _LOOPBACK.search(it)}
-        self._replacements: dict[str, str] = {}
+        self._urls, self._replacements = urls, dict[str, str]()
         if any(it.kind in _DATA_CAN_DIFFER for it in findings):
             return
         if len(urls) == len(nodes) > 1:
@@ -72,4 +72,12 @@ class ClientUrls:
     def in_finding(self, finding: Finding) -> Finding:
         """Return the finding with the known URLs in its advice."""
         new = (replace(it, command=self.in_text(it.command), reason=self.in_text(it.reason)) for it in finding.do_first)
+        if finding.kind == "forced-new-cluster" and len(finding.nodes) == 1 and finding.nodes[0] in self._urls:
+            url = self._urls[finding.nodes[0]]
+            new = (
+                replace(
+                    it, command=it.command.replace("CLIENT_URL", url), reason=it.reason.replace(CLIENT_URL, "").strip()
+                )
+                for it in new
+            )
         return replace(finding, do_first=tuple(new))

@@ -1234,7 +1234,7 @@ class Painting:
         return found
 
     def _voice(self, key: str, x: float, y: float, width: float, height: float, bar: Bar, name: str) -> list[Shape]:
-        if not bar.blocked:
+        if not bar.blocked or bar.is_open:
             return _ballot(key, self.theme, x, y, width, height, bar.term, name)
         theme = self.theme
         fill = mix(theme.ground, term_colour(bar.term), 0.2)

@@ -157,7 +157,10 @@ def with_buyers(picture: Picture, cluster: Cluster, sold: Sequence[Sale], untold
             continue
         has_bar = {it.node for it in picture.bars} == {row.name}
         is_counted = index == picture.lit or (0 < index < picture.lit and buyer.is_waiting)
-        has_room = row is not picture.rows[-1] or len(picture.rows) - 1 not in picture.cuts  # A bar can't cross a cut.
+        place, edges = picture.rows.index(row), {0, *picture.cuts, len(picture.rows)}
+        has_room = not {place, place + 1} <= edges  # A bar can't cross a cut.
+        if has_bar and buyer.is_waiting and not has_room:
+            picture = replace(picture, bars=())  # The leader is alone, so its buyer matters more than its count.
         if own is None and is_counted and not picture.is_asked and has_bar and has_room:
             own = buyer  # The bar counts this buyer's entry or a later one, so it makes room for the buyer.
         elif own is None or own.node != row.name:

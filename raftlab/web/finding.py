@@ -91,7 +91,8 @@ class Findings:
             time = tr("first at {time}", time=time)
         words = tr("{time} or earlier", time=time) if finding.can_be_earlier else time
         when = bool(time) and (tag("time", words), " ")
-        return tag("li", when, tag("button", _words(finding.headline), on_click=partial(self._choose, finding)))
+        link = tag("button", _words(finding.headline), on_click=partial(self._choose, finding))
+        return tag("li", when, link, finding.kind == "majority-lost" and (" ", _words(finding.effect)))
 
     def _choose(self, finding: Finding) -> None:
         self.chosen = finding

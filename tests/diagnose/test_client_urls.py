@@ -47,7 +47,8 @@ def test_refused_clients_get_no_test_that_could_succeed(outage: str) -> None:
 def test_if_the_user_must_choose_the_data_no_command_has_chosen_a_node() -> None:
     texts = {it.name: as_text(diagnosed(it), 900) for it in OUTAGES.iterdir() if it.is_dir()}
 
-    assert [name for name, text in texts.items() if "Choose " in text and "--endpoints=http" in text] == []
+    assert [name for name, text in texts.items() if "--endpoints=http" in text.partition("Choose ")[2]] == []
+    assert re.search(r"--endpoints=http\S+ get .* keys.json", texts["force-34"])
 
 
 def test_a_loopback_url_is_no_help_if_other_nodes_have_other_machines() -> None:

@@ -1294,11 +1294,11 @@ def test_the_clicker_alone_reaches_the_question_after_one_crash_of_the_teacher()
     assert any(press(it, "pagedown") or scene_of(it).question for _ in range(25))
 
 
-def test_the_bar_of_a_leader_below_a_cut_stays_on_its_side() -> None:
+def test_a_leader_that_is_alone_shows_its_buyer_and_no_bar_across_the_cut() -> None:
     picture = after(5, 1, "1 c > > > 4 / > > > 4 w").after
-    painting = Drawing(DARK).painting(picture)
 
-    assert [painting._bar_y(it) >= painting.y["n4"] for it in picture.bars] == [True]
+    assert not picture.bars
+    assert "n4" in [it.node for it in picture.waiting]
 
 
 def test_the_picture_shows_a_deleted_entry_whose_column_is_off_screen() -> None:

@@ -1382,7 +1382,7 @@ def test_a_note_explains_the_stripes_that_replace_the_bar_of_a_snapshot():
 def test_a_short_id_does_not_look_like_a_number():
     short = run._short_names({"4587a0c8d9ee1f04", "5b6620c8d9ee1f04", "6587001234ee1f04"})
 
-    assert sorted(short.values()) == ["458…", "5b6", "658…"]
+    assert sorted(short.values()) == ["#458", "#658", "5b6"]
 
 
 def test_a_note_gives_the_name_in_raft_for_the_message_in_a_log_line():

@@ -327,6 +327,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
   files-gone:
     - {text: "Look for {node}'s data. If somebody only moved or unmounted the data, put it back, start {node}, and skip the next steps.", command: "ls -lR {directory}; findmnt"}
     - *repair
+    - {text: "Find out what removed {node}'s files, for example a cleanup job. Otherwise this can happen again."}
   inconsistent-data:
     - *copy
     - text: If other nodes stop with the same error, skip the next steps. Look for this error in etcd's changelog.
@@ -522,8 +523,8 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       command: etcdctl member add {next_name} --peer-urls={next_url}
       reason: *start-one
       risk: *start-one-risk
-    - text: "{?only_one}{?no_side_chosen}Or, if you choose the old cluster, stop {node}, and keep a copy of its data. Don't start {node} with this data: the other nodes would stop. Start the other nodes with their old data. When the old cluster has a leader, remove {node} from it. Then add {node} again. Send both commands to a node of the old cluster."
-      risk: "Risk: after you stop {node}, nobody can write until the old cluster has a leader."
+    - text: "{?only_one}{?no_side_chosen}Or, if you choose the old cluster, stop {node}, and keep a copy of its data. Start the other nodes with their old data. When the old cluster has a leader, remove {node} from it. Then add {node} again. Send both commands to a node of the old cluster."
+      risk: "Risk: nobody can write until the old cluster has a leader. If {node} starts with its old data again, the other nodes stop."
       is_fallback: true
       wipes: true
       command: *add-again

@@ -892,6 +892,7 @@ killed:
     - "Leader {node} ended suddenly. {long_timeout} replaced it late, because {long_timeout}'s election timeout was {timeout}."
     - "Leader {node} ended suddenly, and {new_leader} replaced it."
     - "{?begins_later}{node} ended suddenly. Perhaps an older part of its log file shows why."
+    - "{?back}{node} ended suddenly, and then restarted."
     - "{node} ended suddenly."
   effect:
     - "{?unseen}{node} ended between {alive.time} and {time}. It restarted at {back.time}."

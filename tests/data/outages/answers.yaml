@@ -8,12 +8,12 @@ killloop-34:
 - At least 3 times in a row, the leader ended suddenly.
 addrepair-35:
 - Somebody added a new node, but it didn't answer. n2 didn't answer either, so leader n3 lost its majority.
-- n2 ended suddenly.
+- n2 ended suddenly, and then restarted.
 addreturn-35:
 - Somebody added a new node, but it didn't answer. Another node, n3, was stopped with a signal, so leader n1 lost its majority.
 addrestart-35:
 - Somebody added a new node, but it didn't answer. So leader n1 lost its majority.
-- n1 ended suddenly.
+- n1 ended suddenly, and then restarted.
 addtypo-35:
 - Somebody added a new node, but it didn't answer. So leader n1 lost its majority.
 addwrongport-34:
@@ -32,12 +32,12 @@ clone-35:
 - n3 started with n2's ID, probably because it got a copy of n2's data.
 corrupt-35:
 - The nodes had different data (CORRUPT).
-- n1 ended suddenly.
+- n1 ended suddenly, and then restarted.
 db-34:
 - 'n3 could not start: its database file `member/snap/db` was damaged.'
 dead-35:
 - Leader n3 was stopped with a signal.
-- n1 ended suddenly.
+- n1 ended suddenly, and then restarted.
 disc-35:
 - n1 could not reach the DNS server at 10.255.255.53:53.
 - n1 could not use the discovery service.
@@ -110,7 +110,7 @@ nofile-34:
 - n1 sent a heartbeat too late. Perhaps it was too busy.
 old-34:
 - n2 lost entries that it had confirmed, and could not start.
-- n2 ended suddenly.
+- n2 ended suddenly, and then restarted.
 oneway-35:
 - n2 could not hear leader n1, but its own messages reached n1 and n3.
 pause-34:
@@ -143,11 +143,11 @@ restore-35:
 rolling-34:
 - n1, n2 and n3 were restarted, one at a time.
 snapdefrag-35:
-- n1 ended suddenly.
+- n1 ended suddenly, and then restarted.
 starved-35:
 - "n1 sent heartbeats too late. Perhaps its CPU or its disk was overloaded."
 syn-35:
-- n3 ended suddenly.
+- n3 ended suddenly, and then restarted.
 term2-34:
 - n1 and n3 were down, so the cluster of 3 nodes lost its majority.
 tls-35:
@@ -161,7 +161,7 @@ toolarge-35:
 torn-35:
 - 'n2 could not start: its Raft log on disk (the WAL) had a damaged record. n1 also failed to start.'
 - 'n1 could not start: it didn''t find its Raft log on disk (the WAL).'
-- n1 ended suddenly.
+- n1 ended suddenly, and then restarted.
 upgrade-34:
 - 'n3 could not start because of a setting: `flag provided but not defined: -log-package-levels`.'
 - n1 and n2 were restarted, one at a time. n1 and n2 changed to etcd 3.5.1.
@@ -253,7 +253,7 @@ password-34:
 - etcd refused clients, because their login failed or they had no permission.
 forceback-35:
 - n3 was started with `--force-new-cluster`, and formed a cluster without the other nodes.
-- n3 ended suddenly.
+- n3 ended suddenly, and then restarted.
 - etcd refused a membership change, because the cluster could lose its majority.
 addressfixed-35:
 - n2 started with the address 127.0.0.1:24789, but n3 tried to connect to it at 127.0.0.1:24782.
@@ -269,14 +269,14 @@ forcereadd-35:
 - n3 lost its role as the leader. raftlab can't tell why.
 addlate-35:
 - Somebody added a new node, but it didn't answer. Another node, n1, was stopped with a signal, so leader n3 lost its majority.
-- n3 ended suddenly.
-- n2 ended suddenly.
+- n3 ended suddenly, and then restarted.
+- n2 ended suddenly, and then restarted.
 - n1, n2 and n3 could not reach 3d58d89fff6995b7.
 - n3 sent a heartbeat too late. Perhaps it was too busy.
 portdown-35:
 - 'An attempt to start n1 failed: another process was using 127.0.0.1:28651. Another node, n3, is down at the end of these files.'
 - n1 and n3 were down, so the cluster of 3 nodes lost its majority.
-- n2 ended suddenly.
+- n2 ended suddenly, and then restarted.
 tlslisten-35:
 - n1 expected TLS, but got connections without TLS. n2 and n3 could not connect to it.
 - n3 expected TLS, but got connections without TLS. n2 could not connect to it.

@@ -207,9 +207,9 @@ class RunView:
 
 
 def _short_id(node: str) -> str:
-    """Return the start of an ID, as in the picture. Three digits get "…", or they would look like a number."""
+    """Return the start of an ID, as in the picture. Three digits get "#", or they would look like a number."""
     start = re.match(r"\d{3}", node)
-    return start[0] + "…" + node.removeprefix(original_name(node)) if start else short_name(node)
+    return "#" + start[0] + node.removeprefix(original_name(node)) if start else short_name(node)
 
 
 def _short_names(nodes: set[str]) -> dict[str, str]:
