@@ -368,7 +368,7 @@ def state_at_the_end(history: ClusterHistory) -> dict[str, Any]:
         "copy": copy,
         "owner": borrowed.get(copy, ""),
         "has_majority": has_majority,
-        "majority": sorted(supporters, key=lambda it: (it != name, it)) if has_majority else [],
+        "majority": sorted(supporters, key=lambda it: (it != name, it)) if has_majority or had_majority else [],
         "all_follow": len(supporters) > 1 and supporters == voters and not (down or searching),
         "all_restored": bool(voters) and voters <= {*_restored(history)},
         "is_split": is_split,
