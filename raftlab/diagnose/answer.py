@@ -893,7 +893,8 @@ class _Writer:
         leader = fill(LAST_LEADER, ending | {"is_first": not state, "changes": changes})
         is_open = writes == _WRITES_UNKNOWN and not ending["has_majority"] and len(self.voters) != 1
         doubt = fill(NO_PROOF, ending) if is_open else ""
-        doubt = doubt and sentences(doubt, self._ends_early(ending["early"]))
+        warning = self._reserve_warning() if ending["half_cut"] else ""
+        doubt = doubt and sentences(doubt, warning, self._ends_early(ending["early"]))
         return sentences(state, leader, leader and self._later_win(findings[0]), doubt), writes
 
     def _quiet_majority(self) -> str:

@@ -60,7 +60,7 @@ LAST_LEADER: Final = (
 LEADS: Final = tr("Near the end of these files ({time}), {leader} seems to lead a majority.")
 NO_PROOF: Final = (
     tr(
-        "{half_cut} began to follow {leader}, so these nodes have a connection in spite of the errors. "
+        "{half_cut} began to follow {leader}, so some messages pass between these nodes. "
         "Perhaps {leader} still has a majority."
     ),
     tr("raftlab found no proof that a majority still follows {leader}."),
@@ -283,12 +283,6 @@ def _has_lost_its_leader(history: ClusterHistory, node: str) -> bool:
     return last is not None and (_has_lost_its_role(history, last) if last.name == "leads" else last.name != "follows")
 
 
-def _borrowed_ids(history: ClusterHistory) -> dict[str, str]:
-    """Return each node whose last process has the ID of another node, and the owner of this ID."""
-    own = (it for it in history.all("wrong-id") if it.node == it.peer != it.values["owner"])
-    return {it.node: it.values["owner"] for it in own if not history.first("started", it.node, it.at_us + 1)}
-
-
 def unreplaced_leader(history: ClusterHistory) -> str:
     """Return the last leader if it stays down, and all other voters log for 5 more seconds without an election."""
     leader = history.last("new-leader")
@@ -349,7 +343,7 @@ def state_at_the_end(history: ClusterHistory) -> dict[str, Any]:
     early = sorted(supporters) if is_old and len(supporters) > 1 and is_majority(supporters, voters) else []
     if early:
         supporters = earlier = set()
-    borrowed = _borrowed_ids(history)
+    borrowed = {it: owner for it in history.files if (owner := history.id_owner(it))}
     copy = next((it for it in sorted(supporters) if borrowed.get(it) in voters - supporters), "")
     supporters = {borrowed.get(it, it) for it in supporters}  # The leader counts IDs, not processes.
     has_majority, had_majority = (

@@ -203,6 +203,12 @@ class ClusterHistory:
         """Return the path of the log file that has this event, or ""."""
         return origin.file if sign and (origin := self._timeline.origin(sign.position)) else ""
 
+    def id_owner(self, node: str, at_us: int = EVER) -> str:
+        """Return the other node whose ID this node's process has at this time, or ""."""
+        start, later = self.last("started", node, end_us=at_us), self.first("started", node, at_us + 1)
+        signs = self.all("wrong-id", node, start.at_us if start else -EVER, later.at_us if later else EVER)
+        return next((it.values["owner"] for it in signs if node == it.peer != it.values["owner"]), "")
+
     def node_at(self, address: str) -> str:
         """Return the only node whose peer URL has this IP address, or "". Every machine has the loopback addresses."""
         signs = self.all("flags") + self.all("place") if address and not address.startswith(("127.", "[::1]")) else []

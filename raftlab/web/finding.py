@@ -92,7 +92,7 @@ class Findings:
         words = tr("{time} or earlier", time=time) if finding.can_be_earlier else time
         when = bool(time) and (tag("time", words), " ")
         link = tag("button", _words(finding.headline), on_click=partial(self._choose, finding))
-        return tag("li", when, link, finding.kind == "majority-lost" and (" ", _words(finding.effect)))
+        return tag("li", when, tag("div", link, finding.kind == "majority-lost" and tag("p", _words(finding.effect))))
 
     def _choose(self, finding: Finding) -> None:
         self.chosen = finding

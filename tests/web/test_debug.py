@@ -1459,7 +1459,7 @@ def test_the_time_scale_says_how_much_time_it_hides(tmp_path):
     assert "not shown" not in texts(reader, "time-scale")[0]
 
 
-@pytest.mark.parametrize(("name", "is_stopped"), [("forcenew-35", True), ("waltwo-35", False)])
+@pytest.mark.parametrize(("name", "is_stopped"), [("patch-35", True), ("waltwo-35", False)])
 def test_only_a_crash_gets_a_red_cross_in_the_picture(name, is_stopped):
     reader = dropped(*sorted((OUTAGES / name).glob("n*")))
 
@@ -2095,3 +2095,10 @@ def test_a_line_without_a_time_says_that_its_time_is_a_guess(tmp_path):
     reader.use("boom")
 
     assert "this line has no time" in reader.view.text
+
+
+@pytest.mark.parametrize(("outage", "words"), [("swapleads-35", "runs with n"), ("force-34", "is starting")])
+def test_the_picture_labels_a_wrong_id_and_a_forced_start(outage, words):
+    reader = dropped(*sorted((OUTAGES / outage).iterdir()))
+
+    assert any(words in it for it in texts(reader, "li"))

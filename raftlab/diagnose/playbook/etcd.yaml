@@ -513,10 +513,10 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: "{?only_one}{?no_side_chosen}If {node} is still running, save its keys in a file."
       command: etcdctl --endpoints=CLIENT_URL get "" --prefix -w json > keys.json
       reason: "Perhaps clients have written to {node} since {time}. If you choose the old cluster, you can copy the missing keys from `keys.json`. This file has the keys and values in Base64."
-    - text: "{?only_one}{?no_side_chosen}Choose whose data you keep: the old cluster or {node}'s cluster."
+    - text: "{?only_one}{?no_side_chosen}Choose whose data you keep: the old cluster or {node}'s cluster. If the flag was a mistake, you usually keep the old cluster."
       wipes: true
       command: etcdutl snapshot status DATA_DIR/member/snap/db -w table
-      reason: "To compare the clusters, run this command on a stopped node of each. If your etcd is older than 3.5, use `etcdctl` instead of `etcdutl`. A higher `REVISION` means more writes. But each cluster can have writes that the other one lacks. If the flag was a mistake, the usual choice is the old cluster, because {node} can lack writes from before {time}."
+      reason: "This command changes nothing. To compare the clusters, run it on a stopped node of each. If your etcd is older than 3.5, use `etcdctl` instead of `etcdutl`. A higher `REVISION` means more writes. But each cluster can have writes that the other one lacks. {node} can even lack writes from before {time}."
       risk: "Risk: you give up one cluster, and lose the changes that only this cluster has, even confirmed ones."
     - text: "{?only_one}{?no_side_chosen}If you choose {node}'s cluster, stop the other nodes, and keep a copy of their data. Make sure that {node} runs, and add the other nodes to its cluster one by one. The command below adds the first node. Send it to {node}."
       wipes: true

@@ -110,7 +110,7 @@ unexpected-commit:
   when: [worked_since_its_start]
   unless: [swapped, wrong-id, empty-majority]
   headline: "{node} stopped: the leader expected entries that {node} didn't have."
-  effect: "{node} logs the error at {first.time}. The process had already worked for a while, so this error doesn't prove a loss of data. Perhaps another process uses {node}'s ID, and has confirmed these entries."
+  effect: "{node} logs an error at {first.time}. The process had already worked for a while, so this error doesn't prove a loss of data. Perhaps another process uses {node}'s ID, and has confirmed these entries."
   steps: {first: "The leader tells {node} to commit entry {had}. But {node}'s log ends at entry {has}, so {node} stops."}
 empty-disk:
   until: works-again
@@ -124,10 +124,10 @@ empty-disk:
   effect: &start-fails
     - "{node} fails to start at {as_new.time}, and again at {first.time}. At {back.time}, it starts without these errors."
     - "{node} fails to start at {as_new.time}, and again at {first.time}."
-    - "{?is_untimed}{node} logs the error at {first.time} or later. At {back.time}, it starts without this error."
-    - "{?is_untimed}{node} logs the error at {first.time} or later: etcd writes this line without a time."
-    - "{node} logs the error at {first.time}. At {back.time}, it starts without this error."
-    - "{node} logs the error at {first.time}."
+    - "{?is_untimed}{node} logs an error at {first.time} or later. At {back.time}, it starts without this error."
+    - "{?is_untimed}{node} logs an error at {first.time} or later: etcd writes this line without a time."
+    - "{node} logs an error at {first.time}. At {back.time}, it starts without this error."
+    - "{node} logs an error at {first.time}."
   steps:
     first:
       - "{?as_new}{node} tries again. It had confirmed {had} entries, but they are missing. So {node} stops."
@@ -148,8 +148,8 @@ old-data:
     - "{node} lost entries that it had confirmed, and could not start."
   together: "{nodes} lost entries that they had confirmed, and could not start."
   effect:
-    - "{?start.restored}{node} logs the error at {first.time}. You can restore only a whole cluster. A restore can't repair a single node."
-    - "{node} logs the error at {first.time}. Its data was an old copy, or its disk lost the last writes."
+    - "{?start.restored}{node} logs an error at {first.time}. You can restore only a whole cluster. A restore can't repair a single node."
+    - "{node} logs an error at {first.time}. Its data was an old copy, or its disk lost the last writes."
   steps:
     first: ["{node} had confirmed entry {had}. Now its log ends at entry {has}, so {node} stops.", "{node} logs this message: `{text}`."]
     start: &restarts "{node} restarts."

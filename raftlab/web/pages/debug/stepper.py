@@ -12,6 +12,7 @@ from typing import Final
 
 from msgspec.structs import replace
 
+from raftlab.core.etcd_flags import FORCED_START
 from raftlab.core.events import (
     ALARM,
     TURN,
@@ -112,6 +113,7 @@ class Stepper:
         self._shows_context = False
         self._typed = {"find": "", "break": ""}
         self.down: list[tuple[Event, range]] = []
+        self.id_owner: Callable[[str, int], str] = lambda node, at_us: ""
         self.ends: list[Period] = []  # In these periods, a node of a real cluster is down.
         self.findings: Callable[[], list[Finding]] = list
         self.missing: tuple[str, ...] = ()  # These voters have no lines in the files.
@@ -219,10 +221,15 @@ class Stepper:
         return time.partition(".")[0] if is_whole and ":" in time else time
 
     def _with_process_state(self, row: Row) -> Row:
-        """Return the row with what only the diagnosis knows: a clean stop, or a second process that can't start."""
+        """Return the row with what only the diagnosis knows, such as a clean stop or a wrong ID."""
         corrections = (it for it, where in self.down if self.lane.position in where and it.node == row.name)
         if row.status == "up" and any(isinstance(it, NodeObserved) for it in corrections):
             return replace(row, remark=tr("a new process can't start"), last="")
+        if row.status == "up" and (owner := self.id_owner(row.name, self._now.now_us)):
+            return replace(row, remark=tr("runs with {node}'s ID", node=owner), last="")
+        event = self._now.event
+        if isinstance(event, SourceNoted) and (event.node, event.text) == (row.name, FORCED_START):
+            return replace(row, status="up", remark=tr("is starting"), last="")
         return replace(row, is_stopped=self._is_stopped(row))
 
     def _is_stopped(self, row: Row) -> bool:
@@ -601,7 +608,7 @@ class Stepper:
     def _why_down(self) -> Child:
         """Return a note if the current log line comes from a node that the picture shows as down."""
         event = self._now.event
-        if not isinstance(event, SourceNoted) or self._is_named_by_step:
+        if not isinstance(event, SourceNoted) or self._is_named_by_step or event.text == FORCED_START:
             return None
         writer = self._now.cluster.nodes.get(event.node or "")
         note = _ENDS if event.text.startswith("fatal: ") else _NOT_RUNNING
