@@ -79,8 +79,8 @@ def command(
             found += parts.sequel_of(what)
 
         def tell(number: int) -> None:
-            if found[number].notes:
-                say("", f"{number + 1}. {found[number].title}", *found[number].notes.splitlines())
+            if (part := presenter.parts[number]).notes:  # The teacher can add scenes to this list.
+                say("", f"{number + 1}. {part.title}", *part.notes.splitlines())
 
         presenter = Presenter(found, parts.other_parts())
         presenter.show_title()

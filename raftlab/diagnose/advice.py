@@ -233,7 +233,7 @@ class Adviser:
         found = (it for it in others if it.kind in _STOP_AGAIN and it.nodes == main.nodes and it.from_us < main.from_us)
         if not (earlier := next(found, None)) or not {*main.nodes} <= {*self.ending["down"]}:
             return main
-        text = tr("Follow the advice for the earlier trouble: “{headline}”", headline=earlier.headline)
+        text = tr("Follow the advice for this other finding: “{headline}”", headline=earlier.headline)
         reason = tr("If the node still can't start after that, go on here.")
         return _with_action(main, 0, Action(text, "", reason, repair_first=main.nodes))
 

@@ -255,6 +255,7 @@ def _diagnosis(timeline: Timeline, name: str, history: ClusterHistory) -> Diagno
         ending = sentences(state, writer.other_trouble(findings))
         is_verdict = writer.has_alarm() or writer.lacks_old_data() or writes == SEEMS_OVER
         nodes = writer.voters | ({*history.files} - history.gone()) if writer.voters else set()
+        nodes -= writer.unused_voters().keys()
         waiting = writer.ending["searching"] if findings[0].kind == "new-voter-missing" else []
         urls = ClientUrls(timeline.header.client_urls, nodes, writer.ending["majority"] or waiting, findings)
         write_test = urls.in_text(writer.write_test(findings[0])) if can_test else ""

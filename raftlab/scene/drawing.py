@@ -582,6 +582,12 @@ class Painting:
                 right -= width + 4
             if right - left >= 50:
                 lines += self._arrow(arrow, left, right, colour)
+        for name in self.picture.late_voters:
+            text, key = tr("yes (late)"), f"{name} late vote"  # not for people
+            width, right = _tag_width(text), self.places.line_x - self._reach(self.rows[name]) - 20
+            labels[name] = _tag(
+                key, theme, right - width / 2, self.y[name], min(60, self.cell_height), text, theme.faint
+            )
         return lines + [shape for label in labels.values() for shape in label]
 
     def _arrow(self, arrow: Arrow, left: float, right: float, colour: str) -> list[Shape]:

@@ -185,6 +185,16 @@ def with_broken_links(act: Act, beat: Beat, timeline: Timeline) -> Act:
     return replace(act, start=marked(act.start), end=marked(act.end))
 
 
+def with_late_votes(act: Act, beat: Beat, timeline: Timeline) -> Act:
+    """Return the animation of a win, with a label for each vote that the winner hasn't counted."""
+    if beat.kind != "elect.win" or not act.end.arrows():
+        return act
+    name, nodes = beat.facts["node"], timeline.state(act.end.position).nodes
+    others = (nodes[it.name] for it in act.end.rows if it.status == "up" and it.name not in beat.facts["voters"])
+    late = tuple(it.name for it in others if (it.voted_for, it.current_term) == (name, beat.facts["term"]))
+    return replace(act, end=replace(act.end, late_voters=late))
+
+
 def with_request_numbers(act: Act, beat: Beat, timeline: Timeline) -> Act:
     """Return the animation in which each entry of a session begins with its request number, such as "#1"."""
     nodes = (node for it in (act.start, act.end) for node in timeline.state(it.position).nodes.values())

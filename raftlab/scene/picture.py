@@ -241,6 +241,7 @@ class Picture(Struct, frozen=True):
         only_ends: If true, a row shows no entries. It only says where the log ends.
         refused: These nodes have refused to vote for the candidate.
         reasons: Each pair is one of these nodes and its answer, such as `HAS_VOTED`.
+        late_voters: These nodes have voted for the winner, but their votes haven't arrived.
         frames: Each pair is a label and the nodes that its frame encloses.
         deleted: Each pair is a node and an entry that this node has just deleted.
         broken: The link between each pair of nodes is broken, and nothing else in the picture shows this.
@@ -268,6 +269,7 @@ class Picture(Struct, frozen=True):
     without_roles: bool = False  # If true, every node looks like a follower, even a leader.
     only_ends: bool = False
     refused: tuple[str, ...] = ()
+    late_voters: tuple[str, ...] = ()
     reasons: tuple[tuple[str, str], ...] = ()
     marked: Marks = Marks()
     frames: tuple[tuple[str, tuple[str, ...]], ...] = ()

@@ -44,6 +44,7 @@ if TYPE_CHECKING:
     from raftlab.core.scenario import StoryLine
     from raftlab.trace import Timeline
 
+OLD_ENTRY: Final = tr("For an earlier leader's entry, Raft doesn't count copies: that isn't always safe.")
 WORD_MS: Final = 150
 """People get this much time to read one word."""
 LEAST_READING_MS: Final = 500
@@ -167,9 +168,7 @@ class Show:
                     beat.sentence = tr(
                         "{node} can't commit {what} yet.", node=beat.facts["node"], what=entry_name(entry)
                     )
-                    beat.reason = tr(
-                        "For an earlier leader's entry, a majority isn't always safe. Figure 8 of the paper shows why."
-                    )
+                    beat.reason = OLD_ENTRY
             elif beat.kind == "entry.commit" and beat.facts.get("with_older"):
                 beat.reason = tr("A majority has a new entry. So the new entry and all entries before it are safe.")
                 if self.is_lecture:

@@ -25,6 +25,7 @@ from raftlab.scene.log_details import (
     with_check,
     with_commit_indices,
     with_commit_news,
+    with_late_votes,
     with_removed_nodes,
     with_request_numbers,
     with_short_commands,
@@ -589,6 +590,7 @@ def add_details(
         show.hide_terms(explains_ring=explains_ring)
     elif lesson.has_simple_commits:  # Such a lesson is for beginners.
         explain_late_votes(show.timeline, show.beats)
+        show.add_detail(with_late_votes)
         name_old_candidates(show.timeline, show.beats)
     if lesson.shows_commit_news:
         show.add_detail(with_commit_news)

@@ -20,6 +20,7 @@ from raftlab.core.model import CRASHED, LEADER, PAUSED, UP
 from raftlab.language import listed, sentences, tr, tr_as
 from raftlab.scene.hall import PLACES, Key, View
 from raftlab.scene.reach import has_majority, longer_logs, sides
+from raftlab.scene.scene import OLD_ENTRY
 from raftlab.scene.story.after_action import waits_for_new_entry
 from raftlab.scene.story.beat import LETTERS
 from raftlab.session.player import Player
@@ -785,6 +786,9 @@ class Presenter:
         if self._is_back:
             sentence = tr("We undo your change, and return to the story.")
             scene = replace(scene, sentence=sentence, reason=scene.sentence)
+        later = [at for at, it in enumerate(self._planned, 1) if it.name == "not-committed" and it is not self.part]
+        if later and scene.reason == OLD_ENTRY:
+            scene = replace(scene, reason=sentences(OLD_ENTRY, tr("See scene {number}.", number=later[0])))
         if self._ending == "rule":
             return View(replace(scene, sentence=self.part.rule, reason="", question=None), is_rule=True)
         if self._rules and not self.player.beat and not self.player.has_acted:  # A scene of a lecture begins.

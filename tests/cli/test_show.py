@@ -106,3 +106,18 @@ def test_a_range_begins_with_the_first_event_at_its_time() -> None:
     (part,) = find_parts("leader-crash", None, f"{win.at_us}us", None, short=False)
 
     assert win.position in [it.position for it in part.begin().show.beats if it.kind == "elect.win"]
+
+
+@pytest.mark.parametrize("name", ["leader-crash", "lecture"])
+def test_a_scenario_from_the_search_gets_no_notes_of_another_scene(name: str, monkeypatch: pytest.MonkeyPatch) -> None:
+    def search(it: window.Window) -> None:
+        for key in ("s", *"slow", "enter"):
+            it.presenter.press(key)
+        it.draw()
+
+    monkeypatch.setenv("SDL_VIDEODRIVER", "dummy")
+    monkeypatch.setattr(window, "check_display", lambda: None)
+    monkeypatch.setattr(window.Window, "run", search)
+    result = CliRunner().invoke(main, ["show", name])
+
+    assert (result.exit_code, result.output) == (0, "")

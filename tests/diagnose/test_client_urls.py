@@ -55,3 +55,7 @@ def test_a_loopback_url_is_no_help_if_other_nodes_have_other_machines() -> None:
     logged = {"a": "http://localhost:2379", "b": "http://10.0.0.2:2379"}
 
     assert ClientUrls(logged, logged, ["a", "b"], ()).in_text("RUNNING_NODE") == logged["b"]
+
+
+def test_without_a_leader_the_removal_of_a_missing_voter_goes_to_a_node_that_waits() -> None:
+    assert re.search(r"member remove \w+ --endpoints=http", as_text(diagnosed(OUTAGES / "stopthenadd-34"), 500))

@@ -73,3 +73,12 @@ def test_the_main_advice_begins_with_the_error_that_stopped_the_node_earlier() -
 
     assert earlier.headline in main.do_first[0].text
     assert not earlier.waits_for(main)
+
+
+def test_an_earlier_error_of_another_node_does_not_come_first(tmp_path: Path) -> None:
+    write_logs(f"{FIVE}; 20 b fails write /d: no space left on device; 30 {CHECKSUM}", tmp_path / "logs")
+
+    main, other = diagnosed(tmp_path / "logs").findings
+
+    assert other.kind == "disk-error"
+    assert other.headline not in main.do_first[0].text

@@ -584,6 +584,7 @@ def test_an_event_says_that_the_commit_index_of_a_running_node_falls(path, chang
 
 def test_a_leader_that_stores_many_entries_but_commits_none_gets_the_hint_too(path):
     assert "`nextIndex`" in said(path, f"{ELECTED}; a log=111; c term=1")
+    assert "`nextIndex`" not in said(path, f"{ELECTED}; a log=11; c term=1")
 
 
 def test_the_proof_of_a_second_vote_shows_where_the_first_one_was_reset(path):

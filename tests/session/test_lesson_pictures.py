@@ -1265,3 +1265,13 @@ def test_a_waiting_message_has_an_arrow_and_a_caption_that_tells_its_two_parts()
 def test_two_clusters_show_their_round_trips_at_the_nodes() -> None:
     rows = at("odd-node-sizing", 5).labelled_scene(0).after.rows
     assert [row.remark for row in rows] == ["", "round trip: 20 ms", "round trip: 160 ms"]
+
+
+def test_a_vote_that_is_still_on_its_way_gets_a_label() -> None:
+    show = at("elections", 1)
+    show.solve()
+    story = show.players[0].show
+    last = len(story.beats) - 1
+    shapes = Drawing(DARK).nodes(story.scene(last, story.result_ms(last))).still
+
+    assert [it.key for it in shapes if it.key.endswith("late vote")] == ["n4 late vote", "n5 late vote"]

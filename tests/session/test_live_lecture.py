@@ -1373,3 +1373,7 @@ def test_a_second_cut_in_the_same_place_changes_nothing() -> None:
 def test_a_waiting_buyer_stays_in_the_last_picture_of_a_what_if() -> None:
     picture = after(3, 7, "1 / w > > >").after
     assert ([it.name for it in picture.waiting], picture.bars) == (["Kim"], ())
+
+
+def test_an_election_that_fails_after_a_crash_names_the_refusal() -> None:
+    assert "n3 refused because of n5's older log." in after(4, 7, "2 c >").reason

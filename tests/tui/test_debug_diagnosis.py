@@ -102,3 +102,10 @@ async def test_the_picture_shows_a_pause_that_the_diagnosis_has_found() -> None:
     screen = DebugScreen(Session([Lane(opened.timeline)], speed=1.0), opened, "logs")
     async with showing(lambda: screen, WIDE):
         assert "NodePaused" in [type(event).__name__ for event, _ in screen._down]
+
+
+async def test_in_a_narrow_window_down_scrolls_the_diagnosis() -> None:
+    async with showing(etcd, SMALL) as (app, pilot):
+        await pilot.press("down", "down")
+
+        assert "↑" in words_in(app, "#detail")

@@ -1776,6 +1776,7 @@ def test_the_election_after_a_forced_start_names_the_flag_and_shows_the_removed_
 
     assert "n1 starts with --force-new-cluster" in texts(reader, "event")[0]
     assert "n1 was the only voter" in texts(reader, "event")[0]
+    assert not any("follows" in it for it in texts(reader, "event"))
     assert "n2 was removed from the cluster." in "".join(texts(reader, "unseen"))
 
 
@@ -2102,3 +2103,11 @@ def test_the_picture_labels_a_wrong_id_and_a_forced_start(outage, words):
     reader = dropped(*sorted((OUTAGES / outage).iterdir()))
 
     assert any(words in it for it in texts(reader, "li"))
+
+
+def test_a_refused_connection_names_the_node_that_refuses():
+    opened = open_traces([str(it) for it in (OUTAGES / "twoports-34").iterdir()])
+    view = RunView(Mock(width=1400, theme=DARK), opened, lambda *_: "", "").stepper
+    quoted = (view._quoted(at) for at in view.lane.timeline.postings("SourceNoted"))
+
+    assert {it[0][:10] for it in quoted if it and "peer n3 failed to find" in it[1]} == {"n3 refuses"}

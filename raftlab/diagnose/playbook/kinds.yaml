@@ -183,10 +183,10 @@ damaged-files:
       last: "{node} logs this error again."
       back: *works
     first:
-      - "{?behind}{node} tries to start, and fails with this error: `{error}`. Its file `member/snap/db` is missing or too old."
-      - "{?bad_length}{node} tries to start, and fails with this error: `{error}`. In its Raft log on disk (the WAL), a record has an impossible length."
-      - "{?wal}{?bad_sum}{node} tries to start, and fails with this error: `{error}`. In its Raft log on disk (the WAL), a record has a wrong checksum."
-      - "{?wal}{node} tries to start, and fails with this error: `{error}`. It can't use its Raft log on disk (the WAL)."
+      - "{?behind}{node} fails to start, with this error: `{error}`. Its file `member/snap/db` is missing or too old."
+      - "{?bad_length}{node} fails to start, with this error: `{error}`. In its Raft log on disk (the WAL), a record has an impossible length."
+      - "{?wal}{?bad_sum}{node} fails to start, with this error: `{error}`. In its Raft log on disk (the WAL), a record has a wrong checksum."
+      - "{?wal}{node} fails to start, with this error: `{error}`. It can't use its Raft log on disk (the WAL)."
       - "{node} stops with this error: `{error}`."
       - "{node} stops with this error: `{text}`."
     attempt: "{?stop.seen}{node} tries to restart."

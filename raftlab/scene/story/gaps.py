@@ -57,7 +57,7 @@ def explain_lost_answers(timeline: Timeline, beats: list[Beat], action: int) -> 
             before = timeline.step_start(beat.position) - 1
         if beat.is_about("down.", "fault"):
             beat.reason = _left_waiting(timeline, before, beat) or _just_answered(timeline, before, beat) or beat.reason
-        elif beat.kind == "stays" and sentence_count(beat.reason) < 2:  # A bar can take the place of a waiting buyer.
+        elif beat.kind == "stays" and sentence_count(beat.reason) < 2:
             waiting = (it[0] for node in timeline.state(beat.position).leaders() for it in node.waiting.values())
             if people := list(filter(is_person, waiting))[:3]:
                 text = tr_count("{people} still waits.", "{people} still wait.", len(people), people=listed(people))
@@ -72,9 +72,7 @@ def _just_answered(timeline: Timeline, before: int, beat: Beat) -> str:
         if not isinstance(it, e.ClientAnswered) or it.outcome != "ok":
             continue
         if is_person(it.client) and nodes[str(it.node)].status is CRASHED:
-            text = tr(
-                "{node} answered {person} just before the crash. So {person} has a ticket, and the entry is committed."
-            )
+            text = tr("Just before the crash, {node} committed the entry, and gave {person} a ticket.")
             return text.format(node=it.node, person=it.client)
     return ""
 
@@ -127,6 +125,11 @@ def with_open_election(timeline: Timeline, beats: list[Beat], action: int, seen:
     behind = [it for it in members(cluster) if runs(cluster, it) and it not in asked]
     if behind and has_majority(cluster):
         why = tr("The vote requests never reached {nodes}.", nodes=list_or_count(behind))
+    refusals = (it for it in timeline.events(0, end + 1) if isinstance(it, e.VoteRefused))
+    newer = [it for it in refusals if (it.term, it.reason) == (term, "log") and runs(cluster, str(it.node))]
+    if len({it.candidate for it in newer}) == 1:
+        nodes = list_or_count(sorted({str(it.node) for it in newer}))
+        why = tr("{nodes} refused because of {candidate}'s older log.", nodes=nodes, candidate=newer[0].candidate)
     sentence, reason = tr("Nobody wins term {term}.", term=term), sentences(*counts, why)
     if not counts or any(it.sentence.startswith(sentence) for it in seen):  # An author's beat has no facts.
         return beats

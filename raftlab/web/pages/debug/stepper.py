@@ -263,7 +263,7 @@ class Stepper:
             peer = next((it.name for it in self._now.cluster.nodes.values() if it.id == lost[1]), lost[1])
             return tr("{node} loses its connection to {peer}.", node=event.node, peer=peer), lost[0]
         if refused := re.search(r"peer (\S+) failed to find local node", event.text):
-            text = tr("{peer} refuses {node}'s connection. This is normal while a node starts, stops or joins.")
+            text = tr("{peer} refuses {node}'s connection: it is starting or stopping, or doesn't know {node}.")
             return text.format(node=event.node, peer=refused[1]), event.text
         if "A tick missed to fire" in event.text:  # not for people
             return tr("{node} skips a clock tick, because it is starting or busy.", node=event.node), event.text
