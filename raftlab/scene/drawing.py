@@ -321,6 +321,8 @@ class Drawing:
             return _ballot(key, theme, -42, -40, 84, 80, term, text)
         if kind == "ask" and _tag_width(text) > 300:  # One line wouldn't fit between the leader and its followers.
             return _tall_tag(key, theme, 0, 0, text, colour)
+        if flight.is_paired and text == NO:  # This label stops near the receiver, so it must name its sender.
+            text = f"{flight.source}: {text}"
         if kind in ("ask", "no", "term"):
             return _tag(key, theme, 0, 0, 76, text, colour)
         width = max(124, width_of(text, 34, mono=True) + 32)
@@ -740,9 +742,10 @@ class Painting:
             return []
         key, x, width = f"{row.name} compared", self._entry_x(index), self.places.column - 8  # not for people
         edges = _inside(x, y - self.cell_height / 2, width, self.cell_height, -4)
-        frame = Box(key, 1, *edges, 15, "", self.theme.ink, 6)
-        if row.log:
-            return [frame]
+        if row.log:  # From far away, a solid frame would make a dashed entry look committed.
+            return [
+                Box(key, 1, *edges, 15, "", self.theme.ink, 6, SOLID if row.log[-1].state == "committed" else DASHED)
+            ]
         # An empty frame would look like an entry. The words have more room without it.
         size = size_to_fit(EMPTY_LOG, 36, width if row.time_left else 1.5 * width)
         return [Text(f"{key} text", 1, x, y + size * 0.35, EMPTY_LOG, size, self.theme.ink)]

@@ -11,8 +11,9 @@ from typing import TYPE_CHECKING, Final
 from msgspec import Struct
 from msgspec.structs import replace
 
+from raftlab.core.model import CANDIDATE
 from raftlab.core.widths import words_to_read
-from raftlab.language import listed, sentences, tr
+from raftlab.language import listed, sentences, tr, tr_count
 from raftlab.scene.acts import SOON_US, Act, Director, Flight, landed
 from raftlab.scene.course import ARRIVED_US, Course
 from raftlab.scene.lecture_details import (
@@ -201,6 +202,13 @@ class Show:
             if beat.kind == "elect.win" and (old := self.timeline.state(beat.position).leaders()[1:]):
                 text = tr("The grey crown marks the old leader, {node}. It doesn't know about this election.")
                 beat.reason = sentences(beat.reason, text.format(node=old[0].name))
+            elif beat.kind == "elect.lost":
+                asking = (it.name for it in self.timeline.state(beat.position).nodes.values() if it.role is CANDIDATE)
+                if rivals := [it for it in asking if it != beat.facts["node"]]:
+                    text = tr_count(
+                        "{nodes} asks for votes, too.", "{nodes} ask for votes, too.", len(rivals), nodes=listed(rivals)
+                    )
+                    beat.reason = sentences(beat.reason, text)
 
     def explain_filled_copies(self) -> None:
         """If a commit fills an entry on a node that has taken no part in it, say why.

@@ -286,8 +286,8 @@ class Presenter:
 
     @property
     def _is_what_if(self) -> bool:
-        """Return whether the teacher has changed a scene of a lecture that has a fixed story."""
-        return bool(self.player.has_acted and self.part.lecture and not self.part.is_live)
+        """Return whether the teacher has changed a scene of a lecture."""
+        return bool(self.player.has_acted and self.part.lecture)
 
     @property
     def _is_detour(self) -> bool:
@@ -473,7 +473,7 @@ class Presenter:
             if self.player.show.beats[self.player.beat].facts.get("with_older"):
                 self._skipped = sentences(self._skipped, tr("All entries before it are committed, too."))
             elif self.player.show.is_lecture and self.player.show.beats[self.player.beat].kind == "entry.commit":
-                self._skipped = sentences(self._skipped, tr("With a majority, a leader commits and answers at once."))
+                self._skipped = sentences(self._skipped, tr("A majority had already confirmed it."))
 
     def _node_keys(self, name: str) -> tuple[Key, ...]:
         node = self.player.state().nodes[name]

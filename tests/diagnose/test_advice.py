@@ -248,7 +248,7 @@ def test_no_command_has_a_made_up_address(source: str) -> None:
 @pytest.mark.parametrize(
     ("name", "pattern"),
     [
-        ("addstop-35", r"etcdctl member remove [0-9a-f]{12,16} --endpoints=RUNNING_NODE\n"),
+        ("addstop-35", r"etcdctl member remove [0-9a-f]{12,16} --endpoints=http"),
         ("wipe-34", r"(?s)snapshot save FILE.*etcdctl member remove"),
         ("forcenew-35", r"you give up one cluster, and lose the changes"),
     ],

@@ -54,6 +54,9 @@ def test_the_headlines_say_what_was_done(name: str) -> None:
 
     assert ([it.headline for it in found.findings] or [found.headline]) == ANSWERS[name]
     assert all(1 <= len(it.steps) <= 4 and it.do_first for it in found.findings)
+    assert not (
+        found.is_over and any("ended the trouble" in it.effect or "no sign" in it.effect for it in found.findings)
+    )
     assert "clock" not in found.remarks, "all nodes ran on one machine"
     check_expected(f"outages/{name}", facts(found))
 
@@ -180,7 +183,11 @@ def test_files_that_are_cut_off_give_no_false_headline(name: str, false: str, tm
             found = diagnosed(tmp_path)
 
             assert not [it.headline for it in found.findings if re.search(false, it.headline)], (cut, start, end)
-            assert "clock" not in found.remarks
+            assert not (
+                found.is_over
+                and any("ended the trouble" in it.effect or "no sign" in it.effect for it in found.findings)
+            )
+    assert "clock" not in found.remarks
 
 
 @pytest.mark.parametrize(

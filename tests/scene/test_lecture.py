@@ -46,7 +46,7 @@ def test_the_entries_of_two_owners_are_marked(number: int, nodes: list[str]) -> 
 @pytest.mark.parametrize("number", [4, 9])
 def test_a_refusal_stays_in_the_picture(number: int) -> None:
     show = scene(number)
-    assert nodes_with("refusal", show, steps(show, "elect.no")[-1]) == ["n2", "n3"]
+    assert all(nodes_with("refusal", show, it) == ["n2", "n3"] for it in steps(show, "elect.no"))
     last_vote = max(step for step in steps(show, "message") if step < steps(show, "elect.win")[-1])
     assert nodes_with("refusal", show, last_vote) == ["n2", "n3"]
 
@@ -228,7 +228,7 @@ def test_the_real_logs_that_a_caption_compares_are_all_in_its_picture() -> None:
 @pytest.mark.parametrize("number", [8, 9])
 def test_the_hall_sees_how_n5_loses_the_election_of_term_3(number: int) -> None:
     show = scene(number)
-    end = show.act(steps(show, "elect.no")[0]).end
+    end = show.act(steps(show, "message")[0]).end
     assert (end.row("n5").role, end.row("n5").term, end.refused) == ("candidate", 3, ("n2", "n3"))
 
 
@@ -573,7 +573,7 @@ def test_a_caption_says_that_the_colours_of_terms_repeat() -> None:
 
 
 def test_a_refusal_shows_all_nodes_that_get_the_request_at_the_same_time() -> None:
-    ends = [show.act(steps(show, "elect.no")[0]).end for show in (scene(8), scene(9))]
+    ends = [show.act(steps(show, "message")[0]).end for show in (scene(8), scene(9))]
     assert [end.row("n4").term for end in ends] == [3, 3]
 
 

@@ -713,3 +713,13 @@ def test_a_story_does_not_explain_an_election_with_chance_if_a_clock_is_fast() -
 
     assert "elect.split" in [beat.kind for beat in beats]
     assert [beat.reason for beat in beats if "random" in beat.reason] == []
+
+
+def test_a_caption_names_a_second_candidate_before_the_lesson_about_elections() -> None:
+    text = "nodes: 5\nuntil: 2s\nscript: [{at: 0s, partition: [[n1, n2], [n3], [n4, n5]]}]"
+    lane = Lane.begin(read_scenario(text, "cut", "cut.yaml"))
+    lane.move_to(2_000_000)
+    show = Show(lane.timeline)
+    show.hide_terms()
+
+    assert any("for votes, too." in it.reason for it in show.beats)

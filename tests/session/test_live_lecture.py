@@ -1235,7 +1235,7 @@ def test_a_waiting_reader_stays_in_the_picture_after_an_action() -> None:
 @pytest.mark.parametrize(
     ("scene", "step", "keys", "words"),
     [
-        (3, 4, "1 c", "n1 answered Ann just before the crash"),
+        (3, 4, "1 c", "Just before the crash, n1 committed"),
         (3, 2, "1 z > > > > 1 z >", "confirmed the entry in term 1"),
         (7, 3, "1 c", "Dan must ask again"),
         (4, 3, "1 /", "No part of the network"),
@@ -1298,7 +1298,7 @@ def test_a_leader_that_is_alone_shows_its_buyer_and_no_bar_across_the_cut() -> N
     picture = after(5, 1, "1 c > > > 4 / > > > 4 w").after
 
     assert not picture.bars
-    assert "n4" in [it.node for it in picture.waiting]
+    assert "n4" in [it.node for it in (picture.client, *picture.waiting) if it]
 
 
 def test_the_picture_shows_a_deleted_entry_whose_column_is_off_screen() -> None:
@@ -1377,3 +1377,11 @@ def test_a_waiting_buyer_stays_in_the_last_picture_of_a_what_if() -> None:
 
 def test_an_election_that_fails_after_a_crash_names_the_refusal() -> None:
     assert "n3 refused because of n5's older log." in after(4, 7, "2 c >").reason
+
+
+def test_home_also_undoes_the_changes_in_the_live_scene() -> None:
+    it = acted(5, 1, "3c.2c")
+    assert "Home" in it.view().heading
+
+    press(it, "home")
+    assert (it.player.has_acted, it.player.beat) == (False, 0)

@@ -52,6 +52,7 @@ advice:
     - text: "{?back}If {still_down} <still_down:is|are> still down, start <still_down:it|them> with <still_down:its|their> old data."
     - text: "{?back}Find out who sent the signal to stop {signalled}: a person, an automatic update, or a liveness probe."
       reason: Stop a node only while all other nodes are healthy.
+    - text: "{?back}{?!commanded}{?!signalled}{?!ended}{?!failed}Check whether one fault has caused the errors of {nodes}, such as a shared disk or setting."
     - &why-ended
       text: "{?back}Find out why {ended} stopped."
       command: &killed journalctl -t kernel | grep -i -E 'oom|killed process'

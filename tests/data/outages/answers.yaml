@@ -367,3 +367,6 @@ twoports-34:
 diskthenport-34:
 - 'n1 failed to start at least 3 times: another process was using 127.0.0.1:23361.'
 - Leader n1 could not write to its disk, and n2 replaced it.
+twodisks-34:
+- n2 and n3 could not write to their disks.
+- n2 and n3 were down, so the cluster of 3 nodes lost its majority.
