@@ -222,7 +222,10 @@ class Adviser:
         if self.ending["too_few"] and not self.history.shutdown:
             findings = self._with_starts(findings, missing)
         main = self._with_removals(self._with_late_stop(findings), unused)
-        findings = (self._with_leader_check(self._with_earlier_error(main, findings[1:])), *findings[1:])
+        findings = (
+            self._with_leader_check(self._with_earlier_error(main, findings[1:])),
+            *(_without_second_repair(it, main) for it in findings[1:]),
+        )
         ordered = (self._with_order(it, findings, unreached) for it in findings)
         if self.has_reserve(self.working) or not is_majority(self.working, self.voters):
             return tuple(ordered)
@@ -397,6 +400,7 @@ class Adviser:
     def _with_leader_check(self, finding: Finding) -> Finding:
         """If the files don't show whether the cluster has a leader at the end, add the advice to check this."""
         is_unknown = self.ending["no_leader"] and not (self.ending["down"] or self.ending["searching"])
+        is_unknown = is_unknown or (finding.kind == "swapped" and self.ending["doubtful_leader"])
         if not is_unknown or self.history.simulated or finding.kind == "many-groups":
             return finding
         (advice,) = _with_own_commands(self.system.advice["leader-unknown"], self.history, self.system)
@@ -404,9 +408,19 @@ class Adviser:
         actions = list(finding.do_first)
         if not check.text or (check.command and any(check.command in it.command for it in actions)):
             return finding
-        # A repair is more urgent than this check. But the advice for a returning node only prevents the next outage.
-        actions.insert(0 if finding.kind == "returning-node" else len(actions), check)
+        # A repair is more urgent than this check. But the advice for a returning node only prevents the next outage,
+        # and the repair of a swap stops a cluster that perhaps works.
+        actions.insert(0 if finding.kind in ("returning-node", "swapped") else len(actions), check)
         return replace(finding, do_first=self._with_endpoints_note(actions))
+
+
+def _without_second_repair(finding: Finding, main: Finding) -> Finding:
+    """If both findings replace the same node, keep only the later advice. If there is none, use the main advice."""
+    texts = {it.text for it in main.do_first}
+    if finding.nodes != main.nodes or not any(_ADDS in it.command and it.text in texts for it in finding.do_first):
+        return finding
+    last = max(place for place, it in enumerate(finding.do_first) if it.text in texts)
+    return replace(finding, do_first=finding.do_first[last + 1 :] or main.do_first)
 
 
 def for_all_nodes(first: Finding, nodes: list[str], node: str) -> tuple[Action, ...]:

@@ -32,6 +32,7 @@ from raftlab.diagnose.client_urls import ClientUrls
 from raftlab.diagnose.ending import (
     ALL_RESTORED,
     COPY_COUNTS,
+    DOUBTFUL,
     ENDS_EARLY,
     LAST_LEADER,
     LEADS,
@@ -887,7 +888,8 @@ class _Writer:
             leader = "" if self.has_alarm() else sentences(leads, self._later_win(findings[0]))
             return sentences(leader, *rest), writes
         # Always mention separate clusters, even if the first sentence is about something else.
-        state = sentences(*dict.fromkeys((fill(SENTENCES, ending), fill(SPLIT, ending))))
+        doubtful = DOUBTFUL if ending["enough"] and not (ending["is_split"] or ending["shutdown"]) else ""
+        state = sentences(*dict.fromkeys(fill(it, ending) for it in (SENTENCES, SPLIT, doubtful)))
         changes = leader_changes_in_shutdown(self.history)
         if alone := self.restored_alone():
             last_us, away = self.history.last_us, {*self.ending["down"], *self.history.gone()}

@@ -11,6 +11,10 @@ from raftlab.language import tr
 _NO_LONGER_LEADS: Final = ("down", "search", "follower", "removed", "removed-still-running")
 _CONNECTION_NEWS: Final = ("connected", "connection-broke", "unreachable")
 SPLIT: Final = tr("{?is_split}At the end of these files, there seem to be separate clusters, each with its own leader.")
+DOUBTFUL: Final = tr(
+    "The last known leader is {doubtful_leader}. "
+    "raftlab can't tell whether {doubtful_leader} still has a majority at the end."
+)
 SENTENCES: Final = (
     tr(
         "{?too_many_down}{?shutdown}The files end with a shutdown. "
@@ -43,10 +47,7 @@ SENTENCES: Final = (
     tr("{?shutdown}The files end with a shutdown. Just before the shutdown, {down} <down:is|are> down."),
     tr("At the end of these files, {down} <down:is|are> down."),
     SPLIT,
-    tr(
-        "The last known leader is {doubtful_leader}. "
-        "raftlab can't tell whether {doubtful_leader} still has a majority at the end."
-    ),
+    DOUBTFUL,
     tr("{?no_leader}raftlab can't tell whether region {region} has a leader at the end."),
     tr("{?no_leader}{?!shutdown}At the end of these files, {asking} <asking:knows|know> no leader."),
     tr("{?no_leader}raftlab can't tell whether the cluster has a leader at the end."),

@@ -410,6 +410,9 @@ class Show:
                     if flight.after_ms + FLIGHT_MS == time:
                         picture = landed(picture, flight)
                 found.append((time, picture))
+            if self.beats[number].is_about(*_COMMITS) and picture.bars and any(it.kind == "vote" for it in act.flights):
+                found.append((times[-1], replace(picture, bars=act.end.bars)))  # The majority comes before the commit.
+                times.append(times[-1] + CHANGE_MS)
             self._landings[number] = [*found, (times[-1], act.end)]
         return self._landings[number]
 
@@ -562,7 +565,7 @@ class Show:
                     pictures, change = (earlier, picture), ease((at - time) / CHANGE_MS)
                 earlier = picture
         sentence, question, reason = beat.caption, beat.question, beat.reason
-        if at < self.moving_ms(number):
+        if at < self.moving_ms(number) - CHANGE_MS * beat.is_about(*_COMMITS):
             # The reason would name a number of votes or confirmations that the bar doesn't show yet.
             is_counting = any(it.kind == "vote" for it in act.flights)
             if is_counting or self.lead_in(number) or beat.facts.get("reason_waits"):

@@ -6,6 +6,7 @@ from typing import TYPE_CHECKING, Literal
 
 from msgspec import Struct
 
+from raftlab.language import tr
 from raftlab.scene.acts import Act
 from raftlab.scene.picture import Picture
 from raftlab.scene.scene import Show
@@ -51,11 +52,17 @@ class Sheet(Struct, frozen=True):
     moves: tuple[str, ...] = ()
 
 
+def _facts(sheet: Sheet) -> dict[str, str]:
+    """Return the facts of a sheet's beat. A result of Paxos must not appear before the bar has counted the answers."""
+    is_counting = sheet.act and sheet.act.end.has_ballots and any(it.kind == "vote" for it in sheet.act.flights)
+    return {"lead_in": tr("The nodes answer.")} if is_counting else {}
+
+
 class SheetShow(Show):
     """Plays a series of sheets with the same timing and animation as the beats of a run."""
 
     def __init__(self, sheets: Sequence[Sheet]) -> None:
         self.sheets = sheets
-        self.beats = [Beat("sheet", 0, 0, {}, sentence=it.sentence, reason=it.reason) for it in sheets]
+        self.beats = [Beat("sheet", 0, 0, _facts(it), sentence=it.sentence, reason=it.reason) for it in sheets]
         self._acts = {number: it.act or Act(Picture(), Picture()) for number, it in enumerate(sheets)}
         self._landings, self.terms, self.hidden, self._first_us = {}, (), (), 0

@@ -82,3 +82,17 @@ def test_an_earlier_error_of_another_node_does_not_come_first(tmp_path: Path) ->
 
     assert other.kind == "disk-error"
     assert other.headline not in main.do_first[0].text
+
+
+def test_two_findings_replace_a_node_only_once() -> None:
+    text = as_text(diagnosed(OUTAGES / "walgone-35"), 500)
+
+    assert text.count("etcdctl member remove") == 1
+    assert "Find out what removed e1's files" in text
+
+
+def test_after_a_swap_the_answer_names_the_leader_and_how_to_check_it() -> None:
+    found = diagnosed(OUTAGES / "swapalone-35")
+
+    assert "The last known leader is e1." in found.ending
+    assert "endpoint status" in found.findings[0].do_first[0].command

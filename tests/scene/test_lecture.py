@@ -622,7 +622,7 @@ def step_with(words: str, show: Show) -> int:
     [
         (4, "have newer logs", "no: my log is newer", ["n2", "n3", "n5"]),
         (8, "have already voted", "no: already voted", []),
-        (8, "So n2 and n3 vote for n5", "", ["n2", "n3", "n5"]),
+        (8, "refuse only older logs", "", ["n2", "n3", "n5"]),
         (9, "have already voted", "no: already voted", []),
         (9, "have newer logs", "no: my log is newer", ["n2", "n3", "n5"]),
     ],
@@ -688,7 +688,7 @@ def test_a_caption_announces_a_sale_only_after_the_last_confirmation() -> None:
     show = scene(6)
     (step,) = steps(show, "entry.can")
     frames = (show.scene(step, at_ms) for at_ms in range(0, show.duration_ms(step), 50))
-    assert {(it.after.bars[0].label, it.change) for it in frames if "sells" in it.sentence} == {("3 of 5 confirmed", 1)}
+    assert {it.before.bars[0].label for it in frames if "sells" in it.sentence} == {"3 of 5 confirmed"}
 
 
 def test_the_real_database_shows_lines_of_its_log_files() -> None:
@@ -830,3 +830,10 @@ def test_a_flying_refusal_covers_no_label_of_a_vote() -> None:
         yes = next(it for it in frame.still if isinstance(it, Box) and it.key == "n2 vote")
         no = next(it for it in frame.moving if isinstance(it, Box))
         assert no.x + no.width <= yes.x or abs(no.y + no.height / 2 - yes.y - yes.height / 2) >= no.height, at_ms
+
+
+def test_the_bar_reaches_the_majority_before_the_entries_fill() -> None:
+    show = scene(6)
+    (_, counted), (_, end) = show.landings(steps(show, "entry.can")[0])[-2:]
+
+    assert (counted.bars, counted.row("n4").log[-1].state) == (end.bars, "waiting")

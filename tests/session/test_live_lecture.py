@@ -187,7 +187,7 @@ def test_a_repaired_network_has_no_bar_that_says_the_opposite() -> None:
 def test_a_key_in_the_middle_of_a_step_acts_and_quotes_the_rest_of_this_step() -> None:
     it = at_first("ann-buys", "client.ask")
     press(it, "w")
-    assert "n1 adds" in it.view().message
+    assert "n1 stores" in it.view().message
     assert given(it)
 
 

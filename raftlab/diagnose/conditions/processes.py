@@ -24,6 +24,9 @@ def logs_nothing_while_late(case: Case) -> bool:
 
 def delay_matters(case: Case) -> bool:
     """Check that a heartbeat is at least 100 ms late, that heartbeats are often late, or that the leader changes."""
+    if (new := case.marks.get("new_leader")) and case.history.period("down", case.node, new.at_us):
+        del case.marks["new_leader"]  # The node's end explains the election.
+        case.marks.pop("election", None)
     goes_on = len(case.signs) >= 3 and case.last.at_us - case.first.at_us > MOMENT
     is_small = "took" in case.values and case.values["took_us"] < SECOND // 10
     return goes_on or not is_small or "new_leader" in case.marks

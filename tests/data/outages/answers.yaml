@@ -370,3 +370,9 @@ diskthenport-34:
 twodisks-34:
 - n2 and n3 could not write to their disks.
 - n2 and n3 were down, so the cluster of 3 nodes lost its majority.
+walgone-35:
+- 'e1 could not start: it didn''t find its Raft log on disk (the WAL).'
+- 'e1 stopped: a part of its data directory was missing.'
+swapalone-35:
+- e1 and e3 had swapped their data directories or their addresses.
+- e1 and e3 were down, so the cluster of 3 nodes lost its majority.
