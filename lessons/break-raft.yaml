@@ -336,7 +336,7 @@ experiments:
     damage_notes: &two-leaders
       - "{client} {set} {entry} {follower}"
       - *commit
-      - n1 is a leader, too, and knows nothing about `x=1`. n2 follows the leader that reaches it.
+      - n1 is a leader, too, and knows nothing about `x=1`. n1 has the same term as n2, so n2 follows it.
       - n1's log was empty, so `x=2` becomes its entry 1.
       - "With one leader in a term, an entry's number and term are enough to recognise it. But term 1 has two leaders. So n2 wrongly tells n1: “I have your entry 1”."
       - n1 trusts n2's answer, and counts 2 copies of `x=2`. That looks like a majority.
@@ -425,7 +425,7 @@ experiments:
     damage_notes:
       - n1 still leads, so it has ignored `x=1`. But n2 is a follower, so it stores the entry.
       - *commit
-      - n1 is a leader, too, and knows nothing about `x=1`. n2 follows the leader that reaches it.
+      - n1 is a leader, too, and knows nothing about `x=1`. n1 has the same term as n2, so n2 follows it.
       - n1's log was empty, so `x=2` becomes its entry 1.
       - "With one leader in a term, an entry's number and term are enough to recognise it. But term 2 has two leaders. So n2 wrongly tells n1: “I have your entry 1”."
       - n1 trusts n2's answer, and counts 2 copies of `x=2`. That looks like a majority.

@@ -27,6 +27,7 @@ _SPARES_THE_NODE: Final = (
     "no-space",
     "killed",
     "all-ended",
+    "late-answers",
     "stopped",
     "leaders-killed",
     "rolling-restart",

@@ -4,7 +4,8 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from raftlab.core.events import InvariantBroken
+from raftlab.core.events import InvariantBroken, NodeObserved
+from raftlab.core.model import UNKNOWN
 from raftlab.core.times import format_clock
 from raftlab.diagnose.answer import Diagnosis
 from raftlab.diagnose.finding import Finding, ProofStep
@@ -21,7 +22,7 @@ if TYPE_CHECKING:
 
 
 def diagnose_recording(timeline: Timeline, name: str) -> Diagnosis:
-    """Report the first broken rule. If no rule is broken, look for elections that disturb the leaders."""
+    """Report the first broken rule. If no rule is broken, look for a timer or a vote that isn't reset."""
 
     def found(
         kind: str, headline: str, effect: str, proofs: Sequence[tuple[int, str]], main: int, action: Action
@@ -54,6 +55,15 @@ def diagnose_recording(timeline: Timeline, name: str) -> Diagnosis:
         action = Action(timers.LOOK_AT, reason=timers.ADVICE)
         main = unrest.steps.election.position
         return found("timer-not-reset", timers.HEADLINE, unrest.effect, unrest.steps, main, action)
+    for position in timeline.postings("NodeObserved"):
+        # The reader reports a vote without a term only if the node has kept it from an older term.
+        if isinstance(it := timeline.event(position), NodeObserved) and it.term is UNKNOWN and isinstance(it.vote, str):
+            text = tr("{node} moves to term {term}, but keeps its old vote for {vote}.")
+            text = text.format(
+                node=it.node, vote=it.vote, term=timeline.state(position).nodes[str(it.node)].current_term
+            )
+            action = Action(tr("Check that a node resets its vote when it sees a higher term."))
+            return found("vote-not-reset", text, "", [(position, text)], position, action)
     if not timeline.postings("BecameLeader"):
         return Diagnosis(None, tr("raftlab finds no broken rule in this recording, but no node becomes the leader."))
     logs = {name: it.log for name, it in timeline.state(len(timeline) - 1).nodes.items()}

@@ -19,7 +19,7 @@ from raftlab.importers.source import Source
 from raftlab.language import sentences, shown, tr
 from raftlab.own_raft import timers
 from raftlab.own_raft.facts import facts
-from raftlab.own_raft.reader import trace_of
+from raftlab.own_raft.reader import kept_votes, trace_of
 from raftlab.own_raft.recording import Recording, read_recording
 from raftlab.own_raft.rules import RULES, RuleTexts
 
@@ -290,8 +290,6 @@ def _election_problems(recording: Recording) -> Iterator[str]:
     states = recording.states
     if len(recording.nodes) == 1 or recording.clusters > 1:
         return
-    candidates = {(it.term, it.node) for it in states if it.role is not FOLLOWER or it.dead}
-    kept = (it for it in states if it.keeps_vote and not it.restarted and (it.term, it.vote) not in candidates)
     # Only a node that gets a vote has certainly started an election in this term.
     voted = {(it.term, it.vote) for it in states} - {(it.term, it.vote) for it in states if it.vote == it.node}
     if state := next((it for it in states if it.role is CANDIDATE and (it.term, it.node) in voted), None):
@@ -301,7 +299,7 @@ def _election_problems(recording: Recording) -> Iterator[str]:
             node=state.node,
             term=state.term,
         )
-    elif Claim.NUMBERED in recording.claims and (state := next(kept, None)):
+    elif state := next(kept_votes(recording), None):
         yield tr(
             "{node} moves to term {term}, but still has its vote for {vote} from term {old_term}. Check that a node "
             "resets its vote when it sees a higher term.",
@@ -339,7 +337,7 @@ def _finding(violation: Violation, position: int, event: InvariantBroken, record
     state, votes = violation.state, dict[str, tuple[str, ...]]()
     if violation.invariant == "Vote Once":
         earlier = [it for it in takewhile(lambda it: it is not state, recording.states) if it.term == state.term]
-        for vote in (it.state.vote for it in violation.proofs):
+        for vote in (it.state.vote for it in violation.proofs if it.state.vote is not None):
             votes[str(vote)] = tuple(dict.fromkeys(it.node for it in (*earlier, state) if it.vote == vote))
     return Finding(event.invariant, position, state.line, shown(violation.text), RULES[event.invariant], steps, votes)
 

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator
 from typing import TYPE_CHECKING, Any, Final
 
 from raftlab.core import events as e
@@ -81,6 +82,16 @@ def trace_of(recording: Recording) -> Imported:
     )
 
 
+def kept_votes(recording: Recording) -> Iterator[State]:
+    """Yield each state in which a node takes its old vote into a term in which that candidate hasn't asked."""
+    states = recording.states if Claim.NUMBERED in recording.claims else ()
+    asks = {(it.term, it.node): it.line for it in reversed(states) if it.role is not FOLLOWER or it.dead}
+    for state in (it for it in states if it.keeps_vote and not it.restarted):
+        line = asks.get((state.term, str(state.vote)))
+        if line is None or (len(recording.files) == 1 and Claim.EVERY_CHANGE in recording.claims and line > state.line):
+            yield state
+
+
 class _Trace:
     """Collects the events, and remembers the positions of the events that can cause later events."""
 
@@ -91,6 +102,7 @@ class _Trace:
         self._config = Config(recording.nodes) if Claim.VOTERS in recording.claims else UNKNOWN
         self._node = ""
         self._down: set[str] = set()
+        self._kept = {id(it) for it in kept_votes(recording)}
         self._elections: dict[tuple[int, str | None], int] = {}  # the start of each election, by (term, candidate)
         self._votes: dict[tuple[int, str | None], dict[str, int]] = {}
         self._entries: dict[tuple[int, int], int] = {}  # the first event with each entry, by (index, term)
@@ -158,7 +170,9 @@ class _Trace:
             position = self.emit(_BECAME[role], cause, term)
             if role is CANDIDATE:
                 cause = self._elections[term, state.node] = position
-        if state.has_new_vote and term >= old.term:
+        if id(state) in self._kept:
+            self.emit(e.NodeObserved, None, vote=state.vote)
+        elif state.has_new_vote and term >= old.term:
             self._votes.setdefault((term, state.vote), {})[state.node] = self.emit(
                 e.VoteGranted, cause, state.vote, term
             )

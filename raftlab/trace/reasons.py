@@ -193,6 +193,10 @@ def _append_refused(past: Past, event: e.AppendRefused) -> list[Reason]:
     return _reason(changed, tr("this was the last change in the log of {node}", node=event.node))
 
 
+def _noted(past: Past, event: e.SourceNoted) -> list[Reason]:
+    return _own_term(past, event) if event.text.startswith("ignored a late") else []  # not for people
+
+
 def _own_term(past: Past, event: e.Event) -> list[Reason]:
     raised = past.last(e.TermAdvanced, node=event.node)
     return _reason(raised, tr("as a result, {node} was already in a higher term", node=event.node))
@@ -272,6 +276,7 @@ _MORE: dict[type[e.Event], Callable[[Past, Any], list[Reason]]] = {
     e.LogTruncated: _truncated,
     e.MessageDropped: stopped_message,
     e.MessageSent: _sent,
+    e.SourceNoted: _noted,
     e.MessageReceived: _received,
     e.InvariantBroken: broken,
 }

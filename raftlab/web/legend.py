@@ -59,6 +59,9 @@ def legend(browser: Browser, lesson: Lesson) -> Element:
     if any(it.parameters.pre_vote for it in lesson.clusters.values()):
         asking = tr("A node with a **dashed ring** asks the others whether they would vote for it (PreVote).")
         signs[asking] = (Row("n2", "candidate", term=1, is_pre_candidate=True),)
+    if any(it.histories for it in lesson.clusters.values()):
+        old = tr("Some clusters start with old logs. Their entries are dashed until we see a commit.")
+        signs[old] = (replace(_FIRST, state="waiting"),)
     if not lesson.has_simple_commits:
         signs |= _rare_signs()
     title = tag("h2", tr("How to read the picture of a Raft cluster"))

@@ -10,6 +10,7 @@ from msgspec.structs import replace
 
 from raftlab.cli import main
 from raftlab.core.errors import TraceError
+from raftlab.diagnose import diagnose
 from raftlab.own_raft.answer import check
 from raftlab.scene.cells.drawing import CellDrawing
 from raftlab.scene.colours import DARK
@@ -590,3 +591,17 @@ def test_a_leader_that_stores_many_entries_but_commits_none_gets_the_hint_too(pa
 def test_the_proof_of_a_second_vote_shows_where_the_first_one_was_reset(path):
     changes = f"{ELECTED}; b vote=null; c term=1 role=candidate vote=c; b vote=c"
     assert "b resets its vote, although it is still in term 1." in said(path, changes)
+
+
+def test_a_reset_vote_is_no_candidate(path):
+    said(path, f"{ELECTED}; b vote=none; c term=1 role=candidate vote=c; b vote=c")
+
+    assert [*check(path).first.votes] == ["a", "c"]
+
+
+def test_the_debugger_shows_a_kept_vote_as_a_bug_and_not_as_a_new_vote(path):
+    said(path, f"{ELECTED}; c term=1; c term=2 role=candidate vote=c; b term=2")
+    timeline = open_traces([str(path)]).timeline
+
+    assert ("b", 2) not in [(it.node, it.term) for it in map(timeline.event, timeline.postings("VoteGranted"))]
+    assert diagnose(timeline).headline == "b moves to term 2, but keeps its old vote for a."

@@ -2111,3 +2111,7 @@ def test_a_refused_connection_names_the_node_that_refuses():
     quoted = (view._quoted(at) for at in view.lane.timeline.postings("SourceNoted"))
 
     assert {it[0][:10] for it in quoted if it and "peer n3 failed to find" in it[1]} == {"n3 refuses"}
+
+
+def test_the_causes_of_a_late_answer_include_the_next_term():
+    assert any("was already in a higher term" in it for it in texts(outage("latency-34"), "event"))

@@ -525,7 +525,7 @@ def _own_step(step: NodeStep, *, has_timers: bool) -> tuple[str, ...]:
         if node.current_term < step.before.current_term:
             notes.append(tr("{name} falls back to term {term}.", name=name, term=node.current_term))
         if node.commit_index < step.before.commit_index and not notes:
-            text = tr("{name} keeps its log, but forgets what is committed. That is normal: it can learn this again.")
+            text = tr("{name} keeps its log. After a restart, it must learn again what is committed. That is normal.")
             notes.append(text.format(name=name))
         return tr("{name} crashes.", name=name), *notes
     if step.all(e.NodeRestarted):

@@ -86,9 +86,9 @@ killeach-34:
 killl-34:
 - Leader n1 ended suddenly, and n2 replaced it.
 latency-34:
-- "n1, n2 and n3 asked for votes, but answers came too late: the election was already over."
+- "n1, n2 and n3 asked for votes, but answers came too late, when a new term had already begun."
 latency-35:
-- "n1, n2 and n3 asked for votes, but answers came too late: the election was already over."
+- "n1, n2 and n3 asked for votes, but answers came too late, when a new term had already begun."
 learner-35:
 - Somebody tried to promote learner n4 before it had caught up with the leader.
 longfreeze-35:
@@ -296,7 +296,7 @@ removedown-35:
 twodamaged-34:
 - "e2 and e3 could not start: some of their data files were damaged or missing."
 slowlinks-34:
-- "n1, n2 and n3 asked for votes, but answers came too late: the election was already over."
+- "n1, n2 and n3 asked for votes, but answers came too late, when a new term had already begun."
 addghost-34:
 - Somebody added a new node, but it didn't answer. Another node, n3, was stopped with a signal, so leader n2 lost its majority.
 addleaderkill-34:
@@ -313,9 +313,9 @@ copycounts-35:
 copyrun-34:
 - n3 started with n2's ID, probably because it got a copy of n2's data. Then n2 crashed.
 delayed-34:
-- "n1, n2 and n3 asked for votes, but answers came too late: the election was already over."
+- "n1, n2 and n3 asked for votes, but answers came too late, when a new term had already begun."
 delayedprevote-34:
-- "n1, n2 and n3 asked for votes, but answers came too late: the election was already over."
+- "n1, n2 and n3 asked for votes, but answers came too late, when a new term had already begun."
 timers-34:
 - Leader n1 was set to send a heartbeat only every 1 s, and n3 started an election.
 - n3 was stopped with a signal, and then restarted.

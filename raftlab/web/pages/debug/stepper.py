@@ -692,7 +692,8 @@ class Stepper:
             when = tr("The table shows the last known values at this moment: {when}", when=self._when())
             if any(it.log.last_index is not UNKNOWN for it in nodes.values()):
                 note = tr(
-                    "A follower stores entries silently. raftlab knows its last entry only if a log line names it."
+                    "While a node has a leader, it can store entries without a log line. "
+                    "So its last entry is often unknown."
                 )
                 when = when, tag("br"), note
             rows.insert(0, [tr("last event"), *map(self._last_event, nodes)])
