@@ -622,7 +622,7 @@ def step_with(words: str, show: Show) -> int:
     [
         (4, "have newer logs", "no: my log is newer", ["n2", "n3", "n5"]),
         (8, "have already voted", "no: already voted", []),
-        (8, "refuse only older logs", "", ["n2", "n3", "n5"]),
+        (8, "so n2 and n3 say yes", "", ["n2", "n3", "n5"]),
         (9, "have already voted", "no: already voted", []),
         (9, "have newer logs", "no: my log is newer", ["n2", "n3", "n5"]),
     ],
