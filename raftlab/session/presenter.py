@@ -259,7 +259,7 @@ class Presenter:
             self.show_rules()
         elif key == "s":
             self._listing, self._typed = True, ""
-            self._chosen = self._listed().index(self.part)
+            self._chosen = self._listed().index(self._with_rule or self.part)
         elif key == "a":
             player.play()
         elif key.isascii() and key.isdecimal():
@@ -374,7 +374,8 @@ class Presenter:
     def _listed(self) -> list[Part]:
         """Return the scenes for the list: the lecture's own scenes, or all scenes that match the typed text."""
         if not self._typed:  # Added scenes come last, so that the planned scenes keep their numbers.
-            return [*self._planned, *(part for part in self.parts if part not in self._planned)]
+            known = [*self._planned, *(part.without for part in self.parts)]
+            return [*self._planned, *(part for part in self.parts if part not in known)]
         others = [part for part in self.others if part not in self.parts]
         return [part for part in (*self.parts, *others) if self._typed in f"{part.title} {part.name}".casefold()]
 

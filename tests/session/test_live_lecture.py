@@ -1385,3 +1385,9 @@ def test_home_also_undoes_the_changes_in_the_live_scene() -> None:
 
     press(it, "home")
     assert (it.player.has_acted, it.player.beat) == (False, 0)
+
+
+def test_a_scene_without_its_rule_gets_no_tile_of_its_own() -> None:
+    it = acted(8, 12, "os")
+
+    assert (len(it._listed()), it._chosen) == (1, 0)

@@ -96,7 +96,7 @@ class Painting:
     def _log(self, row: Row) -> None:
         places, columns, y = self.places, self.columns, self.y[row.name]
         palette = self._palette(row)
-        if row.role != "follower":
+        if row.role != "follower" and self.picture.has_logs:
             start = places.fan[0] + 1
             self.canvas.text(start, y, ("· " * BAR)[: places.log_x - 2 - start], palette.faint)
         if row.never_ran:
