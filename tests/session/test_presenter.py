@@ -274,7 +274,7 @@ s: '': [One] Two
 right: '': One [Two]
 enter: two 0
 o: broken 0
-s: '': One Two [Broken]
+s: '': One [Two]
 escape: broken 0
 """,
     "scenes are found by their titles": """
