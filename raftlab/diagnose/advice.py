@@ -164,6 +164,8 @@ class Adviser:
             time=time_text(first.sign.at_us),
             change=fill(first.text, first.values),
         )
+        if first.kind.startswith("odd-"):  # This node hasn't changed. Perhaps the others have.
+            text = sentences(tr("Check which of these values is right."), fill(first.text, first.values))
         place = 0
         stops = (first.node,) if _TLS_FLAG.search(first.values.get("flag", "")) else ()
         if stops:

@@ -1037,6 +1037,7 @@ def test_the_site_keeps_the_own_experiment_after_a_reload(title: str) -> None:
     reader.use("Hint")
 
     again = Reader("#/break/game", storage=dict(reader.host.browser.storage))
+    assert "Your actions are saved." in again.view.text
     again.use("Your own experiment")
 
     assert again.host.page.room.game.cluster().nodes["n1"].current_term > 0

@@ -781,8 +781,8 @@ def test_a_voter_that_never_started_is_in_the_picture_the_table_and_the_reasons(
     reader.use("steps down: it reaches at most")
 
     assert new in texts(reader, "picture")[0]
-    assert f"no sign that {new}" in texts(reader, "panel")[0]
-    assert f"If there is still no leader and {new} isn't running" in texts(reader, "aside")[0]
+    assert f"no sign that #{new}" in texts(reader, "panel")[0]
+    assert f"If there is still no leader and #{new} isn't running" in texts(reader, "aside")[0]
     reader.use("Nodes")
     assert new in texts(reader, "tr")[0]
 
@@ -979,14 +979,14 @@ def test_the_caption_says_why_the_picture_does_not_show_a_leader_without_a_log_f
 def test_a_removed_voter_that_caused_the_outage_is_drawn():
     reader = dropped(*sorted((OUTAGES / "addlate-35").glob("*.gz")))
 
-    assert "3d5" in texts(reader, "text")
+    assert "#3d5" in texts(reader, "text")
     assert "3d5" in texts(reader, "picture")[0]
 
 
 def test_a_node_without_a_name_has_one_short_name_but_a_command_has_its_whole_id():
     reader = outage("addlate-35")
 
-    assert "3d5" in texts(reader, "abbr")
+    assert "#3d5" in texts(reader, "abbr")
     assert "3d58" not in "".join(texts(reader, "h1") + texts(reader, "proof") + texts(reader, "event"))
     assert abbreviated(command("remove abc1"), {"abc1": "a"}).text == "remove abc1Copy"
 
@@ -1382,7 +1382,7 @@ def test_a_note_explains_the_stripes_that_replace_the_bar_of_a_snapshot():
 def test_a_short_id_does_not_look_like_a_number():
     short = run._short_names({"4587a0c8d9ee1f04", "5b6620c8d9ee1f04", "6587001234ee1f04"})
 
-    assert sorted(short.values()) == ["#458", "#658", "5b6"]
+    assert sorted(short.values()) == ["#458", "#5b6", "#658"]
 
 
 def test_a_note_gives_the_name_in_raft_for_the_message_in_a_log_line():

@@ -15,6 +15,7 @@ from raftlab.diagnose.ending import unreplaced_leader
 from raftlab.diagnose.history import EVER, MOMENT, OLD_NEWS, is_majority
 from raftlab.diagnose.signs import SECOND, Sign
 
+_LONG_TIMEOUT: Final = 5 * SECOND
 _ROLES: Final = ("leads", "follows", "follower", "election", "lost-majority", "started", "restarted")
 
 
@@ -97,16 +98,31 @@ def find_long_timeout(case: Case) -> bool:
     if election := case.marks.get("election"):
         setting, timeout_us = _election_timeout(case, election)
         waited_us = election.at_us - case.first.at_us
-        if timeout_us >= 5 * SECOND and timeout_us - SECOND <= waited_us <= 2 * timeout_us + SECOND:
+        if timeout_us >= _LONG_TIMEOUT and timeout_us - SECOND <= waited_us <= 2 * timeout_us + SECOND:
             case.mark("long_timeout", setting)
             case.values["timeout_us"] = timeout_us
     elif case.node == unreplaced_leader(case.history) and "back" not in case.marks:
         others = (case.history.last("line", it) for it in case.history.voters() if it != case.node)
         setting, timeout_us = min((_election_timeout(case, it) for it in others if it), key=lambda it: it[1])
-        if timeout_us >= 5 * SECOND and case.history.end_us - case.first.at_us <= 2 * timeout_us:
+        if timeout_us >= _LONG_TIMEOUT and case.history.end_us - case.first.at_us <= 2 * timeout_us:
             case.mark("long_timeout", setting)
             case.values |= {"timeout_us": timeout_us, "all_wait": True}
+    elif "back" in case.marks:
+        _find_ignored_requests(case)
     return True
+
+
+def _find_ignored_requests(case: Case) -> None:
+    """If followers with a long timeout ignore their restarted leader, extend the case to their last refusal."""
+    leader, new = case.history.leaders_around(case.first)
+    signs = case.history.all("refused-lease", "", case.end_us, new.at_us if new else EVER)
+    if not (leader and leader.node == case.node and (ignored := [it for it in signs if it.peer == case.node])):
+        return
+    setting, timeout_us = min((_election_timeout(case, it) for it in ignored), key=lambda it: it[1])
+    if timeout_us >= _LONG_TIMEOUT and ignored[-1].at_us <= case.start_us + timeout_us + SECOND:
+        case.mark("long_timeout", setting)
+        case.marks["ignored"], case.end_us = ignored[0], ignored[-1].at_us
+        case.values |= {"timeout_us": timeout_us, "patient": sorted({it.node for it in ignored})}
 
 
 def writer_leads(case: Case) -> bool:

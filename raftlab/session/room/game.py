@@ -135,6 +135,7 @@ class Game:
                 place, commands = json.decode(own, type=tuple[int, list[AnyCommand]])
                 self._own_run = _run(secret, commands, _all_experiments()[place])
                 self._own_run.player.go(len(self._own_run.player.show.beats))
+                self._reply = tr('Your actions are saved. To go on with them, choose "Your own experiment".')
                 if self._own_run.broken:
                     self._bad_run, self._results[_OWN] = self._own_run, self._own_run.broken
 

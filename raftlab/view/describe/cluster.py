@@ -47,7 +47,7 @@ def _crashed(event: e.NodeCrashed) -> str:
     if event.never_ran:
         return tr("{node} has not started yet", node=event.node)
     if event.earlier:
-        return tr("{node} has crashed, but raftlab doesn't know the time of the crash", node=event.node)
+        return tr("{node} has crashed at an earlier time", node=event.node)
     if event.stopped:
         return tr("{node} stopped at this time or earlier, after a stop signal", node=event.node)
     if event.torn and event.last_index == 0:

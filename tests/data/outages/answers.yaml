@@ -376,3 +376,6 @@ walgone-35:
 swapalone-35:
 - e1 and e3 had swapped their data directories or their addresses.
 - e1 and e3 were down, so the cluster of 3 nodes lost its majority.
+leaderwaits-35:
+- Leader n2 ended suddenly, and restarted. n1 and n3 ignored its vote requests, because their election timeout was at least 50 s.
+- n1 and n3 were restarted, one at a time.

@@ -208,9 +208,8 @@ class RunView:
 
 
 def _short_id(node: str) -> str:
-    """Return the start of an ID, as in the picture. Three digits get "#", or they would look like a number."""
-    start = re.match(r"\d{3}", node)
-    return "#" + start[0] + node.removeprefix(original_name(node)) if start else short_name(node)
+    """Return "#" and the start of an ID, as in the picture. Without "#", it could look like a number or a word."""
+    return "#" + short_name(node)
 
 
 def _short_names(nodes: set[str]) -> dict[str, str]:
@@ -228,7 +227,7 @@ def _with_id_note(found: Diagnosis, shortened: list[str]) -> Diagnosis:
     if not ids:
         return found
     note = tr("This page shortens node IDs: {name} means `{id}`.", name=_short_id(ids[0]), id=ids[0])
-    note = sentences(note, *(tr("{name} means `{id}`.", name=_short_id(it), id=it) for it in ids[1:3]))
+    note = sentences(note, *(tr("{name} means `{id}`.", name=_short_id(it), id=it) for it in ids[1:5]))
     if found.findings:
         return replace(found, remarks=sentences(found.remarks, note))
     return replace(found, headline=sentences(found.headline, note))

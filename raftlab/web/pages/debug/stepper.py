@@ -36,7 +36,7 @@ from raftlab.importers.etcd.raft_lines import voters_last_entry
 from raftlab.language import listed, sentences, tr
 from raftlab.scene.colours import term_line
 from raftlab.scene.moment import Moments
-from raftlab.scene.picture import Picture, Row, short_name, snapshot_text
+from raftlab.scene.picture import UNTOLD, Picture, Row, short_name, snapshot_text
 from raftlab.scene.reach import members
 from raftlab.scene.scene import Scene
 from raftlab.session import Lane, Opened
@@ -200,6 +200,10 @@ class Stepper:
         # No node is pale, because the sentence can be about any node. A pale node also looks crashed.
         picture = scene.after.without_pale_nodes()
         picture = replace(picture, rows=tuple(map(self._with_process_state, picture.rows)))
+        if all(row.role != "candidate" for row in picture.rows):  # An unknown last entry matters only in an election.
+            picture = replace(
+                picture, rows=tuple(replace(it, last="") if it.last == UNTOLD else it for it in picture.rows)
+            )
         self._scene = replace(scene, before=picture, after=picture)
 
     def _when(self) -> str:
