@@ -45,7 +45,7 @@ if TYPE_CHECKING:
     from raftlab.core.scenario import StoryLine
     from raftlab.trace import Timeline
 
-OLD_ENTRY: Final = tr("For an earlier leader's entry, Raft has an extra safety rule: wait for a new entry.")
+OLD_ENTRY: Final = tr("This entry is from before the election. For safety, it must wait for a new entry.")
 WORD_MS: Final = 150
 """People get this much time to read one word."""
 LEAST_READING_MS: Final = 500
