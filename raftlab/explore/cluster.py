@@ -75,7 +75,8 @@ class ClusterModel(Model):
     ) -> None:
         self.limits, self.scenario, self.reach = limits, limits.scenario(off), reach
         self.rules = rules or Rules(off)
-        checked = {name for name in guarantees if limits.reads or name != "Linearizable Read"}
+        can_break = {"Linearizable Read": limits.reads, "At Most Once": limits.retries}
+        checked = {name for name in guarantees if can_break.get(name, True)}
         entries = limits.commands + limits.retries + max(1, limits.terms) * (1 + limits.changes) + limits.changes
         sends_on = bool(reach or limits.messages or limits.window or limits.snapshots)
         self.nodes = NodeStates(

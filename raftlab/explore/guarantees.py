@@ -116,15 +116,25 @@ class Applied(Fact, frozen=True):
         return type(other) is Applied and other.entry.index == self.entry.index and other != self
 
 
+class AppliedOther(Fact, frozen=True):
+    """At `index`, a node has applied an entry that isn't the request of the client that can retry."""
+
+    guarantee = "At Most Once"
+    index: int
+
+
 class TookEffect(Fact, frozen=True):
     """The entry at `index` has changed the key-value store. We record this only for the client that can retry.
 
-    With a broken rule, two logs can differ. `others` has the indexes at which this node's log has other commands.
+    With a broken rule, nodes can apply different entries. `others` has the lower indexes with an `AppliedOther`.
     """
 
     guarantee = "At Most Once"
     index: int
-    others: tuple[int, ...]
+    others: tuple[int, ...] = ()
+
+    def after(self, past: frozenset[Fact]) -> Fact:
+        return TookEffect(self.index, tuple(it for it in range(self.index) if AppliedOther(it) in past))
 
     def contradicts(self, other: Fact) -> bool:
         return type(other) is TookEffect and other.index < self.index and other.index not in self.others
@@ -184,9 +194,10 @@ def facts_of(event: events.Event, node: Node) -> Iterator[Fact]:
         results = (event.result,) if isinstance(event, events.EntryApplied) else event.results
         for entry, result in zip(log.between(node.last_applied + 1, log.last_index), results, strict=False):
             yield Applied(entry)
-            if entry.client is not None and result.changes:
-                before = log.between(log.snapshot_index + 1, entry.index)
-                yield TookEffect(entry.index, tuple(it.index for it in before if it.client is None))
+            if entry.client is None:
+                yield AppliedOther(entry.index)
+            elif result.changes:
+                yield TookEffect(entry.index)
             if entry.index in node.waiting:
                 yield Known(result.revision)
     elif type(event) is events.ReadStarted:

@@ -5,6 +5,7 @@ from __future__ import annotations
 import json
 import re
 from functools import cache
+from itertools import pairwise
 from pathlib import Path
 
 import pytest
@@ -18,10 +19,13 @@ from raftlab.core.events import ClusterCreated
 from raftlab.core.invariants import Checker
 from raftlab.core.model import Parameters
 from raftlab.core.rulebook import VARIANT_IDS
+from raftlab.core.rulebook.rule import GUARANTEES
 from raftlab.engine.variants import VARIANTS
 from raftlab.explore import AllRuns, Limits, Search, explore
+from raftlab.explore.cluster import ClusterModel
 from raftlab.explore.defaults import LIMITS, default_limits
 from raftlab.explore.random_runs import SETTINGS, RandomRuns
+from raftlab.explore.replay import replay
 from raftlab.explore.search import Model
 from raftlab.scene.scene import Show
 from raftlab.scene.story import tell
@@ -496,7 +500,7 @@ def test_a_found_run_can_go_on_from_each_event() -> None:
             0,
             "no read",
         ),
-        ("--off match-on-rejection", 1, "n3 gets one message at a time, until it accepts one."),
+        ("--off match-on-rejection", 1, "because n3 hasn't accepted the last message yet."),
         ("--property linearizable-read --limit terms=5 --max-seconds 1", 0, "no client reads"),
         ("--off no-pre-vote", 1, "n1 and n2 will send their votes, but the network will lose them."),
         ("--off listen-to-anybody", 1, "The term is 17 now.\n  n2 asks for votes again"),
@@ -838,3 +842,24 @@ def test_a_story_tells_entries_with_one_index_apart(variant: str, guarantee: str
 def test_a_variant_with_its_own_timing_takes_no_other_variant() -> None:
     with pytest.raises(RaftlabError, match="this variant alone"):
         explore(("no-pre-vote", "timeout-below-round-trip"))
+
+
+@pytest.mark.soak
+@pytest.mark.parametrize("variant", [it for it in VARIANT_IDS if it not in SETTINGS])
+def test_the_replay_confirms_each_guarantee_that_a_search_reports(variant: str) -> None:
+    limits = replace(default_limits((variant,)), retries=1, commands=2)
+    for guarantee in GUARANTEES:
+        model = ClusterModel((variant,), limits, [guarantee])
+        search = Search(model)
+        while not search.done and search.distinct < 8_000:
+            search.advance(200)
+        if search.found is not None:
+            actions = [it for step in pairwise(search.path()) for it in model.actions(*step)]
+            assert guarantee in [it.invariant for it in replay(model, actions, guarantee)[1]]
+
+
+def test_different_entries_on_two_nodes_are_no_repeated_request() -> None:
+    limits = "retries=1 commands=2 terms=3 elections=won"
+    words = ["explore", "--off", "vote-without-comparing", "--property", "at-most-once", "--limit", limits]
+
+    assert "No run within the limits breaks At Most Once." in CliRunner().invoke(main, words).output

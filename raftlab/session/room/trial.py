@@ -241,11 +241,13 @@ def _with_lost_entries(earlier: Picture, act: Act, beat: Beat, _: object) -> Act
 
 
 def _with_links_between_followers(act: Act, _: Beat, timeline: Timeline) -> Act:
-    """Add the broken links between followers. The usual picture has only the links of a leader or candidate."""
+    """Add the broken links that the usual picture lacks. It has only those of a single leader or candidate."""
 
     def marked(picture: Picture) -> Picture:
         is_cut = timeline.state(picture.position).is_cut
-        pairs = combinations([it.name for it in picture.rows if it.role == "follower"], 2)
+        is_single = sum(it.role != "follower" for it in picture.rows) == 1
+        names, side = [it.name for it in picture.rows if it.role == "follower" or not is_single], picture.sides()
+        pairs = (it for it in combinations(names, 2) if is_single or side[it[0]] == side[it[1]])
         return replace(picture, broken=tuple(it for it in pairs if is_cut(*it) or is_cut(*reversed(it))))
 
     return replace(act, start=marked(act.start), end=marked(act.end))
