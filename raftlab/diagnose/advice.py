@@ -114,7 +114,7 @@ class Adviser:
             replace(filled(it, values), starts=_nodes_in(values, it.starts), stops=_nodes_in(values, it.stops))
             for it in advice
         ]
-        return self._with_endpoints_note(actions)
+        return self._with_endpoints_note(sorted(actions, key=lambda it: not it.repair_first))
 
     def _with_endpoints_note(self, actions: list[Action]) -> tuple[Action, ...]:
         """Give `--endpoints` to each `etcdctl` command, and explain this flag at the first such command."""

@@ -674,7 +674,7 @@ class _Writer:
             return main
         in_headline = {*re.findall(r"(?a)[\w.+-]*[\w+]", main.headline)}
         named = {*main.nodes, *in_headline}
-        down = [node for it in main.do_first[:1] for node in it.starts if node in self.ending["down"]]
+        down = [node for it in main.do_first[:1] for node in it.starts + it.repair_first if node in self.ending["down"]]
         values = {"down": sorted({*down} - named), "has_node": bool(in_headline & self.voters)}
         return replace(main, headline=sentences(main.headline, fill(_OTHERS_DOWN, values)))
 
@@ -1000,8 +1000,9 @@ class _Writer:
         times = periods(self.history, findings, self.timeline.end_us)
         gaps = [it for it in times if it.kind == "gap" and it.to_us - it.from_us >= SECOND]
         is_series = len(gaps) > 1 or findings[0].kind == "leaders-killed"
-        if is_series and not any(it.is_stall for it in gaps):  # The count must agree with the time scale.
-            gaps = [it for it in times if it.kind == "gap"]
+        if is_series and not any(it.is_stall for it in gaps):  # Short gaps count, too, but transfers don't.
+            planned_us = {it.at_us for it in self.history.all("new-leader") if is_handover(self.history, it)}
+            gaps = [it for it in times if it.kind == "gap" and (it in gaps or it.to_us not in planned_us)]
         # A gap lies between two leaders. An older leader can still run, such as the leader of a separate cluster.
         leads = [it for it in times if it.kind == "leads"]
         stalls = [it for it in gaps if it.is_stall]

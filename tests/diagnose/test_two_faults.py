@@ -96,3 +96,11 @@ def test_after_a_swap_the_answer_names_the_leader_and_how_to_check_it() -> None:
 
     assert "The last known leader is e1." in found.ending
     assert "endpoint status" in found.findings[0].do_first[0].command
+
+
+def test_the_repair_that_brings_back_the_majority_is_the_first_action() -> None:
+    assert diagnosed(OUTAGES / "portandwal-34").findings[0].do_first[0].repair_first == ("n2",)
+
+
+def test_a_planned_transfer_does_not_count_as_a_time_without_a_leader() -> None:
+    assert "no leader at least 3 times" in diagnosed(OUTAGES / "movethenkill-35").remarks

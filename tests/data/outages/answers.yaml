@@ -379,3 +379,8 @@ swapalone-35:
 leaderwaits-35:
 - Leader n2 ended suddenly, and restarted. n1 and n3 ignored its vote requests, because their election timeout was at least 50 s.
 - n1 and n3 were restarted, one at a time.
+movethenkill-35:
+- At least 3 times in a row, the leader ended suddenly.
+portandwal-34:
+- 'n3 could not start: it didn''t find its Raft log on disk (the WAL). Another node, n2, is down at the end of these files.'
+- 'n2 failed to start at least 2 times: another process was using 127.0.0.1:23482.'
