@@ -584,7 +584,10 @@ class Painting:
                 right -= width + 4
             if right - left >= 50:
                 lines += self._arrow(arrow, left, right, colour)
-        for name in self.picture.late_voters:
+        ends = [self.y[name] for it in self.picture.arrows() for name in (it.voter, it.candidate)]
+        for name in self.picture.late_voters if labels else ():
+            if min(ends) < self.y[name] < max(ends):
+                continue  # The label would cover the arrow of a counted vote.
             text, key = tr("yes (late)"), f"{name} late vote"  # not for people
             width, right = _tag_width(text), self.places.line_x - self._reach(self.rows[name]) - 20
             labels[name] = _tag(
