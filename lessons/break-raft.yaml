@@ -49,7 +49,7 @@ examples:
   Log Matching, Linearizable Read: A follower applies its own old entry instead of a committed command. Raft lets followers answer reads, after they have asked the leader what is committed. This follower's answer lacks the command.
   State Machine Safety, Linearizable Read: A follower applies its own old entry instead of a committed command. Raft lets followers answer reads, after they have asked the leader what is committed. This follower's answer lacks the command.
   commit-old-term-by-counting, Linearizable Read: A node applies an entry. Later, a leader replaces this entry. A node applies each index only once, so it skips the new command. Then it answers a read with old data.
-  stand-without-raising-term, Leader Completeness: Two leaders of term 0 store different entries. One leader commits its entry. The other restarts, and wins term 0 again. So this new leader lacks a committed entry. (A search doesn't report this case, because it checks only leaders of higher terms.)
+  stand-without-raising-term, Leader Completeness: Two leaders of term 0 store different entries. One leader commits its entry. The other restarts, and wins term 0 again. So this new leader lacks a committed entry. (The paper's guarantee covers only leaders of higher terms, so a search doesn't report this case.)
 
 # With one of the `rules` off, no run breaks the `guarantees`. Each claim needs an argument: a search has limits.
 # Snapshots and membership changes can make a claim false. The room's searches for these rules have neither.

@@ -407,7 +407,7 @@ class _Writer:
         steps = [step for it in found for step in it.steps if step.event == it.main]
         steps.sort(key=lambda it: (it.at_us, it.event))
         values = {**groups[0][-1].values, "nodes": nodes, "node": groups[0][-1].node}
-        effect = self._when_shown([case.first.at_us for cases in groups for case in cases], is_first=True)
+        effect = self._when_shown([case.first.at_us for cases in groups for case in cases], repeats=True)
         lasts = [cases[-1] for cases in groups]
         if all(it.values.get("opens") for it in lasts):
             effect = sentences(effect, tr("These nodes opened connections themselves, so some messages could pass."))
@@ -447,8 +447,8 @@ class _Writer:
             text = fill(tr("{node} logs this message: `{text}`."), {**sign.values, "node": sign.node})
             ranked.insert(1, self.step(text, sign, sign.at_us))
         starts = {it.node: it.start_us for it in reversed(case.signs)} if len(case.nodes) > 1 else {}
-        is_first = len(cases) == 1 and case.last.at_us > case.first.at_us + SECOND
-        effect = fill(kind.effect, values) or self._when_shown([case.start_us, *starts.values()], is_first=is_first)
+        repeats = case.last.at_us > case.first.at_us + SECOND
+        effect = fill(kind.effect, values) or self._when_shown([case.start_us, *starts.values()], repeats=repeats)
         effect = sentences(effect, fill(_MAJORITY, values | {"both": values["size"] == 2}))
         effect = sentences(effect, fill(_ALONE, values))
         effect = sentences(effect, fill(_QUIET, values))
@@ -542,12 +542,15 @@ class _Writer:
         text = tr("At {time}, somebody removes {removed} from {node}'s cluster.")
         return fill(text, {"node": start.node, "removed": case.node, "time": self._time(removal.at_us)})
 
-    def _when_shown(self, times_us: list[int], *, is_first: bool) -> str:
-        """Return a sentence with the earliest time. With `is_first`, the files also show the trouble later."""
+    def _when_shown(self, times_us: list[int], *, repeats: bool) -> str:
+        """Return a sentence with the earliest time. With `repeats`, the files also show the trouble later."""
         if self.timeline.header.unit == "step":
             return ""
-        first, once = tr("The files first show this trouble at {time}."), tr("The files show this trouble at {time}.")
-        return fill(first if is_first else once, {"time": self._time(min(times_us))})
+        often, once = (
+            tr("The files show this trouble several times, for example at {time}."),
+            tr("The files show this trouble at {time}."),
+        )
+        return fill(often if repeats else once, {"time": self._time(min(times_us))})
 
     def with_changes(self, finding: Finding, last: Case) -> Finding:
         """Add recent changes, such as a new flag, to the steps of a finding. Then sort the steps by time.

@@ -41,6 +41,7 @@ LEARNER: Final = tr_as("entry", "learner")
 JOINT: Final = tr_as("entry", "old+new")
 """Membership entries have these labels. `JOINT` is for an entry with both the old and the new voters."""
 EMPTY_LOG: Final = tr("empty log")
+WRONG_COMMIT: Final = tr("commits by mistake")
 UNTOLD: Final = tr("last entry not known")
 """A picture shows this text if the log files say nothing about a node's Raft log."""
 ASK: Final = tr_as("flight", "vote?")

@@ -11,7 +11,7 @@ from msgspec.structs import replace
 
 from raftlab.language import sentences, tr
 from raftlab.scene.drawing import Drawing, Frame, Painting
-from raftlab.scene.picture import UNTOLD, Picture, Row
+from raftlab.scene.picture import UNTOLD, WRONG_COMMIT, Picture, Row
 from raftlab.scene.places import Places, fitted, narrow, wide
 from raftlab.scene.reach import share_of
 from raftlab.scene.scene import STAYS_AT, Scene
@@ -242,4 +242,6 @@ def _row_in_words(row: Row, shown: Picture) -> Iterator[str]:
             else tr("{index} ({text}, term {term})", index=cell.index, text=text, term=cell.term)
         )
         words = _ENTRIES.get(cell.state, _ENTRIES["waiting"])
-        yield (tr("It has entry {entry}.") if shown.without_roles else words).format(entry=entry)
+        yield (tr("It has entry {entry}.") if shown.without_roles or row.fault == WRONG_COMMIT else words).format(
+            entry=entry
+        )

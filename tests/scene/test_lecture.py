@@ -664,8 +664,8 @@ def test_both_buyers_of_seat_y_have_clear_entries_when_eva_gets_the_seat() -> No
 @pytest.mark.parametrize(
     ("number", "step", "messages"),
     [
-        (9, 12, ["ask n2 n5", "no n5 n2"]),
         (9, 13, ["ask n2 n5", "no n5 n2"]),
+        (9, 14, ["ask n2 n5", "no n5 n2"]),
     ],
 )
 def test_the_messages_of_a_check_keep_their_arrows(number: int, step: int, messages: list[str]) -> None:

@@ -1041,7 +1041,7 @@ def lines_at(scene: str, step: int) -> dict[str, Path]:
 
 def test_a_request_and_its_refusal_are_two_separate_arrows() -> None:
     request, answer = (
-        it for key, it in lines_at("9-new-entry-saves", 12).items() if key.endswith(" way") and key != "n2 way"
+        it for key, it in lines_at("9-new-entry-saves", 13).items() if key.endswith(" way") and key != "n2 way"
     )
 
     assert request.line != answer.line

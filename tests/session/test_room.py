@@ -2285,3 +2285,14 @@ def test_the_terminal_has_the_key_of_each_button_of_an_own_experiment() -> None:
 
     bound = {key for it in RoomScreen.BINDINGS for key in it.key.split(",")}
     assert {key for it in room.panel().buttons for key in it.key.split()} <= {*bound, "?"}
+
+
+def test_a_commit_that_no_leader_has_made_gets_a_label() -> None:
+    trial = Trial("commit-past-message", "commit-past-message")
+    trial._predict("Liveness")
+    while trial.is_searching:
+        trial.work()
+    trial._watch()
+    show = trial._players[0].show
+
+    assert [it.fault for it in show.act(len(show.beats) - 1).end.rows] == ["commits by mistake", "", ""]

@@ -272,6 +272,9 @@ class Stepper:
         if "A tick missed to fire" in event.text:  # not for people
             return tr("{node} skips a clock tick, because it is starting or busy.", node=event.node), event.text
         level, _, text = event.text.partition(": ")
+        runs = (it.node for it, where in self.down if position in where and isinstance(it, NodeObserved))
+        if level == "fatal" and event.node in runs:
+            return tr("A second process of {node} stops with an error.", node=event.node), text
         if level in _LEVELS:
             return _LEVELS[level].format(node=event.node), text
         start = event.text[:10]
