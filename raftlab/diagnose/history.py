@@ -289,7 +289,11 @@ class ClusterHistory:
             return downs
         later = self.all("connected", start_us=self.last_us[node] + MOMENT)
         # A later connection shows that the node still runs after its log file ends.
-        again = next((it for it in later if it.peer == node), None)
+        # But a process with the ID of another node can answer at this node's address.
+        to_node = (it for it in later if it.peer == node)
+        again = next(
+            (it for it in to_node if not self.first("second-process", "", it.at_us - SECOND, it.at_us + SECOND)), None
+        )
         if down and (work := self._work_after(down)):
             down.end_us, down.marks["back"], down.marks["work"] = work.at_us, work, work
         elif down and again and again.at_us > down.at_us:

@@ -188,7 +188,9 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: "{?!are_needed}Stop {nodes}. Start each one with its own data directory and its own address."
       risk: &stops-writes "Risk: if this step leaves no majority running, nobody can write until you start enough nodes."
   second-process:
-    - text: "Run only one process for {node}. Keep the process whose address is in the output of this command. Don't remove {node}."
+    - text: "{?error}The second process has stopped. Don't start it again with this data, and don't remove {node}."
+      reason: "Perhaps this process is another node with a copy of {node}'s data. Then give that node its own data back. If its own data is gone, you must replace that node."
+    - text: "{?!error}Run only one process for {node}. Keep the process whose address is in the output of this command. Don't remove {node}."
       command: etcdctl member list -w table
       reason: A copy of a data directory has the same node ID as the original.
   wrong-id:
