@@ -695,7 +695,7 @@ def test_the_lonely_nodes_step_says_why_n3_asks() -> None:
         ("05-split-votes", "In a new term, every node can vote again", "## narrow-or-wide"),
         ("05-split-votes", "every timer takes exactly 300 ms", "choose a better range"),
         ("06-log-replication", "still send `y=3` and `y=4` to n5", "What does n5 do with this message?"),
-        ("06-log-replication", "the leader n4", "What does n5 do with this message?"),
+        ("06-log-replication", "The others elect n4", "What does n5 do with this message?"),
     ],
 )
 def test_a_lesson_tells_a_fact_before_it_relies_on_it(lesson: str, fact: str, before: str) -> None:
@@ -1184,7 +1184,7 @@ def test_an_early_lesson_says_why_a_voter_has_no_arrow() -> None:
 
     (win,) = (it for it in show.players[0].show.beats if it.kind == "elect.win")
 
-    assert win.reason.endswith("n2 has voted for n3, too. But n3 doesn't need this vote.")
+    assert win.reason.endswith("n2 has voted for n3, too. This vote hasn't arrived, but n3 doesn't need it.")
 
 
 def test_a_filled_entry_is_committed_in_lesson_1_too_and_a_label_says_who_does_not_know_it() -> None:

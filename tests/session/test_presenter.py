@@ -1007,7 +1007,10 @@ def test_a_scenario_explains_the_old_term_of_a_candidate_after_a_repair() -> Non
     press(it, "x")
 
     repair, _, start, refusal, *_ = it.player.show.beats
-    assert repair.reason == "n5's vote requests never reached n1 and n2. n5 won't win term 13."
+    assert (
+        repair.reason
+        == "n5's vote requests never reached n1 and n2. Our nodes ask once per term, so n5 won't win term 13."
+    )
     assert start.reason == "n2 hasn't heard of term 13, so it starts only term 2."
     assert refusal.kind == "elect.no"
 

@@ -217,7 +217,7 @@ def test_the_hall_tells_a_screen_reader_the_right_answer():
 def test_the_saved_notes_give_the_minutes_of_each_scene():
     hall = Reader("#/present/lecture")
     hall.use("Save the notes")
-    assert "2. Which node leads?\nPlanned time: 5 min\n" in hall.now["downloads"]["raftlab-notes.txt"]
+    assert "2. Which node leads?\nPlanned time: 5.5 min\n" in hall.now["downloads"]["raftlab-notes.txt"]
 
 
 def test_the_teachers_window_shows_the_notes_and_what_comes_next():

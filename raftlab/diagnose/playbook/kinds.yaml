@@ -758,7 +758,7 @@ majority-lost:
     - "{nodes} <nodes:was|were> down, so the cluster of {size} nodes lost its majority."
   effect:
     - "{?unseen}This began at {time} or earlier. Nobody could write until at least {back.time}."
-    - "From {time} on, nobody could write for at least {length}.{?back}"
+    - "From {time} on, nobody could write for at least {length}.{?back} Then enough nodes ran again."
     - "From {time} on, nobody can write."
   steps:
     first: ["{?unseen}{node} stopped at this time or earlier. Too few nodes are running.", "{?first.is_signal}{node} gets a signal, and starts to shut down. Without it, too few nodes are running.", "{?first.is_crash}{first.witness} loses contact with {node}, which has probably crashed. Now too few nodes are running.", "{?first.is_crash}{node} crashes. Now too few nodes are running.", "{node} stops. Now too few nodes are running."]

@@ -632,7 +632,7 @@ def _missing(step: NodeStep) -> Iterator[str]:
         for peer in sorted(step.after.progress.keys() - {step.name, *(it.to for it in sent)}):
             text = tr("{name} sends nothing to {peer}: {name} still waits for an answer.")
             if step.after.progress[peer].state == "probe":
-                text = tr("{name} sends nothing to {peer}, because {peer} hasn't accepted the last message yet.")
+                text = tr("{name} sends {peer} nothing: it waits for {peer}'s yes.")
             yield text.format(name=step.name, peer=peer)
 
 

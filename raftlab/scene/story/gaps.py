@@ -218,8 +218,8 @@ def explain_late_votes(timeline: Timeline, beats: list[Beat]) -> None:
         voters = (it for it in nodes.values() if it.voted_for == name and it.current_term == nodes[name].current_term)
         if late := [it.name for it in voters if it.name not in (name, *win.facts["voters"])]:
             text = tr_count(
-                "{late} has voted for {node}, too. But {node} doesn't need this vote.",
-                "{late} have voted for {node}, too. But {node} doesn't need these votes.",
+                "{late} has voted for {node}, too. This vote hasn't arrived, but {node} doesn't need it.",
+                "{late} have voted for {node}, too. These votes haven't arrived, but {node} doesn't need them.",
                 len(late), late=listed(late), node=name,
             )  # fmt: skip
             win.reason = sentences(win.reason, text)
@@ -308,7 +308,11 @@ def _lost_requests(timeline: Timeline, action: int) -> str:
     if len(losers) == 1:
         cause = tr("{node}'s vote requests never reached {nodes}.", node=min(losers), nodes=list_or_count(cut, 4))
     results = (
-        tr("{nodes} won't win term {term}.", nodes=listed([it for it in losers if losers[it] == term]), term=term)
+        tr(
+            "Our nodes ask once per term, so {nodes} won't win term {term}.",
+            nodes=listed([it for it in losers if losers[it] == term]),
+            term=term,
+        )
         for term in sorted(set(losers.values()))
     )
     return sentences(cause, *results)
