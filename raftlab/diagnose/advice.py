@@ -417,7 +417,7 @@ class Adviser:
 
 
 def _without_second_repair(finding: Finding, main: Finding) -> Finding:
-    """If both findings replace the same node, keep only the later advice. If there is none, use the main advice."""
+    """If both findings replace the same node, keep only the actions after this repair, or else the main advice."""
     texts = {it.text for it in main.do_first}
     if finding.nodes != main.nodes or not any(_ADDS in it.command and it.text in texts for it in finding.do_first):
         return finding

@@ -83,7 +83,7 @@ def trace_of(recording: Recording) -> Imported:
 
 
 def kept_votes(recording: Recording) -> Iterator[State]:
-    """Yield each state in which a node takes its old vote into a term in which that candidate hasn't asked."""
+    """Yield each state in which a node keeps its old vote in a new term. The candidate hasn't asked in this term."""
     states = recording.states if Claim.NUMBERED in recording.claims else ()
     asks = {(it.term, it.node): it.line for it in reversed(states) if it.role is not FOLLOWER or it.dead}
     for state in (it for it in states if it.keeps_vote and not it.restarted):

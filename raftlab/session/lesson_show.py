@@ -178,7 +178,7 @@ class LessonShow:
             if len(self.players) > 1:
                 reason = tr("Each small clock is a timer. All clocks have the same scale.")
             if any(row.role == "candidate" for row in scene.after.rows):
-                reason = tr("Each small clock is a timer. If a candidate's timer runs out, it asks for votes again.")
+                reason = tr("Each small clock is a timer. If a candidate's timer runs out, the candidate asks again.")
             scene = replace(scene, reason=reason)
         return replace(scene, before=_with_timers(scene.before, rows), after=_with_timers(scene.after, rows))
 

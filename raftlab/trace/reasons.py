@@ -76,15 +76,18 @@ def _tried_again(timeline: Timeline, event: e.Event) -> bool:
     return False
 
 
+def _silence(past: Past, name: str | None) -> list[Reason]:
+    """Find out why a node heard no leader. After `--force-new-cluster`, the old leader doesn't matter."""
+    return [] if _forced_start(past, str(name)) else heard_nobody(past, name)
+
+
 def _timer(past: Past, event: e.TimerFired) -> list[Reason]:
-    return (
-        heard_nobody(past, event.node) if event.timer == "election" and not _forced_start(past, str(event.node)) else []
-    )
+    return _silence(past, event.node) if event.timer == "election" else []
 
 
 def _election(past: Past, event: Any) -> list[Reason]:
     """Find out what stopped the leader's heartbeats. Do this only for an election without a `cause`."""
-    return heard_nobody(past, event.node) if event.cause is None and not _forced_start(past, str(event.node)) else []
+    return _silence(past, event.node) if event.cause is None else []
 
 
 def _term(past: Past, event: e.TermAdvanced) -> list[Reason]:

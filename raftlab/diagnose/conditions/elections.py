@@ -122,7 +122,7 @@ def _find_ignored_requests(case: Case) -> None:
     if timeout_us >= _LONG_TIMEOUT and ignored[-1].at_us <= case.start_us + timeout_us + SECOND:
         case.mark("long_timeout", setting)
         case.marks["ignored"], case.end_us = ignored[0], ignored[-1].at_us
-        case.values |= {"timeout_us": timeout_us, "patient": sorted({it.node for it in ignored})}
+        case.values |= {"timeout_us": timeout_us, "ignoring": sorted({it.node for it in ignored})}
 
 
 def writer_leads(case: Case) -> bool:

@@ -888,7 +888,7 @@ killed:
   when: [without_a_word, find_long_timeout]
   unless: [node, empty-majority, all-ended, crashed]
   headline:
-    - "Leader {node} ended suddenly, and restarted. {patient} ignored its vote requests, because <patient:this node's|their> election timeout was at least {timeout}."
+    - "Leader {node} ended suddenly, and restarted. {ignoring} ignored its vote requests, because <ignoring:this node's|their> election timeout was at least {timeout}."
     - "{?all_wait}Leader {node} ended suddenly. The other nodes started no election, because their election timeout was at least {timeout}."
     - "Leader {node} ended suddenly. {long_timeout} replaced it late, because {long_timeout}'s election timeout was {timeout}."
     - "Leader {node} ended suddenly, and {new_leader} replaced it."
@@ -896,7 +896,7 @@ killed:
     - "{?back}{node} ended suddenly, and then restarted."
     - "{node} ended suddenly."
   effect:
-    - "{?patient}After the last heartbeat, a follower ignores vote requests for one election timeout."
+    - "{?ignoring}After the last heartbeat, a follower ignores vote requests for one election timeout."
     - "{?unseen}{node} ended between {alive.time} and {time}. It restarted at {back.time}."
     - "{?unseen}{node} ended between {alive.time} and {time}."
     - "{?unseen}{node} restarts at {back.time}. raftlab can't tell when it ended."

@@ -72,7 +72,7 @@ class Trial:
         runs = two_runs(self._search, goes_on=bool(self._rule.goes_on))
         bad, good = self._players = [Player(Lane(it), Show(it)) for it in runs]
         for player in self._players:
-            player.show.add_detail(_with_links_between_followers)
+            player.show.add_detail(_with_other_broken_links)
             player.show.add_detail(with_own_commits if needs_clocks(self._variant) else with_labels)
         bad.show.add_detail(_with_wrong_commits)
         if self._rule.goes_on:
@@ -261,7 +261,7 @@ def _with_wrong_commits(act: Act, _: Beat, timeline: Timeline) -> Act:
     return replace(act, end=replace(act.end, rows=tuple(map(labelled, act.end.rows))))
 
 
-def _with_links_between_followers(act: Act, _: Beat, timeline: Timeline) -> Act:
+def _with_other_broken_links(act: Act, _: Beat, timeline: Timeline) -> Act:
     """Add the broken links that the usual picture lacks. It has only those of a single leader or candidate."""
 
     def marked(picture: Picture) -> Picture:
