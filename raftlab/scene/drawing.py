@@ -789,8 +789,8 @@ class Painting:
         tip = (middle - 14, bottom - 2, middle, top - 4, middle + 14, bottom - 2)
         end, y = self.x(row) - self._reach(row) - 26, self.y[row.name]
         is_free = row.role == "follower" and not (self.picture.bars or self.picture.deleted)
-        if self.are_rows_close and row is self.picture.rows[-1] and self.picture.rows[-2].role == "leader":
-            # Above this row, the question would cover the leader's entries.
+        if self.are_rows_close and row is self.picture.rows[-1]:
+            # Above this row, the question would cover the entries of another node.
             edge, left = top + self.cell_height, min(left, x + width - wide - 28) if self.picture.deleted else left
             bottom, tip = edge + 20 + height, (middle - 14, edge + 22, middle, edge + 4, middle + 14, edge + 22)
         elif check.matches is not None and self.are_rows_close and is_free and end - wide >= places.margin:

@@ -13,8 +13,8 @@ from raftlab.core.events import MessageReceived
 from raftlab.core.widths import cut
 from raftlab.language import tr, tr_as
 from raftlab.scene.acts import ROUND_TRIP_MS, Act, Flight
-from raftlab.scene.picture import NO, Check, is_beyond_commit
-from raftlab.view.quorum import voters_of
+from raftlab.scene.picture import NO, YES, Check, is_beyond_commit
+from raftlab.view.quorum import uncounted_voters, voters_of
 
 if TYPE_CHECKING:
     from collections.abc import Callable
@@ -51,15 +51,16 @@ def with_check(act: Act, beat: Beat, timeline: Timeline) -> Act:
     return Act(replace(start, check=asked), replace(end, check=done, lit=conflict), flights)
 
 
-def with_refusal(act: Act) -> Act:
-    """Return the animation in which a message answers a failed check. Both messages stay in the picture."""
-    if act.end.check is None or act.end.check.matches:
+def with_check_answer(act: Act) -> Act:
+    """Return the animation in which a message answers the check. Both messages stay in the picture."""
+    if act.end.check is None:
         return act
     check = replace(act.end.check, matches=None, is_in_message=True)
     sent = next(it for it in act.flights if it.target == check.node)
     term = next(row.term for row in act.end.rows if row.name == sent.source)
     request = Flight("ask", sent.source, sent.target, check.words, term or 0)
-    answer = Flight("no", request.target, request.source, NO, back=True, after_ms=ROUND_TRIP_MS)
+    kind, words = ("vote", YES) if act.end.check.matches else ("no", NO)
+    answer = Flight(kind, request.target, request.source, words, request.term, back=True, after_ms=ROUND_TRIP_MS)
     flights = tuple(replace(it, stays=True, is_paired=True) for it in (request, answer))
     return Act(replace(act.start, check=check), replace(act.end, check=check), flights)
 
@@ -189,9 +190,8 @@ def with_late_votes(act: Act, beat: Beat, timeline: Timeline) -> Act:
     """Return the animation of a win, with a label for each vote that the winner hasn't counted."""
     if beat.kind != "elect.win" or not act.end.arrows():
         return act
-    name, nodes = beat.facts["node"], timeline.state(act.end.position).nodes
-    others = (nodes[it.name] for it in act.end.rows if it.status == "up" and it.name not in beat.facts["voters"])
-    late = tuple(it.name for it in others if (it.voted_for, it.current_term) == (name, beat.facts["term"]))
+    uncounted = uncounted_voters(timeline.state(act.end.position), beat.facts["node"])
+    late = tuple(it.name for it in act.end.rows if it.status == "up" and it.name in uncounted)
     return replace(act, end=replace(act.end, late_voters=late))
 
 

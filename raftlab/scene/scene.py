@@ -31,7 +31,7 @@ from raftlab.scene.lecture_details import (
     with_timers,
     without_covered_groups,
 )
-from raftlab.scene.log_details import with_check, with_refusal
+from raftlab.scene.log_details import with_check, with_check_answer
 from raftlab.scene.picture import Picture, Stage
 from raftlab.scene.reach import reached
 from raftlab.scene.story import recite, tell
@@ -320,13 +320,15 @@ class Show:
                 self._detailed(act.start, number, number), self._detailed(act.end, number, number + 1), act.flights
             )
             if self.beats[number].kind == "message":
-                act = with_refusal(with_check(act, self.beats[number], self.timeline))
+                act = with_check(act, self.beats[number], self.timeline)
         elif self.beats[number].has_timers:
             act = replace(act, start=with_timers(act.start, self.timeline), end=with_timers(act.end, self.timeline))
         if number and self.beats[number - 1].has_timers and self.beats[number].is_about("elect.start", "elect.two"):
             act = replace(act, start=after_timeout(act.start, self.act(number - 1).end))
         for detail in self._details:
             act = detail(act, self.beats[number], self.timeline)
+        if self.is_lecture and self.beats[number].kind == "message":
+            act = with_check_answer(act)
         if self._details and number and self.beats[number].is_about("entry.yes", "stays", *_COMMITS):
             # A lesson's text can be about a deletion, so the last picture must still show it.
             start, end = (replace(it, deleted=self.act(number - 1).end.deleted) for it in (act.start, act.end))

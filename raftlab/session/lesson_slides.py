@@ -14,7 +14,7 @@ from raftlab.core.widths import words_to_read
 from raftlab.language import sentences, tr
 from raftlab.scene.acts import Act
 from raftlab.scene.drawing import fits_one_line
-from raftlab.scene.log_details import with_refusal
+from raftlab.scene.log_details import with_check_answer
 from raftlab.scene.picture import COLUMNS
 from raftlab.scene.scene import STAYS_AT, Flying
 from raftlab.scene.sheet import Box, Sheet
@@ -186,7 +186,7 @@ def _beat(show: LessonShow, cluster: int, number: int) -> Slide:
     if beat.kind == "log.drop" and act.end.check:  # A hall must look at the conflict, and not at the check.
         act = replace(act, end=replace(act.end, check=None, lit=beat.facts["index"]))
     elif act.flights and (check := act.end.check) and check.node == act.end.rows[-1].name:  # Its arrows have room.
-        act = with_refusal(replace(act, flights=tuple(replace(it, stays=True) for it in act.flights)))
+        act = with_check_answer(replace(act, flights=tuple(replace(it, stays=True) for it in act.flights)))
     sheet = Sheet(beat.sentence, beat.reason, rows, act=act)
     return Slide(sheet, title, moment, lead_in=story.lead_in(number), values=values)
 

@@ -65,6 +65,13 @@ def voters_of(config: Config) -> tuple[str, ...]:
     return tuple(dict.fromkeys(config.voters + config.outgoing))
 
 
+def uncounted_voters(cluster: Cluster, name: str) -> list[str]:
+    """Return the other nodes that have voted for `name` in its term, if `name` hasn't counted their votes."""
+    own = cluster.nodes[name]
+    yes = (it for it in cluster.nodes.values() if (it.voted_for, it.current_term) == (name, own.current_term))
+    return [it.name for it in yes if it is not own and it.name not in own.votes]
+
+
 def count_words(config: Config, names: Collection[str]) -> str:
     """Return how many of the voters are in `names`: "3 of 5", or "2 of 3 new and 1 of 3 old"."""
     return _share(config, sum(name in names for name in config.voters), sum(name in names for name in config.outgoing))

@@ -183,8 +183,9 @@ advice:  # A list inside a list is a group of actions that several kinds share.
   cut: *on-purpose
   swapped:
     - text: "Check the mounts and `--data-dir` of {nodes}. Don't remove a node, and don't delete any data."
+      reason: Repair this even if writes still work. Don't test with a write now, because a write can crash these nodes.
     - text: "{?are_needed}Stop {nodes}. Start each one with its own data directory and its own address."
-      risk: "Risk: without {nodes}, there is no majority, so nobody can write. If writes still work, announce this downtime first."
+      risk: "Risk: without {nodes}, there is no majority, so nobody can write. Announce this downtime first."
     - text: "{?!are_needed}Stop {nodes}. Start each one with its own data directory and its own address."
       risk: &stops-writes "Risk: if this step leaves no majority running, nobody can write until you start enough nodes."
   second-process:

@@ -23,7 +23,7 @@ from raftlab.scene.story.mistakes import add_mistakes
 from raftlab.scene.story.node_step import NodeStep
 from raftlab.scene.story.words import entry_name, list_or_count, tight
 from raftlab.view.message_words import is_heartbeat
-from raftlab.view.quorum import majority, voters_of
+from raftlab.view.quorum import majority, uncounted_voters, voters_of
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Iterator, Sequence
@@ -868,6 +868,8 @@ def _results(step: NodeStep) -> Iterator[Beat]:
             if yes != [name]
             else tr("It has only its own vote.")
         ]
+        if len(late := uncounted_voters(step.timeline.state(step.last), name)) == 1 < len(yes):
+            notes = [tr("It has {count} votes. {name}'s vote hasn't arrived.", count=len(yes), name=late[0])]
         if len(yes) < majority(len(voters)) and not new.config.outgoing:
             notes.append(
                 tr("But a majority needs {needed} of {total} votes.", needed=majority(len(voters)), total=len(voters))
@@ -875,7 +877,7 @@ def _results(step: NodeStep) -> Iterator[Beat]:
         has_changes = any(isinstance(it, e.ConfigChanged) for it in step.timeline)
         if has_changes or len(voters) != len(step.timeline.header.nodes):
             notes.append(tr("Its list of voters is: {voters}.", voters=_voters(new.config)))
-        elif majority(len(voters)) <= len(new.votes) == len(yes) < len(voters):
+        elif majority(len(voters)) <= len(new.votes) == len(yes) < len(voters) and len(late) != 1:
             notes.append(tr("That is a majority."))
         empty = [entry.index for entry in step.new_entries() if entry.kind == "noop"]
         longer = notes + [tr("It stores an empty entry {index}.", index=index) for index in empty]

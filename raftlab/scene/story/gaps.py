@@ -14,7 +14,7 @@ from raftlab.scene.marks import Marks
 from raftlab.scene.reach import config_of, has_majority, members, runs, sides
 from raftlab.scene.story.beat import Beat
 from raftlab.scene.story.words import entry_name, is_person, list_or_count
-from raftlab.view.quorum import count_words, voters_of
+from raftlab.view.quorum import count_words, uncounted_voters, voters_of
 
 if TYPE_CHECKING:
     from raftlab.core.model import Cluster, Node
@@ -41,12 +41,8 @@ def explain_gaps(timeline: Timeline, beats: list[Beat]) -> None:
 
 def _other_votes(timeline: Timeline, refusal: Beat) -> str:
     """Name the nodes that have voted for a refused candidate, if it hasn't counted them yet. Otherwise return ""."""
-    nodes = timeline.state(timeline.index_at(refusal.at_us)).nodes
-    own = nodes[refusal.facts["node"]]
-    yes = (it for it in nodes.values() if (it.voted_for, it.current_term) == (own.name, own.current_term))
-    if not (late := [it.name for it in yes if it is not own and it.name not in own.votes]):
-        return ""
-    return tr("A yes from {nodes} won't be enough.", nodes=listed(late))
+    late = uncounted_voters(timeline.state(timeline.index_at(refusal.at_us)), refusal.facts["node"])
+    return tr("A yes from {nodes} won't be enough.", nodes=listed(late)) if late else ""
 
 
 def explain_lost_answers(timeline: Timeline, beats: list[Beat], action: int) -> None:
