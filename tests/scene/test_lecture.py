@@ -225,10 +225,11 @@ def test_the_real_logs_that_a_caption_compares_are_all_in_its_picture() -> None:
     assert [row.last for row in scene(10).act(step).end.rows] == ["34 (term 2)", "49 (term 3)", "49 (term 3)"]
 
 
-@pytest.mark.parametrize("number", [8, 9])
-def test_the_hall_sees_how_n5_loses_the_election_of_term_3(number: int) -> None:
+@pytest.mark.parametrize(("number", "message"), [(8, 0), (9, 1)])
+def test_the_hall_sees_how_n5_loses_the_election_of_term_3(number: int, message: int) -> None:
     show = scene(number)
-    end = show.act(steps(show, "message")[0]).end
+    end = show.act(steps(show, "message")[message]).end
+    assert end.row("n4").term == 3  # All nodes get the request at the same time.
     assert (end.row("n5").role, end.row("n5").term, end.refused) == ("candidate", 3, ("n2", "n3"))
 
 
@@ -572,11 +573,6 @@ def test_a_caption_says_that_the_colours_of_terms_repeat() -> None:
     assert any(f"After term {len(TERMS)}, our colours repeat." in beat.reason for beat in scene(10).beats)
 
 
-def test_a_refusal_shows_all_nodes_that_get_the_request_at_the_same_time() -> None:
-    ends = [show.act(steps(show, "message")[0]).end for show in (scene(8), scene(9))]
-    assert [end.row("n4").term for end in ends] == [3, 3]
-
-
 def test_a_bar_counts_the_new_voters_when_their_list_is_committed() -> None:
     act = scene(11).act(steps(scene(11), "conf.new")[0] + 1)
     assert [bar.counted for it in (act.start, act.end) for bar in it.bars] == [("n3",), ("n3", "n4")]
@@ -595,9 +591,9 @@ def test_the_plan_has_15_seconds_for_each_step_and_a_minute_for_each_question() 
 
 def test_the_result_of_a_check_is_in_the_row_of_its_follower() -> None:
     asked = scene(9).act(steps(scene(9), "log.drop")[0] - 2).end
-    answered = replace(asked, check=replace(asked.check, matches=False, is_in_message=False))
+    answered = replace(asked, check=replace(asked.check, node="n4", matches=False, is_in_message=False))
     shapes = {it.key: it for it in Drawing(DARK).painting(answered).shapes()}
-    assert shapes["check"].y < shapes["n5 disc"].y < shapes["check"].y + shapes["check"].height
+    assert shapes["check"].y < shapes["n4 disc"].y < shapes["check"].y + shapes["check"].height
 
 
 def test_a_refused_check_has_its_question_in_the_message() -> None:
@@ -664,6 +660,7 @@ def test_both_buyers_of_seat_y_have_clear_entries_when_eva_gets_the_seat() -> No
 @pytest.mark.parametrize(
     ("number", "step", "messages"),
     [
+        (9, 3, ["ask n1 n3", "vote n3 n1"]),
         (9, 13, ["ask n2 n5", "no n5 n2"]),
         (9, 14, ["ask n2 n5", "no n5 n2"]),
     ],
@@ -790,7 +787,7 @@ def test_two_bars_in_neighbouring_rows_share_one_title() -> None:
 
 
 def test_the_tickets_have_the_order_of_the_log() -> None:
-    ends = [scene(9).act(step).end for step in (2, 3)]
+    ends = [scene(9).act(step).end for step in (3, 4)]
     assert [list(ticket_labels(it)) for it in ends] == [["x=Ann", "y=Eva"]] * 2
     assert [[it.key for it in draw_tickets(end, DARK) if isinstance(it, Box)] for end in ends] == [
         ["ticket x=Ann", "ticket y=Eva"]

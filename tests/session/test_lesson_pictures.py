@@ -268,9 +268,9 @@ def texts_in(scene: Scene) -> tuple[set[str], str]:
 @pytest.mark.parametrize(
     ("step", "label", "check", "result"),
     [
-        (3, "heartbeat", "entry 5 from term 2?", "No"),
-        (4, "x=5", "entry 4 from term 2?", "No"),
-        (7, "x=3", "entry 2 from term 1?", "Yes"),
+        (6, "heartbeat", "entry 5 from term 2?", "No"),
+        (7, "x=5", "entry 4 from term 2?", "No"),
+        (4, "x=3", "entry 2 from term 1?", "Yes"),
         (9, "x=2", "entry 1 from term 1?", "Yes"),
     ],
 )
@@ -283,7 +283,7 @@ def test_a_question_about_a_message_shows_its_check(step: int, label: str, check
     assert all(f"{check} {result}" in it for it in texts_in(show.players[0].scene()))
 
 
-@pytest.mark.parametrize("step", [3, 4, 5, 7])
+@pytest.mark.parametrize("step", [4, 6, 7, 8])
 def test_the_check_covers_no_entry(step: int) -> None:
     next(results(show := at("log-replication", step)))
     boxes = {it.key: it for it in Drawing(DARK).nodes(show.players[0].scene()).still if isinstance(it, Box)}
@@ -293,23 +293,23 @@ def test_the_check_covers_no_entry(step: int) -> None:
 
 
 def test_on_a_phone_the_checked_entries_show_their_terms() -> None:
-    scene = at("log-replication", 5).players[0].scene()
+    scene = at("log-replication", 8).players[0].scene()
     frame = Drawing(DARK, lambda _: fitted(scene.after, is_narrow=True, is_still=True)).nodes(scene)
     assert {"n4 entry 4 2 term", "n5 entry 4 1 term"} <= {it.key for it in frame.still}
 
 
 def test_the_check_goes_back_until_an_entry_matches() -> None:
-    show, checks = at("log-replication", 3), []
-    for _ in range(5):
+    show, checks = at("log-replication", 6), []
+    for _ in range(3):
         show.solve()
         story = show.players[0].show
         checks += [story.act(it).end.check for it in range(len(story.beats))]
         show.play.next()
         show.rest()
-    assert [(it.index, it.matches) for it in checks if it] == [(5, False), (4, False), (3, False), (2, None), (2, True)]
+    assert [(it.index, it.matches) for it in checks if it] == [(5, False), (4, False), (3, False), (2, True)]
 
 
-@pytest.mark.parametrize("step", [7, 11])
+@pytest.mark.parametrize("step", [4, 11])
 def test_a_deletion_highlights_the_conflict_and_still_shows_the_check(step: int) -> None:
     show = at("log-replication", step)
     ends = [show.players[0].scene().after for _ in results(show)]
@@ -328,7 +328,7 @@ def test_the_suggested_command_continues_the_log_of_the_leader() -> None:
 
 
 def test_an_entry_names_its_term_with_a_word() -> None:
-    assert all("term 2" in it for it in texts_in(at("log-replication", 5).players[0].scene()))
+    assert all("term 2" in it for it in texts_in(at("log-replication", 8).players[0].scene()))
 
 
 def test_the_picture_shows_who_knows_about_a_commit() -> None:
@@ -548,7 +548,7 @@ def test_the_timer_of_a_new_candidate_is_at_zero_when_the_sentence_says_that_it_
     assert "n4: 0 ms" in show.tables()[0][1].text
 
 
-@pytest.mark.parametrize(("step", "node"), [(7, "n5"), (11, "n3")])
+@pytest.mark.parametrize(("step", "node"), [(4, "n5"), (11, "n3")])
 def test_deleted_entries_stay_in_their_columns(step: int, node: str) -> None:
     show = at("log-replication", step)
     show.solve()
@@ -695,7 +695,7 @@ def test_the_lonely_nodes_step_says_why_n3_asks() -> None:
         ("05-split-votes", "In a new term, every node can vote again", "## narrow-or-wide"),
         ("05-split-votes", "every timer takes exactly 300 ms", "choose a better range"),
         ("06-log-replication", "still send `y=3` and `y=4` to n5", "What does n5 do with this message?"),
-        ("06-log-replication", "The others elect n4", "What does n5 do with this message?"),
+        ("06-log-replication", "n4 wins term 3", "What does n5 do with this message?"),
     ],
 )
 def test_a_lesson_tells_a_fact_before_it_relies_on_it(lesson: str, fact: str, before: str) -> None:
@@ -779,7 +779,7 @@ def test_only_one_node_asks_for_votes_after_a_cut_that_makes_two_leaders(side: t
 
 
 def test_after_going_back_the_picture_still_has_the_deleted_entries() -> None:
-    controls = LessonControls(at("log-replication", 8).play, lambda: None)
+    controls = LessonControls(at("log-replication", 5).play, lambda: None)
 
     controls.back()
 
@@ -1080,7 +1080,7 @@ def test_an_election_with_timers_keeps_an_empty_log_and_the_dots_to_the_winners_
 
 
 def test_a_conflict_highlights_only_the_checked_entry_and_the_deleted_entries_keep_their_term() -> None:
-    show = at("log-replication", 7)
+    show = at("log-replication", 4)
     show.solve()
     show.finish()
     scene = show.players[0].scene()
@@ -1255,11 +1255,11 @@ def test_a_side_keeps_its_candidate_before_the_lesson_about_terms(name: str, ste
 
 
 def test_a_waiting_message_has_an_arrow_and_a_caption_that_tells_its_two_parts() -> None:
-    scene = at("log-replication", 4).labelled_scene(0)
+    scene = at("log-replication", 7).labelled_scene(0)
     assert scene.sentence == "n4's message is on its way to n5."
     assert scene.reason == "The message checks entry 4, and brings entry 5 (term 2)."
     assert any(it.key.endswith("way head") for it in Drawing(DARK).nodes(scene).moving)
-    assert at("log-replication", 3).labelled_scene(0).reason == "The message checks entry 5, and brings no entry."
+    assert at("log-replication", 6).labelled_scene(0).reason == "The message checks entry 5, and brings no entry."
 
 
 def test_two_clusters_show_their_round_trips_at_the_nodes() -> None:

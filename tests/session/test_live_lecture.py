@@ -240,7 +240,7 @@ def test_after_three_quick_crashes_the_third_one_has_its_picture_and_the_questio
 @pytest.mark.parametrize(
     ("name", "step", "reason"),
     [
-        ("9-new-entry-saves", 2, "No part of the network has enough running nodes for a majority."),
+        ("9-new-entry-saves", 3, "No part of the network has enough running nodes for a majority."),
         ("6-two-leaders", 3, "The cluster has lost no committed entry. Bob still waits."),
     ],
 )

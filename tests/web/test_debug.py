@@ -817,7 +817,7 @@ def test_the_picture_shows_each_removed_node_that_a_line_names():
     reader.wait()
 
     assert "1d8ea38984f3624d" in texts(reader, "blockquote")[0]
-    assert "The cluster knows n2 as 1d8ea38984f3624d." in texts(reader, "card")[-1]
+    assert "1d8ea38984f3624d is n2's ID." in texts(reader, "card")[-1]
     assert "n2 was removed from the cluster." in "".join(texts(reader, "unseen"))
 
 

@@ -183,7 +183,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
   cut: *on-purpose
   swapped:
     - text: "Check the mounts and `--data-dir` of {nodes}. Don't remove a node, and don't delete any data."
-      reason: Repair this even if writes still work. Don't test with a write now, because a write can crash these nodes.
+      reason: Repair this soon, even if writes still work. Any write can crash these nodes, so don't test writes now.
     - text: "{?are_needed}Stop {nodes}. Start each one with its own data directory and its own address."
       risk: "Risk: without {nodes}, there is no majority, so nobody can write. Announce this downtime first."
     - text: "{?!are_needed}Stop {nodes}. Start each one with its own data directory and its own address."
@@ -698,6 +698,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - {text: "{?back}{node} has started at {back.time}. Find out which program blocked it before, so that this doesn't happen again."}
     - {text: "{?not_back}Find the other process that blocks {node} on its machine.", command: ss -ltnp; lslocks; pgrep -a etcd, reason: Don't stop this process yet. Perhaps it is an etcd node that the cluster needs.}
     - text: "{?!address}{?not_back}If that process is an older, healthy copy of {node}, keep it, and stop the new one. If it is another program, such as a backup, end it, so that {node} can start."
+      reason: "If the older copy hangs or doesn't answer, end it with `kill -9`. Then start {node} with its old data."
     - text: "{?address}{?is_other_port}{?not_back}If that process isn't an etcd node that you need, free the port or give {node} another port. Then start {node}."
       reason: "{address} is probably {node}'s address for clients, in `--listen-client-urls`. If you change that flag, also change `--advertise-client-urls` and the settings of your clients."
     - text: "{?is_raft_port}{?not_back}If that process isn't an etcd node that you need, free the port or give {node} another port. Then start {node}."
@@ -726,6 +727,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       starts: [also]
     - text: "{?not_back}{?also}If the cluster has a leader again, remove {new}. If this works, skip all later steps."
       command: "etcdctl member remove {new_id}"
+      reason: If you need this node, add it again when it is ready to start.
     - text: "{?not_back}If there is still no leader and {new} isn't running, start {new} with `--initial-cluster-state=existing`. The cluster expects {new} at `{new_address}`."
       reason: &all-urls "`--initial-cluster` must list the name and the peer URL of each node, including {new}. Without a majority, you can't remove {new} or change its address."
     - text: "{?not_back}{?no_address}If there is still no leader and {new} isn't running, start {new} with `--initial-cluster-state=existing`. Use the address that you gave to `etcdctl member add`."

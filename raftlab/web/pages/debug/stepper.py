@@ -505,7 +505,7 @@ class Stepper:
             return self._line(position), switch
         lines = (
             tag(
-                "p.raw", tag("b", self._place(origin.file, number)), " ", screen_text(text[:_LONGEST_LINE]),
+                "p.raw", tag("b", self._place(origin.file, number)), " ", screen_text(_without_stack(text)),
                 data_centre=number == origin.line and str(position),
             )
             for number, text in around.items()
@@ -522,7 +522,7 @@ class Stepper:
         text = screen_text(line_of(file, line, is_trusted=self._has_lines)[:_LONGEST_LINE])
         # The card has room for only 4 lines. So it leaves out the fields before the message of a line in JSON.
         if element.startswith("blockquote"):
-            text = text.partition(',"stacktrace":')[0]
+            text = _without_stack(text)
         start = text.find('"msg":') if element.startswith("blockquote") else 0
         words = f"… {_from_deciding_field(text[start:], step)}" if start > 0 else text
         if start < 0 and len(text) > _TWO_LINES and (parts := _PLAIN_ERROR.search(text)):
@@ -530,7 +530,7 @@ class Stepper:
         raw = tag(element, tag("b", self._place(file, line)), " ", words, tabindex=0)
         nodes = self._now.cluster.nodes.values() if self._quote and element.startswith("blockquote") else ()
         named = (it for it in nodes if it.id != it.name and it.id in re.findall(r"[0-9a-f]{8,}", words))
-        ids = sentences(*(tr("The cluster knows {node} as `{id}`.", id=it.id, node=it.name) for it in named))
+        ids = sentences(*(tr("`{id}` is {node}'s ID.", id=it.id, node=it.name) for it in named))
         return self._with_hits(raw), bool(ids) and tag("p.muted", marked(screen_text(ids))), _message_note(text)
 
     def _row(
@@ -833,6 +833,11 @@ def table(rows: Sequence[Sequence[Child]]) -> Element:
     """Return a table. Its first row and its first column are headings."""
     body = (tag("tr", tag("th", name, scope="row"), (tag("td", it) for it in cells)) for name, *cells in rows[1:])
     return tag("table", tag("tr", (tag("th", it, scope="col") for it in rows[0])), body)
+
+
+def _without_stack(line: str) -> str:
+    """Return a log line without its stack trace, which would leave no room for anything else."""
+    return line[:_LONGEST_LINE].partition(',"stacktrace":')[0]
 
 
 def _from_deciding_field(line: str, step: str) -> str:
