@@ -617,8 +617,11 @@ class Painting:
         """Write "candidate" at the left of a candidate, unless a bar, a client or a frame needs this room."""
         picture, x = self.picture, self.places.forward_x - self._reach(row) - 30
         label = picture.candidate_label
-        if not row.is_real_candidate or picture.frames or x - width_of(label, 36) < self.places.margin:
+        if not row.is_real_candidate or picture.frames:
             return []
+        if x - width_of(label, 36) < self.places.margin:  # On a phone, the label goes to the right.
+            is_free = picture.has_logs and not (picture.arrows() or row.fault or row.remark)
+            return self._beside(row, "label", label, self.theme.muted) if is_free else []
         clients = (self.y[it.node] for it in (picture.client, *picture.waiting) if it and it.node in self.y)
         if any(abs(it - y) < 170 for it in (*clients, *map(self._bar_y, picture.bars))):
             return []
@@ -779,6 +782,11 @@ class Painting:
             size = size_to_fit(tr("missing"), 32, width - 14)
             y = self.y[row.name] + size * 0.35
             found.append(Text("check missing", 1, x + width / 2, y, tr("missing"), size, theme.muted, "middle"))
+        for index in (it for it in check.failed if it in self.columns):
+            left, words = self._entry_x(index), tr("no match")
+            size = size_to_fit(words, 28, width, bold=True)
+            y = top - 8 if any(it.index == index for it in row.log) else self.y[row.name] + size * 0.35
+            found.append(_label(f"check {index}", left + width / 2, y, words, size, theme.bad))
         if check.is_in_message:
             return found
         height, middle = min(58.0, max(44, self.gap - 20)), x + width / 2

@@ -35,6 +35,24 @@ def check_in(message: m.Message | None, node: str) -> Check | None:
     return None
 
 
+def _matches(check: Check, timeline: Timeline, position: int) -> bool:
+    log = timeline.state(position).nodes[check.node].log
+    return check.index < log.snapshot_index or log.term_at(check.index) == check.term
+
+
+def with_failed_checks(check: Check, timeline: Timeline, position: int) -> Check:
+    """Return the check with the earlier steps of the leader's search, as far as they came before `position`."""
+    failed: list[int] = []
+    for at in reversed([it for it in timeline.postings("MessageReceived") if it < position]):
+        event = timeline.event(at)
+        if isinstance(event, MessageReceived) and event.node == check.node:
+            earlier = check_in(event.message, check.node)
+            if not earlier or earlier.index <= max(failed, default=check.index) or _matches(earlier, timeline, at):
+                break
+            failed.append(earlier.index)
+    return replace(check, failed=tuple(failed))
+
+
 def with_check(act: Act, beat: Beat, timeline: Timeline) -> Act:
     """Return the animation with the check of the beat's AppendEntries. The result appears when the message arrives."""
     if beat.kind not in ("message", "log.drop", "log.catchup"):
@@ -43,8 +61,10 @@ def with_check(act: Act, beat: Beat, timeline: Timeline) -> Act:
     event = timeline.event(position)
     if not isinstance(event, MessageReceived) or not (asked := check_in(event.message, str(event.node))):
         return act
-    log = timeline.state(position).nodes[asked.node].log
-    done = replace(asked, matches=asked.index < log.snapshot_index or log.term_at(asked.index) == asked.term)
+    done = replace(asked, matches=_matches(asked, timeline, position))
+    asked = with_failed_checks(asked, timeline, position)
+    if not done.matches:  # After a match, new entries replace the ones that failed.
+        done = replace(done, failed=asked.failed)
     flights = tuple(replace(it, stays=False) for it in act.flights)  # The check shows what the message has said.
     start, end = (replace(it, lit=asked.index, also_lit=()) for it in (act.start, act.end))
     conflict = min((it.index for _, it in end.deleted), default=end.lit)  # Highlight the cause of a deletion.

@@ -157,6 +157,7 @@ class Check(Struct, frozen=True):
     """The leader asks whether `node` has the entry with this index and term. `matches` is None until it knows.
 
     With `is_in_message`, a message shows the question, so the entry needs no label.
+    `failed` has the indices that the leader has checked without success just before.
     """
 
     node: str
@@ -164,6 +165,7 @@ class Check(Struct, frozen=True):
     term: int
     matches: bool | None = None
     is_in_message: bool = False
+    failed: tuple[int, ...] = ()
 
     @property
     def words(self) -> str:

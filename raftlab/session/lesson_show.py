@@ -25,6 +25,7 @@ from raftlab.scene.log_details import (
     with_check,
     with_commit_indices,
     with_commit_news,
+    with_failed_checks,
     with_late_votes,
     with_removed_nodes,
     with_request_numbers,
@@ -235,7 +236,8 @@ class LessonShow:
             flight = look_of(waiting.message, str(waiting.node), waiting.to).flight
             show.waiting = (Flying(replace(flight, stays=True), STAYS_AT),)
             if self.play.lesson.shows_checks and (check := check_in(waiting.message, waiting.to)):
-                show.add_detail(lambda act, *_: _with_open_check(act, check))
+                asked = with_failed_checks(check, timeline, lane.position)
+                show.add_detail(lambda act, *_: _with_open_check(act, asked))
         player = Player(lane, show)
         player.go(0)
         return player

@@ -298,6 +298,21 @@ def test_on_a_phone_the_checked_entries_show_their_terms() -> None:
     assert {"n4 entry 4 2 term", "n5 entry 4 1 term"} <= {it.key for it in frame.still}
 
 
+@pytest.mark.parametrize(("step", "failed"), [(4, ()), (6, ()), (7, (5,)), (9, ())])
+def test_a_check_shows_the_earlier_steps_of_the_search(step: int, failed: tuple[int, ...]) -> None:
+    scene = at("log-replication", step).players[0].scene()
+
+    assert scene.after.check.failed == failed
+    assert ("no match" in texts_in(scene)[0]) == bool(failed)
+
+
+def test_on_a_phone_a_candidate_has_a_label() -> None:
+    scene = last_scenes("odd-node-sizing", 4)[0]
+    frame = Drawing(DARK, lambda _: fitted(scene.after, is_narrow=True, is_still=True)).nodes(scene)
+
+    assert "n4 label" in {it.key for it in frame.still}
+
+
 def test_the_check_goes_back_until_an_entry_matches() -> None:
     show, checks = at("log-replication", 6), []
     for _ in range(3):
