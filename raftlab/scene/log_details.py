@@ -79,7 +79,7 @@ def with_check_answer(act: Act) -> Act:
     sent = next(it for it in act.flights if it.target == check.node)
     term = next(row.term for row in act.end.rows if row.name == sent.source)
     request = Flight("ask", sent.source, sent.target, check.words, term or 0)
-    kind, words = ("vote", YES) if act.end.check.matches else ("no", NO)
+    kind, words = ("ask", YES) if act.end.check.matches else ("no", NO)
     answer = Flight(kind, request.target, request.source, words, request.term, back=True, after_ms=ROUND_TRIP_MS)
     flights = tuple(replace(it, stays=True, is_paired=True) for it in (request, answer))
     return Act(replace(act.start, check=check), replace(act.end, check=check), flights)

@@ -52,7 +52,7 @@ def test_a_refusal_stays_in_the_picture(number: int) -> None:
 
 
 def test_a_reader_waits_while_each_leader_counts_its_followers() -> None:
-    ends = [scene(7).act(step).end for step in steps(scene(7), "read.proof")]
+    ends = [scene(13).act(step).end for step in steps(scene(13), "read.proof")]
     assert [(it.client.name, it.bars[0].counted) for it in ends] == [("Dan", ("n1", "n2")), ("Dan", ("n4", "n3", "n5"))]
 
 
@@ -79,7 +79,7 @@ def test_both_lists_land_only_on_the_side_of_the_leader() -> None:
     assert [row.name for row in act.end.rows if row.log[-1].text == "old+new"] == ["n3", "n4", "n5"]
 
 
-@pytest.mark.parametrize("number", range(1, 13))
+@pytest.mark.parametrize("number", range(1, 14))
 def test_an_entry_disappears_only_in_a_beat_that_says_so(number: int) -> None:
     show = scene(number)
     for step, beat in enumerate(show.beats):
@@ -116,7 +116,7 @@ def test_the_hall_sees_the_buyers(number: int, names: list[str]) -> None:
     assert [it.name for it in clients if it] == names
 
 
-@pytest.mark.parametrize("number", range(1, 13))
+@pytest.mark.parametrize("number", range(1, 14))
 def test_a_picture_has_timers_exactly_if_its_caption_speaks_of_them(number: int) -> None:
     for step, beat in enumerate(scene(number).beats):
         words = beat.sentence + beat.reason
@@ -214,8 +214,8 @@ def test_neighbouring_shapes_do_not_overlap(number: int, step: int, one: str, ot
 
 
 def test_the_bar_of_a_read_stays_on_its_leaders_side_of_the_partition() -> None:
-    for step, is_above in zip(steps(scene(7), "read.proof"), (True, False), strict=True):
-        texts = [it for it in Drawing(DARK).painting(scene(7).act(step).end).shapes() if isinstance(it, Text)]
+    for step, is_above in zip(steps(scene(13), "read.proof"), (True, False), strict=True):
+        texts = [it for it in Drawing(DARK).painting(scene(13).act(step).end).shapes() if isinstance(it, Text)]
         cut = next(it.y for it in texts if it.key == "cut words")
         assert {it.y < cut for it in texts if it.key.startswith("bar")} == {is_above}
 
@@ -225,10 +225,10 @@ def test_the_real_logs_that_a_caption_compares_are_all_in_its_picture() -> None:
     assert [row.last for row in scene(10).act(step).end.rows] == ["34 (term 2)", "49 (term 3)", "49 (term 3)"]
 
 
-@pytest.mark.parametrize(("number", "message"), [(8, 0), (9, 1)])
-def test_the_hall_sees_how_n5_loses_the_election_of_term_3(number: int, message: int) -> None:
+@pytest.mark.parametrize("number", [8, 9])
+def test_the_hall_sees_how_n5_loses_the_election_of_term_3(number: int) -> None:
     show = scene(number)
-    end = show.act(steps(show, "message")[message]).end
+    end = show.act(steps(show, "message")[0]).end
     assert end.row("n4").term == 3  # All nodes get the request at the same time.
     assert (end.row("n5").role, end.row("n5").term, end.refused) == ("candidate", 3, ("n2", "n3"))
 
@@ -421,14 +421,14 @@ def drawn(show: Show, step: int) -> dict[str, Shape]:
 
 
 def test_a_wrong_answer_is_red_beside_its_reader() -> None:
-    show = lecture_parts(data_path("lessons", "lecture", "lecture.yaml"))[6].without.begin().show
+    show = lecture_parts(data_path("lessons", "lecture", "lecture.yaml"))[12].without.begin().show
     shapes = drawn(show, 2)
     assert (shapes["client Dan words"].text, shapes["client Dan words"].colour) == ("hears: y is free", DARK.bad)
     assert nodes_with("mark", show, 2) == ["n3", "n4", "n5"]
 
 
 def test_a_readers_words_dont_depend_on_the_wording_of_other_texts() -> None:
-    show = lecture_parts(data_path("lessons", "lecture", "lecture.yaml"))[6].without.begin().show
+    show = lecture_parts(data_path("lessons", "lecture", "lecture.yaml"))[12].without.begin().show
     picture, beat = show.act(2).end, show.beats[2].facts.get("of") or show.beats[2]
     assert picture.client is not None
     picture = replace(picture, client=replace(picture.client, words="other words"))
@@ -495,7 +495,7 @@ def test_without_the_commit_rule_both_owners_are_committed_and_no_other_ticket_d
 
 
 def test_a_reader_takes_the_place_of_no_buyer() -> None:
-    ends = [show.act(step).end for show in (scene(7), without_rule(7)) for step in range(len(show.beats))]
+    ends = [show.act(step).end for show in (scene(13), without_rule(13)) for step in range(len(show.beats))]
     assert {it.name for end in ends for it in (end.client, *end.waiting) if it} == {"Dan"}
 
 
@@ -558,12 +558,6 @@ def test_no_message_covers_a_voters_label(number: int) -> None:
             assert not any(overlap(it, label) for it in frame.moving if isinstance(it, Box) for label in labels)
 
 
-def test_the_hall_sees_how_a_leader_goes_back_in_its_log_before_a_follower_deletes_an_entry() -> None:
-    (step,) = steps(scene(9), "log.drop")
-    checks = [scene(9).act(it).end.check for it in (step - 2, step - 1)]
-    assert [it and it.words for it in checks] == ["entry 2 from term 3?", "entry 1 from term 1?"]
-
-
 def test_the_first_pictures_have_no_number_that_nobody_has_explained() -> None:
     assert [key for key in frame_at_end(scene(1), 0) if key.startswith(("column ", "clock"))] == ["column 1"]
     assert nodes_with("term", scene(2), 0) == []
@@ -590,18 +584,18 @@ def test_the_plan_has_15_seconds_for_each_step_and_a_minute_for_each_question() 
 
 
 def test_the_result_of_a_check_is_in_the_row_of_its_follower() -> None:
-    asked = scene(9).act(steps(scene(9), "log.drop")[0] - 2).end
-    answered = replace(asked, check=replace(asked.check, node="n4", matches=False, is_in_message=False))
+    asked = scene(7).act(3).end
+    answered = replace(asked, check=replace(asked.check, matches=False, is_in_message=False))
     shapes = {it.key: it for it in Drawing(DARK).painting(answered).shapes()}
-    assert shapes["check"].y < shapes["n4 disc"].y < shapes["check"].y + shapes["check"].height
+    assert shapes["check"].y < shapes["n2 disc"].y < shapes["check"].y + shapes["check"].height
 
 
-def test_a_refused_check_has_its_question_in_the_message() -> None:
-    step = steps(scene(9), "log.drop")[0] - 1
-    request, answer = scene(9).act(step).flights
+def test_the_hall_sees_how_a_leader_goes_back_until_an_entry_matches() -> None:
+    show = scene(7)
+    talks = [[it.text for it in show.act(step).flights] for step in steps(show, "message")]
 
-    assert (request.text, request.term, answer.text) == ("entry 1 from term 1?", 5, "no")
-    assert words_of("check", scene(9), step) == ""
+    assert talks == [["entry 2 from term 2?", "yes"], ["entry 2 from term 2?", "no"], ["entry 1 from term 1?", "yes"]]
+    assert words_of("check", show, 3) == ""
 
 
 def words_of(start: str, show: Show, step: int) -> str:
@@ -660,9 +654,9 @@ def test_both_buyers_of_seat_y_have_clear_entries_when_eva_gets_the_seat() -> No
 @pytest.mark.parametrize(
     ("number", "step", "messages"),
     [
-        (9, 3, ["ask n1 n3", "vote n3 n1"]),
-        (9, 13, ["ask n2 n5", "no n5 n2"]),
-        (9, 14, ["ask n2 n5", "no n5 n2"]),
+        (7, 3, ["ask n3 n5", "ask n5 n3"]),
+        (7, 4, ["ask n3 n2", "no n2 n3"]),
+        (7, 5, ["ask n3 n2", "ask n2 n3"]),
     ],
 )
 def test_the_messages_of_a_check_keep_their_arrows(number: int, step: int, messages: list[str]) -> None:
@@ -707,8 +701,8 @@ def test_each_scene_ends_with_a_rule() -> None:
 
 def test_the_notes_say_how_to_finish_in_40_minutes() -> None:
     parts = lecture_parts(data_path("lessons", "lecture", "lecture.yaml"))
-    assert "only 40 minutes, leave out scene 7" in parts[0].notes
-    assert sum(it.minutes for it in parts if not it.is_extra) - parts[6].minutes <= 40
+    assert "press End after scene 9" in parts[0].notes
+    assert sum(it.minutes for it in parts if not it.is_extra) - parts[9].minutes <= 40
 
 
 def test_the_term_of_a_node_is_as_large_as_other_labels() -> None:
@@ -748,7 +742,7 @@ def test_all_nodes_of_etcd_have_heard_of_term_7_when_the_caption_names_it() -> N
     assert [(row.role, row.term) for row in end.rows] == [("candidate", 7), ("follower", 7), ("follower", 7)]
 
 
-@pytest.mark.parametrize("number", [6, 7, 10])
+@pytest.mark.parametrize("number", [6, 10, 13])
 def test_a_question_moves_no_row_and_leaves_the_partition_line_whole(number: int) -> None:
     (step,) = steps(scene(number), "ask")
     before, asked = (frame_at_end(scene(number), it) for it in (step - 1, step))
@@ -765,7 +759,7 @@ def test_a_committed_entry_stays_a_sold_ticket_after_a_broken_rule_has_deleted_i
     assert show.act(step_with("n5 commits `x=Bob`", show)).end.uncollected == ("x=Ann", "x=Bob")
 
 
-@pytest.mark.parametrize("number", range(1, 13))
+@pytest.mark.parametrize("number", range(1, 14))
 def test_an_arrow_outstays_its_step_only_while_its_receiver_waits_for_the_entry(number: int) -> None:
     show = scene(number)
     for step in range(len(show.beats)):
@@ -787,7 +781,7 @@ def test_two_bars_in_neighbouring_rows_share_one_title() -> None:
 
 
 def test_the_tickets_have_the_order_of_the_log() -> None:
-    ends = [scene(9).act(step).end for step in (3, 4)]
+    ends = [scene(9).act(step).end for step in (2, 3)]
     assert [list(ticket_labels(it)) for it in ends] == [["x=Ann", "y=Eva"]] * 2
     assert [[it.key for it in draw_tickets(end, DARK) if isinstance(it, Box)] for end in ends] == [
         ["ticket x=Ann", "ticket y=Eva"]
@@ -800,7 +794,7 @@ def test_each_of_two_leaders_has_a_bar_with_the_nodes_that_it_reaches() -> None:
 
 
 def test_the_large_sentence_says_why_n5_can_win_in_figure_8() -> None:
-    assert "last entry has a higher term" in scene(8).beats[steps(scene(8), "elect.win")[-1]].sentence
+    assert "beats term 1" in scene(8).beats[steps(scene(8), "elect.win")[-1]].sentence
 
 
 def test_the_notes_of_the_short_version_name_only_its_own_scenes() -> None:
@@ -810,7 +804,7 @@ def test_the_notes_of_the_short_version_name_only_its_own_scenes() -> None:
 
 @pytest.mark.parametrize(("step", "arrows"), [(4, ["n1 n2"]), (6, ["n4 n3", "n4 n5"])])
 def test_the_answers_to_a_leaders_check_stay_in_the_picture(step: int, arrows: list[str]) -> None:
-    heads = [key for key in frame_at_end(scene(7), step - 1) if key.endswith((" way head", " yes head"))]
+    heads = [key for key in frame_at_end(scene(13), step - 1) if key.endswith((" way head", " yes head"))]
     assert heads == [f"arrow {it} yes head" for it in arrows]
 
 

@@ -240,7 +240,7 @@ def test_after_three_quick_crashes_the_third_one_has_its_picture_and_the_questio
 @pytest.mark.parametrize(
     ("name", "step", "reason"),
     [
-        ("9-new-entry-saves", 3, "No part of the network has enough running nodes for a majority."),
+        ("9-new-entry-saves", 2, "No part of the network has enough running nodes for a majority."),
         ("6-two-leaders", 3, "The cluster has lost no committed entry. Bob still waits."),
     ],
 )
@@ -258,7 +258,7 @@ def without_rule(name: str) -> Presenter:
 
 
 @pytest.mark.parametrize(
-    ("name", "kind"), [("4-promise", "elect.start"), ("7-old-read", "read.ask"), ("8-not-committed", "elect.win")]
+    ("name", "kind"), [("4-promise", "elect.start"), ("13-old-read", "read.ask"), ("8-not-committed", "elect.win")]
 )
 def test_the_story_without_the_rule_starts_at_a_step_that_both_runs_share(name: str, kind: str) -> None:
     first = without_rule(name).player.show.beats[0]
@@ -288,7 +288,7 @@ def test_without_the_rule_the_tickets_change_in_the_step_that_says_so() -> None:
 
 
 def test_without_the_rule_dan_gets_an_old_answer() -> None:
-    answer = next(it for it in without_rule("7-old-read").player.show.beats if it.kind == "read.answer")
+    answer = next(it for it in without_rule("13-old-read").player.show.beats if it.kind == "read.answer")
 
     assert "old" in answer.sentence
     assert "`y=Bob`" in answer.reason
@@ -306,11 +306,11 @@ def test_after_a_broken_rule_no_run_ends_as_if_all_is_well() -> None:
 
 
 def test_a_second_o_returns_to_the_step_with_the_rule() -> None:
-    it = without_rule("7-old-read")
+    it = without_rule("13-old-read")
     assert it.player.show.timeline.header.modified
 
     press(it, "o")
-    assert (it.parts, it.player.beat) == ([parts()["7-old-read"]], 2)
+    assert (it.parts, it.player.beat) == ([parts()["13-old-read"]], 2)
 
 
 def test_a_crash_can_come_between_the_copies_and_the_commit() -> None:
@@ -1040,9 +1040,7 @@ def lines_at(scene: str, step: int) -> dict[str, Path]:
 
 
 def test_a_request_and_its_refusal_are_two_separate_arrows() -> None:
-    request, answer = (
-        it for key, it in lines_at("9-new-entry-saves", 13).items() if key.endswith(" way") and key != "n2 way"
-    )
+    request, answer = (it for key, it in lines_at("7-repair", 4).items() if key.endswith(" way") and key != "n3 way")
 
     assert request.line != answer.line
     assert abs(request.points[1] - answer.points[-1]) >= 40
@@ -1192,7 +1190,7 @@ def test_the_clock_of_a_candidate_runs_down_before_it_disappears() -> None:
 
 
 def test_a_reader_hears_what_happens_if_the_old_leader_steps_down() -> None:
-    it = at_step(list(parts().values())[6], 3)
+    it = at_step(list(parts().values())[12], 3)
 
     press(it, "x")
 
@@ -1228,8 +1226,8 @@ def after(scene: int, step: int, keys: str) -> Scene:
 
 
 def test_a_waiting_reader_stays_in_the_picture_after_an_action() -> None:
-    assert ("Dan", "waits") in [(it.name, it.words) for it in after(7, 4, "x").after.waiting]
-    assert ("Dan", "must ask again") in [(it.name, it.words) for it in after(7, 4, "x >").after.waiting]
+    assert ("Dan", "waits") in [(it.name, it.words) for it in after(13, 4, "x").after.waiting]
+    assert ("Dan", "must ask again") in [(it.name, it.words) for it in after(13, 4, "x >").after.waiting]
 
 
 @pytest.mark.parametrize(
@@ -1237,7 +1235,7 @@ def test_a_waiting_reader_stays_in_the_picture_after_an_action() -> None:
     [
         (3, 4, "1 c", "Just before the crash, n1 committed"),
         (3, 2, "1 z > > > > 1 z >", "confirmed the entry in term 1"),
-        (7, 3, "1 c", "Dan must ask again"),
+        (13, 3, "1 c", "Dan must ask again"),
         (4, 3, "1 /", "No part of the network"),
         (2, 13, "5 c > > > > 4 c > > > >", "Too few nodes can vote"),
         (2, 13, "5 c > > > > 2 / 4 z > >", "None is connected to enough running nodes to win."),

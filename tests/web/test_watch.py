@@ -224,7 +224,7 @@ def test_the_teachers_window_shows_the_notes_and_what_comes_next():
     def teacher():
         return next((it.text for it in hall.view.walk() if it.attributes.get("id") == "teacher"), "")
 
-    hall = Reader("#/present/lecture?scene=7&step=2")
+    hall = Reader("#/present/lecture?scene=13&step=2")
     assert not teacher()
     hall.use("Teacher's window")
     assert "Nextn1 hasn't heard of leader n4." in teacher()
