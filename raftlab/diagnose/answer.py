@@ -83,6 +83,7 @@ _OTHERS_DOWN: Final = (
     tr("{?has_node}<down:Another node|Other nodes>, {down}, <down:is|are> down at the end of these files."),
     tr("At the end of these files, {down} <down:is|are> down."),
 )
+_SERIES: Final = ("leaders-killed", "leaders-lost")
 _WRITES_UNKNOWN: Final = tr("raftlab can't tell whether writes succeed.")
 _STUCK: Final = tr(
     "Perhaps {stuck} still can't serve clients. To test each node, run `etcdctl endpoint health --cluster`."
@@ -846,7 +847,7 @@ class _Writer:
         if case.kind == "restored" and self.ending["all_restored"] and self.ending["all_follow"]:
             # This restore is the repair of an earlier, incomplete restore.
             return any(it.kind == "restore-mistake" and "restored_too" in it.marks for it in self.outcomes)
-        if case.kind == "leaders-killed" and self.history.end_us - case.last.at_us < case.last.at_us - case.first.at_us:
+        if case.kind in _SERIES and self.history.end_us - case.last.at_us < case.last.at_us - case.first.at_us:
             return False  # The files end too soon to show that the series has stopped.
         if case.kind == "unreachable" and case.node in self.history.gone():
             return True
@@ -1002,7 +1003,7 @@ class _Writer:
             return ""
         times = periods(self.history, findings, self.timeline.end_us)
         gaps = [it for it in times if it.kind == "gap" and it.to_us - it.from_us >= SECOND]
-        is_series = len(gaps) > 1 or findings[0].kind == "leaders-killed"
+        is_series = len(gaps) > 1 or findings[0].kind in _SERIES
         if is_series and not any(it.is_stall for it in gaps):  # Short gaps count, too, but transfers don't.
             planned_us = {it.at_us for it in self.history.all("new-leader") if is_handover(self.history, it)}
             gaps = [it for it in times if it.kind == "gap" and (it in gaps or it.to_us not in planned_us)]

@@ -36,6 +36,8 @@ _TOGETHER: Final = {
     "paused-voter": "paused-together",
     "stopped": "rolling-restart",
     "killed": "leaders-killed",
+    "unreachable": "leaders-lost",
+    "connection-broke": "leaders-lost",
     "slow-disk": "slow-disks",
     "other-address": "other-addresses",
     "connection-rejected": "connections-rejected",
@@ -305,6 +307,10 @@ def _joined(cases: list[Case]) -> list[Case]:
 
     Call this only after all cases are found, because a merged case lasts longer and would hide other trouble.
     """
+    lost = [it for it in cases if _TOGETHER.get(it.kind) == "leaders-lost" and "new_leader" in it.marks]
+    if len(lost) > 1:  # These cases have two kinds, so they aren't yet neighbours in the order of time.
+        place, others = cases.index(lost[0]), [it for it in cases if it not in lost]
+        cases = [*others[:place], *sorted(lost, key=lambda it: it.start_us), *others[place:]]
     rows: list[list[Case]] = []
     for case in cases:
         if rows and _continues(rows[-1], case):
@@ -328,15 +334,20 @@ def _continues(row: list[Case], case: Case) -> bool:
         overlap = max(case.first.start_us, row[0].first.start_us) < min(case.first.at_us, row[0].first.at_us)
         return overlap and not any("new_leader" in it.marks for it in (before, case))
     are_back = "back" in before.marks and "back" in case.marks
+    leader = before.marks.get("new_leader")
+    is_next_leader = bool(leader and leader.node == case.node and "new_leader" in case.marks)
     if case.kind == "killed":
-        leader = before.marks.get("new_leader")
-        return bool(are_back and leader and leader.node == case.node and "new_leader" in case.marks)
+        return are_back and is_next_leader
+    if _TOGETHER[case.kind] == "leaders-lost":
+        return is_next_leader
     fits = are_back and gap_us >= 0 if case.kind == "stopped" else gap_us < OLD_NEWS
     return fits and all(it.node != case.node for it in row)
 
 
 def _as_one(row: list[Case]) -> Case:
-    case = Case(_TOGETHER[row[0].kind], "", [it.marks["first"] for it in row], row[0].history)
+    kind = _TOGETHER[row[0].kind]
+    mark = "new_leader" if kind == "leaders-lost" else "first"
+    case = Case(kind, "", [it.marks[mark] for it in row], row[0].history)
     case.nodes = sorted({it.node for it in row})
     if row[0].kind in ("connection-rejected", "slow-disk"):
         case.values["took_us"] = max(it.values["took_us"] for it in row)

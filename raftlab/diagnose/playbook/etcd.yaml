@@ -509,7 +509,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: "{?only_one}{?gone}Keep the data of {old_nodes}, even if etcd tells you to delete this data. Stop the clients until you have finished the repair."
       reason: "The data of {old_nodes} can contain changes that {node} doesn't have."
     - text: "{?only_one}{?all_gone}Remove `--force-new-cluster` from {node}'s flags."
-      reason: With this flag, the node removes all other nodes from its cluster at each restart.
+      reason: You don't need to restart the node now. But with this flag, each restart removes all other nodes again.
     - text: "{?only_one}{?some_left}Remove `--force-new-cluster`. If other nodes still run with their old data, stop {node} at once."
       risk: *stops-writes
       reason: While both clusters accept requests, their data becomes more and more different. After the stop, {node}'s keys are still in its data directory.
@@ -544,7 +544,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: "{?works_again}Check whether clients have lost writes from around {time} or later."
       reason: For some time, the nodes were in two separate clusters. If you emptied a node's data directory during the repair, look for missing writes in its old copy.
     - text: "{?same_id}{?no_later_start}Remove `--force-new-cluster` from {node}'s flags."
-      reason: With this flag, the node removes all other nodes from its cluster at each restart.
+      reason: You don't need to restart the node now. But with this flag, each restart removes all other nodes again.
   certificate-expired:
     - text: Replace each certificate that has expired. Don't restart a running node until you have done this.
       forbids_restart: true

@@ -65,6 +65,11 @@ advice:
     - {<<: *why-ended, text: "{?not_back}Find out why {ended} stopped."}
     - text: "{?not_back}{?!learners}When the cluster works again, add a new node in place of {removed}."
     - text: "If {learners} should vote, promote <learners:it|them> when the cluster has a leader again."
+  leaders-lost:
+    - text: "Check that {nodes} are running. Look for restarts in their log files."
+    - text: If they have restarted, find out what ended the processes. Otherwise test the network between the nodes.
+      command: journalctl -t kernel | grep -i -E 'oom|killed process'
+      reason: A leader can need more memory than a follower. In Kubernetes, also read `kubectl describe pod`.
   leaders-killed:
     - text: "On the machines of {nodes}, find out what ended the processes."
       command: journalctl -t kernel | grep -i -E 'oom|killed process'

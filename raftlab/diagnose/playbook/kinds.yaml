@@ -1376,6 +1376,15 @@ connection-broke:
   unless: [any]
   headline: ["{others} lost the connection to leader {node}. Then {new_leader} became the leader.", "{others} suddenly lost the connection to {node}."]
   steps: {first: "{first}'s connection to {node} breaks.", new_leader: *leads}
+leaders-lost:  # chains.py makes this kind from several cases of `unreachable` and `connection-broke`.
+  symptom: true
+  headline: "At least {count} times in a row, the connection to the leader broke, and another node took over."
+  effect: "This happened to the leaders {nodes}. raftlab can't tell whether their processes ended, or the network failed."
+  steps:
+    first: "{first} takes over (case 1 of {count})."
+    second: "{second} takes over (case 2 of {count})."
+    last: "{last} takes over (case {count} of {count})."
+    third: "{third} takes over (case 3 of {count})."
 many-elections:
   symptom: true
   sign: search

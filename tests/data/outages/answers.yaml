@@ -387,3 +387,5 @@ portandwal-34:
 copyends-35:
 - Two processes seem to use n1's ID at the same time.
 - n3 was stopped with a signal.
+oomonefile-34:
+- At least 4 times in a row, the connection to the leader broke, and another node took over.
