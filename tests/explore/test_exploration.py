@@ -502,6 +502,11 @@ def test_a_found_run_can_go_on_from_each_event() -> None:
         ),
         ("--off match-on-rejection", 1, "sends n3 nothing: it waits for n3's yes."),
         ("--property linearizable-read --limit terms=5 --max-seconds 1", 0, "no client reads"),
+        (
+            "--off vote-without-comparing --property state-machine-safety --limit commands=0 --limit reads=2",
+            1,
+            "delete the committed entry 1.",
+        ),
         ("--off no-pre-vote", 1, "n1 and n2 will send their votes, but the network will lose them."),
         ("--off listen-to-anybody", 1, "The term is 17 now.\n  n2 asks for votes again"),
         ("--off vote-twice --property log-matching", 0, "No client sends a command. Add `--limit commands=2`."),

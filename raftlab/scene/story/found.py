@@ -373,7 +373,8 @@ def _tell(step: NodeStep, beats: list[Beat], style: _Style) -> None:
             text = tr("{sender}'s message makes {name} delete the committed {entries}.")
             if step.steps_down():  # A leader never deletes entries. Note 0 is the step-down.
                 text, notes = tr("{name} steps down. Then it deletes the committed {entries}."), notes[1:]
-            sentence = text.format(sender=first.sender, name=step.name, entries=_named(lost))
+            names = list_or_count([entry_name(it) for it in lost], 99)
+            sentence = text.format(sender=first.sender, name=step.name, entries=names)
             told = tr("{name} deletes {entries}.", name=step.name, entries=_named(lost))
             beats.append(step.beat(sentence, *(it for it in notes if it != told), arrivals=[step.start]))
         elif style.stresses_step_down and step.steps_down() and isinstance(first.message, m.AppendEntries):
