@@ -34,12 +34,17 @@ def with_details(picture: Picture, cluster: Cluster, timed: Collection[str], fir
         replace(row, timer=_time_left(cluster, row.name), runs_out_next=row.name in first) if row.name in timed else row
         for row in map(_with_all_terms, picture.rows)
     )
-    if not any(row.log for row in rows) and not all(row.last for row in rows):
-        rows = tuple(replace(it, last="") for it in rows)  # The end of a single log can't be compared with anything.
     if not any(row.log or row.last for row in rows):  # The room for the logs is free, so the times can go there.
         rows = tuple(replace(it, time_left=_in_ms(cluster, it.name)) if it.timer else it for it in rows)
     has_terms = any(row.term for row in rows)  # Before the first election, nobody has explained the number 0.
     return replace(picture, rows=rows, without_terms=not has_terms)
+
+
+def of_recording(picture: Picture) -> Picture:
+    """Return a lecture's picture of a real cluster. It shows where the logs end only if it knows this for all nodes."""
+    if not all(row.last for row in picture.rows):  # A blank row would look like an empty log.
+        picture = replace(picture, rows=tuple(replace(it, last="") for it in picture.rows))
+    return picture.without_pale_nodes()
 
 
 def with_timers(picture: Picture, timeline: Timeline) -> Picture:

@@ -75,6 +75,8 @@ def with_check_answer(act: Act) -> Act:
     """Return the animation in which a message answers the check. Both messages stay in the picture."""
     if act.end.check is None:
         return act
+    if act.end.check.matches and any(it.kind == "entry" for it in act.flights):
+        return act  # The answer would leave before the picture shows the stored entry.
     check = replace(act.end.check, matches=None, is_in_message=True)
     sent = next(it for it in act.flights if it.target == check.node)
     term = next(row.term for row in act.end.rows if row.name == sent.source)

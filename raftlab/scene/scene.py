@@ -20,6 +20,7 @@ from raftlab.scene.lecture_details import (
     after_timeout,
     entries_on_their_way,
     next_to_time_out,
+    of_recording,
     racing_followers,
     voter_groups,
     with_answer,
@@ -321,6 +322,8 @@ class Show:
             )
             if self.beats[number].kind == "message":
                 act = with_check(act, self.beats[number], self.timeline)
+        elif self.is_lecture:
+            act = replace(act, start=of_recording(act.start), end=of_recording(act.end))
         elif self.beats[number].has_timers:
             act = replace(act, start=with_timers(act.start, self.timeline), end=with_timers(act.end, self.timeline))
         if number and self.beats[number - 1].has_timers and self.beats[number].is_about("elect.start", "elect.two"):

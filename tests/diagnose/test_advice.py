@@ -136,7 +136,8 @@ def test_each_wiping_action_of_a_repair_has_its_own_mark() -> None:
         ("emptymajority-35", "Do this first: If n3 still runs, stop it at once."),
         ("emptyrepair-35", "2. Keep n2 stopped."),
         ("forcenew-35", "to its cluster one by one. The command below adds the first node. Send it to n3.\n"),
-        ("forcenew-35", "etcdctl member add n1 --peer-urls=http://"),
+        ("forcenew-35", " member add n1 --peer-urls=http://"),
+        ("swaponefile-35", "are swapped. Then stop both nodes, start each with its own data, and skip all later"),
         ("forcenew-35", "before you add the next one.\n  5b. Or, if you choose the old cluster"),
         ("forcenew-35", "When the old cluster has a leader, remove n3"),
         ("addwrongport-34", "Do this first: Correct the address in n2's `--initial-cluster`"),
@@ -457,7 +458,7 @@ def test_the_trouble_has_ended_after_all_nodes_have_joined_the_forced_cluster() 
 
 def test_the_advice_warns_that_the_first_added_node_is_needed_for_the_majority() -> None:
     advice = diagnosed(OUTAGES / "force-34").findings[0].do_first
-    (add,) = (it for it in advice if it.command.startswith("etcdctl member add"))
+    (add,) = (it for it in advice if it.text.startswith("If you choose"))
 
     assert "nobody can write until the added node runs" in add.risk
 

@@ -47,7 +47,9 @@ def test_refused_clients_get_no_test_that_could_succeed(outage: str) -> None:
 def test_if_the_user_must_choose_the_data_no_command_has_chosen_a_node() -> None:
     texts = {it.name: as_text(diagnosed(it), 900) for it in OUTAGES.iterdir() if it.is_dir()}
 
-    assert [name for name, text in texts.items() if "--endpoints=http" in text.partition("Choose ")[2]] == []
+    # A step that begins with "If you choose n2's cluster" can name n2.
+    later = {name: re.sub(r"(?s)If you choose \w+'s cluster.*?Or, if", "", it) for name, it in texts.items()}
+    assert [name for name, text in later.items() if "--endpoints=http" in text.partition("Choose ")[2]] == []
     assert re.search(r"--endpoints=http\S+ get .* keys.json", texts["force-34"])
 
 

@@ -594,7 +594,7 @@ def test_the_hall_sees_how_a_leader_goes_back_until_an_entry_matches() -> None:
     show = scene(7)
     talks = [[it.text for it in show.act(step).flights] for step in steps(show, "message")]
 
-    assert talks == [["entry 2 from term 2?", "yes"], ["entry 2 from term 2?", "no"], ["entry 1 from term 1?", "yes"]]
+    assert talks == [["entry 2 from term 2?", "yes"], ["entry 2 from term 2?", "no"]]
     assert words_of("check", show, 3) == ""
 
 
@@ -656,7 +656,6 @@ def test_both_buyers_of_seat_y_have_clear_entries_when_eva_gets_the_seat() -> No
     [
         (7, 3, ["ask n3 n5", "ask n5 n3"]),
         (7, 4, ["ask n3 n2", "no n2 n3"]),
-        (7, 5, ["ask n3 n2", "ask n2 n3"]),
     ],
 )
 def test_the_messages_of_a_check_keep_their_arrows(number: int, step: int, messages: list[str]) -> None:
@@ -828,3 +827,8 @@ def test_the_bar_reaches_the_majority_before_the_entries_fill() -> None:
     (_, counted), (_, end) = show.landings(steps(show, "entry.can")[0])[-2:]
 
     assert (counted.bars, counted.row("n4").log[-1].state) == (end.bars, "waiting")
+
+
+def test_the_real_cluster_shows_the_ends_of_all_logs_or_of_none() -> None:
+    ends = [scene(10).act(step).end for step in range(len(scene(10).beats))]
+    assert {sum(bool(row.last) for row in it.rows) for it in ends} == {0, 3}

@@ -7,9 +7,9 @@ seed: 1
 until: 3s
 parameters: {election-timeout: 1s-2s}
 link: {latency: 10ms, jitter: 0ms}
-links:  # So the followers get their checks one after the other.
+links:  # So n5 gets its check first.
   - {from: n3, to: n2, latency: 11ms}
-  - {from: n3, to: n1, latency: 12ms}
+  - {from: n3, to: n1, latency: 11ms}
 script:
   - {at: 0s, timer: {node: n1, after: 20ms}}
   - {at: 500ms, propose: {text: "x=Ann", node: n1, client: Ann}}

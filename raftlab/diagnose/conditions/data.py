@@ -157,6 +157,7 @@ def has_another_id(case: Case) -> bool:
         rest = voters.difference(ending["down"], [case.node])
         is_needed = case.values["owner"] in voters.intersection(ending["down"]) and not is_majority(rest, voters)
         case.values |= {"copy_can_run": True, "copy_is_needed": is_needed}
+    case.values["can_be_swapped"] = case.values["owner"] not in history.files
     return case.values["owner"] != case.node and not history.first("removed", case.node, end_us=case.first.at_us)
 
 

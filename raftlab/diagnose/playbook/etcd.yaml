@@ -183,7 +183,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
   cut: *on-purpose
   swapped:
     - text: "Check the mounts and `--data-dir` of {nodes}. Don't remove a node, and don't delete any data."
-      reason: Repair this soon, even if writes still work. Any write can crash these nodes, so don't test writes now.
+      reason: The leader confuses the two logs. So writes can work for a while, but then a node can crash. If you can, stop the clients until the repair is done.
     - text: "{?are_needed}Stop {nodes}. Start each one with its own data directory and its own address."
       risk: "Risk: without {nodes}, there is no majority, so nobody can write. Announce this downtime first."
     - text: "{?!are_needed}Stop {nodes}. Start each one with its own data directory and its own address."
@@ -203,12 +203,14 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: "{?!copy_can_run}List the nodes with the command below. Compare their addresses with the real addresses of your machines. Don't remove {owner}."
       command: etcdctl member list -w table
       reason: "Correct a wrong address with `etcdctl member update`. If all addresses are right, {node} probably has a copy of {owner}'s data."
+    - text: "{?can_be_swapped}If {owner} has {node}'s data, the two data directories are swapped. Then stop both nodes, start each with its own data, and skip all later steps."
+      risk: *stops-writes
     - text: "{?copy_is_needed}If {node} has a copy of {owner}'s data, stop {node}."
       risk: "Risk: {owner} is down at the end of these files. So this step stops all writes until a majority runs again."
     - text: "{?copy_can_run}{?!copy_is_needed}If {node} has a copy of {owner}'s data, stop {node}."
       risk: "Risk: if another node is down, the cluster can lose its majority until that node runs again."
     - text: "{?owner_can_be_down}Check that {owner} is running. If it is down, start it with its old data."
-      reason: "Two processes had {owner}'s ID, and that can stop {owner}, too. If {owner} stops with the error `tocommit` at each start, first restart the leader. Writes pause during this restart."
+      reason: "A second process with {owner}'s ID can stop {owner}. If {owner} stops with the error `tocommit` at each start, first restart the leader. Writes pause during this restart."
     - text: "If {node} has a copy of {owner}'s data, wait until the other nodes have a leader. Then remove {node} from the cluster. Add it again with an empty data directory."
       wipes: true
       command: &add-again |-
@@ -519,11 +521,11 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: "{?only_one}{?no_side_chosen}Choose whose data you keep: the old cluster or {node}'s cluster. If the flag was a mistake, you usually keep the old cluster."
       wipes: true
       command: etcdutl snapshot status DATA_DIR/member/snap/db -w table
-      reason: "This command changes nothing. To compare the clusters, run it on a stopped node of each. If your etcd is older than 3.5, use `etcdctl` instead of `etcdutl`. A higher `REVISION` means more writes. But each cluster can have writes that the other one lacks. {node} can even lack writes from before {time}."
+      reason: "This command changes nothing. To compare the clusters, stop {node}. Then run the command there, and on a stopped node of the old cluster. If your etcd is older than 3.5, use `etcdctl` instead of `etcdutl`. A higher `REVISION` means more writes. But each cluster can have writes that the other one lacks. {node} can even lack writes from before {time}."
       risk: "Risk: you give up one cluster, and lose the changes that only this cluster has, even confirmed ones."
     - text: "{?only_one}{?no_side_chosen}If you choose {node}'s cluster, stop the other nodes, and keep a copy of their data. Make sure that {node} runs, and add the other nodes to its cluster one by one. The command below adds the first node. Send it to {node}."
       wipes: true
-      command: etcdctl member add {next_name} --peer-urls={next_url}
+      command: etcdctl --endpoints=CLIENT_URL member add {next_name} --peer-urls={next_url}
       reason: *start-one
       risk: *start-one-risk
     - text: "{?only_one}{?no_side_chosen}Or, if you choose the old cluster, stop {node}, and keep a copy of its data. Start the other nodes with their old data. When the old cluster has a leader, remove {node} from it. Then add {node} again. Send both commands to a node of the old cluster."

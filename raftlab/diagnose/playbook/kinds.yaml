@@ -67,6 +67,7 @@ wrong-id:
   unless: [swapped, old-id]
   headline:
     - "{?single}{first} had the ID {owner}, but another node expected {node} at the same address."
+    - "{?loaded_id}{?can_be_swapped}{node} started with {owner}'s ID, so it had {owner}'s data or a copy of it."
     - "{?loaded_id}{?owner_worked}{node} started with {owner}'s ID, probably because it got a copy of {owner}'s data. Then {owner} crashed."
     - "{?loaded_id}{node} started with {owner}'s ID, probably because it got a copy of {owner}'s data."
     - "The process at {node}'s address had the ID of {owner}."
@@ -460,7 +461,7 @@ majority-removed:
   when: [nobody_saw_a_removal]
   unless: [old-id, removed-still-running]
   headline: "{nodes} stopped: another node told them that they were removed."
-  effect: "The files show this at {time}. A majority of the nodes stopped. So the node that removed them was probably started with `--force-new-cluster`."
+  effect: "The files show this at {time}. A majority of the nodes stopped, but a normal change removes only one node. So the node that removed them was probably started with `--force-new-cluster`."
   steps: {first: "{first} learns that it was removed, and stops.", last: "{last} also learns that it was removed, and stops."}
 removal-unseen:
   until: works-again
@@ -1017,7 +1018,7 @@ late-answers:
     - "{?one_moment}{node} stepped down at {gave_up.time}."
     - "{?one_moment}At {time}, {node} finds no leader."
     - "{?works_again}{node} stepped down at {gave_up.time}."
-    - "{node} stepped down at {gave_up.time}. Until at least {end}, it found no new leader."
+    - "{node} stepped down at {gave_up.time}. Until at least {end}, this node found no new leader."
     - "{node} asks for votes at {time}, and finds no leader until at least {end}."
   steps:
     late:

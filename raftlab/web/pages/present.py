@@ -156,7 +156,11 @@ class Lecture(Page):
         plan = ""
         if part.minutes and not part.is_extra:
             start = sum(it.minutes for it in self._parts[: self._parts.index(part)])
-            plan = tr("Planned: from minute {start:g} to minute {end:g}", start=start, end=start + part.minutes)
+            plan = tr(
+                "Scene {scene}, step {step}. Planned: from minute {start:.0f} to minute {end:.0f}",
+                scene=self._parts.index(part) + 1, step=presenter.player.beat + 1,
+                start=start, end=start + part.minutes,
+            )  # fmt: skip
         now = (view.scene.sentence, view.scene.reason) if view.scene and not view.rules else view.slide or ("", "")
         now = (tr("The screen is black. Any key brings the picture back."), "") if view.black else now
         steps = {tr_as("step", "Now"): now, tr_as("step", "Next"): presenter.upcoming()}
