@@ -124,7 +124,7 @@ rules:
     sentence: A node doesn't vote for a candidate whose log is behind its own.
     protects: Leader Completeness
     also_breaks: [Linearizable Read]
-    why: A committed entry is on at least 2 of 3 nodes. These nodes don't vote for a candidate that lacks the entry. So this candidate can't win.
+    why: A committed entry is on at least 2 of 3 nodes. These nodes don't vote for a candidate that lacks the entry. So this candidate can't win. A log is **behind** if its last entry has a lower term. With equal terms, the shorter log is behind.
     goes_on: But n2 doesn't have the committed `x=1`. Watch what happens to this entry.
     asides:
       5: n2's log is **behind** n3's log, because it lacks the last entry.
@@ -298,7 +298,7 @@ experiments:
       1: &election "{candidate} {higher_term}"
       4: &copies "{entry} {follower}"
       5: &commit "{commit} {dashed}"
-      8: n1 doesn't know about this election, so it keeps a grey crown. But look at the new leader's log.
+      8: "n1 doesn't know about this election. Its grey crown marks an old leader, which is allowed: it can't commit anything new. But look at the new leader's log."
     surprises:
       7: "**Something is wrong.** Compare the entries of n2 and n3. What has n2 overlooked?"
     predict: n3 will now start an election. A node can refuse to vote, and `x=1` must never get lost. With all rules on, does n2 vote for n3?

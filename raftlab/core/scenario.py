@@ -33,6 +33,7 @@ class StoryLine(Struct, frozen=True):
     - `see` is the kind of the next beat to show, such as "elect.win".
     - `at_us` is a time to show.
     - `message` names a sender and a receiver. The beat shows the next message that arrives on this link.
+      With `on_its_way`, the beat stops just before this message arrives.
 
     `say` and `why` replace the beat's caption. `ask` turns the beat into a question with `options`. `right` is the
     number of the right option, from 1, and `because` explains the answer.
@@ -62,6 +63,7 @@ class StoryLine(Struct, frozen=True):
     timers: bool = False
     bars: bool = False
     frames: tuple[tuple[str, tuple[str, ...]], ...] = ()
+    on_its_way: bool = False
 
 
 class Scenario(Struct, frozen=True):

@@ -27,8 +27,8 @@ _KEYS: Final = ("see", "at", "message", "say", "why", "ask", "options", "right",
 
 
 def read_story(reader: Reader, *, is_lecture: bool = False) -> tuple[StoryLine, ...]:
-    """Return one StoryLine for each item of a `beats` list. Only a lecture has `bars` and `frames`."""
-    keys = (*_KEYS, "timers", "bars", "frames") if is_lecture else (*_KEYS, "timers")
+    """Return one StoryLine for each item of a `beats` list. Only a lecture has `bars`, `frames` and `on_its_way`."""
+    keys = (*_KEYS, "timers", "bars", "frames", "on_its_way") if is_lecture else (*_KEYS, "timers")
     return tuple(_line(item, keys) for item in reader.items())
 
 
@@ -50,11 +50,11 @@ def _line(item: Reader, keys: tuple[str, ...]) -> StoryLine:
     if message and len(message) != 2:
         fields["message"].wrong(tr("name the sender and the receiver of the message, such as [n1, n2]"))
     mark = fields["mark"].texts() if "mark" in fields else ()
-    timers, bars = (key in fields and fields[key].boolean() for key in ("timers", "bars"))
+    timers, bars, on_its_way = (key in fields and fields[key].boolean() for key in ("timers", "bars", "on_its_way"))
     frames = tuple(map(_frame, fields["frames"].items())) if "frames" in fields else ()
     return StoryLine(
         **words, at_us=at_us, message=message, options=options, right=right, mark=mark, timers=timers, bars=bars,
-        frames=frames,
+        frames=frames, on_its_way=on_its_way,
     )  # fmt: skip
 
 

@@ -30,7 +30,8 @@ T = TypeVar("T", bound=Item)
 def weave(streams: Sequence[Sequence[T]]) -> Iterator[T]:
     """Yield all items in one order. Set each item's `told` to True after the caller has handled it.
 
-    If items wait for each other in a circle, the earliest item goes first.
+    If items wait for each other in a circle, the earliest item goes first. This happens at once, because the other
+    streams must not run ahead.
     """
     if len(streams) == 1:
         for item in streams[0]:
@@ -41,20 +42,21 @@ def weave(streams: Sequence[Sequence[T]]) -> Iterator[T]:
     heap = [(stream[0].at_us, number) for number, stream in enumerate(streams) if stream]
     heapify(heap)
     held: dict[int, list[tuple[int, int]]] = {}  # the waiting streams, by the id of the item that they need
-    while heap or held:
-        if not heap:
-            heads = [head for waiting in held.values() for head in waiting]
-            held.clear()
-            number = min(heads)[1]
-            heap = [head for head in heads if head[1] != number]
-            heapify(heap)
-        else:
-            _, number = head = heappop(heap)
-            needs = streams[number][place[number]].needs
-            missing = next((need for need in needs if not need.told), None) if needs else None
-            if missing is not None:
-                held.setdefault(id(missing), []).append(head)
+    waits_for: dict[int, int] = {}  # For a waiting stream, this is the stream of the item that it needs.
+    needed = {id(need) for stream in streams for item in stream for need in item.needs}
+    homes = {id(item): number for number, stream in enumerate(streams) for item in stream if id(item) in needed}
+    while heap:
+        _, number = head = heappop(heap)
+        needs = streams[number][place[number]].needs
+        missing = next((it for it in needs if not it.told and id(it) in homes), None) if needs else None
+        if missing is not None:
+            held.setdefault(id(missing), []).append(head)
+            waits_for[number] = homes[id(missing)]
+            if not (circle := _circle(waits_for, number)):
                 continue
+            _, number = head = min((streams[it][place[it]].at_us, it) for it in circle)
+            next(it for it in held.values() if head in it).remove(head)
+            del waits_for[number]
         item = streams[number][place[number]]
         yield item
         item.told = True
@@ -62,4 +64,15 @@ def weave(streams: Sequence[Sequence[T]]) -> Iterator[T]:
         if place[number] < len(streams[number]):
             heappush(heap, (streams[number][place[number]].at_us, number))
         for head in held.pop(id(item), ()):
+            del waits_for[head[1]]
             heappush(heap, head)
+
+
+def _circle(waits_for: dict[int, int], first: int) -> list[int]:
+    """Return the streams that wait for each other in a circle with the stream `first`, or an empty list."""
+    circle = [first]
+    while (following := waits_for.get(circle[-1])) != first:
+        if following is None:
+            return []
+        circle.append(following)
+    return circle

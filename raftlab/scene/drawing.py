@@ -276,6 +276,8 @@ class Drawing:
         places = [place for place, row in enumerate(picture.rows) if row.name in (flight.source, flight.target)]
         is_request = flight.is_paired and not flight.after_ms
         is_short = is_request and way[0] >= way[6] and places[-1] - places[0] == 1
+        if flight.is_slow and way[0] < way[6]:  # Without an arrow's head, the message could be an answer.
+            flight = replace(flight, text=f"{flight.text} →")
         label, (x, y) = self.flyer(flight), _point(way, flying.progress * (0.6 if is_short else 1))
         if flight.stays and way[4] < way[6] and isinstance(box := label[0], Box):  # The arrow's head must stay visible.
             x = min(x, way[6] + self.painting(picture).places.fan - 40 - box.width / 2)

@@ -9,10 +9,10 @@ from typing import TYPE_CHECKING, Final
 from msgspec.structs import replace
 
 from raftlab.core import messages as m
-from raftlab.core.events import MessageReceived
+from raftlab.core.events import Event, MessageReceived
 from raftlab.core.widths import cut
 from raftlab.language import tr, tr_as
-from raftlab.scene.acts import ROUND_TRIP_MS, Act, Flight
+from raftlab.scene.acts import ROUND_TRIP_MS, Act, Flight, look_of
 from raftlab.scene.picture import NO, YES, Check, is_beyond_commit
 from raftlab.view.quorum import uncounted_voters, voters_of
 
@@ -69,6 +69,18 @@ def with_check(act: Act, beat: Beat, timeline: Timeline) -> Act:
     start, end = (replace(it, lit=asked.index, also_lit=()) for it in (act.start, act.end))
     conflict = min((it.index for _, it in end.deleted), default=end.lit)  # Highlight the cause of a deletion.
     return Act(replace(start, check=asked), replace(end, check=done, lit=conflict), flights)
+
+
+def with_coming_check(act: Act, arrival: Event) -> Act:
+    """Return the animation of a message that stops before its `arrival`. A frame marks the entry that it checks."""
+    assert isinstance(arrival, MessageReceived)
+    assert arrival.message is not None
+    flight = replace(look_of(arrival.message, arrival.sender, str(arrival.node)).flight, stays=True)
+    if not (check := check_in(arrival.message, flight.target)):
+        return replace(act, flights=(flight,))
+    picture = replace(act.end, check=replace(check, is_in_message=True), lit=check.index)
+    text = f"{check.words} + {flight.text}" if flight.kind == "entry" else check.words
+    return Act(picture, picture, (replace(flight, kind="ask", text=text, term=arrival.message.term, is_paired=True),))
 
 
 def with_check_answer(act: Act) -> Act:

@@ -310,7 +310,8 @@ class Picture(Struct, frozen=True):
     def arrows(self) -> list[Arrow]:
         """Return who has asked whom for a vote, and who has answered. No arrow crosses a partition line.
 
-        A crashed voter has no arrow, because it would seem to vote after its crash.
+        A crashed node gets a request, because the candidate doesn't know of the crash.
+        Its earlier answer has no arrow, because it would seem to vote after its crash.
         """
         side = self.sides()
         followers = {row.name for row in self.rows if row.role == "follower"}
@@ -321,7 +322,7 @@ class Picture(Struct, frozen=True):
             if bar.has_votes and bar.node not in followers
             for text, names in ((ASK, bar.asked), (NO, self.refused), (YES, bar.counted))
             for name in names
-            if name in followers and side[name] == side.get(bar.node) and name not in down
+            if name in followers and side[name] == side.get(bar.node) and (text == ASK or name not in down)
         }
         return list(found.values())
 

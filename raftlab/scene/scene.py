@@ -32,7 +32,7 @@ from raftlab.scene.lecture_details import (
     with_timers,
     without_covered_groups,
 )
-from raftlab.scene.log_details import with_check, with_check_answer
+from raftlab.scene.log_details import with_check, with_check_answer, with_coming_check
 from raftlab.scene.picture import Picture, Stage
 from raftlab.scene.reach import reached
 from raftlab.scene.story import recite, tell
@@ -46,7 +46,7 @@ if TYPE_CHECKING:
     from raftlab.core.scenario import StoryLine
     from raftlab.trace import Timeline
 
-OLD_ENTRY: Final = tr("This entry is from before the election. For safety, it must wait for a new entry.")
+OLD_ENTRY: Final = tr("This entry is from before the election. For safety, its commit needs a new entry.")
 WORD_MS: Final = 150
 """People get this much time to read one word."""
 LEAST_READING_MS: Final = 500
@@ -322,6 +322,10 @@ class Show:
             )
             if self.beats[number].kind == "message":
                 act = with_check(act, self.beats[number], self.timeline)
+            elif arrival := self.beats[number].facts.get("arrival"):
+                act = with_coming_check(act, self.timeline.event(arrival))
+            elif number and "arrival" in self.beats[number - 1].facts:
+                act = replace(act, flights=())  # The previous beat has already shown the message.
         elif self.is_lecture:
             act = replace(act, start=of_recording(act.start), end=of_recording(act.end))
         elif self.beats[number].has_timers:

@@ -29,8 +29,9 @@ def test_a_stream_waits_for_what_its_next_item_needs() -> None:
 def test_a_circle_is_broken_at_its_earliest_item() -> None:
     one, two = fact(0, 1, 5), fact(1, 1, 6)
     one.needs, two.needs = (two,), (one,)
+    much_later = fact(2, 1, 900)
 
-    assert list(weave([[one], [two]])) == [one, two]
+    assert list(weave([[one], [two], [much_later]])) == [one, two, much_later]
 
 
 @given(st.lists(st.lists(st.integers(0, 20), max_size=6).map(sorted), max_size=4), st.data())

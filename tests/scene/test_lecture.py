@@ -656,6 +656,7 @@ def test_both_buyers_of_seat_y_have_clear_entries_when_eva_gets_the_seat() -> No
     [
         (7, 3, ["ask n3 n5", "ask n5 n3"]),
         (7, 4, ["ask n3 n2", "no n2 n3"]),
+        (7, 5, ["ask n3 n2"]),
     ],
 )
 def test_the_messages_of_a_check_keep_their_arrows(number: int, step: int, messages: list[str]) -> None:

@@ -204,7 +204,7 @@ def test_entries_from_before_an_action_get_their_commit_and_repeated_ones_are_ex
 def test_logs_that_stay_different_get_their_reason_and_the_key_that_helps() -> None:
     it = at_first("two-leaders", "own")
     press(it, "x", "pagedown", "pagedown")
-    assert scene_of(it).reason == "n4's next entry will replace the extra part of the log on n1 and n2."
+    assert scene_of(it).reason == "n4's next entry will replace `y=Bob` on n1 and n2."
 
     press(it, "pagedown")
     assert ("w", "write") in it.view().keys

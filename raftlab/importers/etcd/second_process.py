@@ -10,7 +10,7 @@ from raftlab.importers.fact import Fact, Stream
 from raftlab.language import stored
 
 if TYPE_CHECKING:
-    from collections.abc import Sequence
+    from collections.abc import Iterator, Sequence
 
     from raftlab.importers.etcd.names import Names
     from raftlab.importers.imported import FileReport
@@ -27,8 +27,12 @@ _END_NOTE: Final = "the second process stops (error: {})"  # not for people
 
 _STARTS: Final = ("process_started", "settings", "new_raft")
 _RUNS: Final = ("new_raft", "leader_learned", "became_leader")
-_NAME_A_WINNER: Final = {"vote_cast": 4, "higher_term": 2, "leader_learned": 0}
-"""These lines can name the winner of a term, in the value with this index. Their last value is this term."""
+_SENDER: Final = {
+    "vote_cast": 4, "vote_rejected": 4, "vote_ignored_lease": 4, "vote_received": 2, "higher_term": 2, "lower_term": 2,
+    "leader_learned": 0,
+}  # fmt: skip
+"""These lines name the sender of a message, in the value with this index. Their last value is a term."""
+_NAME_A_WINNER: Final = ("vote_cast", "higher_term", "leader_learned")
 _EXPECTED_ID: Final = re.compile(r"ID mismatch(?: got|.*remote-peer-id-header:) (\w+)")
 
 
@@ -36,8 +40,13 @@ def without_borrowed_ids(streams: Sequence[Stream], names: Names) -> list[Stream
     """Return the streams, but give each process that uses the id of another node to the node at its address."""
     hosts = {it: host for it in streams if (host := _host_of(it, streams, names))}
     kept = list(streams)
-    for copy, host in [(it, host) for it, host in hosts.items() if _is_displaced(it, streams, hosts)]:
-        _rename_leader(copy, host, streams)
+    displaced = {it: host for it, host in hosts.items() if _is_displaced(it, streams, hosts)}
+    # Find all lines first. After a swap, the new id of one sender is the old id of the other.
+    senders = {fact: host for it, host in displaced.items() for fact in _messages_from(it, streams, hosts)}
+    for fact, host in senders.items():
+        place = _SENDER[fact.form]
+        fact.args = (*fact.args[:place], host, *fact.args[place + 1 :])
+    for copy, host in displaced.items():
         borrowed, copy.node, copy.clock = copy.node, host, host
         for fact in copy.facts:
             fact.node = host
@@ -52,16 +61,21 @@ def without_borrowed_ids(streams: Sequence[Stream], names: Names) -> list[Stream
     return kept
 
 
-def _rename_leader(copy: Stream, host: str, streams: Sequence[Stream]) -> None:
-    """Name `host` in all lines about the terms that `copy` has won. Otherwise such a term would have two leaders."""
+def _messages_from(copy: Stream, streams: Sequence[Stream], hosts: dict[Stream, str]) -> Iterator[Fact]:
+    """Yield the lines in which the borrowed id surely means `copy`.
+
+    After a swap, no other process has this id. Otherwise we are sure only about the terms that `copy` has won.
+    """
     wins = [it for stream in streams for it in stream.facts if it.form == "became_leader"]
     terms = {it.args[0] for it in wins if it in copy.facts} - {it.args[0] for it in wins if it not in copy.facts}
+    swapped = [it for it, host in hosts.items() if host == copy.node]
+    start_us = max(next(fact.at_us for fact in it.facts if fact.form == "new_raft") for it in (copy, *swapped))
     for stream in streams:
-        places = _NAME_A_WINNER | {"vote_received": 2} if stream is copy else _NAME_A_WINNER
-        for fact in (it for it in stream.facts if it.form in places and it.args[-1] in terms):
-            place = places[fact.form]
-            if fact.args[place] == copy.node and not any("PreVote" in (it or "") for it in fact.args):
-                fact.args = (*fact.args[:place], host, *fact.args[place + 1 :])
+        for fact in (it for it in stream.facts if it.form in _SENDER and it.args[_SENDER[it.form]] == copy.node):
+            names_winner = fact.form in _NAME_A_WINNER or (stream is copy and fact.form == "vote_received")
+            has_won = names_winner and fact.args[-1] in terms and not any("PreVote" in (it or "") for it in fact.args)
+            if has_won or (swapped and start_us <= fact.at_us <= copy.end_us):
+                yield fact
 
 
 def _host_of(copy: Stream, streams: Sequence[Stream], names: Names) -> str:

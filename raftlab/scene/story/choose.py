@@ -44,6 +44,7 @@ from raftlab.scene.story.words import (
     SEVERAL,
     TEXTS,
     as_sentence,
+    entry_name,
     first_sentence_and_rest,
     list_or_count,
     tight,
@@ -232,8 +233,11 @@ def _why_logs_differ(cluster: Cluster) -> str:
         )  # fmt: skip
     if leader is None or not longer:
         return ""
-    text = tr("{leader}'s next entry will replace the extra part of the log on {nodes}.")
-    return text.format(leader=leader.name, nodes=list_or_count(longer))
+    extra = (entry_name(it) for name in longer for it in cluster.nodes[name].log if it.index > leader.log.last_index)
+    text = tr("{leader}'s next entry will replace {entries} on {nodes}.")
+    names = [*dict.fromkeys(extra)]
+    entries = names[0] if len(names) == 1 else tr("the extra entries")
+    return text.format(leader=leader.name, entries=entries, nodes=list_or_count(longer))
 
 
 def _why_it_leads(cluster: Cluster) -> str:

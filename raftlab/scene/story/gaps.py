@@ -210,9 +210,8 @@ def _nodes_before(timeline: Timeline, beat: Beat) -> dict[str, Node]:
 def explain_late_votes(timeline: Timeline, beats: list[Beat]) -> None:
     """If a winner hasn't counted a vote yet, say so. Otherwise the missing arrow would look like a refusal."""
     for win in (it for it in beats if it.kind == "elect.win" and sentence_count(it.reason) < 2):
-        name, nodes = win.facts["node"], timeline.state(win.position).nodes
-        voters = (it for it in nodes.values() if it.voted_for == name and it.current_term == nodes[name].current_term)
-        if late := [it.name for it in voters if it.name not in (name, *win.facts["voters"])]:
+        name = win.facts["node"]
+        if late := uncounted_voters(timeline.state(win.position), name):
             text = tr_count(
                 "{late} has voted for {node}, too. This vote hasn't arrived, but {node} doesn't need it.",
                 "{late} have voted for {node}, too. These votes haven't arrived, but {node} doesn't need them.",

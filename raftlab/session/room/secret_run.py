@@ -401,7 +401,9 @@ def _votes(row: Row, timeline: Timeline, position: int) -> str:
             names = list(dict.fromkeys([*names, event.candidate]))
             text = tr("voted for {names}", names=listed(names))
         elif isinstance(event, NodeCrashed) and event.node == row.name and names:
-            text = tr("voted for {names}, then crashed", names=listed(names))
+            is_down = row.status == "crashed"
+            text = tr("voted for {names}, then crashed") if is_down else tr("voted for {names}, then restarted")
+            text = text.format(names=listed(names))
     return text
 
 

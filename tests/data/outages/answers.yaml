@@ -391,3 +391,6 @@ oomonefile-34:
 - At least 4 times in a row, the connection to the leader broke, and another node took over.
 swaponefile-35:
 - n2 started with n3's ID, so it had n3's data or a copy of it.
+swapbothask-34:
+- n2 and n3 had swapped their data directories or their addresses.
+- n2 and n3 were down, so the cluster of 3 nodes lost its majority.
