@@ -124,7 +124,7 @@ rules:
     sentence: A node doesn't vote for a candidate whose log is behind its own.
     protects: Leader Completeness
     also_breaks: [Linearizable Read]
-    why: A committed entry is on at least 2 of 3 nodes. These nodes don't vote for a candidate that lacks the entry. So this candidate can't win. A log is **behind** if its last entry has a lower term. With equal terms, the shorter log is behind.
+    why: A committed entry is on at least 2 of 3 nodes. These nodes don't vote for a candidate that lacks the entry. So this candidate can't win.
     goes_on: But n2 doesn't have the committed `x=1`. Watch what happens to this entry.
     asides:
       5: n2's log is **behind** n3's log, because it lacks the last entry.
@@ -293,7 +293,7 @@ experiments:
       cut n3: "{crown} {majority} The next step cuts off n3, so that n3 misses the command."
       write n1: "{client} {set}"
       cut n1: "{commit} {dashed} The next step reconnects n3 and cuts off n1."
-      elect n3: A candidate describes its log when it asks for votes. With all rules on, n2 refuses, because n2 has an entry and n3 has none. A dashed entry counts, too.
+      elect n3: A candidate describes its log. A log is **behind** if it ends with a lower term, or with the same term but earlier. With all rules on, n2 refuses, because n2 has an entry and n3 has none. A dashed entry counts, too.
     asides:
       1: &election "{candidate} {higher_term}"
       4: &copies "{entry} {follower}"

@@ -81,7 +81,7 @@ _PLACEHOLDERS: Final = {
         "RAFT_HOST and RAFT_PORT are the host and the port at which {tested} gets Raft messages. "
         "Look in the settings of {tested}. etcd calls this address the peer URL."
     ),
-    "URL": tr("URL is the URL at which other nodes reach this node."),
+    "URL": tr("URL is the peer URL of the node that you add or change."),
     "USER": tr("USER is the client's user name."),
 }
 """The reason of an action must explain each other placeholder in its command."""

@@ -13,6 +13,7 @@ from msgspec.structs import replace
 
 from raftlab.core import events as e
 from raftlab.scene.acts import ROUND_TRIP_MS, Act, landed
+from raftlab.scene.picture import ASK
 from raftlab.view.quorum import configuration
 
 if TYPE_CHECKING:
@@ -82,7 +83,7 @@ class Course:
         for flight in answered:
             start = landed(start, flight)
         still_down = down & {row.name for row in act.end.rows if row.status == "crashed"}
-        arriving = (it for it in act.flights if it not in answered and it.target not in still_down)
+        arriving = (it for it in act.flights if it not in answered and (it.text == ASK or it.target not in still_down))
         act = replace(act, flights=tuple(arriving))
         last = max(earlier.last, director.after(max(beat.position, beat.facts.get("last", 0))))
         if beat.kind == "down.term" and following and following.kind == "log.drop" and following.facts["start"] <= last:

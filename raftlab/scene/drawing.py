@@ -586,15 +586,10 @@ class Painting:
                 right -= width + 4
             if right - left >= 50:
                 lines += self._arrow(arrow, left, right, colour)
-        ends = [self.y[name] for it in self.picture.arrows() for name in (it.voter, it.candidate)]
-        for name in self.picture.late_voters if labels else ():
-            if min(ends) < self.y[name] < max(ends):
-                continue  # The label would cover the arrow of a counted vote.
+        for name in self.picture.late_voters if labels and self.row_height >= 100 else ():
             text, key = tr("yes (late)"), f"{name} late vote"  # not for people
-            width, right = _tag_width(text), self.places.line_x - self._reach(self.rows[name]) - 20
-            labels[name] = _tag(
-                key, theme, right - width / 2, self.y[name], min(60, self.cell_height), text, theme.faint
-            )
+            x = self.places.line_x - self._reach(self.rows[name]) - 20 - max(map(_tag_width, two_lines(text))) / 2
+            labels[name] = _tall_tag(key, theme, x, self.y[name], text, theme.faint)
         return lines + [shape for label in labels.values() for shape in label]
 
     def _arrow(self, arrow: Arrow, left: float, right: float, colour: str) -> list[Shape]:

@@ -79,7 +79,9 @@ def with_coming_check(act: Act, arrival: Event) -> Act:
     if not (check := check_in(arrival.message, flight.target)):
         return replace(act, flights=(flight,))
     picture = replace(act.end, check=replace(check, is_in_message=True), lit=check.index)
-    text = f"{check.words} + {flight.text}" if flight.kind == "entry" else check.words
+    text = check.words
+    if flight.kind == "entry":
+        text = tr("{question} If yes, store {entry}.", question=text, entry=flight.text)
     return Act(picture, picture, (replace(flight, kind="ask", text=text, term=arrival.message.term, is_paired=True),))
 
 
@@ -224,7 +226,8 @@ def with_late_votes(act: Act, beat: Beat, timeline: Timeline) -> Act:
     """Return the animation of a win, with a label for each vote that the winner hasn't counted."""
     if beat.kind != "elect.win" or not act.end.arrows():
         return act
-    uncounted = uncounted_voters(timeline.state(act.end.position), beat.facts["node"])
+    name, cluster = beat.facts["node"], timeline.state(act.end.position)
+    uncounted = [it for it in uncounted_voters(cluster, name) if not cluster.is_cut(it, name)]
     late = tuple(it.name for it in act.end.rows if it.status == "up" and it.name in uncounted)
     return replace(act, end=replace(act.end, late_voters=late))
 

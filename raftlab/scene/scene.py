@@ -32,7 +32,7 @@ from raftlab.scene.lecture_details import (
     with_timers,
     without_covered_groups,
 )
-from raftlab.scene.log_details import with_check, with_check_answer, with_coming_check
+from raftlab.scene.log_details import with_check, with_check_answer, with_coming_check, with_late_votes
 from raftlab.scene.picture import Picture, Stage
 from raftlab.scene.reach import reached
 from raftlab.scene.story import recite, tell
@@ -320,6 +320,7 @@ class Show:
             act = Act(
                 self._detailed(act.start, number, number), self._detailed(act.end, number, number + 1), act.flights
             )
+            act = with_late_votes(act, self.beats[number], self.timeline)
             if self.beats[number].kind == "message":
                 act = with_check(act, self.beats[number], self.timeline)
             elif arrival := self.beats[number].facts.get("arrival"):
@@ -538,7 +539,9 @@ class Show:
         # In other beats, a message that stays has arrived. For example, its receiver has refused it.
         sent = (at for at in range(number) if self.beats[at].kind == "entry.send")
         recent = (at for at in sent if self.clock_us(number) - self.beats[at].at_us < SOON_US)
-        return tuple(Flying(it, STAYS_AT) for at in recent for it in self.act(at).flights if it.stays)
+        stored = {(row.name, cell.text) for row in self.act(number).end.rows for cell in row.log}
+        slow = (it for at in recent for it in self.act(at).flights if it.stays and (it.target, it.text) not in stored)
+        return tuple(Flying(it, STAYS_AT) for it in slow)
 
     def scene(
         self,

@@ -587,7 +587,7 @@ def test_the_result_of_a_check_is_in_the_row_of_its_follower() -> None:
     asked = scene(7).act(3).end
     answered = replace(asked, check=replace(asked.check, matches=False, is_in_message=False))
     shapes = {it.key: it for it in Drawing(DARK).painting(answered).shapes()}
-    assert shapes["check"].y < shapes["n2 disc"].y < shapes["check"].y + shapes["check"].height
+    assert shapes["check"].y < shapes["n1 disc"].y < shapes["check"].y + shapes["check"].height
 
 
 def test_the_hall_sees_how_a_leader_goes_back_until_an_entry_matches() -> None:
@@ -655,8 +655,8 @@ def test_both_buyers_of_seat_y_have_clear_entries_when_eva_gets_the_seat() -> No
     ("number", "step", "messages"),
     [
         (7, 3, ["ask n3 n5", "ask n5 n3"]),
-        (7, 4, ["ask n3 n2", "no n2 n3"]),
-        (7, 5, ["ask n3 n2"]),
+        (7, 4, ["ask n3 n1", "no n1 n3"]),
+        (7, 5, ["ask n3 n1"]),
     ],
 )
 def test_the_messages_of_a_check_keep_their_arrows(number: int, step: int, messages: list[str]) -> None:
@@ -794,7 +794,7 @@ def test_each_of_two_leaders_has_a_bar_with_the_nodes_that_it_reaches() -> None:
 
 
 def test_the_large_sentence_says_why_n5_can_win_in_figure_8() -> None:
-    assert "beats term 1" in scene(8).beats[steps(scene(8), "elect.win")[-1]].sentence
+    assert "has a higher term than" in scene(8).beats[steps(scene(8), "elect.win")[-1]].sentence
 
 
 def test_the_notes_of_the_short_version_name_only_its_own_scenes() -> None:

@@ -799,11 +799,11 @@ def test_a_win_shows_and_names_its_voters_if_the_election_began_before_the_actio
     assert [(it.voter, it.text) for it in scene.after.arrows()] == [("n1", YES), ("n2", YES)]
 
 
-def test_no_vote_request_arrives_at_a_crashed_node() -> None:
+def test_a_candidate_also_asks_a_crashed_node() -> None:
     it = acted(6, 5, "4c.")
 
-    assert [flight.target for flight in it.player.show.act(it.player.beat).flights] == ["n5"]
-    assert [arrow.voter for arrow in scene_of(it).after.arrows()] == ["n5"]
+    assert [flight.target for flight in it.player.show.act(it.player.beat).flights] == ["n4", "n5"]
+    assert [arrow.voter for arrow in scene_of(it).after.arrows()] == ["n4", "n5"]
 
 
 def test_a_node_that_restarts_does_not_answer_a_request_that_it_has_missed() -> None:

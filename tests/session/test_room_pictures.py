@@ -77,7 +77,7 @@ def test_the_label_of_a_restarted_node_does_not_say_that_the_node_remembers_its_
     press(room, "3")
     watched(room, "reconnects n3")
 
-    assert room.panel().player.scene().after.row("n2").remark == "voted for n1, then crashed"
+    assert room.panel().player.scene().after.row("n2").remark == "voted for n1, then restarted"
 
 
 def test_the_questions_about_a_vote_have_the_same_form_and_other_answers_differ() -> None:

@@ -268,7 +268,7 @@ def test_the_mouse_reaches_the_second_page_of_scenes():
     reader = Reader("#/present/lecture?scene=6")
     for label in ("Scenes", "Next →", "Next →"):
         reader.use(label)
-    assert "page 2 of 2" in str(reader.now)
+    assert "page 2 of 3" in str(reader.now)
     reader.send({"key": "space"})
     assert "scene=7" in reader.now["address"]
 

@@ -872,7 +872,7 @@ not-listening:
   headline: ["{node} listened at {new_address}, but other nodes looked for it at {old_address}.", "{node} was running, but its address refused connections."]
   together: ["{?new_address}{?!other_port}{nodes} changed their `--listen-peer-urls`, but other nodes looked for them at the earlier addresses.", "{nodes} were running, but their addresses refused connections."]
   effect:
-    - "{?opens}{others} could not open a connection to {node}. But {node} opened a connection itself, so some messages could still pass."
+    - "{?opens}{others} could not open a connection to {node}. But {node} opened a connection itself. So it can often still get entries, but it can't get a snapshot if it falls behind."
     - "{others} could not connect to {node}."
   steps: {first: *no-connection, runs: ["{?other_port}{node} writes to its log file, so it is running. At its start, it logged the listen address {new_address}.", "{node} writes to its log file, so it is running."], connected: "{connected} has a connection with {node}, so {node} is running.", stop: *stops}
 crashed:
@@ -1276,7 +1276,7 @@ unreachable:
   about: peer
   when: [should_answer, find_lost_connection, find_other_id, since_the_error]
   unless: [node]
-  headline: ["{others} could not reach leader {node}. Then {new_leader} became the leader.", "{others} could not reach {node}."]
+  headline: ["{?other_id}{others} found a process with another ID at {node}'s address.", "{others} could not reach leader {node}. Then {new_leader} became the leader.", "{others} could not reach {node}."]
   effect:
     - "{?tls}The files show a connection problem at {time}. The error comes from TLS."
     - "{?other_id}The files show a connection problem at {time}. The process at {node}'s address had another ID."

@@ -80,6 +80,8 @@ class TimeScale:
         self._words = _KINDS if all(lanes.values()) and not is_unsure else _KINDS | {"gap": tr("no known leader")}
         self._start_us = self._first_us = min([timeline.time_of(0), *(it.at_us for it in steps)])
         self._length_us = self._whole_us = max(1, timeline.end_us - self._first_us)
+        leads = (it for it in self._periods if it.kind == "leads")
+        self._last_lead = max(leads, key=lambda it: it.from_us, default=None)
         self._drawn: tuple[object, list[Period]] = None, []
 
     def show(self, times: Sequence[int]) -> None:
@@ -92,7 +94,7 @@ class TimeScale:
         times = [*times, *(it for it in lasting if times and 0 < it - max(times) < 60_000_000)]
         if times and 10 * (length_us := max(max(times) - min(times), 5_000_000)) < self._length_us:
             self._zoom((min(times) + max(times)) // 2, 3 * length_us)
-        elif len(set(times)) > 2 and 10 * (rest_us := self._timeline.end_us - min(times)) < self._length_us:
+        elif len(set(times)) > 2 and 4 * (rest_us := self._timeline.end_us - min(times)) < self._length_us:
             self._zoom(self._timeline.end_us, max(2 * rest_us, 200_000))  # The steps would crowd at the right edge.
         elif times and self._timeline.header.is_simulation:
             self._zoom(0, max([*times, *(it.from_us for it in self._periods)]) * 11 // 10)
@@ -116,9 +118,22 @@ class TimeScale:
             return (width - 104) // 2 - 40
         return max(260, width - (60 if self._browser.is_phone else 120))
 
+    @property
+    def _late_leader(self) -> Period | None:
+        """Return the last leader's period, if the files end so soon that its bar has no room for a label."""
+        lead, end_us = self._last_lead, self._timeline.end_us
+        if not lead or lead.to_us < end_us or not self._has(end_us, end_us):
+            return None
+        return lead if 6 * (end_us - lead.from_us) < self._length_us else None
+
+    @property
+    def _right(self) -> int:
+        """Return where the rows end. A late leader's label comes after this end."""
+        return self._width - (90 if self._late_leader else 14)
+
     def _x(self, time_us: int) -> int:
         part = min(1, max(0, (time_us - self._start_us) / self._length_us))
-        return round(self._left + part * (self._width - self._left - 14))
+        return round(self._left + part * (self._right - self._left))
 
     def _has(self, from_us: int, to_us: int) -> bool:
         return self._start_us <= to_us and from_us <= self._start_us + self._length_us
@@ -140,7 +155,7 @@ class TimeScale:
             self._zoom(now_us, self._length_us)
 
         def point(x: float, y: float) -> None:
-            part = (x * self._width - self._left) / (self._width - self._left - 14)
+            part = (x * self._width - self._left) / (self._right - self._left)
             time_us = self._start_us + round(max(0, part) * self._length_us)
             before = max(0, self._timeline.index_at(time_us))
             near = before, min(before + 1, len(self._timeline) - 1)
@@ -216,12 +231,12 @@ class TimeScale:
             yield tag("text", label if len(label) <= letters else f"…{label[1 - letters :]}", y=y)
             if self._lanes[name]:
                 left = self._x(self._added_us.get(name, self._start_us))
-                yield tag("path", d=f"M{left} {y}H{self._width - 14}")
+                yield tag("path", d=f"M{left} {y}H{self._right}")
             else:
                 yield tag("text.no-file", tr("no log file"), x=self._left, y=y)
 
     def _times(self) -> Iterator[Child]:
-        unit, least_us = self._timeline.header.unit, ceil(self._length_us * 120 / (self._width - self._left))
+        unit, least_us = self._timeline.header.unit, ceil(self._length_us * 120 / (self._right + 14 - self._left))
         times = round_times(self._start_us, self._start_us + self._length_us, least_us, unit)
         for time_us in times:
             words = scale_time(time_us, unit, times.step)
@@ -279,7 +294,9 @@ class TimeScale:
                     ):
                         room = min(room, self._x(it.from_us) - x - 8)
                 words = next((it for it in texts if cells(it) * _LETTER < room), "")
-                shapes = bar, tag("text", words, x=x + 8, y=y) if words else self._beside(period, f"{texts[-1]} →")
+                shapes = bar, tag("text", words, x=x + 8, y=y)
+                if period is self._late_leader:
+                    shapes = *shapes, tag("text.beside", f"← {self._words[kind]}", x=self._right + 8, y=y)
             case "cut":  # Draw the line below the middle of the row, so it doesn't cross the text in a leader's bar.
                 shapes = tag("path", d=f"M{x} {y + 11}h{width}")
             case "unsure":
@@ -308,14 +325,6 @@ class TimeScale:
         if kind == "lost" and not term:
             style = ""
         return tag(f"g.is-{kind}", tag("title", _ERROR if period.is_error else self._words[kind]), shapes, style=style)
-
-    def _beside(self, lead: Period, words: str) -> Child:
-        """Return a label to the left of the last leader's short bar, if nothing else is there."""
-        right, width = self._x(lead.from_us) - 5, cells(words) * _LETTER
-        others = (it for it in self._shown() if it.node == lead.node and it is not lead)
-        is_free = right - width > self._left and all(self._x(it.to_us) + _CRASH < right - width for it in others)
-        is_last = all(it.from_us <= lead.from_us for it in self._periods if it.kind == "leads")
-        return is_free and is_last and tag("text.beside", words, x=right, y=self._y[lead.node])
 
     def _pins(self, steps: Sequence[ProofStep], position: int, go: Callable[[int], None]) -> Iterator[Child]:
         """Yield a numbered pin for each visible step. Crowded pins move apart, but still point to their times."""
