@@ -300,3 +300,9 @@ def test_a_second_finding_that_has_ended_does_not_hide_the_recovery(name: str) -
 @pytest.mark.parametrize(("name", "names_disk"), [("frozen-35", True), ("pause-34", False)])
 def test_a_pause_explains_the_slow_disk_only_if_the_log_line_names_it(name: str, names_disk: bool) -> None:
     assert ("warning blames a slow disk" in diagnosed(OUTAGES / name).findings[0].steps[0].text) == names_disk
+
+
+def test_after_a_swap_each_refused_request_has_the_name_of_its_real_sender() -> None:
+    timeline = open_traces([str(OUTAGES / "swapbothask-34")]).timeline
+
+    assert {timeline.event(at).candidate for at in timeline.postings("VoteRefused")} == {"n3"}

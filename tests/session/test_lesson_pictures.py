@@ -474,7 +474,7 @@ def test_a_hint_replaces_the_offer_of_a_hint() -> None:
 
 
 def test_a_caption_that_two_clusters_share_gives_the_result_of_each() -> None:
-    assert all("20 ms" in it.sentence and "still waits" in it.reason for it in last_scenes("odd-node-sizing", 5))
+    assert all("20 ms" in it.sentence and "enough only" in it.reason for it in last_scenes("odd-node-sizing", 5))
 
 
 def test_the_last_picture_of_the_race_shows_the_winner() -> None:

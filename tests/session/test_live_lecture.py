@@ -1225,6 +1225,16 @@ def after(scene: int, step: int, keys: str) -> Scene:
     return scene_of(it)
 
 
+def test_a_slow_message_is_gone_when_its_receiver_has_the_entry() -> None:
+    scene = after(5, 1, "1 c > > > w > > / L w > > > > x > > > > >")
+
+    assert (scene.sentence, scene.flying) == ("n4 deletes Mia's entry.", ())
+
+
+def test_a_vote_that_the_winner_does_not_need_has_a_label() -> None:
+    assert after(2, 16, "").after.late_voters == ("n2",)
+
+
 def test_a_waiting_reader_stays_in_the_picture_after_an_action() -> None:
     assert ("Dan", "waits") in [(it.name, it.words) for it in after(13, 4, "x").after.waiting]
     assert ("Dan", "must ask again") in [(it.name, it.words) for it in after(13, 4, "x >").after.waiting]

@@ -2023,7 +2023,7 @@ def test_a_short_bar_of_the_last_leader_has_its_label_beside_it():
 
     reader.use("Show all")
 
-    assert texts(reader, "beside") == ["term 3 →"]
+    assert texts(reader, "beside") == ["← leader"]
 
 
 def test_a_quiet_follower_does_not_look_like_a_node_that_can_be_down():

@@ -266,7 +266,7 @@ def test_a_link_to_this_computer_comes_with_a_warning(page, label, host):
 
 def test_the_mouse_reaches_the_second_page_of_scenes():
     reader = Reader("#/present/lecture?scene=6")
-    for label in ("Scenes", "Next →", "Next →"):
+    for label in ("Scenes", "Next →"):
         reader.use(label)
     assert "page 2 of 3" in str(reader.now)
     reader.send({"key": "space"})
