@@ -249,7 +249,7 @@ def _diagnosis(timeline: Timeline, name: str, history: ClusterHistory) -> Diagno
         findings = writer.with_nodes_to_start(main), *findings[1:]
         facts = writer.unused_voter_warning(), writer.time_without_leader(findings), writer.side_facts(findings)
         zone = writer.zone([step.event for it in findings for step in it.steps])
-        remarks = group, *facts, writer.remarks(), writer.owners(), zone
+        remarks = group, *facts, writer.remarks(), writer.addresses(), writer.owners(), zone
         cut = tr("The files are incomplete or damaged.") if timeline.cut_short else ""
         state, writes = writer.last_state(findings)
         endangers_data = writer.ending["is_split"] or writer.lacks_old_data() or writer.lacks_old_majority(findings)
@@ -1139,6 +1139,12 @@ class _Writer:
             "Check that these files are complete and come from one cluster."
         )
         return fill(text, {"node": work.node, "file": PurePath(self.history.file_of(work)).name}) if work else ""
+
+    def addresses(self) -> str:
+        """Return the address of each node that has neither a name nor a log file, so the user can find its machine."""
+        urls, text = self.timeline.header.peer_urls, tr("The cluster expects {node} at `{url}`.")
+        unnamed = (it for it in self.surely_missing() if is_etcd_id(it) and it in urls)
+        return sentences(*(fill(text, {"node": it, "url": urls[it]}) for it in unnamed))
 
     def owners(self) -> str:
         """Return sentences that say which file belongs to which node, for the nodes that have only an ID."""

@@ -1394,7 +1394,7 @@ many-elections:
   unless: [any, many-elections]
   headline:
     - "{?never_a_leader}The cluster never had a leader: {nodes} started several elections without success."
-    - "{node} found no leader, and started at least {elections} elections in a row."
+    - "{node} found no leader, and asked for votes at least {elections} times in a row."
     - "{nodes} started several elections without success."
   effect: *no-leader
   steps: *search-steps

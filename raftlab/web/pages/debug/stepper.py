@@ -575,11 +575,20 @@ class Stepper:
         rows = self._list(
             bool(remark) and tag("p.muted", marked(remark)),
             (self._row(position, self._visit, words, step=steps.get(position)) for position, words in causes.items()),
+            self._before_the_chain(),
             bool(effects) and tag("p.muted", tr("It led to")),
             effects,
         )
         here = self.lane.position
         return rows, here != self._asked and tag("div", button(tr("Explain this event"), partial(self.seek, here)))
+
+    def _before_the_chain(self) -> Child:
+        """Point to the diagnosis if a step's chain has the events of only one node, and so shows no outer cause."""
+        causes, finding = self._explained.causes, self._own_finding()[0]
+        if not finding or len(causes) < 2 or len({self.lane.timeline.event(it).node for it in causes}) > 1:
+            return None
+        text = tr("These lines show only what this node noticed. The diagnosis uses all lines: {headline}")
+        return self._has_lines and tag("p.muted", marked(text.format(headline=screen_text(finding.headline))))
 
     def _chain(self) -> _Causes:
         """Return the content of "Why?" for an event that has a chain of causes."""
