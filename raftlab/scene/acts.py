@@ -581,10 +581,10 @@ class Director:
         return Act(self.show(before, index, about=have, bars=bars), self.show(after, index, about=have, bars=bars))
 
     def copy_entry(self, beat: Beat) -> Act:
-        """Show how a leader sends an entry of an older term to one more node."""
-        node, to, index = beat.facts["node"], beat.facts["to"], beat.facts["index"]
-        start, end = self.show(self.before(beat.position), index), self.show(self.after(beat.position), index)
-        return Act(start, end, self._entries(self.state(beat.position), node, [to], index))
+        """Show how a leader sends an entry of an older term to more nodes."""
+        node, to, index = beat.facts["node"], beat.facts["nodes"], beat.facts["index"]
+        start, end = self.show(self.before(beat.facts["start"]), index), self.show(self.after(beat.position), index)
+        return Act(start, end, self._entries(self.state(beat.position), node, to, index))
 
     def old_entry(self, beat: Beat) -> Act:
         """Show an entry of an older term that is on a majority, but isn't committed (Figure 8)."""

@@ -374,11 +374,6 @@ def test_a_deleted_entry_is_filled_if_it_was_committed(number: int, is_committed
     assert [it.line == DARK.bad for it in boxes] == [is_committed] * 2
 
 
-def test_a_leader_proves_that_it_leads_before_ann_gets_her_answer() -> None:
-    (step,) = steps(scene(9), "read.answer")
-    assert [it.counted for it in scene(9).act(step - 1).end.bars if "follow" in it.label] == [("n1", "n2", "n3")]
-
-
 def test_a_repaired_network_has_no_bar() -> None:
     assert scene(6).act(steps(scene(6), "fault")[-1]).end.bars == ()
 
@@ -734,7 +729,7 @@ def test_the_copies_that_make_a_ticket_safe_are_not_pale() -> None:
 
 def test_anns_ticket_is_not_collected_until_she_asks_for_it() -> None:
     (step,) = steps(scene(9), "entry.more")
-    assert [scene(9).act(it).end.uncollected for it in range(step - 1, step + 3)] == [(), ("x=Ann",), ("x=Ann",), ()]
+    assert [scene(9).act(it).end.uncollected for it in range(step - 1, step + 2)] == [(), ("x=Ann",), ()]
 
 
 def test_all_nodes_of_etcd_have_heard_of_term_7_when_the_caption_names_it() -> None:

@@ -1235,6 +1235,13 @@ def test_a_vote_that_the_winner_does_not_need_has_a_label() -> None:
     assert after(2, 16, "").after.late_voters == ("n2",)
 
 
+def test_after_late_restarts_the_captions_explain_each_vote_and_each_copy() -> None:
+    keys = "2 c 3 c 4 c w > > > > > > > 1 c 5 c > 3 r 5 r"
+
+    assert "n2's vote request is still on its way" in after(5, 1, keys).reason
+    assert after(5, 1, keys + " >" * 6).sentence == "n5 sends Kim's entry to n2 and n3."
+
+
 def test_a_waiting_reader_stays_in_the_picture_after_an_action() -> None:
     assert ("Dan", "waits") in [(it.name, it.words) for it in after(13, 4, "x").after.waiting]
     assert ("Dan", "must ask again") in [(it.name, it.words) for it in after(13, 4, "x >").after.waiting]

@@ -326,9 +326,13 @@ class Entries:
             dropped |= any(it.facts["start"] <= stored_at <= it.position for it in walk.noted("log.catchup"))
             if term == leader.current_term and not dropped:  # Another beat already shows the entry's arrival.
                 what = indices(sent[0].index, sent[-1].index) if len(sent) > 3 else listed(map(entry_name, sent))
+                # Other nodes can get the same entries, with no beat in between.
+                last = max((it.position for it in walk.beats), default=0)
+                stores = {name: it[0] for name, it in self._stored.items() if it[1:] == (term, sent) and it[0] > last}
+                stores[event.peer] = stored_at
                 walk.note(
-                    "entry.copy", stored_at, node=leader.name, to=event.peer, nodes=[event.peer],
-                    what=what, index=index, term=leader.current_term,
+                    "entry.copy", max(stores.values()), node=leader.name, to=list_or_count(sorted(stores)),
+                    nodes=sorted(stores), start=min(stores.values()), what=what, index=index, term=leader.current_term,
                 )  # fmt: skip
             first = tr("First, a majority must store an entry of {leader}'s own term.", leader=leader.name)
             because = sentences(tr("Entry {index} is from term {term}.", index=index, term=entry.term), first)

@@ -171,6 +171,8 @@ def explain_surprises(timeline: Timeline, beats: list[Beat], action: int, seen: 
         return  # These reasons rely on the rules of Raft.
     if len(sides(timeline.state(beats[0].position))) == 1:  # After a repair, people expect the candidate to win.
         beats[0].reason = beats[0].reason or _lost_requests(timeline, action)
+    if request := _request_after_restart(timeline.state(action), timeline.state(beats[0].position)):
+        beats[0].reason = request
     for beat, following in pairwise(beats):
         if following.kind == "entry.more" and following.position == beat.position and following.facts["count"] == 1:
             text = tr("{node} commits {what} at the same time.")
@@ -279,6 +281,16 @@ def _why_term_is_old(cluster: Cluster, node: str, term: int) -> str:
         return ""
     text = tr("{node} starts term {term}. It doesn't know that {winner} won this term.")
     return text.format(node=node, term=term, winner=leader.name)
+
+
+def _request_after_restart(before: Cluster, after: Cluster) -> str:
+    """If a node restarts while a vote request is on its way to it, say so. The request has looked like a lost one."""
+    for it in after.flights.values():
+        if not (isinstance(it, e.MessageSent) and isinstance(it.message, RequestVote) and it.fate == "deliver"):
+            continue
+        if runs(after, it.to) and not runs(before, it.to) and not after.is_cut(str(it.node), it.to):
+            return tr("That is just in time: {sender}'s vote request is still on its way.", sender=it.node)
+    return ""
 
 
 def _lost_requests(timeline: Timeline, action: int) -> str:
