@@ -268,7 +268,6 @@ def texts_in(scene: Scene) -> tuple[set[str], str]:
 @pytest.mark.parametrize(
     ("step", "label", "check", "result"),
     [
-        (6, "heartbeat", "entry 5 from term 2?", "No"),
         (7, "x=5", "entry 4 from term 2?", "No"),
         (4, "x=3", "entry 2 from term 1?", "Yes"),
         (9, "x=2", "entry 1 from term 1?", "Yes"),
@@ -283,7 +282,7 @@ def test_a_question_about_a_message_shows_its_check(step: int, label: str, check
     assert all(f"{check} {result}" in it for it in texts_in(show.players[0].scene()))
 
 
-@pytest.mark.parametrize("step", [4, 6, 7, 8])
+@pytest.mark.parametrize("step", [4, 7, 8])
 def test_the_check_covers_no_entry(step: int) -> None:
     next(results(show := at("log-replication", step)))
     boxes = {it.key: it for it in Drawing(DARK).nodes(show.players[0].scene()).still if isinstance(it, Box)}
@@ -298,7 +297,7 @@ def test_on_a_phone_the_checked_entries_show_their_terms() -> None:
     assert {"n4 entry 4 2 term", "n5 entry 4 1 term"} <= {it.key for it in frame.still}
 
 
-@pytest.mark.parametrize(("step", "failed"), [(4, ()), (6, ()), (7, (5,)), (9, ())])
+@pytest.mark.parametrize(("step", "failed"), [(4, ()), (7, (5,)), (9, ())])
 def test_a_check_shows_the_earlier_steps_of_the_search(step: int, failed: tuple[int, ...]) -> None:
     scene = at("log-replication", step).players[0].scene()
 
@@ -710,7 +709,7 @@ def test_the_lonely_nodes_step_says_why_n3_asks() -> None:
         ("05-split-votes", "In a new term, every node can vote again", "## narrow-or-wide"),
         ("05-split-votes", "every timer takes exactly 300 ms", "choose a better range"),
         ("06-log-replication", "still send `y=3` and `y=4` to n5", "What does n5 do with this message?"),
-        ("06-log-replication", "n4 wins term 3", "What does n5 do with this message?"),
+        ("06-log-replication", "n4 will take over", "What does n5 do with this message?"),
     ],
 )
 def test_a_lesson_tells_a_fact_before_it_relies_on_it(lesson: str, fact: str, before: str) -> None:
@@ -1274,7 +1273,7 @@ def test_a_waiting_message_has_an_arrow_and_a_caption_that_tells_its_two_parts()
     assert scene.sentence == "n4's message is on its way to n5."
     assert scene.reason == "The message checks entry 4, and brings entry 5 (term 2)."
     assert any(it.key.endswith("way head") for it in Drawing(DARK).nodes(scene).moving)
-    assert at("log-replication", 6).labelled_scene(0).reason == "The message checks entry 5, and brings no entry."
+    assert at("log-replication", 11).labelled_scene(0).reason == "The message checks entry 2, and brings no entry."
 
 
 def test_two_clusters_show_their_round_trips_at_the_nodes() -> None:

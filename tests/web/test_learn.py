@@ -444,7 +444,7 @@ def test_enter_says_how_to_go_on_in_a_second_try():
 @pytest.mark.parametrize(
     ("name", "step"),
     [
-        *(("log-replication", it) for it in ("a-guess", "wrong-term", "wrong-entries", "late-message")),
+        *(("log-replication", it) for it in ("wrong-term", "wrong-entries", "late-message")),
         ("disks", "too-far"),
     ],
 )
