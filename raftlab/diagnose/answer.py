@@ -268,10 +268,15 @@ def _diagnosis(timeline: Timeline, name: str, history: ClusterHistory) -> Diagno
             cannot_write=bool(writer.ending["too_few"] or writer.ending["unreplaced"]) or writer.has_alarm(),
             endangers_data=endangers_data,
             write_test=write_test, write_command=urls.in_text(_WRITE_COMMAND), lacks_leader=writer.lacks_leader(),
-            is_over=writer.is_over() and not endangers_data,
+            is_over=writer.is_over() and not (endangers_data or _may_be_planned(findings)),
         )  # fmt: skip
     found = writer.without_findings()
     return replace(found, headline=sentences(found.headline, group))
+
+
+def _may_be_planned(findings: Sequence[Finding]) -> bool:
+    """Return whether the main finding can be planned work. Its end doesn't show that the user's trouble is over."""
+    return findings[0].kind == "rolling-restart"
 
 
 def _group_note(group: str, findings: Sequence[Finding]) -> str:
@@ -871,7 +876,7 @@ class _Writer:
             writes = tr("The cluster still seems to lack its old data.")
         elif gone := self._left_behind():
             writes = fill(_WRITES_ALONE, {"leader": ending["leader"], "gone": gone})
-        elif ending["has_majority"] and self._seems_over():
+        elif ending["has_majority"] and self._seems_over() and not _may_be_planned(findings):
             writes = SEEMS_OVER
         elif ending["shutdown"] and ending["leader"] and self._seems_over():
             writes = tr("The trouble seems to have ended before the shutdown.")

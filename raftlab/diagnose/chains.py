@@ -7,7 +7,7 @@ from collections import Counter, defaultdict
 from typing import TYPE_CHECKING, Final
 
 from raftlab.diagnose.case import Case
-from raftlab.diagnose.changes import version_change
+from raftlab.diagnose.changes import changed_flags, version_change
 from raftlab.diagnose.conditions import CONDITIONS
 from raftlab.diagnose.history import EVER, MOMENT, OLD_NEWS, UNNAMED
 from raftlab.diagnose.outcome import REPEATS_OLD_ERRORS
@@ -364,6 +364,7 @@ def _as_one(row: list[Case]) -> Case:
         case.start_us = min(case.start_us, case.marks["alone"].at_us)
     if case.kind == "rolling-restart":
         case.values |= version_change(case.history, case.start_us, row[-1].end_us)
+        case.values["new_flags"] = changed_flags(case.history, case.start_us, row[-1].end_us)
     case.marks |= zip(("second", "third"), case.signs[1:], strict=False)
     case.mark("flags", row[0].marks.get("flags"))
     case.mark("back", row[-1].marks.get("back"))

@@ -129,6 +129,11 @@ def is_correction(history: ClusterHistory, change: Change) -> bool:
     return change.is_new_flag and any(f'"{change.values["old"]}"' in it for it in texts)
 
 
+def changed_flags(history: ClusterHistory, start_us: int, end_us: int) -> list[str]:
+    """Return the flags that got a new value on some node in this time, such as "`--pre-vote`"."""
+    return sorted({f"`--{it.values['flag']}`" for it in _of_settings(history, start_us, end_us) if it.is_new_flag})
+
+
 def version_change(history: ClusterHistory, start_us: int, end_us: int) -> dict[str, Any]:
     """Return the new etcd version, the nodes that got it in this time, and the running voters with the old version.
 

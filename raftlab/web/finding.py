@@ -65,7 +65,7 @@ class Findings:
         )
         link = tag("button", AFTER_MAIN, on_click=partial(self._choose, main))
         to_main = finding.waits_for(main) and tag("p", link, " ", THEN)
-        copy = tag("button", tr("Copy"), data_copy=diagnosis.write_command)
+        copy = tag("button", tr("Copy the command"), data_copy=diagnosis.write_command)
         test = bool(diagnosis.write_test) and tag("p.muted.write-test", _words(diagnosis.write_test), " ", copy)
         advice = bool(finding.do_first) and _advice(*finding.do_first, to_main=to_main, over=next_step(diagnosis))
         return tag("section.finding", tag("div", story), advice, finding is main and test)

@@ -210,7 +210,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: "{?copy_can_run}{?!copy_is_needed}If {node} has a copy of {owner}'s data, stop {node}."
       risk: "Risk: if another node is down, the cluster can lose its majority until that node runs again."
     - text: "{?owner_can_be_down}Check that {owner} is running. If it is down, start it with its old data."
-      reason: "A second process with {owner}'s ID can stop {owner}. If {owner} stops with the error `tocommit` at each start, first restart the leader. Writes pause during this restart."
+      reason: "A second process with {owner}'s ID can stop {owner}. The leader then believes that {owner} has the other process's entries. If {owner} crashes at each start with `tocommit`, restart the leader, so that it forgets this. Writes pause during this restart."
     - text: "If {node} has a copy of {owner}'s data, wait until the other nodes have a leader. Then remove {node} from the cluster. Add it again with an empty data directory."
       wipes: true
       command: &add-again |-
@@ -701,6 +701,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - {text: "{?not_back}Find the other process that blocks {node} on its machine.", command: ss -ltnp; lslocks; pgrep -a etcd, reason: Don't stop this process yet. Perhaps it is an etcd node that the cluster needs.}
     - text: "{?!address}{?not_back}If that process is an older, healthy copy of {node}, keep it, and stop the new one. If it is another program, such as a backup, end it, so that {node} can start."
       reason: "If the older copy hangs or doesn't answer, end it with `kill -9`. Then start {node} with its old data."
+    - text: "{?address}{?not_back}If that process is {node} itself and works, keep it. Stop the service or the script that starts {node} a second time."
     - text: "{?address}{?is_other_port}{?not_back}If that process isn't an etcd node that you need, free the port or give {node} another port. Then start {node}."
       reason: "{address} is probably {node}'s address for clients, in `--listen-client-urls`. If you change that flag, also change `--advertise-client-urls` and the settings of your clients."
     - text: "{?is_raft_port}{?not_back}If that process isn't an etcd node that you need, free the port or give {node} another port. Then start {node}."
@@ -808,6 +809,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
   rolling-restart:
     - text: "If you want etcd {version}, install it on {unchanged}, too."
       reason: The cluster uses only the features of the oldest etcd version among its nodes.
+    - text: "{?!version}If clients have had trouble since these restarts, undo the change of {new_flags}."
     - text: Check whether your team planned these restarts.
       reason: "If nobody planned them, find out who sent the signals: a person, an automatic update, or a liveness probe."
   not-listening:

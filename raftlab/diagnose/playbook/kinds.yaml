@@ -947,6 +947,7 @@ rolling-restart:  # chains.py makes this kind from several cases of `stopped`.
   headline:
     - "{nodes} were restarted. {changed} changed to etcd {version}, but {unchanged} did not."
     - "{nodes} were restarted, one at a time. {changed} changed to etcd {version}."
+    - "{nodes} were restarted, one at a time. This changed {new_flags}."
     - "{nodes} were restarted, one at a time."
   effect: "This lasted from {time} to {end}. The longest time from a node's shutdown to its restart was {longest}."
   steps:

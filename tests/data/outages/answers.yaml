@@ -197,7 +197,7 @@ login-34:
 - etcd refused clients, because their login failed or they had no permission.
 httpclient-35:
 - 'TLS connections from 127.0.0.1 to n1 failed: `tls: first record does not look like a TLS handshake`.'
-- n1, n2 and n3 were restarted, one at a time.
+- n1, n2 and n3 were restarted, one at a time. This changed `--advertise-client-urls`, `--cert-file`, `--key-file` and `--listen-client-urls`.
 twice-34:
 - n2's start was blocked, perhaps because another process had locked its database file.
 emptywal-34:
@@ -339,7 +339,7 @@ dbwait-35:
 - n3's start was blocked, perhaps because another process had locked its database file.
 longtimeout-34:
 - Leader n1 ended suddenly. n2 replaced it late, because n2's election timeout was 30 s.
-- n2 and n3 were restarted, one at a time.
+- n2 and n3 were restarted, one at a time. This changed `--election-timeout`.
 copyleads-34:
 - n3 started with n2's ID, probably because it got a copy of n2's data.
 - n2 started elections although the cluster had a leader. n2's higher term made the leader step down.
@@ -347,7 +347,7 @@ stuckfollowers-35:
 - n2 and n3 seemed to hang, and didn't notice that n1 was no longer the leader.
 noelection-35:
 - Leader n2 ended suddenly. The other nodes started no election, because their election timeout was at least 50 s.
-- n1 and n3 were restarted, one at a time.
+- n1 and n3 were restarted, one at a time. This changed `--election-timeout`.
 swapleads-35:
 - n1 and n2 had swapped their data directories or their addresses.
 - n1 and n2 were down, so the cluster of 3 nodes lost its majority.
@@ -378,7 +378,7 @@ swapalone-35:
 - e1 and e3 were down, so the cluster of 3 nodes lost its majority.
 leaderwaits-35:
 - Leader n2 ended suddenly, and restarted. n1 and n3 ignored its vote requests, because their election timeout was at least 50 s.
-- n1 and n3 were restarted, one at a time.
+- n1 and n3 were restarted, one at a time. This changed `--election-timeout`.
 movethenkill-35:
 - At least 3 times in a row, the leader ended suddenly.
 portandwal-34:
@@ -394,3 +394,5 @@ swaponefile-35:
 swapbothask-34:
 - n2 and n3 had swapped their data directories or their addresses.
 - n2 and n3 were down, so the cluster of 3 nodes lost its majority.
+rollingflag-35:
+- n1, n2 and n3 were restarted, one at a time. This changed `--max-request-bytes`.
