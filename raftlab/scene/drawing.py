@@ -323,7 +323,7 @@ class Drawing:
             return _ballot(key, theme, -42, -40, 84, 80, term, text)
         if kind == "ask" and _tag_width(text) > 300:  # One line wouldn't fit between the leader and its followers.
             return _tall_tag(key, theme, 0, 0, text, colour)
-        if flight.is_paired and text == NO:  # This label stops near the receiver, so it must name its sender.
+        if flight.is_paired and text in (YES, NO):  # This label stops near the receiver, so it must name its sender.
             text = f"{flight.source}: {text}"
         if kind in ("ask", "no", "term"):
             return _tag(key, theme, 0, 0, 76, text, colour)

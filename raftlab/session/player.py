@@ -25,6 +25,7 @@ from raftlab.scene.story.after_action import (
     nothing_missing,
     request_in_words,
     waits_for_new_entry,
+    who_caught_up,
     who_still_runs,
 )
 from raftlab.scene.story.beat import Beat
@@ -401,8 +402,10 @@ class Player:
         last = self.show.beats[-1]
         is_safe = lane.timeline.postings("CommitAdvanced") and not lane.timeline.postings("InvariantBroken")
         if is_lecture and is_safe and not last.reason and not waits_for_new_entry(lane.state()):
-            columns = self.show.act(len(self.show.beats) - 1).end.columns
-            last.reason = nothing_missing(columns[0] - 1)
+            number = len(self.show.beats) - 1
+            end = self.show.act(number).end
+            caught_up = who_caught_up(self.show.shown_before(number), end)
+            last.reason = sentences(caught_up, nothing_missing(end.columns[0] - 1))
         for beat, down in self._open_questions():
             if down == _down(self.show, self.show.beats[0]):
                 if isinstance(command, Crash):  # The normal reason would reveal the answer.

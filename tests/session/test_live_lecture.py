@@ -1242,6 +1242,10 @@ def test_after_late_restarts_the_captions_explain_each_vote_and_each_copy() -> N
     assert after(5, 1, keys + " >" * 6).sentence == "n5 sends Kim's entry to n2 and n3."
 
 
+def test_the_last_picture_names_the_nodes_that_have_caught_up() -> None:
+    assert after(3, 6, "w > > >").reason.startswith("The missing entries have reached n4 and n5.")
+
+
 def test_a_waiting_reader_stays_in_the_picture_after_an_action() -> None:
     assert ("Dan", "waits") in [(it.name, it.words) for it in after(13, 4, "x").after.waiting]
     assert ("Dan", "must ask again") in [(it.name, it.words) for it in after(13, 4, "x >").after.waiting]

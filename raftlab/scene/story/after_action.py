@@ -14,6 +14,7 @@ from raftlab.view.quorum import configuration, is_quorum
 if TYPE_CHECKING:
     from raftlab.core.commands import Propose
     from raftlab.core.model import Cluster
+    from raftlab.scene.picture import Picture
     from raftlab.scene.story.beat import Beat
     from raftlab.trace import Timeline
 
@@ -41,6 +42,14 @@ def nothing_missing(hidden: int) -> str:
 def off_screen(hidden: int) -> str:
     """Say that the first `hidden` entries don't fit into the picture."""
     return tr_count("Entry {count} is off screen.", "Entries 1 to {count} are off screen.", hidden)
+
+
+def who_caught_up(before: Picture, after: Picture) -> str:
+    """Name the followers whose logs grow from one picture to the next. Return "" if there is no such follower."""
+    had = {it.name: it.log[-1].index for it in before.rows if it.log}
+    followers = (it for it in after.rows if it.role == "follower" and it.log)
+    names = [it.name for it in followers if it.log[-1].index > had.get(it.name, 0)]
+    return tr("The missing entries have reached {nodes}.", nodes=listed(names)) if names else ""
 
 
 def who_still_runs(cluster: Cluster) -> str:
