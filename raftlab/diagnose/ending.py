@@ -60,10 +60,7 @@ LAST_LEADER: Final = (
 )
 LEADS: Final = tr("Near the end of these files ({time}), {leader} seems to lead a majority.")
 NO_PROOF: Final = (
-    tr(
-        "{half_cut} began to follow {leader}, so some messages pass between these nodes. "
-        "Perhaps {leader} still has a majority."
-    ),
+    tr("{leader} probably still has a majority: {half_cut} began to follow it, despite the connection errors."),
     tr("raftlab found no proof that a majority still follows {leader}."),
 )
 ENDS_EARLY: Final = tr("raftlab can't tell whether {early} still <early:runs|run> after {time}.")

@@ -1019,7 +1019,7 @@ late-answers:
     - "{?one_moment}{node} stepped down at {gave_up.time}."
     - "{?one_moment}At {time}, {node} finds no leader."
     - "{?works_again}{node} stepped down at {gave_up.time}."
-    - "{node} stepped down at {gave_up.time}. Until at least {end}, this node found no new leader."
+    - "{node} stepped down at {gave_up.time}. Until at least {end}, {node} found no new leader."
     - "{node} asks for votes at {time}, and finds no leader until at least {end}."
   steps:
     late:
