@@ -781,9 +781,10 @@ class Painting:
             y = self.y[row.name] + size * 0.35
             found.append(Text("check missing", 1, x + width / 2, y, tr("missing"), size, theme.muted, "middle"))
         for index in (it for it in check.failed if it in self.columns):
-            left, words = self._entry_x(index), tr("no match")
+            has_entry = any(it.index == index for it in row.log)
+            left, words = self._entry_x(index), tr("no match") if has_entry else tr("missing")
             size = size_to_fit(words, 28, width, bold=True)
-            y = top - 8 if any(it.index == index for it in row.log) else self.y[row.name] + size * 0.35
+            y = top - 8 if has_entry else self.y[row.name] + size * 0.35
             found.append(_label(f"check {index}", left + width / 2, y, words, size, theme.bad))
         if check.is_in_message:
             return found

@@ -46,7 +46,7 @@ if TYPE_CHECKING:
     from raftlab.core.scenario import StoryLine
     from raftlab.trace import Timeline
 
-OLD_ENTRY: Final = tr("For safety, a new leader commits an old entry only with a new entry.")
+OLD_ENTRY: Final = tr("For safety, a leader commits an older term's entry only with a new entry.")
 WORD_MS: Final = 150
 """People get this much time to read one word."""
 LEAST_READING_MS: Final = 500

@@ -85,7 +85,7 @@ def test_a_node_can_follow_a_leader_that_cannot_connect_to_it(before: str, can_w
     outage = f"healthy; {before}20 a stops; 21 b leads 3; 21 c follows b 3; 28 b is-refused c; 38 b is-refused c"
     write_logs(outage, tmp_path / "logs")
 
-    assert ("Perhaps b still has a majority" in diagnosed(tmp_path / "logs").ending) == can_work
+    assert ("b probably still has a majority" in diagnosed(tmp_path / "logs").ending) == can_work
 
 
 def test_a_node_that_follows_but_serves_no_client_gets_no_all_clear() -> None:

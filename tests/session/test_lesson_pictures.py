@@ -270,7 +270,7 @@ def texts_in(scene: Scene) -> tuple[set[str], str]:
     [
         (7, "x=5", "entry 4 from term 2?", "No"),
         (4, "x=3", "entry 2 from term 1?", "Yes"),
-        (9, "x=2", "entry 1 from term 1?", "Yes"),
+        (10, "x=2", "entry 1 from term 1?", "Yes"),
     ],
 )
 def test_a_question_about_a_message_shows_its_check(step: int, label: str, check: str, result: str) -> None:
@@ -297,12 +297,12 @@ def test_on_a_phone_the_checked_entries_show_their_terms() -> None:
     assert {"n4 entry 4 2 term", "n5 entry 4 1 term"} <= {it.key for it in frame.still}
 
 
-@pytest.mark.parametrize(("step", "failed"), [(4, ()), (7, (5,)), (9, ())])
+@pytest.mark.parametrize(("step", "failed"), [(4, ()), (7, (5,)), (10, ())])
 def test_a_check_shows_the_earlier_steps_of_the_search(step: int, failed: tuple[int, ...]) -> None:
     scene = at("log-replication", step).players[0].scene()
 
     assert scene.after.check.failed == failed
-    assert ("no match" in texts_in(scene)[0]) == bool(failed)
+    assert ("missing" in texts_in(scene)[0]) == bool(failed)
 
 
 def test_on_a_phone_a_candidate_has_a_label() -> None:
@@ -346,14 +346,14 @@ def test_an_entry_names_its_term_with_a_word() -> None:
 
 
 def test_the_picture_shows_who_knows_about_a_commit() -> None:
-    asked, answered = at("log-replication", 10).players[0].scene(), last_scenes("log-replication", 10)[0]
+    asked, answered = at("commit", 3).players[0].scene(), last_scenes("commit", 3)[0]
 
-    assert {"n1 knows: committed up to 5", "n3 knows: committed up to 4"} <= texts_in(asked)[0]
-    assert "n3 knows: committed up to 5" in texts_in(answered)[0]
+    assert {it for it in texts_in(asked)[0] if "knows" in it} == {"n1 knows: committed up to 1"}
+    assert "n3 knows: committed up to 1" in texts_in(answered)[0]
 
 
 def test_a_message_with_a_committed_entry_is_not_dashed() -> None:
-    scene = at("log-replication", 9).players[0].scene()
+    scene = at("log-replication", 10).players[0].scene()
     without_message = replace(scene, flying=())
 
     in_cells = ("".join(CellDrawing(98, 38, DARK).draw(it).lines()).count("┆") for it in (scene, without_message))
@@ -382,7 +382,7 @@ def last_scenes(name: str, step: int) -> list[Scene]:
 
 
 def test_a_heartbeat_that_brings_a_commit_leaves_the_picture() -> None:
-    assert last_scenes("log-replication", 10)[0].flying == ()
+    assert last_scenes("commit", 3)[0].flying == ()
 
 
 def test_a_loser_that_the_caption_names_is_not_dimmed() -> None:
@@ -1068,7 +1068,7 @@ def test_the_last_question_about_figure_8_ends_with_the_replaced_entries() -> No
 
 
 def test_the_label_of_a_request_names_the_only_leader() -> None:
-    assert to_the_leader(at("commit", 3).play.session.state()) == "to the leader n1"
+    assert to_the_leader(at("commit", 4).play.session.state()) == "to the leader n1"
 
 
 def test_a_board_shows_the_answer_only_after_the_right_answer() -> None:

@@ -363,13 +363,13 @@ def test_a_skipped_commit_mentions_the_older_entries_that_it_commits() -> None:
     assert it.view().message == "Just before that: n2 commits Mia's entry. All entries before it are committed, too."
 
 
-def test_after_an_action_no_picture_needs_the_rule_about_older_terms() -> None:
+def test_after_an_action_the_caption_states_the_rule_about_older_terms() -> None:
     it = at_first("ann-buys", "entry.send")
     press(it, *"1c")
     it.player.go([beat.kind for beat in it.player.show.beats].index("entry.old"))
 
     assert (scene_of(it).sentence, scene_of(it).after.bars) == ("n3 can't commit `x=Ann` yet.", ())
-    assert "term" not in scene_of(it).reason
+    assert "only with a new entry" in scene_of(it).reason
 
 
 def test_the_logs_of_the_live_scene_never_move_back_and_never_jump() -> None:
@@ -455,7 +455,7 @@ def test_the_last_step_says_that_w_commits_an_older_terms_entry() -> None:
     it.player.go(1)
     press(it, "1", "c")
     it.player.go(99)
-    assert it.player.show.beats[-2].reason.startswith("For safety, a new leader")
+    assert it.player.show.beats[-2].reason.startswith("For safety, a leader")
     assert scene_of(it).reason == "A new leader commits older entries only together with a new entry."
     assert it.view().keys == (("w", "write"),)
 

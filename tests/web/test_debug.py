@@ -1662,7 +1662,7 @@ def test_the_page_names_a_test_for_writes_unless_data_is_in_danger(tmp_path):
     assert not texts(dropped(*sorted((tmp_path / "logs").iterdir())), "write-test")
     ending = texts(dropped(*sorted((OUTAGES / "tls-35").iterdir())), "write-test")[0]
     assert "etcdctl lease grant 10 --endpoints=" in ending
-    assert ending.endswith("Copy")
+    assert ending.endswith("Copy the command")
 
 
 def test_the_card_shows_a_step_that_names_a_flag():

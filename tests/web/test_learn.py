@@ -346,7 +346,7 @@ def test_a_phone_keeps_no_room_for_bars_that_do_not_come():
 
 
 def test_a_phone_gives_the_room_of_the_bars_to_the_explanation():
-    learner = at("log-replication", "who-tells", width=390)
+    learner = at("commit", "who-tells", width=390)
     top = area_of(learner)[1]
     learner.press("1", "enter")
     learner.see_all()
