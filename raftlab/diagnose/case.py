@@ -39,7 +39,9 @@ class Case:
         self.mark("ends", next((it for it in signs if it.values.get("fatal")), None))
         if len(signs) > 1:
             self.marks["last"] = self.last
-            if self.first.node == self.last.node and self.first.values.get("fatal") and self.last.values.get("fatal"):
+            # etcd 3.4 logs the reason for a panic in a line of its own, just before the panic.
+            ends_at_once = "ends" in self.marks and self.marks["ends"].at_us == self.first.at_us
+            if self.first.node == self.last.node and ends_at_once and self.last.values.get("fatal"):
                 between = self.last.node, self.first.at_us + 1, self.last.at_us
                 self.mark("retry", history.last("started", *between) or history.last("flags", *between))
         if node:

@@ -153,6 +153,7 @@ old-data:
     - "{node} logs an error at {first.time}. Its data was an old copy, or its disk lost the last writes."
   steps:
     first: ["{node} had confirmed entry {had}. Now its log ends at entry {has}, so {node} stops.", "{node} logs this message: `{text}`."]
+    last: "After a restart at {retry.time}, {last} stops in the same way."
     start: &restarts "{node} restarts."
     stop: *stops
     back: *works

@@ -114,7 +114,9 @@ def second_start(first: Stream, second: Stream) -> Fact | None:
     start = next((it for it in second.facts if it.form == "new_raft"), None)
     if not start or not _runs_at(first, start.at_us):
         return None
-    if first.end_us <= start.at_us + max(SLACK_US, first.resolution_us, second.resolution_us):
+    # etcd 3.4 writes whole seconds in a line about Raft, but the line before it can give a finer time.
+    is_coarse = start.at_us % second.resolution_us == 0
+    if first.end_us <= start.at_us + max(SLACK_US, second.resolution_us * is_coarse):
         return None
     # If the process runs at another node's address, its own warning about the id explains more.
     if any(it.form == "note" and "ID mismatch" in it.args[0] for it in second.facts):  # not for people
@@ -151,7 +153,9 @@ def note_second_process(first: Stream, second: Stream, start: Fact, reports: Seq
     If this process ends first and never was the leader, keep only notes about its starts and its fatal errors.
     """
     end = next((it for it in reversed(second.facts) if _is_an_end(it) or it.form == "new_raft"), start)
-    if not _is_an_end(end) or end.at_us >= first.end_us or any(it.form == "became_leader" for it in second.facts):
+    # The first process stops logging as soon as the second one no longer takes its connections away.
+    ends_first = end.at_us < first.end_us + _START_US * _runs_at(first, end.at_us)
+    if not (_is_an_end(end) and ends_first) or any(it.form == "became_leader" for it in second.facts):
         second.facts.insert(second.facts.index(start) + 1, _note(start))
         return
     notes: list[Fact] = []

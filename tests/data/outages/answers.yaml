@@ -396,3 +396,7 @@ swapbothask-34:
 - n2 and n3 were down, so the cluster of 3 nodes lost its majority.
 rollingflag-35:
 - n1, n2 and n3 were restarted, one at a time. This changed `--max-request-bytes`.
+copydies-34:
+- Two processes seem to use n2's ID at the same time.
+copydies-35:
+- Two processes seem to use n1's ID at the same time.

@@ -93,7 +93,10 @@ class FileFacts:
             self.report.skip(among_several if several else NO_OWNER, unowned)
         # If the file has only one node, writers without lines about Raft can also give us exact times.
         silent = set(self.fine) - {each.key for each in said} if len(by_node) == 1 else set()
-        return [self._stream(node, lines, silent) for node, lines in by_node.items()]
+        streams = [self._stream(node, lines, silent) for node, lines in by_node.items()]
+        if len(streams) == 1:  # A line without a fact also shows that the process still runs.
+            streams[0].end_us = max([streams[0].end_us, *(micros(it.decode()) or 0 for it in self.fine.values())])
+        return streams
 
     def _of_one_group(self) -> list[FactLine]:
         """Return the lines of one Raft group. In Hyperledger Fabric, choose the largest channel of the first file."""
