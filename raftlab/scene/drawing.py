@@ -698,8 +698,7 @@ class Painting:
             return []
         if row.role != "follower" and not (row.log or row.fault):
             return self._beside(row, "remark", row.remark, self.theme.ink)
-        alike = [row] if row.log else [it for it in self.picture.rows if it.remark]  # These remarks form a column.
-        place = max(sum(cell.index in self.columns for cell in it.log) for it in alike)
+        place = sum(cell.index in self.columns for cell in row.log)
         x = self.places.log_x + place * self.places.column + 8
         room, inside = self.places.right - x, self.places.column - 16
         is_lit = self.picture.lit in self.columns[place : place + 1]

@@ -258,7 +258,7 @@ class LessonControls:
         elif self.play.verdict is None and self.play.kind == "act":
             self.show.wait()
             is_quiet = not self.show.telling and self.play.verdict is None
-            self.said = tr("Some time passes. Nothing new happens.") if is_quiet else ""
+            self.said = tr("Some time passes. Nothing important happens.") if is_quiet else ""
 
     def _next_step(self) -> None:
         if self.play.index + 1 < self.play.steps:

@@ -616,7 +616,8 @@ def add_details(
 def _with_trips(picture: Picture, table: Rows) -> Picture:
     """Return the picture with the round trips of a table."""
     labels = {name: tr("round trip: {time}", time=it.text) for name, it in _time_bars(table).items()}
-    return replace(picture, rows=tuple(replace(it, remark=labels.get(it.name, "")) for it in picture.rows))
+    rows = tuple(replace(it, remark=labels.get(it.name, "")) for it in picture.rows)
+    return replace(picture, rows=rows, lit=0)  # In a highlighted column, a label would shrink.
 
 
 @lru_cache(maxsize=16)  # A painter reuses its shapes only for the same picture object.
