@@ -667,14 +667,14 @@ class _Writer:
         return replace(main, steps=tuple(sorted((*kept, step), key=lambda it: (it.at_us, it.event))))
 
     def with_other_failed_starts(self, main: Finding) -> Finding:
-        """If nobody can write because several voters fail to start, name all of them in the headline."""
+        """If nobody can write, also name the other voters that fail to start in the headline."""
         cases = (it for it in self.outcomes if it.node in self.voters and it.node in self.ending["down"])
         failed = [it for it in cases if stays_down(it) and ("attempt" in it.marks or it.kind in _ONLY_AT_A_START)]
-        if not (self.ending["too_many_down"] and any(it.kind == main.kind and it.node in main.nodes for it in failed)):
+        also_fails = any(it.kind == main.kind and it.node in main.nodes for it in failed)
+        if not (self.ending["too_many_down"] and (also_fails or {*main.nodes} & {*self.ending["down"]})):
             return main
-        others = fill(
-            tr("{nodes} also failed to start."), {"nodes": sorted({it.node for it in failed} - {*main.nodes})}
-        )
+        text = tr("{nodes} also failed to start.") if also_fails else tr("{nodes} failed to start.")
+        others = fill(text, {"nodes": sorted({it.node for it in failed} - {*main.nodes})})
         return replace(main, headline=sentences(main.headline, others))
 
     def with_nodes_to_start(self, main: Finding) -> Finding:

@@ -818,7 +818,7 @@ def test_the_picture_shows_each_removed_node_that_a_line_names():
 
     assert "1d8ea38984f3624d" in texts(reader, "blockquote")[0]
     assert "1d8ea38984f3624d is n2's ID." in texts(reader, "card")[-1]
-    assert "n2 was removed from the cluster." in "".join(texts(reader, "unseen"))
+    assert "not in n3's cluster" in "".join(texts(reader, "unseen"))
 
 
 def test_the_search_text_is_highlighted_in_the_sentence_the_list_and_the_log_line():
@@ -1777,7 +1777,7 @@ def test_the_election_after_a_forced_start_names_the_flag_and_shows_the_removed_
     assert "n1 starts with --force-new-cluster" in texts(reader, "event")[0]
     assert "n1 was the only voter" in texts(reader, "event")[0]
     assert not any("follows" in it for it in texts(reader, "event"))
-    assert "n2 was removed from the cluster." in "".join(texts(reader, "unseen"))
+    assert "not in n1's cluster" in "".join(texts(reader, "unseen"))
 
 
 def test_the_box_for_the_first_advice_has_only_one_step():

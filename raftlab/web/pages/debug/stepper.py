@@ -226,6 +226,10 @@ class Stepper:
 
     def _with_process_state(self, row: Row) -> Row:
         """Return the row with what only the diagnosis knows, such as a clean stop or a wrong ID."""
+        forced = (it for it in self.findings() if it.kind == "forced-new-cluster" and row.name not in it.nodes)
+        if row.is_removed and (finding := next(forced, None)) and self._now.now_us >= finding.from_us:
+            # The old cluster can still list this node.
+            row = replace(row, is_removed=False, remark=tr("not in {node}'s cluster", node=finding.nodes[0]), last="")
         corrections = (it for it, where in self.down if self.lane.position in where and it.node == row.name)
         if row.status == "up" and any(isinstance(it, NodeObserved) for it in corrections):
             return replace(row, remark=tr("a new process can't start"), last="")
@@ -531,6 +535,8 @@ class Stepper:
         nodes = self._now.cluster.nodes.values() if self._quote and element.startswith("blockquote") else ()
         named = (it for it in nodes if it.id != it.name and it.id in re.findall(r"[0-9a-f]{8,}", words))
         ids = sentences(*(tr("`{id}` is {node}'s ID.", id=it.id, node=it.name) for it in named))
+        if ids and len(words) > _CARD_CHARACTERS:  # The card can hide the end of the line.
+            ids = tr("In the whole line: {quotation}", quotation=ids)
         return self._with_hits(raw), bool(ids) and tag("p.muted", marked(screen_text(ids))), _message_note(text)
 
     def _row(
