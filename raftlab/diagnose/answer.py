@@ -914,7 +914,7 @@ class _Writer:
     def _quiet_majority(self) -> str:
         """Say why a leader seems to lead, although its last line is long before the end of the files."""
         last_us = self.history.last_us.get(self.ending["leader"], self.history.end_us)
-        text = tr("raftlab found no news from {leader} after {time}. A leader can run for hours without a log line.")
+        text = tr("{leader} logs nothing about its role after {time}. That is normal for a leader that keeps leading.")
         is_quiet = last_us + 3 * OLD_NEWS < self.history.end_us and not (self.has_alarm() or self.lacks_old_data())
         return fill(text, self.ending | {"time": self._time(last_us)}) if is_quiet else ""
 

@@ -382,7 +382,7 @@ leaderwaits-35:
 movethenkill-35:
 - At least 3 times in a row, the leader ended suddenly.
 portandwal-34:
-- 'n3 could not start: it didn''t find its Raft log on disk (the WAL). Another node, n2, is down at the end of these files.'
+- 'n3 could not start: it didn''t find its Raft log on disk (the WAL). n2 failed to start.'
 - 'n2 failed to start at least 2 times: another process was using 127.0.0.1:23482.'
 copyends-35:
 - Two processes seem to use n1's ID at the same time.

@@ -30,7 +30,7 @@ TWO_COLUMNS_PX: Final = 1200
 """From this width of the window on, debug.css puts the diagnosis beside the time scale."""
 _KINDS: Final = {
     "unknown": tr("not known: the node logs nothing about Raft"),
-    "quiet": tr("pale line: no news (normal for a follower)"),
+    "quiet": tr("pale line: no new line about its role (normal for a follower)"),
     "first-line": tr("the node's first Raft line"),
     "silent": tr("the node went down at some point in this time"),
     "leads": tr("leader"),
@@ -319,7 +319,10 @@ class TimeScale:
             case "down" if begins:
                 shapes = line, tag("text", "?", x=x + 3, y=y)
             case "stopped" if begins:
-                shapes = line, tag("path.sign", d=f"M{x} {y - 8}v16")
+                shapes = (
+                    line,
+                    tag("rect.stop", x=x - 5, y=y - 5, width=10, height=10),
+                )  # A line would hide behind the cursor.
         style = f"--fill:{term_colour(term)};--on:{text_on_term(term)};--line:{term_line(term, self._browser.theme)}"
         if kind == "lost" and not term:
             style = ""
