@@ -295,15 +295,15 @@ def test_after_a_click_on_the_legend_enter_still_presses_the_main_button(visit):
 
 def test_on_a_phone_the_picture_stays_in_view_above_the_explanation_of_an_answer(visit):
     page = visit("#/learn/log-replication", 390, 844)
-    for step in ("see what n5 asks", "compare the logs"):
-        page.get_by_text(step).wait_for()
+    for step in ("see what n5 asks", "They must match, too", "compare the logs"):
+        page.get_by_text(step).click()
         page.click("#enter")
         page.wait_for_selector("#go-on")
         page.keyboard.press("n")
         page.wait_for_selector(".verdict")
         page.keyboard.press("n")
 
-    page.get_by_text("it is only a heartbeat").click()
+    page.get_by_text("They move to the end").click()
     page.click("#enter")
     page.wait_for_selector(".verdict")
 

@@ -30,7 +30,7 @@ TWO_COLUMNS_PX: Final = 1200
 """From this width of the window on, debug.css puts the diagnosis beside the time scale."""
 _KINDS: Final = {
     "unknown": tr("not known: the node logs nothing about Raft"),
-    "quiet": tr("pale line: no new line about its role (normal for a follower)"),
+    "quiet": tr("pale line: no news about its role (normal for a follower)"),
     "first-line": tr("the node's first Raft line"),
     "silent": tr("the node went down at some point in this time"),
     "leads": tr("leader"),
