@@ -1568,10 +1568,10 @@ def test_a_leader_has_no_crown_at_the_step_in_which_it_steps_down(tmp_path):
 def test_a_node_of_the_last_shutdown_stops_at_its_last_line():
     reader = dropped(*sorted((OUTAGES.parent / "etcd" / "move_leader-capnslog").glob("n*.log*")))
 
-    marks = [it.attributes.get("d", "") for it in reader.view.walk() if it.attributes.get("class") == "sign"]
+    marks = [it.attributes["x"] + 5 for it in reader.view.walk() if it.attributes.get("class") == "stop"]
     tries = [it.attributes["cx"] for it in reader.view.walk() if it.tag == "circle" and "cx" in it.attributes]
 
-    assert max(int(it[1:].split()[0]) for it in marks) >= max(tries)
+    assert max(marks) >= max(tries)
 
 
 def test_a_log_line_with_whole_seconds_gets_no_milliseconds():
