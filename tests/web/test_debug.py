@@ -1777,6 +1777,7 @@ def test_the_election_after_a_forced_start_names_the_flag_and_shows_the_removed_
     assert "n1 starts with --force-new-cluster" in texts(reader, "event")[0]
     assert "n1 was the only voter" in texts(reader, "event")[0]
     assert not any("follows" in it for it in texts(reader, "event"))
+    assert "what this node noticed" not in reader.view.text
     assert "not in n1's cluster" in "".join(texts(reader, "unseen"))
 
 

@@ -589,9 +589,10 @@ class Stepper:
         return rows, here != self._asked and tag("div", button(tr("Explain this event"), partial(self.seek, here)))
 
     def _before_the_chain(self) -> Child:
-        """Point to the diagnosis if a step's chain has the events of only one node, and so shows no outer cause."""
+        """Point to the diagnosis if a step's chain stays in one node, but the diagnosis is also about others."""
         causes, finding = self._explained.causes, self._own_finding()[0]
-        if not finding or len(causes) < 2 or len({self.lane.timeline.event(it).node for it in causes}) > 1:
+        nodes = {self.lane.timeline.event(it).node for it in causes}
+        if not finding or len(causes) < 2 or len(nodes) > 1 or nodes == {*finding.nodes}:
             return None
         text = tr("These lines show only what this node noticed. The diagnosis uses all lines: {headline}")
         return self._has_lines and tag("p.muted", marked(text.format(headline=screen_text(finding.headline))))
