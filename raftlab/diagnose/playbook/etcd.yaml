@@ -520,7 +520,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       reason: "Perhaps clients have written to {node} since {time}. If you choose the old cluster, you can copy the missing keys from `keys.json`. This file has the keys and values in Base64."
     - text: "{?only_one}{?no_side_chosen}Choose whose data you keep: the old cluster or {node}'s cluster. If the flag was a mistake, you usually keep the old cluster."
       wipes: true
-      reason: "The old cluster lacks what clients have written to {node} since {time}. {node} can lack earlier writes, which it hadn't got yet."
+      reason: "The old cluster lacks what clients have written to {node} since {time}. {node} can lack the last writes from before that time."
       risk: "Risk: you give up one cluster, and lose the changes that only this cluster has, even confirmed ones."
     - text: "{?only_one}{?no_side_chosen}If you choose {node}'s cluster, stop the other nodes, and keep a copy of their data. Make sure that {node} runs, and add the other nodes to its cluster one by one. The command below adds the first node. Send it to {node}."
       wipes: true

@@ -68,12 +68,12 @@ advice:
   leaders-lost:
     - text: "Check that {nodes} are running. Look for restarts in their log files."
     - text: If they have restarted, find out what ended the processes. Otherwise test the network between the nodes.
-      command: journalctl -t kernel | grep -i -E 'oom|killed process'
-      reason: A leader can need more memory than a follower. In Kubernetes, also read `kubectl describe pod`.
+      command: *killed
+      reason: &leader-memory A leader can need more memory than a follower. In Kubernetes, also read `kubectl describe pod`.
   leaders-killed:
     - text: "On the machines of {nodes}, find out what ended the processes."
-      command: journalctl -t kernel | grep -i -E 'oom|killed process'
-      reason: A leader can need more memory than a follower. In Kubernetes, also read `kubectl describe pod`.
+      command: *killed
+      reason: *leader-memory
   killed:
     - &start {text: "{?not_back}{?belongs}If {node} is still down, start it with its old data. You don't need to restart other nodes for this."}
     - {text: "On {node}'s machine, find out what ended the process.", command: *killed, reason: "In Kubernetes, also read `kubectl describe pod`."}

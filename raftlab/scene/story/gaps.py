@@ -284,7 +284,7 @@ def _why_term_is_old(cluster: Cluster, node: str, term: int) -> str:
 
 
 def _request_after_restart(before: Cluster, after: Cluster) -> str:
-    """If a node restarts while a vote request is on its way to it, say so. The request has looked like a lost one."""
+    """If a node restarts while a vote request is on its way to it, say so."""
     for it in after.flights.values():
         if not (isinstance(it, e.MessageSent) and isinstance(it.message, RequestVote) and it.fate == "deliver"):
             continue

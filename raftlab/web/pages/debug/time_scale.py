@@ -318,11 +318,8 @@ class TimeScale:
                 shapes = line, tag("circle", cx=x, cy=y, r=radius), cross
             case "down" if begins:
                 shapes = line, tag("text", "?", x=x + 3, y=y)
-            case "stopped" if begins:
-                shapes = (
-                    line,
-                    tag("rect.stop", x=x - 5, y=y - 5, width=10, height=10),
-                )  # A line would hide behind the cursor.
+            case "stopped" if begins:  # Draw a square, because a line would hide behind the cursor.
+                shapes = line, tag("rect.stop", x=x - 5, y=y - 5, width=10, height=10)
         style = f"--fill:{term_colour(term)};--on:{text_on_term(term)};--line:{term_line(term, self._browser.theme)}"
         if kind == "lost" and not term:
             style = ""
