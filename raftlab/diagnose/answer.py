@@ -94,6 +94,7 @@ _WRITE_TEST: Final = tr("For a harmless test of writes, run `{command}`.", comma
 _WRITES_ALONE: Final = tr(
     "{leader} is the only voter in its cluster, and can accept writes that {gone} <gone:doesn't|don't> have."
 )
+NO_SPARE_NODE: Final = tr("If one more node fails, nobody can write.")
 SEEMS_OVER: Final = tr("The trouble seems to be over.")
 _QUIET: Final = tr(
     "The last line of {quiet} that raftlab uses is from {quiet.time}. "
@@ -955,7 +956,7 @@ class _Writer:
         """Return a warning if the cluster has lost voters, and now needs every voter that still works."""
         if self._two_remain():
             return fill(_TWO_REMAIN, {"voters": sorted(self.voters)})
-        return "" if self._needed_voters() in (None, self.voters) else tr("If one more node fails, nobody can write.")
+        return "" if self._needed_voters() in (None, self.voters) else NO_SPARE_NODE
 
     def with_third_voter(self, main: Finding) -> Finding:
         """If the ending warns that only 2 voters remain, add the advice to add a voter."""

@@ -74,7 +74,7 @@ def find_cases(history: ClusterHistory) -> list[Case]:
         if name == "many-elections" and history.never_has_a_leader():
             causes = []  # Always report a cluster that never has a leader, even if a fault explains it.
         about = zip(_subjects(kind, signs, history), signs, strict=True)
-        for node, group in _groups(kind, _unexplained(kind, about, causes)):
+        for node, group in _groups(kind, _unexplained(kind, about, causes), history):
             if len(group) < kind.least or (found and name in kind.unless and _repeats(found[-1], name, group[0])):
                 continue
             case = Case(name, node, group, history)
@@ -435,12 +435,14 @@ def _subjects(kind: Kind, signs: list[Sign], history: ClusterHistory) -> list[st
     return subjects
 
 
-def _groups(kind: Kind, signs: Iterable[tuple[str, Sign]]) -> list[tuple[str, list[Sign]]]:
+def _groups(kind: Kind, signs: Iterable[tuple[str, Sign]], history: ClusterHistory) -> list[tuple[str, list[Sign]]]:
     """Group the events by the node that has the trouble. After a gap of more than a minute, a new group begins."""
     groups: list[tuple[str, list[Sign]]] = []
     current: dict[tuple[str, object], list[Sign]] = {}
     for node, sign in signs:
         key = node, sign.position if kind.each == "sign" else sign.values.get(kind.each)
+        if kind.each == "win":
+            key = node, history.last("new-leader", node, end_us=sign.at_us)
         if key not in current or sign.start_us > current[key][-1].end_us + _MINUTE:
             current[key] = []
             groups.append((node, current[key]))

@@ -44,7 +44,7 @@ class Period(Struct):
     In an "unsure" period, the files show nothing about a leader, so its role begins or ends at an unknown time.
     In an "unknown" period, the node's log file doesn't show if the node runs. A "first-line" can end it.
     A "quiet" period follows the last line of a node that can still be healthy. A "removed" one follows its removal.
-    The kind "gap" has no node: it is a time without a leader.
+    A "restart" has no length. The kind "gap" has no node: it is a time without a leader.
     If `is_stall` is true, the gap begins with a pause of the leader, and no other node replaces it in this pause.
     If `is_error` is true, a "crashed" node has logged a fatal error, as in a failed start.
     """
@@ -140,8 +140,9 @@ def lifetimes(history: ClusterHistory, timeline: Timeline) -> tuple[dict[str, in
 
 
 def last_lines(history: ClusterHistory, timeline: Timeline, times: Sequence[Period]) -> list[Period]:
-    """Return the removals, and the time after each node's last line, unless one of `times` covers it."""
-    found, gone = [], history.gone()
+    """Return restarts, removals, and the time after each node's last line, unless one of `times` covers it."""
+    starts = (it.marks["back"] for it in history.all("down") if "back" in it.marks)
+    found, gone = [Period("restart", it.node, it.at_us, it.at_us) for it in starts], history.gone()
     for node in history.files if timeline.header.unit == "clock" else ():
         lasting = (it for it in times if it.node == node and it.to_us >= history.end_us and it.kind != "lost")
         if node in gone and (removal := history.first("removed", node)):

@@ -526,7 +526,7 @@ class Painting:
             size = size_to_fit(words, 36, self.places.right - x)
             colour = self.theme.ink if row.label or row.name in marked.compared else self.theme.muted
             found.append(Text(f"{row.name} last", 1, x, y + 13, words, size, colour))
-            if row.is_role_unknown and self.row_height >= 100:
+            if row.is_role_unknown and not row.remark and self.row_height >= 100:
                 found.append(Text(f"{row.name} role", 1, x, y - 29, tr("role not known"), size, self.theme.muted))
         elif row.is_role_unknown and not self.picture.has_logs:
             words = tr("role not known")

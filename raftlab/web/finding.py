@@ -8,7 +8,7 @@ from functools import partial
 from typing import Final
 
 from raftlab.core.screen_text import screen_text
-from raftlab.diagnose.answer import Diagnosis
+from raftlab.diagnose.answer import NO_SPARE_NODE, Diagnosis
 from raftlab.diagnose.finding import Finding, ProofStep
 from raftlab.diagnose.playbook import Action
 from raftlab.diagnose.rendering import AFTER_MAIN, THEN, next_step, numbered
@@ -43,7 +43,9 @@ class Findings:
         """Return the state of the cluster at the end of the files. It is the same for all findings."""
         look = "p.ending.urgent" if self.diagnosis.is_urgent else "p.ending"
         first, *rest = _SENTENCE_END.split(self.diagnosis.ending, maxsplit=1)
-        return bool(first) and tag(look, tag("b", _words(first)), ((" ", _words(it)) for it in rest if it))
+        before, risk, after = "".join(rest).partition(NO_SPARE_NODE)
+        more = any(rest) and (" ", _words(before), bool(risk) and tag("b.risk", risk), _words(after))
+        return bool(first) and tag(look, tag("b", _words(first)), more)
 
     def view(self, position: int = -1) -> Element:
         """Return the chosen finding. Highlight the step whose event is at `position`."""

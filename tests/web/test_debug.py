@@ -963,19 +963,6 @@ def test_a_node_without_a_name_has_one_name_in_both_pictures(tmp_path):
     assert "node in a.log" not in reader.view.text
 
 
-def test_the_caption_says_why_the_picture_does_not_show_a_leader_without_a_log_file(tmp_path):
-    write_logs("0 abc voters 10 11 12; 1 b follows a 2; 20 b asks 3", tmp_path / "logs")
-    reader = dropped(tmp_path / "logs" / "b.log")
-    note = "The picture can't show this role, because raftlab found no log lines from this leader."
-
-    for label in ["Previous event"] * 8 + ["Next event"] * 8:
-        reader.use(label)
-        if "the leader of term 2" in texts(reader, "moment")[0]:
-            break
-
-    assert note in texts(reader, "moment")[0]
-
-
 def test_a_removed_voter_that_caused_the_outage_is_drawn():
     reader = dropped(*sorted((OUTAGES / "addlate-35").glob("*.gz")))
 
@@ -2116,3 +2103,15 @@ def test_a_refused_connection_names_the_node_that_refuses():
 
 def test_the_causes_of_a_late_answer_include_the_next_term():
     assert any("was already in a higher term" in it for it in texts(outage("latency-34"), "event"))
+
+
+def test_the_picture_names_a_leader_without_a_log_file():
+    reader = dropped(OUTAGES / "oomagain-34" / "n2.log.gz")
+
+    assert "the leader, as far as n2 knows" in repr(reader.view)
+
+
+def test_the_time_scale_marks_a_restart():
+    reader = dropped(*sorted((OUTAGES / "killeach-34").iterdir()))
+
+    assert "restarted" in texts(reader, "legend")[0]

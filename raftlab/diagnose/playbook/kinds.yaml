@@ -5,6 +5,7 @@
 # about:    This says who has the trouble: the `node` that logs (the default), the `peer` that it names, or the `cluster`.
 #           `odd-one` is the node that logs if it names a majority of the nodes, and otherwise the peer.
 # each:     With `sign`, each sign is a separate case. With the name of a value, each different value is a separate case.
+#           With `win`, a new case begins whenever the node becomes the leader.
 # least:    A case needs at least this many signs.
 # when:     These functions from the package `conditions` must all return True.
 # unless:   A sign starts no case if a case of one of these kinds has the same time and comes earlier in this file.
@@ -1276,6 +1277,7 @@ all-time-out:
 unreachable:
   symptom: true
   about: peer
+  each: win
   when: [should_answer, find_lost_connection, find_other_id, since_the_error]
   unless: [node]
   headline: ["{?other_id}{others} found a process with another ID at {node}'s address.", "{others} could not reach leader {node}. Then {new_leader} became the leader.", "{others} could not reach {node}."]
@@ -1375,6 +1377,7 @@ connections-rejected:  # chains.py makes this kind from several cases of `connec
 connection-broke:
   symptom: true
   about: peer
+  each: win
   when: [is_not_the_end]
   unless: [any]
   headline: ["{others} lost the connection to leader {node}. Then {new_leader} became the leader.", "{others} suddenly lost the connection to {node}."]

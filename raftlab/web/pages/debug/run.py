@@ -121,6 +121,8 @@ class RunView:
         firsts = (it for it in unknown if not history.first("line", it.node, end_us=it.from_us))
         times += [Period("first-line", it.node, it.to_us, it.to_us) for it in firsts]
         times += [] if history.simulated else last_lines(history, timeline, times + unknown)
+        if any(it.kind == "forced-new-cluster" for it in found.findings):  # Only the new cluster has removed nodes.
+            times = [it for it in times if it.kind != "removed"]
         self._scale = TimeScale(
             self._browser, timeline, lanes, times + unknown, is_unsure=is_unsure, steps=steps, added_us=begins_us,
             labels=labels | self._short,

@@ -18,7 +18,6 @@ from raftlab.core.events import (
     TURN,
     CommandGiven,
     Event,
-    LeaderLearned,
     MessageDropped,
     NodeCrashed,
     NodeObserved,
@@ -195,7 +194,7 @@ class Stepper:
         self._found_line: Child = None
         self._now = look(self.lane, self._event_index, self._workbench, self.down, level=self._level)
         self._now = replace(self._now, cluster=self._with_missing(self._with_whole_line(self._now.cluster)))
-        title, self._quote = self._quoted(position, reads_line=True) or (self._caption(), "")
+        title, self._quote = self._quoted(position, reads_line=True) or (self._now.sentence, "")
         scene = self.moments.scene(position, screen_text(title), self._when(), self._now.cluster)
         # No node is pale, because the sentence can be about any node. A pale node also looks crashed.
         picture = scene.after.without_pale_nodes()
@@ -238,6 +237,10 @@ class Stepper:
         event = self._now.event
         if isinstance(event, SourceNoted) and (event.node, event.text) == (row.name, FORCED_START):
             return replace(row, status="up", remark=tr("is starting"), last="")
+        followers = (it.name for it in self._now.cluster.nodes.values() if it.leader == row.name)
+        if row.is_role_unknown and not row.label and (follower := next(followers, None)):
+            remark = tr("the leader, as far as {node} knows", node=follower)
+            return replace(row, remark=remark, last="")
         return replace(row, is_stopped=self._is_stopped(row))
 
     def _is_stopped(self, row: Row) -> bool:
@@ -245,14 +248,6 @@ class Stepper:
         ends = (it for it in self.ends if it.node == row.name and it.from_us <= self._now.now_us)
         last = max(ends, key=lambda it: (it.from_us, it.is_error), default=None)
         return row.status == "crashed" and not row.never_ran and last is not None and last.kind != "crashed"
-
-    def _caption(self) -> str:
-        """Return the sentence for the current event. If the picture can't show the event's leader, say why."""
-        event = self._now.event
-        if isinstance(event, LeaderLearned) and event.leader in self.missing:
-            note = tr("The picture can't show this role, because raftlab found no log lines from this leader.")
-            return sentences(self._now.sentence, note)
-        return self._now.sentence
 
     def _quoted(self, position: int, *, reads_line: bool = False) -> tuple[str, str] | None:
         """Return a plain title and the node's own words, if the event only repeats a line of a log file.

@@ -40,6 +40,7 @@ _KINDS: Final = {
     "paused": tr("paused"),
     "stopped": tr("stopped"),
     "down": tr("stopped or crashed"),
+    "restart": tr("restarted"),
     "crashed": tr("crashed"),
     "gap": tr("no leader"),
     "lost": tr("tried to become the leader"),
@@ -308,6 +309,8 @@ class TimeScale:
                 shapes = tag("text", words, x=self._width - 14 - (cells(words) - 1) * _LETTER, y=y)
             case "first-line":
                 shapes = tag("rect", x=x - 4, y=y - 4, width=8, height=8)
+            case "restart":
+                shapes = tag("polygon", points=f"{x},{y - 6} {x + 10},{y} {x},{y + 6}")
             case "old":
                 shapes = bar
             case "lost":  # Draw a diamond without a number. A circle with a number is a step of the diagnosis.
