@@ -94,6 +94,8 @@ _WRITE_TEST: Final = tr("For a harmless test of writes, run `{command}`.", comma
 _WRITES_ALONE: Final = tr(
     "{leader} is the only voter in its cluster, and can accept writes that {gone} <gone:doesn't|don't> have."
 )
+UNTIMED: Final = re.compile("for flag -|flag provided")
+"""etcd reads its flags before it writes time stamps. Such an error gets the time of the line before it."""
 NO_SPARE_NODE: Final = tr("If one more node fails, nobody can write.")
 SEEMS_OVER: Final = tr("The trouble seems to be over.")
 _QUIET: Final = tr(
@@ -675,8 +677,11 @@ class _Writer:
         if not (self.ending["too_many_down"] and (also_fails or {*main.nodes} & {*self.ending["down"]})):
             return main
         text = tr("{nodes} also failed to start.") if also_fails else tr("{nodes} failed to start.")
-        others = fill(text, {"nodes": sorted({it.node for it in failed} - {*main.nodes})})
-        return replace(main, headline=sentences(main.headline, others))
+        others = {"nodes": sorted({it.node for it in failed} - {*main.nodes})}
+        untold = [node for node in others["nodes"] if all(node not in it.text for it in main.do_first)]
+        if advice := fill(tr("Also repair {nodes}. That advice is under “Also found”."), {"nodes": untold}):
+            main = replace(main, do_first=(*main.do_first, Action(advice)))
+        return replace(main, headline=sentences(main.headline, fill(text, others)))
 
     def with_nodes_to_start(self, main: Finding) -> Finding:
         """If the first action starts a node that the headline doesn't name, add that this node is down."""
@@ -1217,8 +1222,7 @@ class _Writer:
         if owner := history.node_at(address):  # The sender can also be a client on the node's machine.
             values["sender"] = tr("{node}'s address {address}", node=node_words(owner), address=address)
         values["setting"] = re.sub(r"^([\d.]+)(m?s)$", r"\1 \2", values.get("setting", ""))
-        # etcd reads its flags before it writes time stamps. Such an error gets the time of the line before it.
-        values["is_untimed"] = bool(re.search("for flag -|flag provided", values.get("error", "")))
+        values["is_untimed"] = bool(UNTIMED.search(values.get("error", "")))
         also = values.get("also") if case.kind == "new-voter-missing" else None
         if also and len(also) == 1 and never_answered(history, also[0]):
             values["also_url"] = self.timeline.header.peer_urls.get(also[0], "")
@@ -1275,6 +1279,8 @@ class _Writer:
         file, line = (origin.file, origin.line) if origin else (self.name, sign.position + 2)
         # The steps of a finding have their own numbers, so a second "step 8" would confuse the reader.
         when = "" if self.timeline.header.unit == "step" else self._time(at_us)
+        if UNTIMED.search(sign.values.get("error") or ""):
+            when = tr("{time} or later", time=when)
         return ProofStep(text, proof if origin else sign.position, at_us, when, file, line)
 
     def _span(self, time_us: int) -> str:

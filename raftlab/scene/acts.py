@@ -545,7 +545,7 @@ class Director:
     def commit(self, beat: Beat) -> Act:
         """Show all steps of a commit: the leader sends an entry, a majority confirms it, and the leader commits it."""
         facts = beat.facts
-        node, index = facts["node"], facts["index"]
+        node, index = facts["node"], self._counted_index(beat)
         who = [name for name in facts["voters"] if name != node]
         # The leader counts itself only after it has saved the entry.
         own: tuple[str, ...] = (node,) if node in facts["voters"] else ()
@@ -564,6 +564,12 @@ class Director:
         end = self.show(done, index, about=(node, *own, *who), bars=full)
         answers = _answers(who, node, bars[0].term, ROUND_TRIP_MS)
         return Act(start, end, self._entries(cluster, node, who, index) + answers)
+
+    def _counted_index(self, beat: Beat) -> int:
+        """Return the index of the entry whose copies decide a commit. An older entry needs one of the leader's term."""
+        leader, index = self.state(self.after(beat.position)).nodes[beat.facts["node"]], int(beat.facts["index"])
+        newer = leader.log.between(index, leader.commit_index or index)
+        return next((it.index for it in newer if it.term == leader.current_term), index)
 
     def first_commit(self, beat: Beat) -> Act:
         """Show the first commit.

@@ -381,7 +381,10 @@ class Painting:
                 found.append(Text("cut words", 1, right, y + 13, tr("no connection"), 36, self.theme.bad, "end"))
                 right -= width_of(tr("no connection"), 36) + 20
             found.append(Path(f"cut {place}", 1, (left, y, right, y), self.theme.bad, 5, DASHED))
-        found += [self._broken_link(*it) for it in self.picture.broken]
+        found += [
+            Path(f"broken {a} {b}", 1, self._link(a, b), self.theme.bad, 5, DASHED) for a, b in self.picture.broken
+        ]
+        found += [Path(f"link {a} {b}", 1, self._link(a, b), self.theme.muted, 4) for a, b in self.picture.working]
         found += self._rival_requests() + self._arrows()
         for row in self.picture.rows:
             found += self._row(row)
@@ -538,7 +541,8 @@ class Painting:
         if has_text and row.role != "follower" and not (has_arrows or is_blank):
             found.append(self._way(row, y))
         is_asked = any(it.voter == row.name for it in self.picture.arrows())
-        if self.picture.is_cut(row) and not is_asked:  # Dashes across a request would say that it is lost.
+        # Dashes across a request would say that it is lost.
+        if self.picture.is_cut(row) and not (is_asked or self.picture.working):
             other = next(it for it in self.picture.rows if it.role != "follower")
             left, right = self.places.forward_x + self._reach(other) + 20, self.places.line_x - self.radius - 20
             points = _points(_bend(left, self.y[other.name], right, y))
@@ -555,16 +559,15 @@ class Painting:
         found = found if opacity == 1 else self._faded(found, opacity)
         return log + found + self._time_left(row, y)
 
-    def _broken_link(self, one: str, other: str) -> Path:
-        """Draw a red dashed curve between two nodes. The farther apart they are, the wider it bends."""
+    def _link(self, one: str, other: str) -> tuple[float, ...]:
+        """Return the points of a curve between two nodes. The farther apart they are, the wider it bends."""
         (x1, out1), (x2, out2) = self._door(self.rows[one]), self._door(self.rows[other])
         y1, y2 = self.y[one], self.y[other]
         bend = abs(x2 - x1) / 2 if out1 != out2 else min(abs(y2 - y1) * 0.6, x1 if out1 < 0 else 160)
         for row in self.picture.rows:  # A curve that touches a leader would look like the leader's own link.
             if out1 == out2 < 0 and row.role != "follower" and min(y1, y2) < self.y[row.name] < max(y1, y2):
                 bend = min(bend, (x1 - self._door(row)[0]) / 2)
-        way = (x1, y1, x1 + out1 * bend, y1, x2 + out2 * bend, y2, x2, y2)
-        return Path(f"broken {one} {other}", 1, _points(way), self.theme.bad, 5, DASHED)
+        return _points((x1, y1, x1 + out1 * bend, y1, x2 + out2 * bend, y2, x2, y2))
 
     def _arrows(self) -> list[Shape]:
         """Draw the vote requests and their answers. Each voter gets a label, if there is room for it."""
@@ -617,7 +620,7 @@ class Painting:
         if not row.is_real_candidate or picture.frames:
             return []
         if x - width_of(label, 36) < self.places.margin:  # On a phone, the label goes to the right.
-            is_free = picture.has_logs and not (picture.arrows() or row.fault or row.remark)
+            is_free = picture.has_logs and not (picture.arrows() or row.fault or row.remark or row.time_left)
             return self._beside(row, "label", label, self.theme.muted) if is_free else []
         clients = (self.y[it.node] for it in (picture.client, *picture.waiting) if it and it.node in self.y)
         if any(abs(it - y) < 170 for it in (*clients, *map(self._bar_y, picture.bars))):
@@ -848,8 +851,9 @@ class Painting:
             found += self._lost(key, cell, self._entry_x(cell.index), y, height)
         # Below an entry that stays, the word would seem to be about that entry.
         x, is_last = self._entry_x(cells[-1].index + 1) + 6, all(it.index <= cells[-1].index for it in row.log)
-        if is_last and x + width_of(tr("deleted"), 32) <= self.places.right:
-            found.append(Text(f"{row.name} deleted", 1, x, y + 11, tr("deleted"), 32, self.theme.bad))
+        labels = (tr("deleted"),) if is_lowest else (tr("deleted on {node}", node=row.name), tr("deleted"))
+        if is_last and (label := next((it for it in labels if x + width_of(it, 32) <= self.places.right), "")):
+            found.append(Text(f"{row.name} deleted", 1, x, y + 11, label, 32, self.theme.bad))
         elif is_lowest and not has_check and cells[0].index > self.columns[0]:
             x = self._entry_x(cells[0].index) - 12
             found.append(Text(f"{row.name} deleted", 1, x, y + 11, f"{tr('deleted')} →", 32, self.theme.bad, "end"))

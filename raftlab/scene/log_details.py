@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import re
 from itertools import combinations
+from math import comb
 from typing import TYPE_CHECKING, Final
 
 from msgspec.structs import replace
@@ -206,14 +207,19 @@ def with_broken_links(act: Act, beat: Beat, timeline: Timeline) -> Act:
 
     A single leader or candidate already shows its own broken links. If it has some and is in a middle row, several
     other curves would cross them and look like more of them. In an election, the messages need the room.
+    If most links are broken in both directions, the picture shows the working links instead.
     """
 
     def marked(picture: Picture) -> Picture:
         forward = [it for it in picture.rows if it.role != "follower"]
         single = forward[0] if len(forward) == 1 else None
         is_cut, side = timeline.state(picture.position).is_cut, picture.sides()
-        links = (it for it in combinations([row.name for row in picture.rows], 2) if side[it[0]] == side[it[1]])
+        links = [it for it in combinations([row.name for row in picture.rows], 2) if side[it[0]] == side[it[1]]]
         broken = [it for it in links if is_cut(*it) or is_cut(*reversed(it))]
+        working = tuple(it for it in links if not (is_cut(*it) and is_cut(*reversed(it))))
+        is_sparse = broken and len(working) == len(links) - len(broken) < comb(len(picture.rows), 2) / 2
+        if is_sparse and not picture.arrows():
+            return replace(picture, working=working)
         others = tuple(it for it in broken if single is None or single.name not in it)
         if picture.arrows() or (single in picture.rows[1:-1] and 1 < len(others) < len(broken)):
             return picture

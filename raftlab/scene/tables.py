@@ -7,6 +7,7 @@ row must be clear without the heading, because a small screen has no room for he
 from __future__ import annotations
 
 from itertools import permutations
+from statistics import median_low
 from typing import TYPE_CHECKING, Final
 
 from msgspec import Struct
@@ -159,6 +160,17 @@ def _timers(table: Table, timeline: Timeline, position: int) -> Iterator[tuple[B
     return _times(table, cluster, left_us, table.full_us or cluster.parameters.election_timeout_max_us)
 
 
+def _clocks(table: Table, timeline: Timeline, position: int) -> Iterator[tuple[Box, ...]]:
+    """Yield the age of the first node's read lease, as each node's clock measures it."""
+    cluster = timeline.state(position)
+    leader = cluster.nodes[table.names[0]]
+    now_us = leader.clock(cluster.now_us)
+    confirmed = sorted(now_us if it == leader.name else leader.acked.get(it, 0) for it in leader.config.voters)
+    age_us = now_us - median_low(confirmed)
+    full_us = cluster.parameters.election_timeout_min_us
+    return _times(table, cluster, lambda node: age_us * node.clock_rate_ppm // leader.clock_rate_ppm, full_us)
+
+
 def _disks(table: Table, timeline: Timeline, position: int) -> Iterator[tuple[Box, ...]]:
     cluster = timeline.state(position)
     return _times(table, cluster, lambda node: disk.fsync_us if (disk := cluster.disk_model(node)) else 0)
@@ -279,10 +291,12 @@ def _clients(table: Table, timeline: Timeline, position: int) -> Iterator[tuple[
 
 _IN_ONE_ROW: Final = {
     "timers": tr("timers"), "disks": tr("disks"), "round-trips": tr("round trips"), "commits": tr("commit index"),
+    "clocks": tr("since the lease began"),
 }  # fmt: skip
 """On a small screen, each of these tables becomes one row of numbers without bars."""
 KINDS: Final = {
     "timers": (tr("The time until each election timer runs out"), _timers),
+    "clocks": (tr("The time since the lease began, on each node's own clock"), _clocks),
     "disks": (tr("The time that each disk needs for an fsync"), _disks),
     "round-trips": (tr("The time from the leader to each node and back"), _round_trips),
     "values": (tr("The value on each node"), _values),

@@ -32,6 +32,7 @@ from raftlab.scene.log_details import (
     with_short_commands,
     with_snapshot_terms,
 )
+from raftlab.scene.picture import YES
 from raftlab.scene.reach import longer_logs, runs
 from raftlab.scene.scene import STAYS_AT, Flying, Show
 from raftlab.scene.sheet import Box
@@ -234,6 +235,8 @@ class LessonShow:
         self._add_detail(show)
         if waiting:
             flight = look_of(waiting.message, str(waiting.node), waiting.to).flight
+            if flight.kind == "vote":  # Without a majority bar, the sender's name would look like a second node.
+                flight = replace(flight, text=YES)
             show.waiting = (Flying(replace(flight, stays=True), STAYS_AT),)
             if self.play.lesson.shows_checks and (check := check_in(waiting.message, waiting.to)):
                 asked = with_failed_checks(check, timeline, lane.position)

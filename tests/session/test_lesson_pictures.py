@@ -86,7 +86,7 @@ def test_entries_that_were_committed_before_the_power_failure_are_filled(step: i
 
 
 def test_the_line_of_a_broken_link_begins_at_the_leader() -> None:
-    drawing = Drawing(DARK).painting(at("partial-partitions", 6).players[0].show.act(0).end)
+    drawing = Drawing(DARK).painting(replace(at("partial-partitions", 6).players[0].show.act(0).end, working=()))
     line = next(it for it in drawing.shapes() if it.key == "n4 cut")
 
     assert (line.points[1], line.points[-1]) == (drawing.y["n1"], drawing.y["n4"])
@@ -105,10 +105,10 @@ def test_after_the_repair_of_a_link_partition_lines_separate_only_the_real_sides
         assert {frozenset(name for name in drawn if drawn[name] == side) for side in drawn.values()} == real
 
 
-def test_the_broken_links_between_followers_are_drawn_beside_a_leader() -> None:
+def test_if_most_links_are_broken_the_picture_shows_the_working_links() -> None:
     picture = at("partial-partitions", 6).players[0].scene().after
 
-    assert picture.broken == (("n2", "n3"), ("n2", "n4"), ("n3", "n4"))
+    assert (picture.broken, picture.working) == ((), tuple((it, "n5") for it in ("n1", "n2", "n3", "n4")))
 
 
 def test_no_curve_crosses_the_broken_link_of_a_leader_in_a_middle_row() -> None:
@@ -282,7 +282,7 @@ def test_a_question_about_a_message_shows_its_check(step: int, label: str, check
     assert all(f"{check} {result}" in it for it in texts_in(show.players[0].scene()))
 
 
-@pytest.mark.parametrize("step", [4, 7, 8])
+@pytest.mark.parametrize("step", [4, 7])
 def test_the_check_covers_no_entry(step: int) -> None:
     next(results(show := at("log-replication", step)))
     boxes = {it.key: it for it in Drawing(DARK).nodes(show.players[0].scene()).still if isinstance(it, Box)}
@@ -292,7 +292,7 @@ def test_the_check_covers_no_entry(step: int) -> None:
 
 
 def test_on_a_phone_the_checked_entries_show_their_terms() -> None:
-    scene = at("log-replication", 8).players[0].scene()
+    scene = at("log-replication", 9).players[0].scene()
     frame = Drawing(DARK, lambda _: fitted(scene.after, is_narrow=True, is_still=True)).nodes(scene)
     assert {"n4 entry 4 2 term", "n5 entry 4 1 term"} <= {it.key for it in frame.still}
 
@@ -314,10 +314,10 @@ def test_on_a_phone_a_candidate_has_a_label() -> None:
 
 def test_the_check_goes_back_until_an_entry_matches() -> None:
     show, checks = at("log-replication", 6), []
-    for _ in range(3):
+    for _ in range(4):
         show.solve()
-        story = show.players[0].show
-        checks += [story.act(it).end.check for it in range(len(story.beats))]
+        for player in show.players:
+            checks += [player.show.act(it).end.check for it in range(len(player.show.beats))]
         show.play.next()
         show.rest()
     assert [(it.index, it.matches) for it in checks if it] == [(5, False), (4, False), (3, False), (2, True)]
@@ -342,7 +342,7 @@ def test_the_suggested_command_continues_the_log_of_the_leader() -> None:
 
 
 def test_an_entry_names_its_term_with_a_word() -> None:
-    assert all("term 2" in it for it in texts_in(at("log-replication", 8).players[0].scene()))
+    assert all("term 2" in it for it in texts_in(at("log-replication", 9).players[0].scene()))
 
 
 def test_the_picture_shows_who_knows_about_a_commit() -> None:
@@ -827,13 +827,11 @@ def test_one_refused_request_does_not_end_the_repair_of_a_log() -> None:
     assert play.passed
 
 
-@pytest.mark.parametrize(
-    ("step", "links"), [(2, {"n1 n3"}), (8, {"n1 n2", "n1 n3", "n1 n4", "n2 n3", "n2 n4", "n3 n4"}), (9, {"n3 n4"})]
-)
+@pytest.mark.parametrize(("step", "links"), [(2, {"broken n1 n3"}), (9, {"link n3 n5", "link n4 n5"})])
 def test_broken_links_are_drawn_without_a_single_leader_too(step: int, links: set[str]) -> None:
     shapes = Drawing(DARK).nodes(at("partial-partitions", step).players[0].scene()).still
 
-    assert {it.key.removeprefix("broken ") for it in shapes if it.key.startswith("broken ")} == links
+    assert {it.key for it in shapes if it.key.startswith(("broken ", "link "))} == links
 
 
 def test_a_partition_does_not_change_the_look_of_the_entries() -> None:
@@ -867,7 +865,7 @@ def test_a_table_of_commits_does_not_hide_the_broken_links() -> None:
 
     picture = LessonShow(play).players[0].scene().after
 
-    assert picture.broken == (("n3", "n4"),)
+    assert picture.working == (("n3", "n5"), ("n4", "n5"))
     assert all(it.commit_index is not None for it in picture.rows)
 
 
@@ -1289,3 +1287,15 @@ def test_a_vote_that_is_still_on_its_way_gets_a_label() -> None:
     shapes = Drawing(DARK).nodes(story.scene(last, story.result_ms(last))).still
 
     assert [it.key for it in shapes if it.key.endswith("late vote")] == ["n4 late vote", "n5 late vote"]
+
+
+def test_the_bar_of_a_commit_counts_the_entry_of_the_leaders_term() -> None:
+    picture = last_scenes("figure-8", 6)[0].after
+
+    assert (picture.lit, picture.bars[0].term) == (3, 4)
+
+
+def test_a_lease_lasts_too_long_on_a_slow_clock() -> None:
+    next(results(show := at("reads", 7)))
+
+    assert show.tables()[0][1].text == "n1: 278 ms  n2: 339 ms"

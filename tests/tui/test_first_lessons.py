@@ -139,11 +139,11 @@ def test_the_caption_says_that_a_leader_is_alone() -> None:
 
 def test_a_question_about_what_n3_knows_shows_its_commit_index() -> None:
     show = screen_at("commit", 3).show
-    assert [show.tables()[0][0].text, show.tables()[0][1].text[-5:]] == ["commit index", "n3: 0"]
+    assert [show.tables()[0][0].text, show.tables()[0][1].text.split("  ")[2]] == ["commit index", "n3: 0"]
 
     show.solve()
     show.finish()
-    assert show.tables()[0][1].text.endswith("n3: 1")
+    assert show.tables()[0][1].text.split("  ")[2] == "n3: 1"
 
 
 @pytest.mark.parametrize(

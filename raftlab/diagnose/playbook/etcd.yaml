@@ -66,6 +66,8 @@ signs:
     - '^fatal: …(?P<error>(tls: (failed to (find(?P<no_pem> any PEM)?|parse)|private key|found a certificate)|x509: malformed|asn1: ).*)'
     - '^fatal: …(?P<error>(KeyFile and CertFile|TLS key/cert|could not get certs|failed to get…self-signed).*)'
   wrong-flags:
+    - '^fatal: (?P<error>invalid value "\S+" for flag -(?P<in_bytes>\S+-bytes): parse error.*)'
+    - '^fatal: (?P<error>invalid value "\S+" for flag -(?P<in_ms>heartbeat-interval|election-timeout): parse error.*)'
     - '^fatal: (?P<error>(flag provided but not defined|flag needs an argument|invalid (boolean )?value ").*)'
     - '^fatal: (failed to verify flags \(error:|error verifying flags,) (?P<error>.+?)(\. See .etcd.*)?$'
     - '^fatal: …(?P<error>couldn.t find local name.*|conflicting environment variable…command-line flag)(…(?P<variable>ETCD_\w+))?'
@@ -679,7 +681,10 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - {text: "{?back}Check whether {node} is healthy now. If it is, skip the next steps.", command: etcdctl endpoint health --cluster}
     - text: "The variable `{variable}` and a flag both give the same setting. Remove the variable or the flag."
     - text: "{?other_error}If this error returns, correct the setting that it describes."
-    - text: "{?!other_error}Correct the setting that the error describes, and start {node}."
+    - text: "{?!other_error}Set `--{in_bytes}` to a number of bytes without a unit, and start {node}."
+      reason: 1 MiB is `1048576`, and 1 GiB is `1073741824`. Don't delete any data.
+    - text: "{?!other_error}Set `--{in_ms}` to a number of milliseconds without a unit, and start {node}."
+    - text: "{?!other_error}{?!in_bytes}{?!in_ms}Correct the setting that the error describes, and start {node}."
       reason: The setting can also come from an environment variable that begins with `ETCD_`. Don't delete any data.
   not-added:
     - text: "Add {node} to the cluster. If `etcdctl member list` shows an earlier {node}, or a node that will never run again, first remove that node."

@@ -558,6 +558,7 @@ def status(cluster: Cluster) -> str:
     if len(down) == 1 and any(it.name == down[0] for it in cluster.leaders()):  # A crashed node is no leader.
         return tr("{leader} leads. {node} is paused and still thinks that it leads.", leader=leader.name, node=down[0])
     if down:
+        down = [name for name in members(cluster) if not runs(cluster, name)]
         return tr_count(
             "{leader} leads. {nodes} is not running.",
             "{leader} leads. {nodes} are not running.",
@@ -591,6 +592,8 @@ def status(cluster: Cluster) -> str:
             leader=leader.name,
             nodes=list_or_count(writing),
         )
+    if len({logs[name].snapshot_index for name in voters}) > 1:
+        return tr("{leader} leads, and no voter is behind.", leader=leader.name)
     if len(voters) == len(members(cluster)):
         two, more = (
             tr("{leader} leads, and both nodes have the same log."),

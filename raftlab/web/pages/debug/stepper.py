@@ -27,7 +27,7 @@ from raftlab.core.events import (
 )
 from raftlab.core.model import UNKNOWN, Cluster, Status, is_etcd_id, original_name
 from raftlab.core.screen_text import screen_text
-from raftlab.diagnose.answer import id_warning
+from raftlab.diagnose.answer import UNTIMED, id_warning
 from raftlab.diagnose.finding import UNSEEN_PAUSES, Finding, ProofStep
 from raftlab.diagnose.periods import Period
 from raftlab.diagnose.playbook import kinds
@@ -213,13 +213,16 @@ class Stepper:
         when = self._in_seconds_if_needed(short_time(self._now.now_us, unit), position)
         origin = self.lane.timeline.origin(position) if self._has_lines and ":" in when else None
         line = line_of(origin.file, origin.line, is_trusted=True) if origin else ""
-        if line and not re.search(r"\d:\d\d|\d{9}", line[:_LONGEST_LINE]):  # A panic gets the previous line's time.
+        if line and not UNTIMED.search(line) and not re.search(r"\d:\d\d|\d{9}", line[:_LONGEST_LINE]):
+            # A panic gets the previous line's time.
             when = tr("about {time} (this line has no time)", time=when)
         return tr("{when} · event {position:,}", when=when, position=position)
 
     def _in_seconds_if_needed(self, time: str, position: int) -> str:
-        """Return `time` without its milliseconds, if the event's log line has only whole seconds."""
+        """Return `time` without its milliseconds, if the event's log line has only whole seconds, or no time."""
         origin = self.lane.timeline.origin(position)
+        if isinstance(event := self.lane.timeline.event(position), SourceNoted) and UNTIMED.search(event.text):
+            return tr("{time} or later", time=time.partition(".")[0])
         is_whole = origin and re.search(r"\d:\d\d:\d\d(?![.,]\d)", origin.stamp)
         return time.partition(".")[0] if is_whole and ":" in time else time
 

@@ -90,7 +90,10 @@ class TimeScale:
 
         Otherwise, leave out the quiet end of a simulation. Then its marks have more room.
         """
-        lasting = (it.from_us for it in self._periods if it.kind == "gap" and it.to_us >= self._timeline.end_us)
+        if not all(self._has(it, it) for it in times):
+            self._zoom(0, self._whole_us)
+        outages = (it for it in self._periods if it.kind in ("gap", "crashed", "down"))
+        lasting = (it.from_us for it in outages if it.to_us >= self._timeline.end_us)
         # The view must not hide an outage that begins soon after these times, and never ends.
         times = [*times, *(it for it in lasting if times and 0 < it - max(times) < 60_000_000)]
         if times and 10 * (length_us := max(max(times) - min(times), 5_000_000)) < self._length_us:
@@ -322,6 +325,10 @@ class TimeScale:
             case "down" if begins:
                 shapes = line, tag("text", "?", x=x + 3, y=y)
             case "stopped" if begins:  # Draw a square, because a line would hide behind the cursor.
+                crashes = (
+                    self._x(it.from_us) for it in self._shown() if (it.kind, it.node) == ("crashed", period.node)
+                )
+                x = min([x, *(it - 2 * _CRASH for it in crashes if it >= x)])  # A failed start must not cover it.
                 shapes = line, tag("rect.stop", x=x - 5, y=y - 5, width=10, height=10)
         style = f"--fill:{term_colour(term)};--on:{text_on_term(term)};--line:{term_line(term, self._browser.theme)}"
         if kind == "lost" and not term:
