@@ -575,7 +575,8 @@ class _Writer:
             changes = []
         if finding.kind == "already-running" and "stop" not in last.marks:  # A second process is no restart.
             changes = [it for it in changes if it.node != last.node]
-        if finding.kind in ("overloaded", "heartbeat-late", "killed", "stopped"):  # Only the node's own changes matter.
+        if finding.kind in ("overloaded", "heartbeat-late", "killed", "all-ended", "stopped"):
+            # Only the node's own changes matter.
             changes = [it for it in changes if it.values.get("node") in finding.nodes]
         if finding.kind in ("updated-address", "unused-address", "other-address"):
             changes = [it for it in changes if it.node in ("", *finding.nodes)]

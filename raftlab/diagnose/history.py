@@ -323,7 +323,7 @@ class ClusterHistory:
         """
         for start in self.all("restarted", start_us=self.last_us[node] + SECOND):
             for sign in self.all("unreachable", start.node, start.at_us, start.at_us + OLD_NEWS):
-                if sign.peer == node and "refused" in sign.values.get("error", ""):
+                if self._finds_closed_port(sign, node):
                     return sign
         return None
 
@@ -335,7 +335,12 @@ class ClusterHistory:
         until_us = next_start_us - MOMENT
         connections = (it.at_us for it in self.all("connected", "", last.at_us, until_us) if it.peer == node)
         signs = self.all("unreachable", "", max(started_us, last.at_us, *connections) + OLD_NEWS, until_us)
-        return next((it for it in signs if it.peer == node and "refused" in it.values.get("error", "")), None)
+        return next((it for it in signs if self._finds_closed_port(it, node)), None)
+
+    def _finds_closed_port(self, sign: Sign, node: str) -> bool:
+        """Return whether the node refuses a connection. An address from `member update` can be wrong, so skip it."""
+        error, updates = sign.values.get("error", ""), self.all("address-updated", end_us=sign.at_us)
+        return sign.peer == node and "refused" in error and all(it.values["address"] not in error for it in updates)
 
     def _end_at(self, sign: Sign, started_us: int) -> Sign | None:
         """Return a new "down" period if this event shows that the node's process has ended. Otherwise return None."""

@@ -155,6 +155,19 @@ def last_lines(history: ClusterHistory, timeline: Timeline, times: Sequence[Peri
     return found
 
 
+def without_untimed_crashes(times: Sequence[Period]) -> list[Period]:
+    """If only a restart shows a crash, keep just a "silent" period. A mark would put the crash at the wrong time."""
+    restarts = {(it.node, it.from_us) for it in times if it.kind == "restart"}
+    crashes = (it for it in times if it.kind == "crashed" and (it.node, it.to_us) in restarts)
+    short = {(it.node, it.from_us) for it in crashes if it.to_us - it.from_us < SECOND}
+    untimed = short & {(it.node, it.to_us) for it in times if it.kind in ("silent", "unsure")}
+    return [
+        replace(it, kind="silent", term=0) if it.kind == "unsure" and (it.node, it.to_us) in untimed else it
+        for it in times
+        if it.kind != "crashed" or (it.node, it.from_us) not in untimed
+    ]
+
+
 def _first_gap(history: ClusterHistory, findings: Sequence[Finding], leads: list[Period]) -> Iterator[Period]:
     """Yield the time before the first known leader, if a finding says that elections fail in this time."""
     to_us = leads[0].from_us if leads else history.end_us

@@ -512,6 +512,7 @@ def address_was_updated(case: Case) -> bool:
     flags = history.last("flags", case.node, end_us=case.marks["first"].at_us)
     urls = {it.values["url"] for it in history.all("address-updated", "", update.at_us) if it.peer == case.node}
     case.values |= _new_address(case, url) | {"is_last_update": urls == {url}}
+    case.mark("corrected", _address_correction(case, case.values.get("url", "")))
     errors = (it for it in history.signs if it.name == "unreachable" and it.position > update.position)
     first = next((it for it in errors if it.values.get("error") == case.values["error"]), case.marks["first"])
     case.marks["first"], case.start_us = first, min(case.start_us, first.at_us)
@@ -613,7 +614,7 @@ def _address_correction(case: Case, url: str) -> Sign | None:
     history = case.history
     updates = [it for it in history.all("address-updated", start_us=case.start_us) if it.peer == case.node]
     flags = history.last("flags", case.node)
-    if not (updates and flags and updates[-1].values["url"] == flags.values["url"] == url):
+    if not updates or updates[-1].values["url"] != url or (flags and flags.values["url"] != url):
         return None
     failures = history.all("unreachable", start_us=updates[-1].at_us + OLD_NEWS)
     return None if any(it.peer == case.node for it in failures) else updates[-1]

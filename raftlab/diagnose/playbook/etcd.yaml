@@ -619,10 +619,11 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: "Check that {node} has the status `started`."
       command: etcdctl member list -w table
   updated-address: &correct-address
-    - text: "{node}'s log file shows that its own address is {own_url}. If {new_url} was a mistake, correct it with the command below."
+    - {text: "{?corrected}Check that all nodes are healthy.", command: etcdctl endpoint health --cluster}
+    - text: "{?!corrected}{node}'s log file shows that its own address is {own_url}. If {new_url} was a mistake, correct it with the command below."
       command: "etcdctl member update {id} --peer-urls={url}"
       reason: This command needs a majority. Don't delete any data.
-    - text: "The first known address of {node} is {first_url}. If this address is still right, set it again with the command below."
+    - text: "{?!corrected}If the change was a mistake, set {node}'s address back to {first_url}."
       command: "etcdctl member update {id} --peer-urls={url}"
       reason: This command needs a majority. Don't delete any data.
     - text: "{?no_other_url}Check that {new_url} is {node}'s address for other nodes, not its address for clients. If the address is wrong, correct it."

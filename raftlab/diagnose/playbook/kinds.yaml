@@ -857,6 +857,7 @@ updated-address:
   unless: [node]
   headline: "Somebody changed the address of {node} to {new_url}. {others} could not reach this address."
   effect:
+    - "This problem has ended. At {corrected.time}, somebody corrected the stored address."
     - "{?is_last_update}The address changes at {update.time}. At {snapshot.time}, {node} is behind and needs a snapshot, but the snapshot doesn't reach it. Without this snapshot, {node} can't catch up."
     - "{?is_last_update}The address changes at {update.time}. The files show no later change of this address. A node with a wrong address often keeps working, because it opens its own connections. But if it falls behind, no snapshot can reach it."
     - "The address changes at {update.time}."
@@ -864,6 +865,7 @@ updated-address:
     update: "The cluster stores the new address of {node}."
     first: &no-connection ["{?was_open}{first} gets no data from {node}: `{error}`.", "{first} can't connect to {node}: `{error}`.", "{first} gets no answer from {node}."]
     snapshot: "{snapshot} can't send a snapshot to {node}."
+    corrected: "The cluster stores the right address of {node} again."
 not-listening:
   until: works-again
   symptom: true

@@ -391,6 +391,8 @@ oomonefile-34:
 - At least 4 times in a row, the connection to the leader broke, and another node took over.
 oomagain-34:
 - At least 3 times in a row, the connection to the leader broke, and another node took over.
+urlthenkill-34:
+- x
 swaponefile-35:
 - n2 started with n3's ID, so it had n3's data or a copy of it.
 swapbothask-34:

@@ -18,7 +18,16 @@ from raftlab.diagnose.ending import state_at_the_end
 from raftlab.diagnose.filling import node_words
 from raftlab.diagnose.finding import Finding, ProofStep
 from raftlab.diagnose.history import UNNAMED, ClusterHistory
-from raftlab.diagnose.periods import Period, down_ranges, hidden_losses, last_lines, lifetimes, periods, shown_at
+from raftlab.diagnose.periods import (
+    Period,
+    down_ranges,
+    hidden_losses,
+    last_lines,
+    lifetimes,
+    periods,
+    shown_at,
+    without_untimed_crashes,
+)
 from raftlab.language import sentences, shown, tr
 from raftlab.scene.picture import short_name
 from raftlab.session import Lane, Opened
@@ -124,8 +133,8 @@ class RunView:
         if any(it.kind == "forced-new-cluster" for it in found.findings):  # Only the new cluster has removed nodes.
             times = [it for it in times if it.kind != "removed"]
         self._scale = TimeScale(
-            self._browser, timeline, lanes, times + unknown, is_unsure=is_unsure, steps=steps, added_us=begins_us,
-            labels=labels | self._short,
+            self._browser, timeline, lanes, without_untimed_crashes(times) + unknown, is_unsure=is_unsure,
+            steps=steps, added_us=begins_us, labels=labels | self._short,
         )  # fmt: skip
 
     def _as_shown(self, finding: Finding, history: ClusterHistory) -> Finding:
