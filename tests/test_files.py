@@ -259,3 +259,7 @@ def test_only_an_abandoned_temporary_folder_is_deleted(tmp_path: Path, monkeypat
         abandoned = shutil.copytree(running, tmp_path / "raftlab-killed")
         with files.temporary_folder("second"):
             assert (running.exists(), abandoned.exists()) == (True, False)
+
+
+def test_a_long_log_with_normal_compression_is_no_bomb() -> None:
+    check_unpacked(200_000_000, 20_000_000, "n1.log.gz", lines=2_000_000)

@@ -41,7 +41,7 @@ def check_class(paths: Sequence[str], jobs: int) -> dict[str, list[Run]]:
     places = {it: Path(it) for it in paths}
     if len(paths) == 1 and not Path(paths[0], RESULTS).exists():
         inside = sorted(it for it in Path(paths[0]).glob("[!.]*") if it.is_dir() or it.name.endswith(_ENDINGS))
-        places = {it.name: it for it in inside}
+        places = {it.name: it for it in inside if it.is_dir() or it.is_file()}  # A pipe would block.
     files = {name: _recordings(place) for name, place in places.items()}
     if not any(files.values()) and not any(any(it.rglob(RESULTS)) for it in places.values()):
         raise RaftlabError(tr("{path} has no recordings. Choose a folder that contains .jsonl files", path=paths[0]))

@@ -32,6 +32,7 @@ class Choice(Struct, frozen=True):
     """Asks the user to choose an option.
 
     The callback `then` gets the option's value. The cursor starts at `place`. `hint` explains the question.
+    With `takes_text`, `then` also accepts a typed text. A display can then replace the last option with a field.
     """
 
     title: str
@@ -39,6 +40,7 @@ class Choice(Struct, frozen=True):
     place: int = 0
     then: Callable[[str], None] = lambda value: None
     hint: str = ""
+    takes_text: bool = False
 
 
 class Field(Struct):
@@ -148,7 +150,9 @@ class Menus:
 
         if offer:
             options = [*(Option(text, text) for text in offer), Option("", tr("type something else"))]
-            self._display.ask(Choice(tr("What does the client send to the leader?"), options, then=take))
+            self._display.ask(
+                Choice(tr("What does the client send to the leader?"), options, then=take, takes_text=True)
+            )
         else:
             take("")
 

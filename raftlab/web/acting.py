@@ -246,9 +246,14 @@ def _options(choice: Choice) -> Child:
             "button.button", it.label, " ", tag("small", it.note), on_click=partial(choice.then, it.value),
             disabled=not it.possible, data_focus=it is first, data_keys=it.value[1] if are_nodes else str(number),
         )
-        for number, it in enumerate(choice.options, 1)
+        for number, it in enumerate(choice.options[: -1 if choice.takes_text else None], 1)
     )  # fmt: skip
-    return bool(choice.hint) and tag("p.muted", choice.hint), tag("div.menu", options)
+    other = choice.options[-1].label
+    field = choice.takes_text and tag(
+        "input", on_enter=lambda text: choice.then(typed(text).strip()), placeholder=other, aria_label=other,
+        autocapitalize="off", spellcheck="false", maxlength=200,
+    )  # fmt: skip
+    return bool(choice.hint) and tag("p.muted", choice.hint), tag("div.menu", options), field
 
 
 def _field(field: Field) -> Child:

@@ -6,8 +6,11 @@ import pytest
 
 from raftlab.core.events import CatchUpEnded, EntriesAppended, LeadConfirmed
 from raftlab.core.messages import AppendEntriesReply, ReadIndex, RequestVote, RequestVoteReply
-from raftlab.core.model import FOLLOWER, Parameters
+from raftlab.core.model import FOLLOWER, Cluster, Parameters
+from raftlab.core.scenario import Scenario
+from raftlab.core.settings import Parameters
 from raftlab.engine import Rules
+from raftlab.engine.leadership import promised_us
 from tests.engine.arena import Arena, append
 
 TIMEOUT_US = Parameters().election_timeout_min_us
@@ -94,3 +97,12 @@ def test_only_the_answer_to_a_later_message_confirms_the_leader_again(late_us: i
     it.receive("n1", "n2", AppendEntriesReply(1, True, clock_us=500 + late_us))
 
     assert len(it.happened(LeadConfirmed, peer="n2")) == (2 if late_us > 0 else 1)
+
+
+def test_with_read_leases_a_heartbeat_after_a_restart_begins_a_new_wait() -> None:
+    cluster = Cluster.empty()
+    Scenario(parameters=Parameters(read_mode="lease")).created().evolve(cluster)
+    node = cluster.nodes["n1"]
+    node.started_us, node.heard_us = 1000, 5000
+
+    assert promised_us(cluster, node, 5000) == cluster.parameters.election_timeout_min_us

@@ -11,6 +11,7 @@ from pathlib import Path
 import pytest
 
 from raftlab.own_raft import processes
+from raftlab.own_raft.folders import check_class
 
 
 def test_a_test_that_prints_too_much_fails(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
@@ -49,3 +50,10 @@ def test_no_process_stays_after_kill_9(start: str, tmp_path: Path) -> None:
         raftlab.kill()
 
         assert select.select([pipe], [], [], 20)[0], "The pipe ends only when all its writers have ended."
+
+
+def test_a_pipe_in_the_folder_of_a_class_is_skipped(tmp_path: Path) -> None:
+    os.mkfifo(tmp_path / "pipe.jsonl")
+    (tmp_path / "anna.jsonl").write_text('{"t": 0, "node": 0, "term": 1, "role": "follower"}\n')
+
+    assert list(check_class([str(tmp_path)], 1)) == ["anna.jsonl"]

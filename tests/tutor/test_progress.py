@@ -268,3 +268,12 @@ def test_an_exported_file_from_a_newer_version_is_refused_and_stays(tmp_path: Pa
         getattr(Progress(), verb)(path)
 
     assert path.read_text() == newer
+
+
+def test_progress_that_could_not_be_written_is_not_saved(tmp_path: Path) -> None:
+    progress = Progress(tmp_path / "folder" / "progress.json")
+    (tmp_path / "folder").write_text("a file")
+
+    progress.finish_lesson("commit")
+
+    assert not progress.is_saved

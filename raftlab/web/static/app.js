@@ -361,6 +361,7 @@ addEventListener("keydown", (event) => {
   const owner = all(dialog ? "[role=dialog] [data-keys]" : "[data-keys]").find((node) => !node.disabled && node.dataset.keys.split(" ").includes(key));
   if (key === "f5" && owner && document.fullscreenElement) return event.preventDefault(); // F5 never ends the full screen.
   if (owner?.inputMode === "numeric") return owner.focus(), owner.select(); // the digit goes into the field
+  if (dialog && !owner && /^\p{L}$/u.test(key)) return dialog.querySelector("input")?.focus(); // the letter goes into the field
   if (owner) dialog?.focus(); // Otherwise, Enter would press the button with the focus instead of sending the choice.
   if (owner?.matches("input")) owner.focus();
   else if (owner) owner.click();

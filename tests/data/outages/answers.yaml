@@ -392,7 +392,9 @@ oomonefile-34:
 oomagain-34:
 - At least 3 times in a row, the connection to the leader broke, and another node took over.
 urlthenkill-34:
-- x
+- All 3 nodes ended suddenly. raftlab can't tell why.
+- Somebody changed the address of n3 to http://127.0.0.1:28479. n2 could not reach this address.
+- n3 was stopped with a signal, and then restarted.
 swaponefile-35:
 - n2 started with n3's ID, so it had n3's data or a copy of it.
 swapbothask-34:

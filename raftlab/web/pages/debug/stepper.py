@@ -213,7 +213,7 @@ class Stepper:
         when = self._in_seconds_if_needed(short_time(self._now.now_us, unit), position)
         origin = self.lane.timeline.origin(position) if self._has_lines and ":" in when else None
         line = line_of(origin.file, origin.line, is_trusted=True) if origin else ""
-        if line and not UNTIMED.search(line) and not re.search(r"\d:\d\d|\d{9}", line[:_LONGEST_LINE]):
+        if line and not UNTIMED.search(line) and not re.search(r"\d:\d\d|\d{9}|^\s*\{", line[:_LONGEST_LINE]):
             # A panic gets the previous line's time.
             when = tr("about {time} (this line has no time)", time=when)
         return tr("{when} · event {position:,}", when=when, position=position)
