@@ -253,7 +253,7 @@ def _options(choice: Choice) -> Child:
         "input", on_enter=lambda text: choice.then(typed(text).strip()), placeholder=other, aria_label=other,
         autocapitalize="off", spellcheck="false", maxlength=200,
     )  # fmt: skip
-    return bool(choice.hint) and tag("p.muted", choice.hint), tag("div.menu", options), field
+    return bool(choice.hint) and tag("p.muted", choice.hint), tag("div.menu", options), field and tag("div.row", field)
 
 
 def _field(field: Field) -> Child:

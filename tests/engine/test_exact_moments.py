@@ -8,7 +8,6 @@ from raftlab.core.events import CatchUpEnded, EntriesAppended, LeadConfirmed
 from raftlab.core.messages import AppendEntriesReply, ReadIndex, RequestVote, RequestVoteReply
 from raftlab.core.model import FOLLOWER, Cluster, Parameters
 from raftlab.core.scenario import Scenario
-from raftlab.core.settings import Parameters
 from raftlab.engine import Rules
 from raftlab.engine.leadership import promised_us
 from tests.engine.arena import Arena, append
