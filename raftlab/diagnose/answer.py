@@ -141,6 +141,12 @@ _OLD_RAFT_STAMP: Final = re.compile(r"\d{4}-\d\d-\d\d \d\d:\d\d:\d\d\.\d{6}")
 _TIME_ZONE: Final = re.compile(r"[+-](?!00:?00)\d\d:?\d\d$")
 
 
+def has_whole_seconds(timeline: Timeline, position: int) -> bool:
+    """Return whether an event's log line has a time without parts of a second."""
+    origin = timeline.origin(position)
+    return bool(origin and re.search(r"\d:\d\d:\d\d(?![.,]\d)", origin.stamp))
+
+
 class Diagnosis(Struct, frozen=True):
     """A diagnosis has all findings, the most important one first. `healthy` is None if the files show too little.
 
@@ -1040,7 +1046,7 @@ class _Writer:
             one = tr("Nobody could write for about {length}, from {time} to {end}.")
         is_over = any((it.to_us if stalls else it.from_us) >= gaps[-1].to_us for it in leads[-1:])
         if gaps[-1].to_us >= self.history.end_us and not is_over:
-            one = tr("From {time} on, the files show no leader for at least {length}.")
+            one = tr("From {time} on, the files show no leader for about {length}.")
         several = tr(
             "The cluster had no leader at least {count} times, for at least {length} in total. "
             "The first gap begins at {time}, and the last one at {last}."
@@ -1223,6 +1229,8 @@ class _Writer:
         if owner := history.node_at(address):  # The sender can also be a client on the node's machine.
             values["sender"] = tr("{node}'s address {address}", node=node_words(owner), address=address)
         values["setting"] = re.sub(r"^([\d.]+)(m?s)$", r"\1 \2", values.get("setting", ""))
+        if "wait_us" in values and (late := case.marks.get("late")):  # The request can be at the end of its second.
+            values["wait_us"] -= SECOND * has_whole_seconds(self.timeline, late.position)
         values["is_untimed"] = bool(UNTIMED.search(values.get("error", "")))
         also = values.get("also") if case.kind == "new-voter-missing" else None
         if also and len(also) == 1 and never_answered(history, also[0]):

@@ -141,7 +141,7 @@ def lifetimes(history: ClusterHistory, timeline: Timeline) -> tuple[dict[str, in
 
 def last_lines(history: ClusterHistory, timeline: Timeline, times: Sequence[Period]) -> list[Period]:
     """Return restarts, removals, and the time after each node's last line, unless one of `times` covers it."""
-    starts = (it.marks["back"] for it in history.all("down") if "back" in it.marks)
+    starts = (back for _, _, back in _ends(history, ()) if back)
     found, gone = [Period("restart", it.node, it.at_us, it.at_us) for it in starts], history.gone()
     for node in history.files if timeline.header.unit == "clock" else ():
         lasting = (it for it in times if it.node == node and it.to_us >= history.end_us and it.kind != "lost")
@@ -156,15 +156,18 @@ def last_lines(history: ClusterHistory, timeline: Timeline, times: Sequence[Peri
 
 
 def without_untimed_crashes(times: Sequence[Period]) -> list[Period]:
-    """If only a restart shows a crash, keep just a "silent" period. A mark would put the crash at the wrong time."""
+    """If a node restarts after a crash at an unknown time, keep a "silent" period. A mark would have the wrong time."""
     restarts = {(it.node, it.from_us) for it in times if it.kind == "restart"}
-    crashes = (it for it in times if it.kind == "crashed" and (it.node, it.to_us) in restarts)
-    short = {(it.node, it.from_us) for it in crashes if it.to_us - it.from_us < SECOND}
-    untimed = short & {(it.node, it.to_us) for it in times if it.kind in ("silent", "unsure")}
+    crashes = (it for it in times if it.kind == "crashed" and not it.is_error and (it.node, it.to_us) in restarts)
+    backs_us = {(it.node, it.from_us): it.to_us for it in crashes}
+    before = {(it.node, it.to_us): it for it in times if it.kind in ("silent", "unsure")}
+    untimed = {key: it for key, it in before.items() if key in backs_us}
+    kept = (it for it in times if it.kind != "crashed" or (it.node, it.from_us) not in untimed)
     return [
-        replace(it, kind="silent", term=0) if it.kind == "unsure" and (it.node, it.to_us) in untimed else it
-        for it in times
-        if it.kind != "crashed" or (it.node, it.from_us) not in untimed
+        Period("silent", it.node, it.from_us, backs_us[it.node, it.to_us])
+        if untimed.get((it.node, it.to_us)) is it
+        else it
+        for it in kept
     ]
 
 

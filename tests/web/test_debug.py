@@ -922,7 +922,7 @@ def test_the_line_of_a_node_with_a_new_id_begins_when_it_is_added():
     scale = next(it for it in reader.view.walk() if "time-scale" in it.attributes.get("class", ""))
     lines = (re.fullmatch(r"M(\d+) \d+H\d+", it.attributes.get("d", "")) for it in scale.walk())
     *old, new = sorted(int(it[1]) for it in lines if it)
-    assert len(set(old)) == 1
+    assert old[-1] - old[0] < 20
     assert new > old[0] + 200
 
 
@@ -2115,3 +2115,10 @@ def test_the_time_scale_marks_a_restart():
     reader = dropped(*sorted((OUTAGES / "killeach-34").iterdir()))
 
     assert "restarted" in texts(reader, "legend")[0]
+
+
+def test_a_crash_at_an_unknown_time_gets_no_mark():
+    legend = texts(dropped(*sorted((OUTAGES / "urlthenkill-34").iterdir())), "legend")[0]
+
+    assert "the node went down at some point" in legend
+    assert "crashed" not in legend

@@ -753,6 +753,8 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       command: ping -c 20 OTHER_NODE
       reason: "`--election-timeout` should be at least 10 times as long as a round trip between two nodes."
     - {text: "If the network is fast, look for a busy disk or CPU on each node.", command: iostat -x 1 5}
+    - text: "{?not_back}If you can't remove the delay, restart each node with a longer `--election-timeout`."
+      reason: Use the same value on all nodes. The value is in milliseconds, and etcd allows at most 50000.
   many-elections: *measure-delay
   file-limit:
     - text: Check etcd's limit for open files. If it is below 65536, raise it to 65536.

@@ -395,6 +395,8 @@ urlthenkill-34:
 - All 3 nodes ended suddenly. raftlab can't tell why.
 - Somebody changed the address of n3 to http://127.0.0.1:28479. n2 could not reach this address.
 - n3 was stopped with a signal, and then restarted.
+farapart-34:
+- n1, n2 and n3 asked for votes, but answers came too late, when a new term had already begun.
 swaponefile-35:
 - n2 started with n3's ID, so it had n3's data or a copy of it.
 swapbothask-34:

@@ -27,7 +27,7 @@ from raftlab.core.events import (
 )
 from raftlab.core.model import UNKNOWN, Cluster, Status, is_etcd_id, original_name
 from raftlab.core.screen_text import screen_text
-from raftlab.diagnose.answer import UNTIMED, id_warning
+from raftlab.diagnose.answer import UNTIMED, has_whole_seconds, id_warning
 from raftlab.diagnose.finding import UNSEEN_PAUSES, Finding, ProofStep
 from raftlab.diagnose.periods import Period
 from raftlab.diagnose.playbook import kinds
@@ -220,11 +220,9 @@ class Stepper:
 
     def _in_seconds_if_needed(self, time: str, position: int) -> str:
         """Return `time` without its milliseconds, if the event's log line has only whole seconds, or no time."""
-        origin = self.lane.timeline.origin(position)
         if isinstance(event := self.lane.timeline.event(position), SourceNoted) and UNTIMED.search(event.text):
             return tr("{time} or later", time=time.partition(".")[0])
-        is_whole = origin and re.search(r"\d:\d\d:\d\d(?![.,]\d)", origin.stamp)
-        return time.partition(".")[0] if is_whole and ":" in time else time
+        return time.partition(".")[0] if has_whole_seconds(self.lane.timeline, position) and ":" in time else time
 
     def _with_process_state(self, row: Row) -> Row:
         """Return the row with what only the diagnosis knows, such as a clean stop or a wrong ID."""

@@ -90,11 +90,13 @@ class TimeScale:
 
         Otherwise, leave out the quiet end of a simulation. Then its marks have more room.
         """
+        silent = (it for it in self._periods if it.kind == "silent")
+        times = [*times, *(it.from_us for it in silent if any(it.from_us < at_us <= it.to_us for at_us in times))]
         if not all(self._has(it, it) for it in times):
             self._zoom(0, self._whole_us)
-        outages = (it for it in self._periods if it.kind in ("gap", "crashed", "down"))
-        lasting = (it.from_us for it in outages if it.to_us >= self._timeline.end_us)
-        # The view must not hide an outage that begins soon after these times, and never ends.
+        changes = (it for it in self._periods if it.kind in ("gap", "crashed", "down", "leads"))
+        lasting = (it.from_us for it in changes if it.to_us >= self._timeline.end_us)
+        # The view must not hide an outage or a leadership that begins soon after these times, and never ends.
         times = [*times, *(it for it in lasting if times and 0 < it - max(times) < 60_000_000)]
         if times and 10 * (length_us := max(max(times) - min(times), 5_000_000)) < self._length_us:
             self._zoom((min(times) + max(times)) // 2, 3 * length_us)
