@@ -644,7 +644,8 @@ def _position_on_screen(player: Player, first: int, *, has_timers: bool) -> int:
     """Return the position of the state that the player's picture shows now. The animation begins after `first`."""
     show, number = player.show, player.beat
     beat = show.beats[number]
-    if beat.kind == "own" or player.at_ms >= show.result_ms(number):  # An author's beat shows its result at once.
+    # An author's beat shows its result at once, and so does the picture of a client that has its answer.
+    if beat.kind in ("own", "read.answer", "client.told") or player.at_ms >= show.result_ms(number):
         return _result_position(show, number)
     before = _result_position(show, number - 1) if number else first
     if has_timers and beat.is_about("elect.start", "elect.again", "elect.two"):
@@ -654,9 +655,10 @@ def _position_on_screen(player: Player, first: int, *, has_timers: bool) -> int:
     if has_timers or beat.kind == "elect.win" or not show.moves(number) or player.at_ms < show.stepping_ms(number) / 2:
         return before
     start = show.first_of(number)
-    if show.act(number).start.client and beat.is_about("client.", "read.ask", "read.answer"):
-        # While a request or its answer is on the way, the client waits.
-        start = beat.position - isinstance(show.timeline.event(beat.position), ClientAnswered | ReadAnswered)
+    if show.act(number).start.client and beat.is_about("client.", "read.ask"):
+        # While a request is on the way, the client waits.
+        is_answered = isinstance(show.timeline.event(beat.position), ClientAnswered | ReadAnswered)
+        start = beat.position - is_answered
     return max(before, min(start, _result_position(show, number)))
 
 

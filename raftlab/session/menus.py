@@ -10,12 +10,12 @@ from msgspec import Struct
 
 from raftlab.core.commands import AnyCommand, Crash, Heal, Pause, Propose, Restart, Resume
 from raftlab.core.errors import CommandError
-from raftlab.core.model import CRASHED, PAUSED, UP, Cluster
+from raftlab.core.model import CRASHED, PAUSED, UP, Cluster, Node
 from raftlab.language import tr
 from raftlab.session.actions import ACTIONS, last_key, leases, next_value, node_refusal, present, refusal, why_not
 from raftlab.session.changes import OFFERED, link_changes, link_delay, link_state, parameter_change, parameter_text
 from raftlab.session.drafts import Cut, Membership
-from raftlab.view.looks import GLYPHS, look_of, word_for
+from raftlab.view.looks import GLYPHS, Look, look_of, state_word, word_for
 
 
 class Option(Struct, frozen=True):
@@ -95,9 +95,14 @@ class Display(Protocol):
 def node_options(cluster: Cluster, possible: Callable[[str], bool]) -> list[Option]:
     """Return an option for each node that is not removed. The option is disabled if `possible(name)` is false."""
     return [
-        Option(name, f"{GLYPHS[look_of(cluster, node)]} {name}", word_for(cluster, node), possible(name))
+        Option(name, f"{GLYPHS[look_of(cluster, node)]} {name}", _state(cluster, node), possible(name))
         for name, node in present(cluster).items()
     ]
+
+
+def _state(cluster: Cluster, node: Node) -> str:
+    """Return a node's state without its vote, which doesn't help you to choose."""
+    return state_word(look) if (look := look_of(cluster, node)) is Look.FOLLOWER else word_for(cluster, node)
 
 
 def node_label(cluster: Cluster, name: str) -> str:

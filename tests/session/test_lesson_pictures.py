@@ -1298,4 +1298,4 @@ def test_the_bar_of_a_commit_counts_the_entry_of_the_leaders_term() -> None:
 def test_a_lease_lasts_too_long_on_a_slow_clock() -> None:
     next(results(show := at("reads", 7)))
 
-    assert show.tables()[0][1].text == "n1: 278 ms  n2: 339 ms"
+    assert show.tables()[0][1].text == "n1: 273 ms  n2: 334 ms"

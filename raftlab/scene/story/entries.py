@@ -191,7 +191,7 @@ class Entries:
         older = [it for it in new if it.term != term]
         text = tr("{leader} commits an entry of term {term}.", leader=leader.name, term=term)
         if not older:
-            return text
+            return tr("All earlier entries are committed, too.")
         names = listed([entry_name(it) for it in older]) if len(older) < 3 else indices(older[0].index, older[-1].index)
         return sentences(text, tr("This also commits the older {entries}.", entries=names))
 
