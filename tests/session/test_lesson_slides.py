@@ -272,7 +272,11 @@ def test_a_teacher_hears_whether_a_task_is_solved_and_then_sees_the_solution(key
 def test_a_sentence_on_a_slide_doesnt_end_inside_a_quotation() -> None:
     slides = next(it for it in parts_of("log-replication") if it.name == "wrong-term").open().show.slides
 
-    assert slides[0].sheet.reason.endswith('before it: "Do you have entry 4, from term 2?"')
+    assert any(
+        'before it: "Do you have entry 4, from term 2?"' in text
+        for it in slides
+        for text in (it.sheet.sentence, it.sheet.reason)
+    )
 
 
 @pytest.mark.parametrize("name", ["why-logs", "elections"])

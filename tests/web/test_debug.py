@@ -120,7 +120,7 @@ def _sides(mark):
     return min(places), max(places)
 
 
-def test_close_marks_do_not_overlap_on_a_phone_and_a_crash_stays():
+def test_close_marks_keep_their_size_on_a_phone_and_a_crash_stays():
     timeline = open_traces([str(LOGS[0])]).timeline
     times = range(timeline.time_of(0), timeline.end_us, (timeline.end_us - timeline.time_of(0)) // 50)
     found = [Period("crashed" if it == times[9] else "lost", "n1", it, it) for it in times]
@@ -129,7 +129,8 @@ def test_close_marks_do_not_overlap_on_a_phone_and_a_crash_stays():
 
     marks = sorted(_sides(it) for it in view.walk() if it.tag in ("circle", "polygon"))
     crash = next(it for it in view.walk() if it.attributes.get("class") == "is-crashed")
-    assert min(right[0] - left[1] for left, right in pairwise(marks)) >= 0
+    assert min(right[0] - left[0] for left, right in pairwise(marks)) >= 6
+    assert min(right - left for left, right in marks) >= 14
     assert "circle" in [it.tag for it in crash.walk()]
 
 

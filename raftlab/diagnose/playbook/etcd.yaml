@@ -326,9 +326,9 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - *repair
   damaged-files:
     - &copy {text: "Copy the data directory of {node} to a safe place.", command: "cp -a {directory} BACKUP_DIR"}
-    - text: "{?behind}If somebody only moved {node}'s file `member/snap/db`, put the file back while {node} isn't running. Then start {node}. If {node} then runs, skip the next steps."
+    - text: "{?behind}If somebody only moved {node}'s file `member/snap/db`, put the file back while {node} isn't running. If {node} can start then, skip the next steps."
       stops: [node]
-      reason: If the file was moved, etcd has made an empty one in its place. You can overwrite this empty file.
+      reason: You can overwrite the empty `db` that etcd has made in its place.
     - *repair
     - text: "Run `journalctl -k` on {node}'s machine, and look for disk errors."
   files-gone:
@@ -513,7 +513,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: "{?only_one}{?gone}Keep the data of {old_nodes}, even if etcd tells you to delete this data. Stop the clients until you have finished the repair."
       reason: "The data of {old_nodes} can contain changes that {node} doesn't have."
     - text: "{?only_one}{?all_gone}Remove `--force-new-cluster` from {node}'s flags."
-      reason: You don't need to restart the node now. But with this flag, each restart removes all other nodes again.
+      reason: With this flag, each restart removes all other nodes again. You don't need to restart the node now.
     - text: "{?only_one}{?some_left}Remove `--force-new-cluster`. If other nodes still run with their old data, stop {node} at once."
       risk: *stops-writes
       reason: While both clusters accept requests, their data becomes more and more different. After the stop, {node}'s keys are still in its data directory.
@@ -530,7 +530,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       reason: *start-one
       risk: *start-one-risk
     - text: "{?only_one}{?no_side_chosen}Or, if you choose the old cluster, stop {node}, and keep a copy of its data. Start the other nodes with their old data. When the old cluster has a leader, remove {node} from it. Then add {node} again. Send both commands to a node of the old cluster."
-      risk: "Risk: nobody can write until the old cluster has a leader. If {node} starts with its old data again, the other nodes stop."
+      risk: "Risk: nobody can write until the old cluster has a leader. If {node} starts again without an empty data directory, the other nodes stop."
       is_fallback: true
       wipes: true
       command: *add-again
@@ -547,7 +547,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: "{?works_again}Check whether clients have lost writes from around {time} or later."
       reason: For some time, the nodes were in two separate clusters. If you emptied a node's data directory during the repair, look for missing writes in its old copy.
     - text: "{?same_id}{?no_later_start}Remove `--force-new-cluster` from {node}'s flags."
-      reason: You don't need to restart the node now. But with this flag, each restart removes all other nodes again.
+      reason: With this flag, each restart removes all other nodes again. You don't need to restart the node now.
   certificate-expired:
     - text: Replace each certificate that has expired. Don't restart a running node until you have done this.
       forbids_restart: true
@@ -639,7 +639,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       command: "etcdctl member add {name} --peer-urls={peer_url}"
       reason: Set `--initial-cluster` to the value that this command prints. If `etcdctl member list` already shows this peer URL, skip `etcdctl member add`.
   majority-removed: &keep-data
-    - text: "Keep the data of {nodes}, although etcd tells you to delete this data."
+    - text: "Keep the data of {nodes}, although etcd tells you to delete this data. Stop the clients."
     - text: Look for `--force-new-cluster` in the flags of the other nodes. Also give raftlab their log files.
   removal-unseen: *keep-data
   other-address:
@@ -735,7 +735,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       starts: [also]
     - text: "{?not_back}{?also}If the cluster has a leader again, remove {new}. If this works, skip all later steps."
       command: "etcdctl member remove {new_id}"
-      reason: If you need this node, add it again when it is ready to start.
+      reason: If you need the removed node, add it again when it is ready to start.
     - text: "{?not_back}If there is still no leader and {new} isn't running, start {new} with `--initial-cluster-state=existing`. The cluster expects {new} at `{new_address}`."
       reason: &all-urls "`--initial-cluster` must list the name and the peer URL of each node, including {new}. Without a majority, you can't remove {new} or change its address."
     - text: "{?not_back}{?no_address}If there is still no leader and {new} isn't running, start {new} with `--initial-cluster-state=existing`. Use the address that you gave to `etcdctl member add`."

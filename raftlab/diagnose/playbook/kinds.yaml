@@ -463,7 +463,7 @@ majority-removed:
   when: [nobody_saw_a_removal]
   unless: [old-id, removed-still-running]
   headline: "{nodes} stopped: another node told them that they were removed."
-  effect: "The files show this at {time}. A majority of the nodes stopped, but `etcdctl member remove` removes only one node. So the node that removed them was probably started with `--force-new-cluster`."
+  effect: "The files show this at {time}. Another node was probably started with `--force-new-cluster`, because a normal removal affects only one node."
   steps: {first: "{first} learns that it was removed, and stops.", last: "{last} also learns that it was removed, and stops."}
 removal-unseen:
   until: works-again

@@ -883,4 +883,6 @@ def _with_end_of_error(message: str, label: str, error: str) -> str:
         message = shorten(message, _TWO_LINES // 2 - 10, placeholder="")
     start = f"{message} … {label}"
     room = _TWO_LINES - len(start)
+    if len(error) > room and error.startswith("failed to find database"):  # not for people
+        return start + shorten(error, room, placeholder=" …")  # Its end only says that a file doesn't exist.
     return start + (error if len(error) <= room else f"… {error[2 - room :].split(' ', 1)[-1]}")

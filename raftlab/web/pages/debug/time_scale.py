@@ -24,6 +24,7 @@ _LETTER: Final = 9
 _PIN: Final = 30
 _SMALLEST_MARK: Final = 6
 _CRASH: Final = 8
+_ELECTION: Final = 7
 _ZOOM: Final = 3
 _MOST_LANES: Final = 15
 TWO_COLUMNS_PX: Final = 1200
@@ -168,7 +169,7 @@ class TimeScale:
             go(min(near, key=lambda it: abs(self._timeline.time_of(it) - time_us)))
 
         shown = self._shown()
-        radii = _with_one_size(shown, list(self._radii(shown)))
+        radii = list(self._radii(shown))
         terms = {it.term for it, radius in zip(shown, radii, strict=True) if it.kind == "lost" and radius}
         pins = list(self._pins(steps, position, go))
         drawing = tag(
@@ -251,25 +252,18 @@ class TimeScale:
                 yield tag("text.tick", words, x=self._x(time_us), y=self._bottom + 14)
 
     def _radii(self, periods: list[Period]) -> Iterator[int]:
-        """Yield the radius of each period's mark, or 0 if the period gets no mark.
+        """Yield the radius of each period's mark, or 0 if the period gets no mark. Marks of one kind can overlap.
 
-        A mark is smaller if it is near another mark or the next leader's bar.
         Crashes come before lost elections in `periods`, so they get their room first.
         """
-        lanes: dict[str, dict[int, int]] = {it.node: {} for it in periods}
-        leads = [(it.node, self._x(it.from_us)) for it in periods if it.kind == "leads"]
-        for place, period in enumerate(periods):
+        lanes: dict[str, list[Period]] = {it.node: [] for it in periods}
+        for period in periods:
             marks, x = lanes[period.node], self._x(period.from_us)
             has_mark = period.kind == "lost" or (period.kind == "crashed" and period.from_us >= self._start_us)
-            gaps = (abs(x - at) - _CRASH * (periods[other].kind != period.kind) for other, at in marks.items())
-            if has_mark and all(it >= _SMALLEST_MARK for it in gaps):
-                marks[place] = x
-        for place, period in enumerate(periods):
-            marks, x = lanes[period.node], self._x(period.from_us)
-            room = [abs(x - at) // 2 for at in marks.values() if at != x]
-            room += [abs(x - at) - _CRASH for other, at in marks.items() if periods[other].kind != period.kind]
-            room += [max(3, left - x) for node, left in leads if node == period.node and left >= x]
-            yield min([10, *room]) if place in marks else 0
+            gaps = (abs(x - self._x(it.from_us)) - _CRASH * (it.kind != period.kind) for it in marks)
+            if has_mark := has_mark and all(it >= _SMALLEST_MARK for it in gaps):
+                marks.append(period)
+            yield has_mark * (_ELECTION if period.kind == "lost" else _CRASH)
 
     def _period(self, period: Period, radius: int) -> Element:
         kind, term = period.kind, period.term
@@ -349,10 +343,3 @@ class TimeScale:
                     tag("circle", cx=middle, cy=13, r=12), tag("text", str(number), x=middle, y=13),
                     on_click=partial(go, step.event), aria_current=step.event == position and "step",
                 )  # fmt: skip
-
-
-def _with_one_size(periods: list[Period], radii: list[int]) -> list[int]:
-    """Return `radii`, with one size for all elections and one for all crashes. Other sizes would seem to mean more."""
-    pairs = list(zip(periods, radii, strict=True))
-    least = min((radius for it, radius in pairs if it.kind == "lost" and radius), default=0)
-    return [radius and (least if it.kind == "lost" else _CRASH) for it, radius in pairs]
