@@ -58,8 +58,8 @@ def run_command(
         if jobs is None and total > 1 and not can_run_together(command):
             say(
                 tr(
-                    "raftlab runs one test at a time. If your tests share no ports or files, you can run 4 tests "
-                    "together with `-j 4`."
+                    "To be safe, raftlab runs one test at a time. If your tests share no ports or files, you can "
+                    "run 4 tests together with `-j 4`."
                 ),
                 err=True,
             )

@@ -134,6 +134,10 @@ def check(*paths: Path | str) -> Answer:
     broken = tuple(_finding(it, *next(positions), recording) for it in recording.violations)
     lines = sum(it.lines for it in recording.files)
     unrest = timers.find_unrest(trace.events) if recording.has_clock and not broken else None
+    logs = {it.node: it.log for it in recording.states}
+    scope = tr("No cluster in this file breaks a rule. The next numbers are for the last cluster.") * (
+        recording.clusters > 1
+    )
     return Answer(
         tuple(recording.texts),
         lines,
@@ -142,7 +146,7 @@ def check(*paths: Path | str) -> Answer:
         broken,
         _notes(recording, _timer_hints(unrest, trace) if unrest else ()),
         recording.clusters,
-        "" if broken else facts(trace.events, {it.node: it.log for it in recording.states}, recording.has_clock),
+        "" if broken else sentences(scope, facts(trace.events, logs, recording.has_clock)),
         unrest is not None,
         _false_claim(recording) is Claim.MAJORITIES,
     )

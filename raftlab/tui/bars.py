@@ -55,6 +55,10 @@ class TitleLine(Cells):
         return canvas
 
 
+_OTHER_TAB = "← shift+tab"  # not for people
+"""In a narrow window, only this key opens another tab."""
+
+
 class TabLine(Cells):
     """A row of tabs. A click on a tab calls `choose` with the tab's name."""
 
@@ -85,6 +89,9 @@ class TabLine(Cells):
     def draw(self) -> Canvas:
         theme = self.word_colours
         canvas = self.blank(theme.ground)
+        hint_x = self.size.width - len(_OTHER_TAB) - 1
+        if self.screen.has_class("-narrow") and all(x + cell_len(self._names[it]) < hint_x for it, x in self._places()):
+            canvas.text(hint_x, 0, _OTHER_TAB, theme.muted)
         for name, left in self._places():
             is_front = name == self._front
             ink = theme.ink if is_front else theme.muted

@@ -15,6 +15,7 @@ from raftlab.core.origin import OWN_RAFT
 from raftlab.core.screen_text import screen_text
 from raftlab.language import shown, tr, tr_count
 from raftlab.own_raft.answer import Answer, Finding, ProofLine, check, join_nodes
+from raftlab.own_raft.results import RESULTS
 from raftlab.scene.scene import Scene
 from raftlab.session import Lane, open_traces
 from raftlab.web.elements import Child, Element, button, header, marked, menu, tag
@@ -63,7 +64,9 @@ class Check(Page):
             return
         self.link, self._errors, self._chosen = "#/check", [], None
         answers, shown_s = [], -QUIET_S
-        for path in paths:
+        # `raftlab check` saves its results and each test's output beside the recordings.
+        outputs = {it.removesuffix(".jsonl") + ".txt" for it in paths}
+        for path in [it for it in paths if it not in outputs and Path(it).name != RESULTS] or paths:
             if monotonic() - shown_s >= QUIET_S:
                 shown_s = monotonic()
                 self._show_progress(path)

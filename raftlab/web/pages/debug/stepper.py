@@ -26,6 +26,7 @@ from raftlab.core.events import (
     VoteRefused,
 )
 from raftlab.core.model import UNKNOWN, Cluster, Status, is_etcd_id, original_name
+from raftlab.core.origin import OWN_RAFT
 from raftlab.core.screen_text import screen_text
 from raftlab.diagnose.answer import UNTIMED, has_whole_seconds, id_warning
 from raftlab.diagnose.finding import UNSEEN_PAUSES, Finding, ProofStep
@@ -709,7 +710,7 @@ class Stepper:
         when: Child = tr("The table shows this moment: {when}", when=self._when())
         if self._has_lines or self.lane.timeline.origin(0):
             when = tr("The table shows the last known values at this moment: {when}", when=self._when())
-            if any(it.log.last_index is not UNKNOWN for it in nodes.values()):
+            if any(it.log.last_index is not UNKNOWN for it in nodes.values()) and header.source != OWN_RAFT:
                 note = tr(
                     "While a node has a leader, it can store entries without a log line. "
                     "So its last entry is often unknown."
@@ -791,7 +792,9 @@ def _snapshot_note(shown: Picture) -> Child:
 
 
 def _message_note(line: str) -> Child:
-    """Return a note with Raft's name for the message in a log line. The events use Raft's name."""
+    """Return a note that explains a recording's empty `log`, or gives Raft's name for a message in a log line."""
+    if '"boot": ' in line and '"log": []' in line and '"last": 0' not in line:
+        return tag("p.muted", marked(tr("`log` lists only the changed entries. `last` says where the log ends.")))
     found = re.search(rf"(?<!stream )\b({'|'.join(_MESSAGE_NAMES)})(?:Resp)?\b", line)
     if not found:
         return None
