@@ -14,6 +14,7 @@ KINDS: Final = {
     "table": "raftlab.boards.table:WordTable",
     "result": "raftlab.boards.result:Result",
     "logs": "raftlab.boards.log_table:LogTable",
+    "repair": "raftlab.boards.repair:Repair",
     "plot": "raftlab.boards.plot:Plot",
     "recording": "raftlab.boards.recording:Recording",
     "paxos": "raftlab.boards.paxos.board:PaxosBoard",

@@ -323,9 +323,8 @@ def test_the_check_goes_back_until_an_entry_matches() -> None:
     assert [(it.index, it.matches) for it in checks if it] == [(5, False), (4, False), (3, False), (2, True)]
 
 
-@pytest.mark.parametrize("step", [4, 11])
-def test_a_deletion_highlights_the_conflict_and_still_shows_the_check(step: int) -> None:
-    show = at("log-replication", step)
+def test_a_deletion_highlights_the_conflict_and_still_shows_the_check() -> None:
+    show = at("log-replication", 4)
     ends = [show.players[0].scene().after for _ in results(show)]
     assert {(it.lit, it.check.index) for it in ends if it.check} == {(3, 2)}
 
@@ -338,7 +337,7 @@ def test_a_deletion_shows_the_check_at_the_node_that_deletes() -> None:
 
 
 def test_the_suggested_command_continues_the_log_of_the_leader() -> None:
-    assert next_value(at("log-replication", 11).play.session.state()) == "x=3"
+    assert next_value(at("partition-recovery", 10).play.session.state()) == "x=3"
 
 
 def test_an_entry_names_its_term_with_a_word() -> None:
@@ -562,9 +561,8 @@ def test_the_timer_of_a_new_candidate_is_at_zero_when_the_sentence_says_that_it_
     assert "n4: 0 ms" in show.tables()[0][1].text
 
 
-@pytest.mark.parametrize(("step", "node"), [(4, "n5"), (11, "n3")])
-def test_deleted_entries_stay_in_their_columns(step: int, node: str) -> None:
-    show = at("log-replication", step)
+def test_deleted_entries_stay_in_their_columns() -> None:
+    show = at("log-replication", 4)
     show.solve()
     show.finish()
 
@@ -572,9 +570,7 @@ def test_deleted_entries_stay_in_their_columns(step: int, node: str) -> None:
     frame = Drawing(DARK, lambda _: fitted(scene.after, is_narrow=False, is_still=False)).nodes(scene)
     middles = {it.key: it.x + it.width / 2 for it in frame.still if isinstance(it, Box)}
     columns = {it.key: it.x for it in frame.still if isinstance(it, Text)}
-    assert [middles[f"{node} deleted {it}"] for it in (3, 4)] == pytest.approx(
-        [columns["column 3"], columns["column 4"]]
-    )
+    assert [middles[f"n5 deleted {it}"] for it in (3, 4)] == pytest.approx([columns["column 3"], columns["column 4"]])
     assert "× y=4" in texts_in(scene)[1]
 
 
@@ -811,14 +807,14 @@ def test_a_task_that_needs_a_test_asks_for_an_entry() -> None:
 
 
 def test_a_refusal_names_the_leader() -> None:
-    controls = LessonControls(at("log-replication", 11).play, lambda: None)
+    controls = LessonControls(at("partition-recovery", 10).play, lambda: None)
     controls.give(Propose("x=3", "n3"))
 
     assert controls.said == "n3 refuses `x=3`, because it isn't the leader. Send it to n2."
 
 
 def test_one_refused_request_does_not_end_the_repair_of_a_log() -> None:
-    play = at("log-replication", 11).play
+    play = at("partition-recovery", 10).play
 
     for node in ("n3", "n2"):
         play.do(Propose("x=3", node))
@@ -1153,7 +1149,7 @@ def test_the_caption_names_every_follower_with_entries_that_the_leader_lacks() -
 
 
 def test_the_caption_does_not_give_away_an_open_task() -> None:
-    show = at("log-replication", 11)
+    show = at("partition-recovery", 10)
 
     show.do(Propose("x=3", node="n3"))
     show.finish()
@@ -1271,7 +1267,7 @@ def test_a_waiting_message_has_an_arrow_and_a_caption_that_tells_its_two_parts()
     assert scene.sentence == "n4's message is on its way to n5."
     assert scene.reason == "The message checks entry 4, and brings entry 5 (term 2)."
     assert any(it.key.endswith("way head") for it in Drawing(DARK).nodes(scene).moving)
-    assert at("log-replication", 11).labelled_scene(0).reason == "The message checks entry 2, and brings no entry."
+    assert at("partition-recovery", 10).labelled_scene(0).reason == "The message checks entry 2, and brings no entry."
 
 
 def test_two_clusters_show_their_round_trips_at_the_nodes() -> None:

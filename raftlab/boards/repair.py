@@ -1,0 +1,85 @@
+"""A board on which the learner is the leader, and repairs a follower's hidden log."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING, Self
+
+from msgspec.structs import replace
+
+from raftlab.boards.board import Board, Key
+from raftlab.core.errors import CommandError
+from raftlab.language import tr
+from raftlab.scene.sheet import Box, Sheet
+
+if TYPE_CHECKING:
+    from pathlib import Path
+
+    from raftlab.documents import Reader
+
+
+class Repair(Board, frozen=True):
+    """`leader` and `follower` have the term of each entry.
+
+    The follower has confirmed `confirmed` entries, and the checks of the entries in `refused` have failed.
+    `sent` is the index of the entry in the last message, and `answer` says what the follower did with it.
+    """
+
+    leader: tuple[int, ...]
+    follower: tuple[int, ...]
+    confirmed: int = 0
+    refused: tuple[int, ...] = ()
+    sent: int = 0
+    answer: str = ""
+    moves = ("send",)
+
+    @classmethod
+    def read(cls, reader: Reader, folder: Path) -> Self:
+        fields = reader.fields(("leader", "follower"), ())
+        logs = {name: tuple(it.integer(1, 99) for it in log.items()) for name, log in fields.items()}
+        return cls(logs.get("leader", ()), logs.get("follower", ()))
+
+    @property
+    def _indices(self) -> range:
+        return range(1, len(self.leader) + 1)
+
+    def sheet(self) -> Sheet:
+        own = [Box(tr("term {term}", term=term), "filled", term) for term in self.leader]
+        unknown = [Box(tr("no match"), "bad") if it in self.refused else Box("?", "muted") for it in self._indices]
+        if self.confirmed == len(self.follower):
+            unknown = [Box() for _ in self._indices]
+        rows = (
+            (Box(), *(Box(tr("entry {index}", index=it), "muted") for it in self._indices)),
+            (Box(tr("you"), "strong"), *own),
+            (Box(tr("follower"), "strong"), *own[: self.confirmed], *unknown[self.confirmed :]),
+        )
+        sentences = (
+            tr("You don't know the follower's log yet."),
+            tr("You send entry 1. It needs no check."),
+            tr("You send entry {index}, with a check of entry {before}.", index=self.sent, before=self.sent - 1),
+        )
+        return Sheet(sentences[min(self.sent, 2)], self.answer, rows)
+
+    def facts(self) -> dict[str, object]:
+        return {"confirmed": self.confirmed, "sent": self.sent, "repeats": len(self.refused) - len(set(self.refused))}
+
+    def controls(self) -> list[Key]:
+        return [
+            Key(str(it), f"send {it}", tr("entry {index}", index=it), button=tr("Send entry {index}", index=it))
+            for it in self._indices
+        ]
+
+    def move(self, word: str, rest: str) -> list[Self]:
+        if rest not in map(str, self._indices):
+            raise CommandError(tr("Choose an entry from 1 to {count}.", count=len(self.leader)))
+        index, log = int(rest), self.follower
+        if log[: index - 1] != self.leader[: index - 1]:
+            answer = tr("The follower refuses: entry {index} doesn't match.", index=index - 1)
+            return [replace(self, sent=index, answer=answer, refused=(*self.refused, index - 1))]
+        if log[:index] == self.leader[:index]:
+            answer = tr("The follower accepts. It already has this entry.")
+        elif len(log) < index:
+            answer, log = tr("The follower accepts, and stores your entry."), self.leader[:index]
+        else:
+            answer = tr("The follower accepts. It finds a conflict, deletes its wrong entries, and stores your entry.")
+            log = self.leader[:index]
+        return [replace(self, sent=index, answer=answer, follower=log, confirmed=max(self.confirmed, index))]

@@ -1,0 +1,23 @@
+"""The learner repairs a follower's hidden log."""
+
+import pytest
+
+from raftlab.boards.repair import Repair
+
+
+@pytest.mark.parametrize(
+    ("sent", "log", "shown"),
+    [
+        ("43", (1, 2, 2), ["?", "no match", "no match", "?"]),
+        ("1", (1, 2, 2), ["term 1", "?", "?", "?"]),
+        ("24", (1, 3), ["term 1", "term 3", "", ""]),
+        ("232", (1, 3, 3), ["term 1", "term 3", "term 3", ""]),
+    ],
+)
+def test_the_follower_deletes_entries_only_at_a_conflict(sent: str, log: tuple[int, ...], shown: list[str]) -> None:
+    board = Repair((1, 3, 3, 3), (1, 2, 2))
+
+    for index in sent:
+        (board,) = board.move("send", index)
+
+    assert (board.follower, [it.text for it in board.sheet().rows[2][1:]]) == (log, shown)
