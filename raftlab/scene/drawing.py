@@ -465,9 +465,6 @@ class Painting:
                 for part, (top, end) in enumerate(pairwise([places.top - 78, *cuts, places.bottom + 30])):
                     key = f"lit {part}" if index == picture.lit else f"lit {part} {index}"  # not for people
                     found.append(Box(key, 1, x - 6, top + 26, places.column + 4, end - top - 52, 16, theme.lit))
-            check = picture.check
-            if check and (check.node, check.index) == (picture.rows[0].name, index) and not check.is_in_message:
-                continue  # The check is in the place of this number, and names it.
             text = str(index)
             colour = theme.ink if lit else theme.muted
             middle = x + (places.column - 8) / 2
@@ -798,9 +795,11 @@ class Painting:
         tip = (middle - 14, bottom - 2, middle, top - 4, middle + 14, bottom - 2)
         end, y = self.x(row) - self._reach(row) - 26, self.y[row.name]
         is_free = row.role == "follower" and not (self.picture.bars or self.picture.deleted)
-        if self.are_rows_close and row is self.picture.rows[-1]:
-            # Above this row, the question would cover the entries of another node.
-            edge, left = top + self.cell_height, min(left, x + width - wide - 28) if self.picture.deleted else left
+        has_deleted = self._has_deleted_below(row)
+        is_first = row is self.picture.rows[0] and not (self.are_rows_close or has_deleted or row.commit_index)
+        if is_first or (self.are_rows_close and row is self.picture.rows[-1]):
+            # Above this row, the question would cover the entries of another node, or their numbers.
+            edge, left = top + self.cell_height, min(left, x + width - wide - 28) if has_deleted else left
             bottom, tip = edge + 20 + height, (middle - 14, edge + 22, middle, edge + 4, middle + 14, edge + 22)
         elif check.matches is not None and self.are_rows_close and is_free and end - wide >= places.margin:
             # Between two close rows, the result would seem to belong to both. So it moves to where the message was.
@@ -816,17 +815,23 @@ class Painting:
         """Underline the entries of which a node knows that they are committed."""
         if not self.columns or row.commit_index < self.columns[0]:
             return []
-        if any(name == row.name for name, _ in self.picture.deleted):  # The deleted entries need this room.
+        if self._has_deleted_below(row):
             return []
         end = self._entry_x(min(row.commit_index, self.columns[-1]) + 1) - 8
         key, ink, y = f"{row.name} commit", self.theme.ink, y + self.cell_height / 2 + 12  # not for people
         words = tr("{node} knows: committed up to {index}", node=row.name, index=row.commit_index)
         size = size_to_fit(words, min(32, self.gap - 18), self.places.right - self.places.log_x)
         start = max(self.places.log_x, end - width_of(words, size))
-        return [
-            Path(key, 1, (self.places.log_x, y, end, y, end, y - 8), ink, 5),
-            Text(f"{key} text", 1, start, y + size + 2, words, size, ink),
-        ]
+        text = Text(f"{key} text", 1, start, y + size + 2, words, size, ink)
+        short = tr("commit index {index}", index=row.commit_index)
+        x = self._entry_x(row.log[-1].index + 1) if row.log else end
+        if size < 32 and not row.remark and x + 16 + width_of(short, 36) <= self.places.right:
+            text = Text(text.key, 1, x + 16, self.y[row.name] + 13, short, 36, ink)  # Rows are too close for it.
+        return [Path(key, 1, (self.places.log_x, y, end, y, end, y - 8), ink, 5), text]
+
+    def _has_deleted_below(self, row: Row) -> bool:
+        y = self.y[row.name]
+        return any(isinstance(it, Box) and it.y > y for it in self._deleted(row, y))
 
     def _deleted(self, row: Row, y: float) -> list[Shape]:
         """If a node has just deleted entries, draw them crossed out, beside the node or below their old places."""

@@ -127,10 +127,7 @@ def with_removed_nodes(act: Act, beat: Beat, timeline: Timeline) -> Act:
             if node.name in voters_of(node.config) and node.log.last_index < it.config_index
             if node.name not in (*voters_of(it.config), *it.config.learners)
         }
-        rows = (
-            replace(it, remark=tr("{node} removed", node=it.name)) if it.name in removed and it.log else it
-            for it in picture.rows
-        )
+        rows = (replace(it, group=tr("removed")) if it.name in removed and it.log else it for it in picture.rows)
         return replace(picture, rows=tuple(rows))
 
     return replace(act, start=labelled(act.start), end=labelled(act.end))

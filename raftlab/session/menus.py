@@ -108,7 +108,7 @@ def _state(cluster: Cluster, node: Node) -> str:
 def node_label(cluster: Cluster, name: str) -> str:
     """Return a node's symbol, name and state, such as "♛ n4 leader"."""
     node = cluster.nodes[name]
-    return f"{GLYPHS[look_of(cluster, node)]} {name} {word_for(cluster, node)}"
+    return f"{GLYPHS[look_of(cluster, node)]} {name} {_state(cluster, node)}"
 
 
 class Menus:

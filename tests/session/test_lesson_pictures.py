@@ -347,8 +347,8 @@ def test_an_entry_names_its_term_with_a_word() -> None:
 def test_the_picture_shows_who_knows_about_a_commit() -> None:
     asked, answered = at("commit", 3).players[0].scene(), last_scenes("commit", 3)[0]
 
-    assert {it for it in texts_in(asked)[0] if "knows" in it} == {"n1 knows: committed up to 1"}
-    assert "n3 knows: committed up to 1" in texts_in(answered)[0]
+    for scene, nodes in (asked, ["n1"]), (answered, ["n1", "n2", "n3"]):
+        assert [it.key[:2] for it in Drawing(DARK).nodes(scene).still if it.key.endswith("commit text")] == nodes
 
 
 def test_a_message_with_a_committed_entry_is_not_dashed() -> None:
@@ -1128,20 +1128,19 @@ def captions_of(name: str, step: int) -> list[str]:
     return [beat.sentence for beat in show.players[0].show.beats]
 
 
-def test_the_commit_index_does_not_cover_a_deleted_entry() -> None:
+def test_the_commit_index_stays_if_the_deleted_entry_is_beside_the_node() -> None:
     texts = texts_in(last_scenes("disks", 7)[0])[0]
 
-    assert {"deleted", "n2 knows: committed up to 2"} <= texts
-    assert "n1 knows: committed up to 2" not in texts
+    assert {"deleted", "n1 knows: committed up to 2"} <= texts
 
 
 def test_a_question_about_commit_indices_shows_them_only_after_the_answer() -> None:
     show = at("commit", 2)
-    assert not [it for it in texts_in(show.players[0].scene())[0] if "knows" in it]
+    assert not [it for it in texts_in(show.players[0].scene())[0] if "commit index" in it]
 
     show.answer("only-n1")
 
-    assert [it for it in texts_in(show.players[0].scene())[0] if "knows" in it] == ["n1 knows: committed up to 1"]
+    assert [it for it in texts_in(show.players[0].scene())[0] if "commit index" in it] == ["commit index 1"]
 
 
 def test_the_caption_names_every_follower_with_entries_that_the_leader_lacks() -> None:
@@ -1231,7 +1230,7 @@ def test_a_removed_node_keeps_its_label_when_it_starts_an_election() -> None:
     show.finish()
 
     for picture in (before, show.players[0].scene().after):
-        assert [row.remark for row in picture.rows] == ["n1 removed", "n2 removed", "", "", ""]
+        assert [row.group for row in picture.rows] == ["removed", "removed", "", "", ""]
 
 
 @pytest.mark.parametrize(("step", "shows_term"), [(6, False), (7, True)])

@@ -351,7 +351,7 @@ def test_a_lesson_can_skip_lost_elections() -> None:
 
 def test_an_early_lesson_explains_an_uncommitted_entry_on_a_majority_without_terms() -> None:
     play = also_allowing("crash", "partition-recovery", "exam-repair")
-    play.lesson = replace(play.lesson, simple_commits=True)
+    play.lesson = replace(play.lesson, has_simple_commits=True)
     show = LessonShow(play)
     show.do(Crash("n2"))
 

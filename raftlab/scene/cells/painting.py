@@ -108,13 +108,13 @@ class Painting:
         for cell in row.log:
             if cell.index in columns:
                 self._entry(cell, places.log_x + columns.index(cell.index) * places.column, y, palette)
-        if label := row.remark or row.fault:
+        if label := row.remark or row.fault or row.group:
             x = places.log_x + sum(cell.index in columns for cell in row.log) * places.column
             lines = wrap(label, max(2, places.width - x)) if places.high else []
             if len(lines) not in (2, 3):  # Half of a label would only confuse the reader.
                 lines = [label] if cells(label) <= places.width - x else []
             for down, line in enumerate(lines, -1 if len(lines) == 3 else 0):
-                self.canvas.text(x, y + down, line, palette.ink if row.remark else palette.bad)
+                self.canvas.text(x, y + down, line, palette.bad if label == row.fault else palette.ink)
         self._deleted(row, y + 1 + places.high, palette)
         if columns and row.snapshot >= columns[0]:
             self._snapshot(row, y, palette)
