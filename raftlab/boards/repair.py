@@ -36,7 +36,9 @@ class Repair(Board, frozen=True):
     def read(cls, reader: Reader, folder: Path) -> Self:
         fields = reader.fields(("leader", "follower"), ())
         logs = {name: tuple(it.integer(1, 99) for it in log.items()) for name, log in fields.items()}
-        return cls(logs.get("leader", ()), logs.get("follower", ()))
+        leader, follower = logs.get("leader", ()), logs.get("follower", ())
+        # The first heartbeat has already checked the last entry.
+        return cls(leader, follower, refused=() if follower[: len(leader)] == leader else (len(leader),))
 
     @property
     def _indices(self) -> range:
@@ -53,7 +55,7 @@ class Repair(Board, frozen=True):
             (Box(tr("follower"), "strong"), *own[: self.confirmed], *unknown[self.confirmed :]),
         )
         sentences = (
-            tr("You don't know the follower's log yet."),
+            tr("Your heartbeat has checked entry {index}.", index=len(self.leader)),
             tr("You send entry 1. It needs no check."),
             tr("You send entry {index}, with a check of entry {before}.", index=self.sent, before=self.sent - 1),
         )

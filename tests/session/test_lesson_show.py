@@ -309,7 +309,7 @@ def test_two_leaders_of_one_term_are_both_named() -> None:
     ("lesson", "step", "end"),
     [
         ("disks", "one-entry-two-commands", "n1 and n3 are leaders in the same term."),
-        ("final-exam", "mailbox", "n1 leads. 4 nodes do not have the leader's log yet."),
+        ("final-exam", "mailbox", "n3 confirms entries 1 to 3, and n1 commits them."),
     ],
 )
 def test_the_last_sentence_agrees_with_the_story(lesson: str, step: str, end: str) -> None:
