@@ -560,6 +560,11 @@ class Painting:
         """Return the points of a curve between two nodes. The farther apart they are, the wider it bends."""
         (x1, out1), (x2, out2) = self._door(self.rows[one]), self._door(self.rows[other])
         y1, y2 = self.y[one], self.y[other]
+        top, bottom = sorted((y1, y2))
+        column = [it for it in self.picture.rows if top <= self.y[it.name] <= bottom and self._door(it)[1] == out1]
+        if out1 == out2 and len(column) == 2 and bottom - top > 300 and not self.picture.working:
+            x, crown = self.x(column[0]), 60 * (out1 > 0)  # No node is in the way, so the line can be straight.
+            return x, top + self._reach(column[0]) + 16, x, bottom - self._reach(column[1]) - 16 - crown
         bend = abs(x2 - x1) / 2 if out1 != out2 else min(abs(y2 - y1) * 0.6, x1 if out1 < 0 else 160)
         for row in self.picture.rows:  # A curve that touches a leader would look like the leader's own link.
             if out1 == out2 < 0 and row.role != "follower" and min(y1, y2) < self.y[row.name] < max(y1, y2):

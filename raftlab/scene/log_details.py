@@ -203,7 +203,7 @@ def with_broken_links(act: Act, beat: Beat, timeline: Timeline) -> Act:
     """Return the animation with the broken links inside each part of the network.
 
     A single leader or candidate already shows its own broken links. If it has some and is in a middle row, several
-    other curves would cross them and look like more of them. In an election, the messages need the room.
+    other curves would cross them and look like more of them. In an election, there is room for only one.
     If most links are broken in both directions, the picture shows the working links instead.
     """
 
@@ -218,7 +218,7 @@ def with_broken_links(act: Act, beat: Beat, timeline: Timeline) -> Act:
         if is_sparse and not picture.arrows():
             return replace(picture, working=working)
         others = tuple(it for it in broken if single is None or single.name not in it)
-        if picture.arrows() or (single in picture.rows[1:-1] and 1 < len(others) < len(broken)):
+        if len(others) > 1 and (picture.arrows() or (single in picture.rows[1:-1] and len(others) < len(broken))):
             return picture
         return replace(picture, broken=others)
 

@@ -508,7 +508,7 @@ class LessonShow:
         self._from = [lane.position for lane in self.play.session.lanes]
 
     def _show_new_terms(self) -> None:
-        """Update the picture if a term has risen since the last beat.
+        """Update the picture if a term has risen, or a log has grown much, since the last beat.
 
         The learner must see the state that a command will act on.
         """
@@ -519,6 +519,8 @@ class LessonShow:
             else:
                 rows = player.show.act(player.beat).end.rows
                 is_outdated = any(it.term is not None and it.term < real.nodes[it.name].current_term for it in rows)
+                # A busy client can have added many entries.
+                is_outdated |= any(it.log and it.log[-1].index + 3 < real.nodes[it.name].log.last_index for it in rows)
                 if any(it.role is CANDIDATE for it in real.nodes.values()):
                     text = tr("Each election starts a higher term. A node's small number is its term.")
                     reason = sentences(reason, text)

@@ -37,7 +37,7 @@ def _reply(controls: LessonControls) -> list[Line]:
         if where:
             lines += [(), *prose(where, "muted")]
     if controls.demos:
-        lines += [(), *prose(tr("To see this **on a real etcd**, press `d`."))]
+        lines += [(), *prose(tr("For this lesson's demos **on a real etcd**, press `d`."))]
     if controls.is_over:
         lines += [(), *prose(_last_words(controls.play))]
     if controls.remark:

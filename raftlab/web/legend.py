@@ -97,7 +97,7 @@ def _signs_of_elections() -> _Signs:
 
 def _rare_signs() -> _Signs:
     return {
-        tr("An empty **dashed circle** without a crown is a node that doesn't vote."): (
+        tr("An empty **dashed circle** without a crown is a node that isn't a voter."): (
             Row("n2", term=1, is_learner=True),
         ),
         tr("In some clusters, a new leader first adds an **empty entry** without a command. It has the sign **–**."): (
