@@ -65,9 +65,10 @@ class Repair(Board, frozen=True):
         return {"confirmed": self.confirmed, "sent": self.sent, "repeats": len(self.refused) - len(set(self.refused))}
 
     def controls(self) -> list[Key]:
+        first, later = tr("Send entry 1 (no check)"), tr("Send entry {index} (check {before})")
+        buttons = [first, *(later.format(index=it, before=it - 1) for it in self._indices[1:])]
         return [
-            Key(str(it), f"send {it}", tr("entry {index}", index=it), button=tr("Send entry {index}", index=it))
-            for it in self._indices
+            Key(str(it), f"send {it}", tr("entry {index}", index=it), button=buttons[it - 1]) for it in self._indices
         ]
 
     def move(self, word: str, rest: str) -> list[Self]:
@@ -75,7 +76,11 @@ class Repair(Board, frozen=True):
             raise CommandError(tr("Choose an entry from 1 to {count}.", count=len(self.leader)))
         index, log = int(rest), self.follower
         if log[: index - 1] != self.leader[: index - 1]:
-            answer = tr("The follower refuses: entry {index} doesn't match.", index=index - 1)
+            differs, lacks = (
+                tr("The follower refuses: entry {index} doesn't match."),
+                tr("The follower refuses: it has no entry {index}."),
+            )
+            answer = (lacks if len(log) < index - 1 else differs).format(index=index - 1)
             return [replace(self, sent=index, answer=answer, refused=(*self.refused, index - 1))]
         if log[:index] == self.leader[:index]:
             answer = tr("The follower accepts. It already has this entry.")

@@ -248,7 +248,7 @@ def checked_query(text: str, nodes: Collection[str]) -> Query:
     node = next((it for it in nodes if it.isidentifier()), "NODE")
     examples = tr("Try `no leader`, `{node} crashes` or `{node}.term > 3`.", node=node)
     try:
-        query = Query(text, describe)
+        query = Query(text, describe, nodes)
     except QueryError as error:
         raise QueryError(f"{error} {examples}" if str(error)[-1] in ".?。？" else f"{error}. {examples}") from None
     unknown = query.unknown_names(nodes) + query.unknown_quoted_nodes(nodes)

@@ -209,9 +209,7 @@ class Lane:
     def require_simulation(self) -> None:
         """Raise CommandError if raftlab can't simulate this run."""
         if not self.can_fork:
-            raise CommandError(
-                tr("raftlab can't simulate this run. You can look at it, but you can't change what happens")
-            )
+            raise CommandError(tr("raftlab can't simulate this run, so you can't change it"))
 
 
 def header_of(scenario: Scenario) -> TraceHeader:

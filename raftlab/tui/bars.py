@@ -55,7 +55,7 @@ class TitleLine(Cells):
         return canvas
 
 
-_OTHER_TAB = "← shift+tab"  # not for people
+_OTHER_TAB = "shift+tab: choose"  # not for people
 """In a narrow window, only this key opens another tab."""
 
 

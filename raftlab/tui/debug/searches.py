@@ -31,7 +31,7 @@ NOT_FOUND: Final = {
         tr("No earlier event shows that a node deletes or refuses entries."),
         tr("No later event shows that a node deletes or refuses entries."),
     ),
-    "broken": (tr("There is no earlier broken rule."), tr("There is no later broken rule.")),
+    "broken": (tr("There is no earlier broken rule."), tr("raftlab marks no later broken rule.")),
 }
 """Each kind of event has two "not found" messages. The first is for a backward jump, the second for a forward jump."""
 
@@ -128,7 +128,11 @@ class Searches:
 
         text, is_condition = self._last
         if text:
-            query = Query(text, describe) if is_condition else None
+            query = (
+                Query(text, describe, (*self.screen.named, *self.screen.session.timeline.header.nodes))
+                if is_condition
+                else None
+            )
             session = self.screen.session
             nothing = (
                 tr("There is no later event with {text!r}.", text=text)

@@ -37,6 +37,14 @@ def open_page(browser: Browser, address: Address) -> Page:
     return page
 
 
+_ONE_TEST = {  # not for people
+    "go": "go test -run ReElection",
+    "python": "pytest -k test_election",
+    "rust": "cargo test election",
+    "java": "mvn test '-Dtest=RaftTest#testElection'",
+}
+
+
 class Check(Page):
     """Shows the result for one recording. If there are several recordings, it also lists them all."""
 
@@ -44,7 +52,7 @@ class Check(Page):
 
     def __init__(self, browser: Browser) -> None:
         self.link = "#/check"
-        self._browser, self._reading = browser, ""
+        self._browser, self._reading, self._language = browser, "", "go"
         self._answers: list[Answer] = []
         self._errors: list[str] = []
         self._chosen: tuple[Answer, Stepper] | None = None
@@ -141,10 +149,10 @@ class Check(Page):
         recorders = (
             button(
                 it.title(),
-                partial(self._download, file),
+                partial(self._download, it),
                 aria_label=tr("Download the recorder for {language}", language=it.title()),
             )
-            for it, file in RECORDERS.items()
+            for it in RECORDERS
         )
         steps = (
             (
@@ -155,7 +163,7 @@ class Check(Page):
             (
                 tr("Run one test"),
                 tr("The environment variable `RAFTLAB` names the file for the recording. Use a new file for each run."),
-                command("RAFTLAB=run1.jsonl go test -run ReElection"),  # not for people
+                command(f"RAFTLAB=run1.jsonl {_ONE_TEST[self._language]}"),  # not for people
             ),
             (
                 tr("Drop the recording here"),
@@ -175,7 +183,8 @@ class Check(Page):
             tag("ol", (tag("li.card", tag("h2", it), tag("p.muted", marked(how)), tool) for it, how, tool in steps)),
         )
 
-    def _download(self, file: str) -> None:
+    def _download(self, language: str) -> None:
+        self._language, file = language, RECORDERS[language]
         self._browser.downloads[file] = data_path("assets", "recorders", file).read_text("utf-8")
 
     def _list(self) -> Child:
