@@ -384,6 +384,7 @@ class Painting:
         found += [
             Path(f"broken {a} {b}", 1, self._link(a, b), self.theme.bad, 5, DASHED) for a, b in self.picture.broken
         ]
+        found += [self._link_head(*it) for it in self.picture.one_way]
         found += [Path(f"link {a} {b}", 1, self._link(a, b), self.theme.muted, 4) for a, b in self.picture.working]
         found += self._rival_requests() + self._arrows()
         for row in self.picture.rows:
@@ -555,6 +556,17 @@ class Painting:
         found += self._node(row, self.x(row), y, self.size(row))
         found = found if opacity == 1 else self._faded(found, opacity)
         return log + found + self._time_left(row, y)
+
+    def _link_head(self, source: str, target: str) -> Path:
+        """Draw an arrow's head at the end of a link that is broken in one direction."""
+        points = self._link(source, target)
+        if (points[1] < points[-1]) != (self.y[source] < self.y[target]):  # A straight link always begins at the top.
+            points = (*points[2:], *points[:2])
+        tip = complex(*points[-2:])
+        back = complex(*points[-4:-2]) - tip
+        left, right = (tip + back / abs(back) * complex(16, it) for it in (-14, 14))
+        head = left.real, left.imag, tip.real, tip.imag, right.real, right.imag
+        return Path(f"head {source} {target}", 1, head, self.theme.bad, 5)
 
     def _link(self, one: str, other: str) -> tuple[float, ...]:
         """Return the points of a curve between two nodes. The farther apart they are, the wider it bends."""

@@ -60,8 +60,6 @@ def evidence(stage: Stage, broken: e.InvariantBroken, position: int) -> Picture:
             # Only a node that has a bar moves to the left, next to this bar.
             forward = "former" if role == "follower" else role
             role = forward if any(bar.node == row.name for bar in bars) else "follower"
-        if role == "follower" and row.role == "candidate":
-            row = replace(row, is_passed_candidate=True)
         term, is_compared = row.snapshot_term, bool(broken.snapshot_term) and row.snapshot == broken.index
         if is_compared and row.name == broken.node and position >= broken.proofs[-1][0]:
             term = broken.snapshot_term

@@ -124,7 +124,7 @@ def with_removed_nodes(act: Act, beat: Beat, timeline: Timeline) -> Act:
             node.name
             for node in nodes
             for it in committed
-            if node.name in voters_of(node.config) and node.log.last_index < it.config_index
+            if (node.name in voters_of(node.config) and node.log.last_index < it.config_index) or node is it
             if node.name not in (*voters_of(it.config), *it.config.learners)
         }
         rows = (replace(it, group=tr("removed")) if it.name in removed and it.log else it for it in picture.rows)
@@ -220,7 +220,8 @@ def with_broken_links(act: Act, beat: Beat, timeline: Timeline) -> Act:
         others = tuple(it for it in broken if single is None or single.name not in it)
         if len(others) > 1 and (picture.arrows() or (single in picture.rows[1:-1] and len(others) < len(broken))):
             return picture
-        return replace(picture, broken=others)
+        one_way = tuple((a, b) for it in others for a, b in (it, it[::-1]) if not is_cut(b, a))
+        return replace(picture, broken=others, one_way=one_way)
 
     return replace(act, start=marked(act.start), end=marked(act.end))
 

@@ -248,6 +248,7 @@ class Picture(Struct, frozen=True):
         frames: Each pair is a label and the nodes that its frame encloses.
         deleted: Each pair is a node and an entry that this node has just deleted.
         broken: The link between each pair of nodes is broken, and nothing else in the picture shows this.
+        one_way: In these pairs of `broken`, only the messages from the first to the second node get lost.
         working: If there are such pairs, only their links work.
         check: This check appears at the entry that the follower compares.
         waiting: These clients wait for an answer or have got it, although the beat isn't about them.
@@ -279,6 +280,7 @@ class Picture(Struct, frozen=True):
     frames: tuple[tuple[str, tuple[str, ...]], ...] = ()
     deleted: tuple[tuple[str, Cell], ...] = ()
     broken: tuple[tuple[str, str], ...] = ()
+    one_way: tuple[tuple[str, str], ...] = ()
     working: tuple[tuple[str, str], ...] = ()
     check: Check | None = None
     waiting: tuple[Client, ...] = ()

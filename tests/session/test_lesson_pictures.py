@@ -1294,3 +1294,10 @@ def test_a_lease_lasts_too_long_on_a_slow_clock() -> None:
     next(results(show := at("reads", 7)))
 
     assert show.tables()[0][1].text == "n1: 273 ms  n2: 334 ms"
+
+
+def test_a_link_that_is_broken_in_one_direction_has_a_head_at_its_receiver() -> None:
+    painting = Drawing(DARK).painting(last_scenes("partial-partitions", 3)[0].after)
+    (head,) = (it for it in painting.shapes() if it.key.startswith("head "))
+
+    assert min(painting.y, key=lambda it: abs(painting.y[it] - head.points[3]) + 999 * (it not in head.key)) == "n3"

@@ -22,7 +22,7 @@ async def test_conflicts_of_a_real_cluster() -> None:
         assert screen.session.position == first
         await pilot.press("i")
         assert screen.session.position == first
-        assert "There is no later broken rule" in words_on(app)
+        assert "marks no later broken rule" in words_on(app)
 
 
 async def test_what_the_checker_found_beside_a_trace() -> None:

@@ -128,11 +128,7 @@ class Searches:
 
         text, is_condition = self._last
         if text:
-            query = (
-                Query(text, describe, (*self.screen.named, *self.screen.session.timeline.header.nodes))
-                if is_condition
-                else None
-            )
+            query = Query(text, describe, self.screen.workbench.breakpoints.nodes) if is_condition else None
             session = self.screen.session
             nothing = (
                 tr("There is no later event with {text!r}.", text=text)
