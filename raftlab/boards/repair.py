@@ -62,7 +62,8 @@ class Repair(Board, frozen=True):
         return Sheet(sentences[min(self.sent, 2)], self.answer, rows)
 
     def facts(self) -> dict[str, object]:
-        return {"confirmed": self.confirmed, "sent": self.sent, "repeats": len(self.refused) - len(set(self.refused))}
+        jumped = self.sent not in (0, *self.refused) and self.confirmed <= self.sent
+        return {"confirmed": self.confirmed, "jumped": jumped, "repeats": len(self.refused) - len(set(self.refused))}
 
     def controls(self) -> list[Key]:
         first, later = tr("Send entry 1 (no check)"), tr("Send entry {index} (check {before})")
