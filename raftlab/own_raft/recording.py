@@ -260,7 +260,7 @@ def _check_first_line(line: Line, file: str, number: int) -> None:
     if line.term == 0 and line.commit > line.last:
         text = tr(
             "`commit` is {commit}, but no leader can commit an entry in term 0. Check the code that records `commit`, "
-            "and its first value. That code may add 1 only if your first real entry has index 0",
+            "and the first value of `commit`. Record `commit + 1` only if your first real entry has index 0",
             commit=line.commit,
         )
         raise TraceError(text, file=file, line=number)

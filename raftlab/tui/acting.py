@@ -119,8 +119,8 @@ class Acting(Screen[None]):
     def ask(self, question: Question) -> None:
         """Open the dialog that asks `question`."""
         match question:
-            case Choice(title, options, place, then, hint):
-                Chooser(title, options, place, hint=hint).ask(self, then)
+            case Choice(title, options, place, then, hint, takes_text):
+                Chooser(title, options, place, hint=hint, takes_text=takes_text).ask(self, then)
             case Field(label, value, hint, check, then):
                 prompt = Prompt(label, value=value, hint=hint, check=lambda text: check(typed(text)))
                 prompt.ask(self, lambda text: then(typed(text)))

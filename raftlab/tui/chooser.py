@@ -13,7 +13,7 @@ from rich.cells import cell_len
 from textual.binding import BindingType
 
 from raftlab.core.widths import padded
-from raftlab.language import tr, tr_as
+from raftlab.language import tr, tr_as, typed
 from raftlab.scene.cells import BOLD
 from raftlab.session.menus import Option as Option
 from raftlab.tui.fitting import join, key_rows, wrap
@@ -52,7 +52,7 @@ class Chooser(Modal[str]):
 
     If `options` is a function, the dialog calls it again after each action. The cursor starts on the row `current`.
     With `actions`, letters run these actions instead of filtering the list. A list without rows shows the text `empty`.
-    `hint` appears under the list.
+    `hint` appears under the list. With `takes_text`, the typed text is an option, too.
     """
 
     BINDINGS: ClassVar[list[BindingType]] = [
@@ -75,13 +75,14 @@ class Chooser(Modal[str]):
         empty: str = "",
         *,
         hint: str = "",
+        takes_text: bool = False,
     ) -> None:
         super().__init__(title)
         self._ask = options if callable(options) else lambda: options
         self._all = list(self._ask())
         self._options = self._all
         self._actions, self._empty = actions, empty or tr("Nothing matches.")
-        self._typed, self._hint = "", hint
+        self._typed, self._hint, self._takes_text = "", hint, takes_text
         # In a list of nodes, 3 means n3, even if the list has no n2.
         are_nodes = not actions and all(re.fullmatch("n[1-9]", it.value) for it in self._all)
         self._digits = "".join(it.value[1] for it in self._all) if are_nodes else "123456789"
@@ -243,6 +244,8 @@ class Chooser(Modal[str]):
         self._typed = text
         words = text.casefold().split()
         self._options = [option for option in self._all if all(word in _words_of(option) for word in words)]
+        if self._takes_text and words and all(it.value != text for it in self._options):
+            self._options.insert(0, Option(typed(text).strip(), text))
         # Without a filter, the cursor stays on its option. Otherwise it goes to an exact match, or to the top.
         exact = (place for place, it in enumerate(self._options) if it.label.casefold().split() == words)
         self._current = self._options.index(here) if here in self._options and not words else next(exact, 0)

@@ -154,3 +154,10 @@ def test_no_other_leader_gets_the_request_after_f_is_cut_off() -> None:
 
     assert [it.name for it in screen.play.session.state().leaders()] == ["f"]
     assert screen.show.stands_still
+
+
+async def test_you_can_type_your_own_command_into_a_list_of_commands() -> None:
+    async with showing(lambda: screen_at("uses", 6), SMALL) as (app, pilot):
+        await pilot.press("p", *"token=2", "enter")
+
+        assert [it.text for it in app.screen.show.play.session.state().nodes["n1"].log][-1] == "token=2"
