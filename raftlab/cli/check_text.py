@@ -42,7 +42,7 @@ def print_answer(answer: Answer, with_facts: bool) -> None:
         _paragraph(note)
         say()
     if with_facts and not first:
-        _paragraph(tr("A recording doesn't show messages or applied entries. So raftlab can miss bugs there."))
+        _paragraph(tr("A recording doesn't show how nodes send or apply entries. So raftlab can miss bugs there."))
         say()
     if first:
         command = styled(shlex.join(["raftlab", "debug", *answer.files]), bold=True)

@@ -48,7 +48,7 @@ explained:
     default: "false"
     versions: "In etcd 3.5 and later, the default is `true`."
   snapshot-count:
-    meaning: "After this many entries, the node makes a snapshot and shortens its log."
+    meaning: "After this many entries, the node makes a snapshot. Then it can delete old entries."
     kind: count
     default: "100000"
     versions: "In etcd 3.6 and later, the default is 10000."
