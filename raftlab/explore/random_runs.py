@@ -184,7 +184,7 @@ class RandomRuns:
         sentences.append(
             tr(
                 "This problem depends on time, so raftlab tried random runs instead of all runs. Perhaps a "
-                "shorter run exists. When raftlab explains this run, it can leave out some writes and reads."
+                "shorter run exists. The explanation doesn't always show every request of a client."
             )
         )
         return Result(True, False, name, timeline, self.progress(), limits, tuple(sentences))

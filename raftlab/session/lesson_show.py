@@ -37,7 +37,7 @@ from raftlab.scene.reach import longer_logs, runs
 from raftlab.scene.scene import STAYS_AT, Flying, Show
 from raftlab.scene.sheet import Box
 from raftlab.scene.story import status
-from raftlab.scene.story.gaps import explain_late_votes, name_old_candidates
+from raftlab.scene.story.gaps import explain_late_votes, explain_results, name_old_candidates
 from raftlab.scene.story.words import RING
 from raftlab.session.board_show import BoardShow
 from raftlab.session.lane import Lane
@@ -611,6 +611,7 @@ def add_details(
         show.add_detail(with_request_numbers)
     if any(it.kind in ("keys", "revisions") for other in lesson.steps for it in other.tables):
         show.add_detail(with_short_commands)
+        explain_results(show.timeline, show.beats)
     if any(it.kind == "commits" for it in step.tables) and not hides_commits:
         show.add_detail(with_commit_indices)
     elif lesson.shows_checks:  # A check would distract from the commit indices.

@@ -1301,3 +1301,12 @@ def test_a_link_that_is_broken_in_one_direction_has_a_head_at_its_receiver() -> 
     (head,) = (it for it in painting.shapes() if it.key.startswith("head "))
 
     assert min(painting.y, key=lambda it: abs(painting.y[it] - head.points[3]) + 999 * (it not in head.key)) == "n3"
+
+
+def test_the_caption_of_a_transaction_says_whether_its_check_succeeds() -> None:
+    show = at("uses", 4)
+
+    show.do(Propose("if lock missing then lock=bob"))
+
+    reasons = [it.reason for it in show.players[0].show.beats]
+    assert "But the check in `if lock missing then lock=bob` fails." in reasons

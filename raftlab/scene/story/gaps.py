@@ -222,6 +222,21 @@ def explain_late_votes(timeline: Timeline, beats: list[Beat]) -> None:
             win.reason = sentences(win.reason, text)
 
 
+def explain_results(timeline: Timeline, beats: list[Beat]) -> None:
+    """At the commit of a transaction, say whether its check succeeds. At the end of a lease, say what this means."""
+    applied = map(timeline.event, timeline.postings("EntryApplied"))
+    outcomes = {it.index: it.result.outcome for it in applied if isinstance(it, e.EntryApplied)}
+    for beat in (it for it in beats if it.kind in ("entry.commit", "entry.can") and not it.facts.get("is_written")):
+        entry = timeline.state(beat.position).nodes[beat.facts["node"]].log.entry(beat.facts["index"])
+        text, outcome = entry.text if entry else "", outcomes.get(beat.facts["index"])
+        if outcome == "else":
+            beat.reason = tr("But the check in `{text}` fails.", text=text)
+        elif outcome == "ok" and text.startswith("if "):
+            beat.reason = tr("The check in `{text}` succeeds.", text=text)
+        elif outcome == "ok" and text.startswith("lease revoke"):  # not for people
+            beat.reason = tr("This entry ends the lease, and deletes its keys.")
+
+
 def name_old_candidates(timeline: Timeline, beats: list[Beat]) -> None:
     """In a split vote, explain the ring of a node that is still a candidate in a lower term."""
     for beat in (it for it in beats if it.is_about("elect.two", "elect.split") and not it.facts.get("is_written")):
