@@ -38,7 +38,7 @@ beats:
     check: s1.leads and s3.log_has("x=2") and s1.commit <= 1
   - at: 755ms
     say: "s1 stores `y=4`, an entry of its own term 4."
-    why: "Any entry of term 4 can commit `x=2`. So real leaders add one right after their election."
+    why: "Any entry of term 4 can commit `x=2`. So real leaders add one at once."
   - see: entry.can
     say: "(e) s1 commits `y=4`. This also commits `x=2`."
     why: "A majority has an entry of s1's own term. Now no leader can replace `x=2`."

@@ -298,7 +298,7 @@ def test_only_a_failed_test_gets_facts(code: int) -> None:
     ran = raftlab("check --html page.html -- sh -c", f'cp run "$RAFTLAB"; exit {code}')
 
     assert ["with a winner" in it for it in (ran.stdout, Path("page.html").read_text())] == [bool(code)] * 2
-    assert ("doesn't show messages" in ran.stdout) == bool(code)
+    assert ("doesn't show how" in ran.stdout) == bool(code)
 
 
 def test_a_clean_result_counts_the_runs_that_have_a_recording() -> None:

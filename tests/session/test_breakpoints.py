@@ -10,8 +10,9 @@ import pytest
 from raftlab.content import data_path
 from raftlab.core.errors import QueryError
 from raftlab.core.events import BecameLeader, InvariantBroken, MessageDropped, VoteGranted
+from raftlab.core.model import Cluster
 from raftlab.session import open_traces
-from raftlab.session.breakpoints import Breakpoints, Condition
+from raftlab.session.breakpoints import Breakpoints, Condition, checked_query
 from raftlab.session.criteria import Criteria, is_criteria, message_of, parse_criteria
 from raftlab.session.hit_search import Track, Tracks, look_through, times_of
 from raftlab.trace import Timeline, TraceHeader
@@ -438,3 +439,7 @@ def test_plain_words_are_a_condition(text: str) -> None:
 def test_a_mistake_says_what_to_type(text: str, advice: str) -> None:
     with pytest.raises(QueryError, match=advice):
         breakpoints().add(text)
+
+
+def test_a_condition_can_name_a_node_that_joins_later() -> None:
+    assert not checked_query("s2.term > 3", ["s2"]).holds(Cluster.empty())
