@@ -230,7 +230,14 @@ def _spelled_out(text: str, nodes: Collection[str]) -> str:
     if _says_no_leader(text):
         return "leader is None"  # not for people
     found = re.fullmatch(r"(\S+)(?:\.| +| +is +)(?:down|crash(?:e[sd])?|stops|stopped)", text)
-    return f"kind NodeCrashed node {found[1]}" if found and found[1] in nodes else text  # not for people
+    if found and found[1] in nodes:
+        return f"kind NodeCrashed node {found[1]}"  # not for people
+    if not re.search(r" (and|or) ", text):  # not for people
+        return text
+    # These words can also be a part of a longer condition. Quoted texts stay as they are.
+    part = r"""("[^"]*"|'[^']*')|\bno leader\b|\b(\w+) crashes\b"""  # not for people
+    crash, loss = '(kind == "NodeCrashed" and node == "{}")', "leader is None"  # not for people
+    return re.sub(part, lambda it: it[1] or (crash.format(it[2]) if it[2] else loss), text)
 
 
 def _parts(text: str, nodes: Collection[str]) -> tuple[str, str]:

@@ -2123,3 +2123,14 @@ def test_a_crash_at_an_unknown_time_gets_no_mark():
 
     assert "the node went down at some point" in legend
     assert "crashed" not in legend
+
+
+def test_a_breakpoint_at_a_new_term_shows_the_role_from_the_same_log_line():
+    reader = dropped(OUTAGES / "farapart-34" / "n2.log.gz")
+
+    reader.use("Breakpoints")
+    reader.use("Where", "enter", "no leader and n2.term > 2")
+    reader.use("Run back")
+    reader.wait()
+
+    assert "n2 is a candidate. Its term is 3." in reader.view.text

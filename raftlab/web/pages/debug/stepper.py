@@ -16,12 +16,15 @@ from raftlab.core.etcd_flags import FORCED_START
 from raftlab.core.events import (
     ALARM,
     TURN,
+    BecameCandidate,
+    BecameFollower,
     CommandGiven,
     Event,
     MessageDropped,
     NodeCrashed,
     NodeObserved,
     SourceNoted,
+    TermAdvanced,
     VoteCounted,
     VoteRefused,
 )
@@ -286,7 +289,7 @@ class Stepper:
         return None
 
     def _with_whole_line(self, cluster: Cluster) -> Cluster:
-        """Return the cluster, and add the last entry or the crash that the current log line shows."""
+        """Return the cluster, and add the last entry, the new role or the crash that the current log line shows."""
         timeline, here = self.lane.timeline, self.lane.position
         event, origin = timeline.event(here), timeline.origin(here)
         # The trace leaves out a follower's last entry, because the leader can add entries that no line shows.
@@ -297,6 +300,7 @@ class Stepper:
                 term, index = found
                 NodeObserved(0, event.node, None, None, last_index=index, last_term=term).evolve(cluster)
         moment = (event.node, event.at_us) if isinstance(event, SourceNoted) else None
+        is_new_term = isinstance(event, TermAdvanced)
         for position in range(here + 1, min(here + 10, len(timeline))):
             event = timeline.event(position)
             # Go prints a panic a second time, in a line without a time.
@@ -307,7 +311,9 @@ class Stepper:
                 cluster = cluster.copy()
                 end = NodeObserved(0, event.node, None, None, last_index=event.last_index, last_term=event.last_term)
                 end.evolve(cluster)
-            elif isinstance(event, NodeCrashed):
+            elif isinstance(event, NodeCrashed) or (
+                is_new_term and isinstance(event, BecameCandidate | BecameFollower)
+            ):
                 cluster = cluster.copy()
                 event.evolve(cluster)
         return cluster
@@ -753,7 +759,7 @@ class Stepper:
         is_off = not breakpoints.enabled
         node = next((it for it in self.nodes if it.isidentifier()), "NODE")
         hint = tr("Type a condition, such as `no leader`, `term > 2` or `{node}.leads`.", node=node)
-        hint = sentences(hint, tr("raftlab stops at each event that makes the condition true."))
+        hint = sentences(hint, tr("If a condition stays true, raftlab stops only when it becomes true."))
         runs = (
             button(tr("Run back"), partial(self._run, -1), disabled=is_off, data_keys="R"),
             button(tr("Run to the next breakpoint"), partial(self._run, 1), main=True, disabled=is_off, data_keys="r"),
