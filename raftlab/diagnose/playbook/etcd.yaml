@@ -72,7 +72,7 @@ signs:
     - '^fatal: (failed to verify flags \(error:|error verifying flags,) (?P<error>.+?)(\. See .etcd.*)?$'
     - '^fatal: …(?P<error>couldn.t find local name.*|conflicting environment variable…command-line flag)(…(?P<variable>ETCD_\w+))?'
     - '^fatal: …(?P<error>(open|listen|mkdir) \S+( \S+)?: (permission denied|bind: cannot assign).*)'
-    - '^fatal: …(?P<error>open \S+(crt|key|pem): no such file or directory)'
+    - '^fatal: …(?P<error>open (?P<tls_file>\S+(crt|key|pem)): no such file or directory)'
     - '^fatal: …(?P<error>(error (parsing Compaction|setting up(?!.*DNS))|unexpected TLS cipher|auth: invalid auth (options|signature)).*)'
     - '^fatal: …(?P<error>(initial cluster (unset|\S+ has duplicate url)|discovery URL should not|expected IP in URL).*)'
     - '^fatal: …(?P<error>(--initial-advertise-peer-urls has|cannot bind both|unknown (auto-compaction|logger)|unsupported compaction).*)'
@@ -256,7 +256,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - &repair
       - text: "{?too_few}The cluster has another problem: data is missing on {misplaced}. Look for the old data directory, with its folder `member/wal`. If you find it, correct `--data-dir` or the mount, and start {misplaced}."
         reason: "With this data, the cluster can have a majority again. This step deletes nothing."
-      - text: "{?too_few}Without {to_repair}, the cluster has no majority. So repair {to_repair} first: this report has separate advice for that."
+      - text: "{?too_few}Without {to_repair}, the cluster has no majority. So repair {to_repair} first. That advice is under “Also found”."
       - text: &start-others "{?too_few}The cluster needs a majority. If {to_start} <to_start:is|are> down and <to_start:has|have> good data, start <to_start:it|them>."
         starts: [to_start]
         reason: &needs-majority "Without a majority, you can't remove or add a node. A node has good data if nobody has changed its data directory, and etcd reports no damaged file."
@@ -284,7 +284,9 @@ advice:  # A list inside a list is a group of actions that several kinds share.
         is_fallback: false
       - <<: *one-survivor
         text: "{?too_few}{?can_recover}If too few nodes have good data, stop all nodes. Then copy the data directories of {survivors} to a safe place. Choose the node with the newest good data. Start only this node, and add `--force-new-cluster`."
+        reason: &newest "At each normal start, a node logs a line with `newRaft`. Start each node briefly: the highest `commit` in this line shows the newest data. After the forced start, remove the flag."
       - <<: *one-survivor
+        reason: *newest
         text: "{?too_few}{?!can_recover}If too few nodes have good data, stop all nodes. Then copy the data directories of {survivors} to a safe place. Choose the node with the newest good data. Start only this node, and add `--force-new-cluster`."
         is_fallback: false
       - text: "{?too_few}{?several}{?has_survivor}If you used `--force-new-cluster`, add the other nodes again, one by one."
@@ -530,7 +532,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       reason: *start-one
       risk: *start-one-risk
     - text: "{?only_one}{?no_side_chosen}Or, if you choose the old cluster, stop {node}, and keep a copy of its data. Start the other nodes with their old data. When the old cluster has a leader, remove {node} from it. Then add {node} again. Send both commands to a node of the old cluster."
-      risk: "Risk: nobody can write until the old cluster has a leader. If {node} starts again without an empty data directory, the other nodes stop."
+      risk: "Risk: nobody can write until the old cluster has a leader. If {node} starts again with its present data, the other nodes stop."
       is_fallback: true
       wipes: true
       command: *add-again
@@ -685,7 +687,9 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: "{?!other_error}Set `--{in_bytes}` to a number of bytes without a unit, and start {node}."
       reason: 1 MiB is `1048576`, and 1 GiB is `1073741824`. Don't delete any data.
     - text: "{?!other_error}Set `--{in_ms}` to a number of milliseconds without a unit, and start {node}."
-    - text: "{?!other_error}{?!in_bytes}{?!in_ms}Correct the setting that the error describes, and start {node}."
+    - text: "{?!other_error}Put the file `{tls_file}` back, or correct the TLS flag that names it. Then start {node}."
+      reason: The TLS flags end with `cert-file`, `key-file` or `ca-file`. In a container, also check the mount. Don't delete any data.
+    - text: "{?!other_error}{?!in_bytes}{?!in_ms}{?!tls_file}Correct the setting that the error describes, and start {node}."
       reason: The setting can also come from an environment variable that begins with `ETCD_`. Don't delete any data.
   not-added:
     - text: "Add {node} to the cluster. If `etcdctl member list` shows an earlier {node}, or a node that will never run again, first remove that node."

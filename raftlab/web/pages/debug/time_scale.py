@@ -102,7 +102,8 @@ class TimeScale:
         if times and 10 * (length_us := max(max(times) - min(times), 5_000_000)) < self._length_us:
             self._zoom((min(times) + max(times)) // 2, 3 * length_us)
         elif len(set(times)) > 2 and 4 * (rest_us := self._timeline.end_us - min(times)) < self._length_us:
-            self._zoom(self._timeline.end_us, max(2 * rest_us, 200_000))  # The steps would crowd at the right edge.
+            least_us = 200_000 if all(it % 1_000_000 for it in times) else 6_000_000  # Some lines have whole seconds.
+            self._zoom(self._timeline.end_us, max(2 * rest_us, least_us))  # The steps would crowd at the right edge.
         elif times and self._timeline.header.is_simulation:
             self._zoom(0, max([*times, *(it.from_us for it in self._periods)]) * 11 // 10)
 
