@@ -321,7 +321,7 @@ def test_an_action_names_its_purpose_or_its_condition(kind: str, words: str) -> 
 def test_the_advice_repairs_a_node_that_cannot_start_before_it_forces_a_new_cluster() -> None:
     text = as_text(diagnosed(OUTAGES.parent / "port-and-database"), 500).partition("--force-new-cluster")[0]
 
-    assert "So repair n3 first: this report has separate advice" in text
+    assert "So repair n3 first. That advice is under" in text
     assert "If n3 is down and has good data" not in text
 
 

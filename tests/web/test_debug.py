@@ -771,7 +771,7 @@ def test_a_drop_replaces_files_of_another_cluster_and_offers_to_open_all(old):
 
     assert texts(reader, "main") == texts(dropped(LOGS[2]), "main")
     assert "closed the earlier files" in texts(reader, "dropped")[0]
-    reader.use("Open all files together")
+    reader.use("Yes, add them again")
     assert reader.view.text == dropped(OUTAGES / old / "n1.log.gz", LOGS[2]).view.text
 
 

@@ -178,9 +178,9 @@ class Debug(Page):
             )
             offer = tag("button", tr("Open only the new files"), on_click=lambda: self.take_files(drop.new))
         else:
-            said = tr("raftlab closed the earlier files.")
+            said = tr("raftlab closed the earlier files. Are they from the same cluster?")
             offer = tag(
-                "button", tr("Open all files together"), on_click=lambda: self.take_files(_joined(drop.old, drop.new))
+                "button", tr("Yes, add them again"), on_click=lambda: self.take_files(_joined(drop.old, drop.new))
             )
         return tag("p.dropped", left_out, said, " ", offer, role="status")
 
