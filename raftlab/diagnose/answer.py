@@ -1231,6 +1231,7 @@ class _Writer:
         values["setting"] = re.sub(r"^([\d.]+)(m?s)$", r"\1 \2", values.get("setting", ""))
         if "wait_us" in values and (late := case.marks.get("late")):  # The request can be at the end of its second.
             values["wait_us"] -= SECOND * has_whole_seconds(self.timeline, late.position)
+        values["lacks_file"] = any("no such file" in it.values.get("text", "") for it in case.signs)  # not for people
         values["is_untimed"] = bool(UNTIMED.search(values.get("error", "")))
         also = values.get("also") if case.kind == "new-voter-missing" else None
         if also and len(also) == 1 and never_answered(history, also[0]):

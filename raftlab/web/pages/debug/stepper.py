@@ -828,7 +828,7 @@ def _notes(shown: Picture, group: str, without_lines: Sequence[str] = ()) -> Chi
     notes.append(tr("A node's colour and number show its term. Only a leader has a crown."))
     at_the_left = [row for row in shown.rows if row.role != "follower"]
     if 0 < len(at_the_left) < len(shown.rows):
-        notes.append(tr("A node at the left leads, or asks for votes."))
+        notes.append(tr("A node to the left of the others leads, or asks for votes."))
     if any(row.role == "old" for row in shown.rows):
         notes.append(tr("A grey crown and a grey ring mark an old leader. Another node has won a higher term."))
     if absent := [it for it in without_lines if it not in drawn]:
