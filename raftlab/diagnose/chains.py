@@ -7,7 +7,7 @@ from collections import Counter, defaultdict
 from typing import TYPE_CHECKING, Final
 
 from raftlab.diagnose.case import Case
-from raftlab.diagnose.changes import changed_flags, version_change
+from raftlab.diagnose.changes import changed_flags, never_answered, version_change
 from raftlab.diagnose.conditions import CONDITIONS
 from raftlab.diagnose.history import EVER, MOMENT, OLD_NEWS, UNNAMED
 from raftlab.diagnose.outcome import REPEATS_OLD_ERRORS
@@ -17,7 +17,8 @@ from raftlab.diagnose.signs import SECOND, Sign
 if TYPE_CHECKING:
     from collections.abc import Iterable, Iterator
 
-    from raftlab.diagnose.history import ClusterHistory
+    from raftlab.diagnose.changes import never_answered
+from raftlab.diagnose.history import ClusterHistory
 
 _MINUTE: Final = 60 * SECOND
 _AFTER_EFFECTS: Final = {
@@ -172,6 +173,8 @@ def _is_part_of(main: Case, case: Case, stops: int) -> bool:
         return main.start_us - OLD_NEWS <= case.start_us and case.end_us <= main.end_us + OLD_NEWS
     if main.kind == "log-behind" and case.kind == "unreachable" and main.marks.get("failure") in case.signs:
         return "new_leader" not in case.marks
+    if main.kind == "new-voter-missing" and case.kind == "unreachable" and never_answered(case.history, case.node):
+        return case.node in (*main.nodes, *main.values.get("new", ()))
     if main.kind == "new-voter-missing" and case.kind == "stopped" and main.marks.get("stopped") is case.first:
         return main.values["signalled"] and stops == 1
     if case.kind == "no-majority" == _INCLUDES.get(main.kind) and main.start_us <= case.start_us <= main.end_us:
