@@ -115,7 +115,8 @@ class Learner(Reader):
         moves = self.play.boards[-1].sheet().moves
         if f"line {name}" in moves:
             self.click([it for it in self.usable() if it.tag == "tr"][moves.index(f"line {name}")])
-        key = next(it for it in self.play.board_keys if it.move.split()[0] == word)
+        keys = [it for it in self.play.board_keys if it.move.split()[0] == word]
+        key = next((it for it in keys if it.move == f"{word} {rest}"), keys[0])
         self.press(key.key)
         rest = text.removeprefix(key.move).strip()
         if key.options:

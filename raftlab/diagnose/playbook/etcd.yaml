@@ -284,7 +284,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
         is_fallback: false
       - <<: *one-survivor
         text: "{?too_few}{?can_recover}If too few nodes have good data, stop all nodes. Then copy the data directories of {survivors} to a safe place. Choose the node with the newest good data. Start only this node, and add `--force-new-cluster`."
-        reason: &newest "At each normal start, a node logs a line with `newRaft`. Start each node briefly: the highest `commit` in this line shows the newest data. After the forced start, remove the flag."
+        reason: &newest "To choose, first start each node briefly without this flag, and find its log line with `newRaft`. The highest `commit` shows the newest data. After the forced start, remove the flag."
       - <<: *one-survivor
         reason: *newest
         text: "{?too_few}{?!can_recover}If too few nodes have good data, stop all nodes. Then copy the data directories of {survivors} to a safe place. Choose the node with the newest good data. Start only this node, and add `--force-new-cluster`."

@@ -271,7 +271,6 @@ addlate-35:
 - Somebody added a new node, but it didn't answer. Another node, n1, was stopped with a signal, so leader n3 lost its majority.
 - n3 ended suddenly, and then restarted.
 - n2 ended suddenly, and then restarted.
-- n1, n2 and n3 could not reach 3d58d89fff6995b7.
 - n3 sent a heartbeat too late. Perhaps it was too busy.
 portdown-35:
 - 'An attempt to start n1 failed: another process was using 127.0.0.1:28651. Another node, n3, is down at the end of these files.'

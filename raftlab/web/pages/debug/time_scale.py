@@ -239,8 +239,21 @@ class TimeScale:
             if self._lanes[name]:
                 left = self._x(self._added_us.get(name, self._start_us))
                 yield tag("path", d=f"M{left} {y}H{self._right}")
-            else:
-                yield tag("text.no-file", tr("no log file"), x=self._left, y=y)
+            elif x := self._free_place(name, cells(tr("no log file")) * _LETTER):
+                yield tag("text.no-file", tr("no log file"), x=x, y=y)
+
+    def _bars(self, node: str) -> list[tuple[int, int]]:
+        """Return the left and the right end of each visible bar in a node's row."""
+        bars = (it for it in self._shown() if it.node == node and it.kind in ("leads", "unsure"))
+        return sorted((self._x(it.from_us), self._x(it.to_us)) for it in bars)
+
+    def _free_place(self, node: str, width: int) -> int:
+        """Return the first x at which no bar covers a label, or 0 if the row has no room."""
+        x = self._left
+        for left, right in self._bars(node):
+            if left < x + width:
+                x = max(x, right + 14)
+        return x if x + width <= self._right else 0
 
     def _times(self) -> Iterator[Child]:
         unit, least_us = self._timeline.header.unit, ceil(self._length_us * 120 / (self._right + 14 - self._left))
@@ -306,7 +319,8 @@ class TimeScale:
                 shapes = line, tag("path.dots", d=f"M{x} {y}h{width}")
             case "removed":  # The word is at the end of the row, where a removed node has no marks.
                 words = self._words[kind]
-                shapes = tag("text", words, x=self._width - 14 - (cells(words) - 1) * _LETTER, y=y)
+                x = self._width - 14 - (cells(words) - 1) * _LETTER
+                shapes = all(right < x for _, right in self._bars(period.node)) and tag("text", words, x=x, y=y)
             case "first-line":
                 shapes = tag("rect", x=x - 4, y=y - 4, width=8, height=8)
             case "restart":
