@@ -116,7 +116,7 @@ class Learner(Reader):
         if f"line {name}" in moves:
             self.click([it for it in self.usable() if it.tag == "tr"][moves.index(f"line {name}")])
         keys = [it for it in self.play.board_keys if it.move.split()[0] == word]
-        key = next((it for it in keys if it.move == f"{word} {rest}"), keys[0])
+        key = next((it for it in keys if it.move == text), keys[0])
         self.press(key.key)
         rest = text.removeprefix(key.move).strip()
         if key.options:
@@ -140,7 +140,6 @@ class Learner(Reader):
             case c.Propose(text, node):
                 self.press("p")
                 is_leader = node in (None, *(it.name for it in cluster.leaders()[:1]))
-                self.choose(*["type something else"] * bool(self.play.step.offer))
                 self.choose("to the leader" if is_leader else f"to {node}")
                 self.write(text)
             case c.Partition((side, *_)):

@@ -84,9 +84,9 @@ class RunView:
         self.lacks_files = bool(self.opened.files) and (bool(found.missing) or len(history.files) == 1)
         self.can_use_more_files = self.lacks_files or (bool(self.opened.files) and not history.voters())
         # A removed voter needs no log file any more, but it can have caused the trouble.
-        named = (
-            it for it in sorted(history.gone()) if any(node_words(it) in finding.headline for finding in found.findings)
-        )
+        texts = [it.headline for it in found.findings]
+        texts += [step.text for it in found.findings if it.kind == "new-voter-missing" for step in it.steps]
+        named = (it for it in sorted(history.gone()) if any(node_words(it) in text for text in texts))
         missing = *found.missing, *(it for it in named if it not in history.files)
         # If the voters are unknown, only a leader's followers name it. But an unnamed node can be this leader.
         has_names = not any(it.startswith(UNNAMED) for it in history.files)
