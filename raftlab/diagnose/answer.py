@@ -423,6 +423,8 @@ class _Writer:
         steps.sort(key=lambda it: (it.at_us, it.event))
         values = {**groups[0][-1].values, "nodes": nodes, "node": groups[0][-1].node}
         effect = self._when_shown([case.first.at_us for cases in groups for case in cases], repeats=True)
+        if effect and first.kind == "not-listening":  # Its headline names two things, so "this trouble" is unclear.
+            effect = tr("Several connections fail, for example at {time}.", time=steps[0].when)
         lasts = [cases[-1] for cases in groups]
         if all(it.values.get("opens") for it in lasts):
             effect = sentences(effect, tr("These nodes opened connections themselves, so some messages could pass."))

@@ -140,7 +140,8 @@ class Learner(Reader):
             case c.Propose(text, node):
                 self.press("p")
                 is_leader = node in (None, *(it.name for it in cluster.leaders()[:1]))
-                self.choose("to the leader" if is_leader else f"to {node}")
+                if not self.play.step.offer:  # A list of commands has its own field, and sends to the leader.
+                    self.choose("to the leader" if is_leader else f"to {node}")
                 self.write(text)
             case c.Partition((side, *_)):
                 self.press("/")

@@ -837,7 +837,7 @@ def _notes(shown: Picture, group: str, without_lines: Sequence[str] = ()) -> Chi
     if any(row.term is None for row in shown.rows):
         notes.append(tr("`?` means that raftlab doesn't know the node's term."))
     if any(row.status == "crashed" and not (row.is_stopped or row.never_ran) for row in shown.rows):
-        notes.append(tr("A red cross marks a node that is down."))
+        notes.append(tr("A red cross marks a node that is down, or still starting."))
     if any(row.is_stopped for row in shown.rows):
         notes.append(tr("A grey square marks a node that has stopped, or that is still starting."))
     candidates = {row.name for row in shown.rows if row.role == "candidate"}
