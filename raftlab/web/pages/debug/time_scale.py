@@ -193,7 +193,7 @@ class TimeScale:
             # With only one colour, a follower in the picture could look like a leader.
             fills["leads"] = f"--fill:linear-gradient(90deg, {term_colour(led[-2])} 50%, {term_colour(led[-1])} 0)"
         signs = (tag(f"span.is-{it}", words[it], style=fills.get(it)) for it in kinds if it != "lost" or any(terms))
-        white = not all(terms) and tag("span.is-lost", tr("tried to become the leader (PreVote, or an unknown term)"))
+        white = not all(terms) and tag("span.is-lost", tr("tried to become the leader, but logged no new term"))
         more = tr_count("{count} more node isn't shown", "{count} more nodes aren't shown", self._left_out)
         zooms = (
             button(label, partial(self._zoom, now_us, length_us), data_keys=keys)
