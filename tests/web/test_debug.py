@@ -908,7 +908,7 @@ def test_all_lost_elections_have_the_same_size(terms, places):
 
 
 def test_the_legend_explains_white_circles_beside_coloured_ones():
-    assert "PreVote, or an unknown term" in texts(dropped(*sorted((OUTAGES / "latency-35").iterdir())), "legend")[0]
+    assert "but logged no new term" in texts(dropped(*sorted((OUTAGES / "latency-35").iterdir())), "legend")[0]
 
 
 def test_a_step_that_explains_a_warning_is_the_title_of_the_picture():

@@ -241,7 +241,7 @@ class Stepper:
             return replace(row, remark=tr("runs with {node}'s ID", node=owner), last="")
         event = self._now.event
         if isinstance(event, SourceNoted) and (event.node, event.text) == (row.name, FORCED_START):
-            return replace(row, status="up", remark=tr("is starting"), last="")
+            return replace(row, status="up", remark=tr("makes its own cluster"), last="")
         followers = (it.name for it in self._now.cluster.nodes.values() if it.leader == row.name)
         if row.is_role_unknown and not row.label and (follower := next(followers, None)):
             remark = tr("the leader, as far as {node} knows", node=follower)
@@ -837,7 +837,7 @@ def _notes(shown: Picture, group: str, without_lines: Sequence[str] = ()) -> Chi
     if any(row.term is None for row in shown.rows):
         notes.append(tr("`?` means that raftlab doesn't know the node's term."))
     if any(row.status == "crashed" and not (row.is_stopped or row.never_ran) for row in shown.rows):
-        notes.append(tr("A red cross marks a node that is down, or still starting."))
+        notes.append(tr("A red cross marks a node that is down. It stays until the node's next start has succeeded."))
     if any(row.is_stopped for row in shown.rows):
         notes.append(tr("A grey square marks a node that has stopped, or that is still starting."))
     candidates = {row.name for row in shown.rows if row.role == "candidate"}
