@@ -2087,7 +2087,7 @@ def test_a_line_without_a_time_says_that_its_time_is_a_guess(tmp_path):
     assert "this line has no time" in reader.view.text
 
 
-@pytest.mark.parametrize(("outage", "words"), [("swapleads-35", "runs with n"), ("force-34", "is starting")])
+@pytest.mark.parametrize(("outage", "words"), [("swapleads-35", "runs with n"), ("force-34", "its own cluster")])
 def test_the_picture_labels_a_wrong_id_and_a_forced_start(outage, words):
     reader = dropped(*sorted((OUTAGES / outage).iterdir()))
 
