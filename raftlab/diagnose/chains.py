@@ -17,8 +17,7 @@ from raftlab.diagnose.signs import SECOND, Sign
 if TYPE_CHECKING:
     from collections.abc import Iterable, Iterator
 
-    from raftlab.diagnose.changes import never_answered
-from raftlab.diagnose.history import ClusterHistory
+    from raftlab.diagnose.history import ClusterHistory
 
 _MINUTE: Final = 60 * SECOND
 _AFTER_EFFECTS: Final = {

@@ -843,7 +843,7 @@ class Painting:
         short = tr("commit index {index}", index=row.commit_index)
         x = self._entry_x(row.log[-1].index + 1) if row.log else end
         if size < 32 and not row.remark and x + 16 + width_of(short, 36) <= self.places.right:
-            text = Text(text.key, 1, x + 16, self.y[row.name] + 13, short, 36, ink)  # Rows are too close for it.
+            text = Text(text.key, 1, x + 16, self.y[row.name] + 13, short, 36, ink)  # The rows leave no room below.
         return [Path(key, 1, (self.places.log_x, y, end, y, end, y - 8), ink, 5), text]
 
     def _has_deleted_below(self, row: Row) -> bool:

@@ -249,7 +249,7 @@ class Picture(Struct, frozen=True):
         deleted: Each pair is a node and an entry that this node has just deleted.
         broken: The link between each pair of nodes is broken, and nothing else in the picture shows this.
         one_way: In these pairs of `broken`, only the messages from the first to the second node get lost.
-        working: If there are such pairs, only their links work.
+        working: The links between these pairs of nodes work. If it has pairs, all other links are broken.
         check: This check appears at the entry that the follower compares.
         waiting: These clients wait for an answer or have got it, although the beat isn't about them.
         tickets: In a lecture, the cluster has confirmed these commands to their buyers.

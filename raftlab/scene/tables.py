@@ -165,7 +165,7 @@ def _clocks(table: Table, timeline: Timeline, position: int) -> Iterator[tuple[B
     cluster = timeline.state(position)
     leader = cluster.nodes[table.names[0]]
     now_us = leader.clock(cluster.now_us)
-    confirmed = sorted(now_us if it == leader.name else leader.acked.get(it, 0) for it in leader.config.voters)
+    confirmed = (now_us if it == leader.name else leader.acked.get(it, 0) for it in leader.config.voters)
     age_us = now_us - median_low(confirmed)
     full_us = cluster.parameters.election_timeout_min_us
     return _times(table, cluster, lambda node: age_us * node.clock_rate_ppm // leader.clock_rate_ppm, full_us)

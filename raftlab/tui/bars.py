@@ -6,6 +6,7 @@ from typing import TYPE_CHECKING
 
 from rich.cells import cell_len
 
+from raftlab.language import tr
 from raftlab.scene.cells import BOLD, UNDERLINE
 from raftlab.tui.cells import Cells
 from raftlab.tui.fitting import fit
@@ -55,7 +56,7 @@ class TitleLine(Cells):
         return canvas
 
 
-_OTHER_TAB = "shift+tab: choose"  # not for people
+_OTHER_TAB = tr("shift+tab: choose")
 """In a narrow window, only this key opens another tab."""
 
 
@@ -89,7 +90,7 @@ class TabLine(Cells):
     def draw(self) -> Canvas:
         theme = self.word_colours
         canvas = self.blank(theme.ground)
-        hint_x = self.size.width - len(_OTHER_TAB) - 1
+        hint_x = self.size.width - cell_len(_OTHER_TAB) - 1
         if self.screen.has_class("-narrow") and all(x + cell_len(self._names[it]) < hint_x for it, x in self._places()):
             canvas.text(hint_x, 0, _OTHER_TAB, theme.muted)
         for name, left in self._places():
