@@ -25,7 +25,7 @@ from raftlab.explore.search import newest
 from raftlab.jobs.states import MIX, Layout, as_bytes, hashes
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable, Sized
+    from collections.abc import Callable, Iterable, Mapping, Sized
 
     from raftlab.explore.cluster import Answers, Differences, Exchange, Move, Moves
     from raftlab.explore.search import Model, Parents
@@ -34,6 +34,8 @@ if TYPE_CHECKING:
 
     ForCache = tuple[int, Integers]
     """The index of a cache, and rows for this cache."""
+    Steps = tuple[Integers, Integers, Integers | None]
+    """The result of `_Arrays.expand`."""
 
 BATCH: Final = 8000
 """A batch of about this many states is the fastest."""
@@ -87,12 +89,9 @@ class Stepper:
 
         Return None if a successor can break a guarantee. Then `one_by_one` must find the right state.
         """
-        assert self._arrays
-        is_skipped = self.caches.is_skipped = np.zeros(len(batch), bool)
-        steps = self._arrays.expand(batch.astype(np.int64))
-        if steps is None:
+        if (steps := self._steps(batch)) is None:
             return None
-        origins, wide_rows, counts = steps
+        (origins, wide_rows, counts), is_skipped = steps, self.caches.is_skipped
         rows, skipped = wide_rows.astype(np.int32), np.flatnonzero(is_skipped)
         if len(skipped):
             complete = np.flatnonzero(~is_skipped[origins])
@@ -101,16 +100,31 @@ class Stepper:
         kept = _without_most_repeats(rows)
         return Reached(rows.take(kept, axis=0), origins[kept], generated, skipped=skipped)
 
-    def completed(self, batch: Rows, reached: Reached | None) -> Reached | None:
-        """Return a worker's result, with the successors of the states that the worker has skipped."""
-        if reached is None or not len(reached.skipped):
-            return reached
-        if (rest := self.at_once(batch.take(reached.skipped, axis=0))) is None:
-            return None
-        origins = np.hstack([reached.origins, reached.skipped[rest.origins]])
-        order = origins.argsort(kind="stable")
-        rows = np.vstack([reached.rows, rest.rows]).take(order, axis=0)
-        return Reached(rows, origins[order], reached.generated + rest.generated)
+    def completed(self, results: dict[int, Reached], states: Rows) -> Mapping[int, Reached | None]:
+        """Return the workers' results, with the successors of the states that the workers have skipped.
+
+        A result's key is the index in `states` at which its batch begins. None means the same as in `at_once`.
+        """
+        skipped = np.hstack([first + it.skipped for first, it in results.items()])
+        if (steps := self._steps(states.take(skipped, axis=0))) is None:
+            return dict.fromkeys(results)
+        (parents, successors, counts), whole, end = steps, {}, 0
+        for first, it in results.items():
+            begin, end = end, end + len(it.skipped)
+            part = slice(*parents.searchsorted([begin, end]))
+            added = successors[part].astype(np.int32)
+            generated = it.generated + (len(added) if counts is None else int(counts[begin:end].sum()))
+            kept = _without_most_repeats(added)
+            origins = np.hstack([it.origins, skipped[parents[part][kept]] - first])
+            order = origins.argsort(kind="stable")
+            rows = np.vstack([it.rows, added.take(kept, axis=0)]).take(order, axis=0)
+            whole[first] = Reached(rows, origins[order], generated)
+        return whole
+
+    def _steps(self, batch: Rows) -> Steps | None:
+        assert self._arrays
+        self.caches.is_skipped = np.zeros(len(batch), bool)
+        return self._arrays.expand(batch.astype(np.int64))
 
     def one_by_one(self, batch: Rows) -> Reached:
         """Return the successors from the model's own loop. The search must add them before the next call."""
@@ -213,7 +227,7 @@ class _Arrays:
         self._objects: list[Any] = [None]
         self._numbers = {id(None): 0}
 
-    def expand(self, batch: Integers) -> tuple[Integers, Integers, Integers | None] | None:
+    def expand(self, batch: Integers) -> Steps | None:
         """Return the index of each successor's parent, the successors, and each parent's number of steps.
 
         Without these numbers, each successor is one step.
@@ -250,7 +264,7 @@ class _ReferenceArrays(_Arrays):
         self._step = self._cache(3, self._read_step)
         self._entry = self._cache(1, lambda table, key: (self._number(table[key]),))
 
-    def expand(self, batch: Integers) -> tuple[Integers, Integers, Integers | None] | None:
+    def expand(self, batch: Integers) -> Steps | None:
         nodes = batch.shape[1] - 1
         origins = np.arange(len(batch))
         (of_network,) = self._entry(self._all_steps, batch[:, 0], origins)
@@ -296,7 +310,7 @@ class _ClusterArrays(_Arrays):
         self._loss = self._cache(1, lambda losses, place: (losses[place] >> BITS,))
         self._rank = self._cache(1, lambda nodes, node: (_rank(nodes[node]),))
 
-    def expand(self, batch: Integers) -> tuple[Integers, Integers, Integers | None] | None:
+    def expand(self, batch: Integers) -> Steps | None:
         origins, rows = self._successors(batch)
         pasts = rows[:, _PAST] * ~self._caches.is_skipped[origins]  # The rows of a skipped state mean nothing.
         (broken,) = self._broken(self._all_pasts, np.flatnonzero(np.bincount(pasts)), None)

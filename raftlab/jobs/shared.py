@@ -42,7 +42,9 @@ if TYPE_CHECKING:
     from raftlab.jobs.states import Rows
 
 SMALLEST_BATCH = 600
-_TASKS_FOR_A_WORKER: Final = 6
+_TASKS_FOR_A_WORKER: Final = 10
+_ANSWERS_AT_ONCE: Final = 8
+"""A worker skips only a few states in each batch. A tiny batch is slow, so we collect them from several answers."""
 _BATCHES_FOR_A_PROCESS: Final = 48
 _MOST_SUCCESSORS: Final = 500_000
 """A batch has about this many successors at most. A search can stop only between two batches."""
@@ -80,6 +82,7 @@ class SharedSearch(Search):
         self._stepper = Stepper(self.model)
         self._begun: deque[range] = deque()  # These batches are not yet in the table.
         self._finished: dict[int, Reached | None] = {}  # None means that we must take the steps one by one.
+        self._incomplete: dict[int, Reached] = {}  # In these batches, a worker has skipped some states.
         self._added = 0  # This process has added so many batches to the table.
 
     @property
@@ -159,11 +162,15 @@ class SharedSearch(Search):
                 worker.running.popleft()
                 worker.memory_bytes = answer.memory_bytes
                 if answer.batch and answer.batch.start >= self.expanded:
-                    self._finished[answer.batch.start] = self._stepper.completed(
-                        self._rows(answer.batch), answer.reached
-                    )
+                    if answer.reached and len(answer.reached.skipped):
+                        self._incomplete[answer.batch.start] = answer.reached
+                    else:
+                        self._finished[answer.batch.start] = answer.reached
                 self._start_tasks(worker, size)
             self._start_tasks(worker, size)
+        if len(self._incomplete) >= (_ANSWERS_AT_ONCE if self._next_batch(size) else 1):
+            self._finished |= self._stepper.completed(self._incomplete, self.table.rows)
+            self._incomplete = {}
 
     def _start_tasks(self, worker: _Worker, size: int) -> None:
         """Give a worker new batches, until it has enough to do."""

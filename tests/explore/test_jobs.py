@@ -397,10 +397,13 @@ def test_the_main_process_adds_the_steps_that_a_worker_skips(question: Question)
         return reached.generated, [*parents.items()]
 
     expected = steps(main.at_once(rows))
+    backwards = steps(main.at_once(rows[::-1]))
     for cache_with_gaps in {index for index, _ in main.caches.news}:
         worker = batches.Stepper(question.search().model, runs_rules=False)
         worker.caches.store([(index, it[:-1] if index == cache_with_gaps else it) for index, it in main.caches.news])
-        part = worker.at_once(rows)
-        assert part is not None
-        assert len(part.skipped)
-        assert steps(main.completed(rows, part)) == expected
+        first, second = worker.at_once(rows), worker.at_once(rows[::-1])
+        assert first is not None
+        assert second is not None
+        assert len(first.skipped)
+        whole = main.completed({len(rows): second, 0: first}, np.vstack([rows, rows[::-1]]))
+        assert (steps(whole[0]), steps(whole[len(rows)])) == (expected, backwards)
