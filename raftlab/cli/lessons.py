@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import shlex
+from pathlib import Path
 from time import perf_counter
 
 import click
@@ -41,6 +42,8 @@ def command(check: bool, new: str | None, names: tuple[str, ...], form: str) -> 
             )
         )
         return
+    if names and names[0] in {"check", "new"}.difference(lesson_names()) and not Path(names[0]).exists():
+        raise click.UsageError(tr("there is no lesson {name!r}. Did you mean --{name}?", name=names[0]))
     chosen = names or tuple(lesson_names())
     if check:
         _check(chosen, form)

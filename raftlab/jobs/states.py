@@ -106,7 +106,8 @@ class StateTable(Mapping[int, int | None]):
     def bytes_to_grow(self) -> int:
         """Return how many more bytes the table can need soon."""
         is_nearly_full = 2 * (self._count + _SOON) > len(self._slots)
-        return 3 * self._slots.nbytes * is_nearly_full + (self.rows.nbytes + self.origins.nbytes) // 8
+        row_bytes = self.rows[0].nbytes + self.origins.itemsize
+        return 3 * self._slots.nbytes * is_nearly_full + min(len(self.rows) // 8, _SOON) * row_bytes
 
     def add(self, rows: Rows, origins: Integers, meanwhile: Callable[[], None] = lambda: None) -> None:
         """Add each row that is new, in the given order. `origins` has the index of each row's parent.
@@ -130,12 +131,16 @@ class StateTable(Mapping[int, int | None]):
     def _make_room(self, more: int, meanwhile: Callable[[], None]) -> None:
         needed = self._count + more
         if needed > len(self.rows):
-            self.rows.resize((needed + needed // 8, self.rows.shape[1]), refcheck=False)
+            # New memory is slow to get. With large steps, the workers would run out of tasks in this time.
+            self.rows.resize((needed + min(needed // 8, _SOON), self.rows.shape[1]), refcheck=False)
             self.origins.resize(len(self.rows), refcheck=False)
         if 2 * needed > len(self._slots):
             del self._slots  # Free the memory first.
             self._bits = max(self._bits + 2, (2 * needed).bit_length())
-            self._slots = np.full(1 << self._bits, _FREE, np.uint32)
+            self._slots = np.empty(1 << self._bits, np.uint32)
+            for first in range(0, len(self._slots), _SOON):
+                self._slots[first : first + _SOON] = _FREE
+                meanwhile()
             for first in range(0, self._count, _AT_ONCE):
                 self._take_slots(first, min(first + _AT_ONCE, self._count), all_differ=True)
                 meanwhile()

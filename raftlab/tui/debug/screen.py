@@ -400,7 +400,7 @@ class DebugScreen(Screen[None]):
             str(timeline.failure) if timeline.failure else "",
         )
         right = (
-            tr("event {position:,} of {count:,}", position=view.position, count=len(timeline))
+            tr("event {position:,} of 0–{last:,}", position=view.position, last=len(timeline) - 1)
             if view.position >= 0
             else tr_count("{count:,} event", "{count:,} events", len(timeline))
         )
