@@ -208,10 +208,10 @@ rules:
     sentence: A new leader commits an entry of its term before it adds or removes a voter.
     protects: Leader Completeness
     also_breaks: [Election Safety, Log Matching, Linearizable Read]
-    why: Here, n2 misses n1's change, and makes another change. n1 and n3 are a majority of n1's list. n2 and n4 are a majority of n2's list. These majorities share no node. With the rule, n2 would first have to commit an entry of term 2. Then n1 couldn't win without this entry, which replaces n1's change.
+    why: Here, n2 misses n1's change, and makes another change. n1 and n3 are a majority of n1's list. n2 and n4 are a majority of n2's list. These majorities share no node. With the rule, n2 would first have to commit an entry of term 2. n1 lacks such an entry, so it couldn't win.
     with_rule: n1 had committed nothing, so it refused its change. For n2, we added the command `x=1`. n2 committed it on 3 of 4 nodes before its change. n1 lacks this entry, so n1 can't win.
     asides:
-      2: A node is dashed while no leader or candidate has it in its list. Only n1 uses the new list so far.
+      2: A dashed node isn't in the list of any leader or candidate. Only n1 uses the new list so far.
       8: n1 and n3 lack this committed entry. n1's entry 1 is a different one.
       9: n1 counts votes with its own list, which has n1, n2 and n3. Neither n1 nor n3 has heard that n2 removed n3.
       10: Now two leaders use two lists. n1 and n3 are a majority of n1's list. n2 and n4 are a majority of n2's list.

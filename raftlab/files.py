@@ -20,7 +20,7 @@ from msgspec import MsgspecError
 from raftlab.core.errors import Located, RaftlabError, TraceError
 from raftlab.language import tr
 
-EXPORTED_PAGE: Final = r'(?s:<!doctype html>.*<meta name="generator" content="raftlab">)'  # not for people
+EXPORTED_PAGE: Final = r'(?s:<!doctype html>.*<meta name="generator" content="raftlab">)'  # not translated
 """This pattern matches the beginning of an HTML page that raftlab has exported."""
 JSON_ERRORS = (MsgspecError, RecursionError, UnicodeDecodeError)
 """The errors that damaged JSON can cause."""

@@ -58,7 +58,7 @@ def fast(text: str) -> Callable[..., str]:
     if not all(name.isidentifier() and not iskeyword(name) and not spec for name, spec in fields):
         # An f-string with such a field could run code, or be invalid.
         return text.format
-    function: Callable[..., str] = eval(f"lambda {', '.join(dict(fields))}: f{text!r}")  # not for people
+    function: Callable[..., str] = eval(f"lambda {', '.join(dict(fields))}: f{text!r}")  # not translated
     return function
 
 

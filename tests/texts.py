@@ -121,14 +121,14 @@ def all_texts() -> dict[Key, list[str]]:
 def unmarked(path: Path) -> Iterator[ast.expr]:
     """Yield the strings that look like English, but are never translated.
 
-    The comment `# not for people` excuses what begins on its line. On a line of its own, it excuses the whole file.
+    The comment `# not translated` excuses what begins on its line. On a line of its own, it excuses the whole file.
     """
     lines = path.read_text("utf-8").split("\n")
-    waiting = [] if any(line.startswith("# not for people") for line in lines) else [tree_of(path)]
+    waiting = [] if any(line.startswith("# not translated") for line in lines) else [tree_of(path)]
     while waiting:
         node = waiting.pop()
         is_docstring = isinstance(node, ast.Expr) and isinstance(node.value, ast.Constant)
-        is_excused = hasattr(node, "lineno") and "# not for people" in lines[node.lineno - 1]
+        is_excused = hasattr(node, "lineno") and "# not translated" in lines[node.lineno - 1]
         if is_docstring or is_excused or isinstance(node, ast.Assert) or _called(node) in _FOR_PROGRAMS:
             continue
         children = list(ast.iter_child_nodes(node))

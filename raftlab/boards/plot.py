@@ -29,7 +29,10 @@ if TYPE_CHECKING:
 MEASURES: Final = {
     "latency": ("ms", tr("the typical time (median) from a request to its answer")),
     "rate": (tr("a second"), tr("how many requests get an answer in one second")),
-    "messages": (tr_as("unit", "messages"), tr("how many messages the busiest node sends for 100 requests")),
+    "messages": (
+        tr_as("unit", "messages"),
+        tr("how many messages the busiest node sends for 100 requests, on average"),
+    ),
 }
 """The unit and the description of each quantity that a plot can measure."""
 

@@ -26,7 +26,7 @@ if TYPE_CHECKING:
     from raftlab.core.model import Cluster
 
 _ENVELOPE: Final = ("level", "ts", "caller", "logger", "msg")
-_NOISE: Final = ("prober detected", "failed to reach the peer URL")  # not for people
+_NOISE: Final = ("prober detected", "failed to reach the peer URL")  # not translated
 """etcd repeats these warnings many times. They are left out, because they would hide the lines about Raft."""
 
 

@@ -42,7 +42,7 @@ def command(language: str, example: bool) -> None:
         encoding="utf-8"
     )
     if language in ("go", "java") and (package := _package_line(language)):
-        text = package + "\n\n" + text.removeprefix("package raft\n\n")  # not for people
+        text = package + "\n\n" + text.removeprefix("package raft\n\n")  # not translated
     sys.stdout.write(text)  # `say` would change the tabs, and source code needs them.
 
 

@@ -5,8 +5,10 @@ from __future__ import annotations
 import json
 import os
 import re
+import sys
 from html import escape
 from pathlib import Path
+from shutil import get_terminal_size
 from typing import Any, Final
 
 from raftlab.cli.check_text import rule_text, step_cells
@@ -79,6 +81,9 @@ def print_groups(groups: dict[str, list[Run]]) -> None:
     for name, runs in groups.items():
         start = screen_text(f"  {padded(name, names)}   " + padded(_test_words(runs), results and results + 3))
         if rules := _broken_rules(runs):
+            if sys.stdout.isatty() and cells(start) + max(map(cells, rules)) > get_terminal_size().columns:
+                say_styled(start.rstrip())
+                start = " " * 6
             for rule in rules:
                 say_styled(start + styled(rule, fg=203, bold=True))
                 start = " " * cells(start)

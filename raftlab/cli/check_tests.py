@@ -57,10 +57,8 @@ def run_command(
         total = len(tests) * times
         if jobs is None and total > 1 and not can_run_together(command):
             say(
-                tr(
-                    "To be safe, raftlab runs one test at a time. If your tests share no ports or files, you can "
-                    "run 4 tests together with `-j 4`."
-                ),
+                tr("raftlab isn't sure whether your tests share ports or files."),
+                tr("So it runs one test at a time. If they share none, `-j 4` runs 4 together."),
                 err=True,
             )
             jobs = 1

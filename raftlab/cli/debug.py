@@ -28,7 +28,7 @@ def command(traces: tuple[str, ...], kind: str | None, follow: bool) -> None:
     if "-" not in traces and not has_terminal():
         open_traces(traces, kind, whole=False)  # If the files can't be opened, `raftlab events` would fail, too.
     if "-" not in traces or not has_drawing():
-        command_name = "`raftlab debug`"  # not for people
+        command_name = "`raftlab debug`"  # not translated
         words = shlex.join([*traces, "--import-kind", kind] if kind else traces)
         require_terminal(command_name, tr("`raftlab events {traces}` prints the events as text", traces=words))
     with progress_bar(tr("reading")) as progress:

@@ -120,7 +120,7 @@ def _terminated_as_interrupted() -> Iterator[None]:
 def _say(message: str) -> None:
     from raftlab.cli.output import say  # A late import keeps `raftlab --help` fast.
 
-    say(*f"raftlab: {message}".split("\n"), err=True)  # not for people
+    say(*f"raftlab: {message}".split("\n"), err=True)  # not translated
 
 
 def _forget_output() -> None:

@@ -50,7 +50,7 @@ def up(
     trace: str | None,
     form: str,
 ) -> None:
-    """Start a real etcd cluster here, and try faults.
+    """Start a real etcd on this computer, and break it.
 
     Press `c` to crash a node, `/` to cut the network, `x` to repair it, and `p` to write a value. When you quit,
     raftlab stops the cluster and deletes the cluster's data. raftlab keeps the trace.

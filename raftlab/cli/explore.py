@@ -158,7 +158,7 @@ def command(
 
 
 def _keep_other_than_graph(path: Path) -> None:
-    refuse_other_kind(path, r'<svg [^>]* font-family="sans-serif" font-size="14">\n<rect')  # not for people
+    refuse_other_kind(path, r'<svg [^>]* font-family="sans-serif" font-size="14">\n<rect')  # not translated
 
 
 def _draw(runs: AllRuns, path: str) -> None:

@@ -151,7 +151,7 @@ def _print(run: SeedResult, path: Path | None, shrink: bool) -> None:
     elif shrink:
         say("  " + tr("not shortened: the failure did not happen again when raftlab replayed the run"))
     if path is not None:
-        say(f"  raftlab run {shlex.quote(str(path))}")  # not for people
+        say(f"  raftlab run {shlex.quote(str(path))}")  # not translated
 
 
 def _save(folder: Path, run: SeedResult) -> Path:

@@ -4,7 +4,7 @@ from typing import Final
 
 DEFAULT_PEER_URL: Final = "http://localhost:2380"
 """etcd logs this value if `--initial-advertise-peer-urls` isn't set. The cluster can know another URL."""
-FORCED_START: Final = "forcing restart member"  # not for people
+FORCED_START: Final = "forcing restart member"  # not translated
 """etcd logs this message at a start with `--force-new-cluster`."""
 
 LIMITS: Final = ("max-request-bytes", "max-txn-ops", "cipher-suites", "tls-min-version", "tls-max-version")
@@ -25,7 +25,7 @@ COMPARED: Final = frozenset({
     "auto-compaction-mode", "initial-corrupt-check",
 })  # fmt: skip
 
-OTHER_NAMES: Final = {  # not for people
+OTHER_NAMES: Final = {  # not translated
     "heartbeat": "heartbeat-interval",
     "election": "election-timeout",
     "quota-size-bytes": "quota-backend-bytes",

@@ -113,7 +113,7 @@ def _all_of(machine: Machine, outcome: str, operations: tuple[Simple, ...]) -> R
     if len(read) == 1:
         answer = read[0][1]
     else:
-        parts = (f"{key} missing" if value is None else f"{key}={value}" for key, value in read)  # not for people
+        parts = (f"{key} missing" if value is None else f"{key}={value}" for key, value in read)  # not translated
         answer = "; ".join(parts) or None
     return Result(outcome, answer, tuple(changes.values()))
 

@@ -97,7 +97,7 @@ class Machine:
     __hash__ = None  # type: ignore[assignment]
 
     def __repr__(self) -> str:
-        return f"Machine(revision {self.revision}, {len(self)} keys)"  # not for people
+        return f"Machine(revision {self.revision}, {len(self)} keys)"  # not translated
 
     # --- applying --------------------------------------------------------------------------------------------------
 

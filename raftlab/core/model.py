@@ -295,7 +295,7 @@ class Cluster:
 
     __hash__ = None  # type: ignore[assignment]
 
-    def __repr__(self) -> str:  # not for people
+    def __repr__(self) -> str:  # not translated
         return f"Cluster(at {self.now_us}, before event {self.position}, {', '.join(map(repr, self.nodes.values()))})"
 
     def disk_model(self, node: Node) -> DiskModel | None:

@@ -20,7 +20,7 @@ class Origin(Struct, frozen=True, gc=False):
     stamp: str = ""
 
 
-FOUND_RUN = "shortest run"  # not for people
+FOUND_RUN = "shortest run"  # not translated
 """The scenario name of a run that `raftlab explore` has found. Such a run follows fixed steps and is not random."""
-RANDOM_RUN = "random run"  # not for people
+RANDOM_RUN = "random run"  # not translated
 """The scenario name of a run with random faults that `raftlab explore` has found."""

@@ -19,7 +19,7 @@ from raftlab.language import tr
 MOST_NODES = 9
 """The largest cluster that a picture can show. Real clusters should have 7 nodes at most."""
 
-TOPICS: Final = (  # not for people
+TOPICS: Final = (  # not translated
     "first steps", "elections", "the log", "members", "snapshots", "reads", "clients and keys", "disks",
     "networks", "broken rules",
 )  # fmt: skip

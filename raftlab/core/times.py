@@ -50,7 +50,7 @@ def format_us(time_us: int) -> str:
 def format_span(span_us: int) -> str:
     """Format a duration with a suitable unit, such as "40 us", "71 ms" or "1.3 s"."""
     if span_us and span_us < 1_000:
-        return f"{span_us} us"  # not for people
+        return f"{span_us} us"  # not translated
     if span_us < 1_000_000:
         return f"{round(span_us / 1000)} ms"
     return f"{span_us / 1_000_000:.1f} s"

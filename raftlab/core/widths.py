@@ -11,7 +11,7 @@ CHINESE: Final = r"[\u3001-\u9fff\uff01-\uff60]"
 """A pattern for one Chinese character or punctuation mark."""
 BREAK: Final = rf"(?:(?<={CHINESE})|(?={CHINESE}))(?<![（《「【“‘(\[])(?![，。、；：？！）》」】”’…—,.;:?!)\]%])"
 """This pattern matches where a line of Chinese can break without a space. Punctuation stays with its word."""
-UNIT_SPACE: Final = r"(?<=\d) (?=(?:[mµ]?s|[KMG]i?B)(?![A-Za-z0-9])|[毫微]?秒|分钟|小时|字节)"  # not for people
+UNIT_SPACE: Final = r"(?<=\d) (?=(?:[mµ]?s|[KMG]i?B)(?![A-Za-z0-9])|[毫微]?秒|分钟|小时|字节)"  # not translated
 """This pattern matches the space between a number and its unit, as in "50 ms".
 
 `WORD` keeps the two together. `wrap` does this only if the text has a character outside ASCII.

@@ -13,6 +13,7 @@ from raftlab.core.etcd_flags import DEFAULT_PEER_URL
 from raftlab.core.model import is_etcd_id
 from raftlab.diagnose.case import Case
 from raftlab.diagnose.changes import Change
+from raftlab.diagnose.ending import Ending
 from raftlab.diagnose.filling import fill, node_words
 from raftlab.diagnose.finding import Finding
 from raftlab.diagnose.history import MOMENT, UNNAMED, ClusterHistory, is_majority
@@ -34,8 +35,8 @@ REFUSALS: Final = ("certificate-expired", "certificate-early", "trusts-nobody", 
 """These kinds of trouble can cost the majority, and then no other finding reports this loss."""
 _TLS_FLAG: Final = re.compile("cert-|ca-file|key-file")
 """It is safe to undo a change of such a flag. Another flag, such as `--force-new-cluster`, can destroy data."""
-_ADDS: Final = "member add"  # not for people
-_SAVES: Final = "snapshot save"  # not for people
+_ADDS: Final = "member add"  # not translated
+_SAVES: Final = "snapshot save"  # not translated
 _NEW_CLUSTER: Final = re.compile("--force-new-cluster|snapshot restore")
 _RIGHT_AFTER: Final = 60 * SECOND
 _NO_ENDPOINTS: Final = re.compile(r"\betcdctl(?: (?!--endpoints)[^\s;&|>]+)+(?= [&|>]|;|$)", re.MULTILINE)
@@ -95,14 +96,16 @@ class Adviser:
         history: ClusterHistory,
         system: System,
         voters: set[str],
-        ending: dict[str, Any],
+        ending: Ending,
         outcomes: dict[Case, CaseOutcome],
         *,
         plain_clients: bool,
+        group: str,
         old_etcd: str,
     ) -> None:
         self.plain_clients, self.old_etcd = plain_clients, old_etcd
-        self.working = voters.difference(ending["down"], ending["searching"], ending["unreached"])
+        self.working = voters.difference(ending.down, ending.searching, ending.unreached)
+        self.group = group
         self.history, self.system, self.voters, self.ending, self.outcomes = history, system, voters, ending, outcomes
 
     def actions(self, case: Case, values: dict[str, Any]) -> tuple[Action, ...]:
@@ -144,7 +147,7 @@ class Adviser:
 
         `same_trouble` has all nodes with this kind of trouble, also the case's own node.
         """
-        down = (it for it in self._down_without_trouble(self.outcomes) if it in self.ending["down"])
+        down = (it for it in self._down_without_trouble(self.outcomes) if it in self.ending.down)
         quiet = (it.marks["quiet"].node for it in self.outcomes if "quiet" in it.marks)
         return {
             "also_down": [it for it in down if it not in case.nodes],
@@ -221,7 +224,7 @@ class Adviser:
         `missing` has the voters without log lines. `unused` has each added voter that has never answered, with its URL.
         `unreached` has the other voters without log lines to which connections fail.
         """
-        if self.ending["too_few"] and not self.history.shutdown:
+        if self.ending.too_few and not self.history.shutdown:
             findings = self._with_starts(findings, missing)
         main = self._with_removals(self._with_late_stop(findings), unused)
         findings = (
@@ -236,7 +239,7 @@ class Adviser:
     def _with_earlier_error(self, main: Finding, others: tuple[Finding, ...]) -> Finding:
         """If another error has stopped the same node earlier, advise to repair it first."""
         found = (it for it in others if it.kind in _STOP_AGAIN and it.nodes == main.nodes and it.from_us < main.from_us)
-        if not (earlier := next(found, None)) or not {*main.nodes} <= {*self.ending["down"]}:
+        if not (earlier := next(found, None)) or not {*main.nodes} <= {*self.ending.down}:
             return main
         text = tr("Follow the advice for this other finding: “{headline}”", headline=earlier.headline)
         reason = tr("If the node still can't start after that, go on here.")
@@ -245,7 +248,7 @@ class Adviser:
     def _with_late_stop(self, findings: tuple[Finding, ...]) -> Finding:
         """Return the main finding. If it is a crash that is over, first advise to start the nodes that are down."""
         main, down = findings[0], self._down_without_trouble(findings)
-        if main.kind != "killed" or self.ending["too_few"] or not down or {*main.nodes} & {*down}:
+        if main.kind != "killed" or self.ending.too_few or not down or {*main.nodes} & {*down}:
             return main
         return _with_action(main, 0, Action(fill(_START, {"also_down": down}), starts=tuple(down)))
 
@@ -266,7 +269,7 @@ class Adviser:
             return finding
         while place and actions[place].is_fallback:
             place -= 1
-        down = set(self._down_without_trouble(findings)).intersection(self.ending["down"])
+        down = set(self._down_without_trouble(findings)).intersection(self.ending.down)
         if nodes := sorted(down.difference(*(it.starts for it in actions[:place]))):
             start = Action(fill(_START, {"also_down": nodes}), starts=tuple(nodes))
             actions[place:] = start, *(it for it in actions[place:] if it.text != start.text)
@@ -277,7 +280,7 @@ class Adviser:
         lasts = {tuple(it.nodes): it for it in self.outcomes if it.kind == finding.kind}.values()
         nodes = set()
         for case in (it for it in lasts if it.first.name != "search"):  # Such a node only noticed the trouble.
-            is_down = stays_down(case) and case.node in self.ending["down"]
+            is_down = stays_down(case) and case.node in self.ending.down
             if is_down or self.outcomes[case].state is State.NO_SIGN_OF_AN_END:
                 nodes.update([case.node] if case.node else case.nodes)
         return nodes.intersection(finding.nodes, self.voters)
@@ -296,10 +299,10 @@ class Adviser:
             (remove if adds else repair).update(self.still_troubled(other).difference(finding.nodes))
         repair = repair.difference(remove, *(it.repair_first for it in finding.do_first))
         working = self.working.difference(remove, finding.nodes)
-        remove = remove.intersection(self.ending["down"]) if is_majority(working, self.voters) else set()
+        remove = remove.intersection(self.ending.down) if is_majority(working, self.voters) else set()
         why = tr("By default, etcd refuses to add a voter while it can't reach another voter.")
         unseen = sorted(set(unreached).difference(finding.nodes, repair, remove))
-        if unseen and self.ending["has_majority"]:
+        if unseen and self.ending.support.has_majority:
             text = tr("Before you add a node, {nodes} must be running and reachable. Check this.")
             finding = _with_action(finding, place, Action(fill(text, {"nodes": unseen}), "", why))
         if remove:
@@ -347,11 +350,11 @@ class Adviser:
         troubled = {node for it in findings if it.kind not in harmless for node in it.nodes}
         troubled |= _still_without_data(history, _DATA_IS_GONE + _DATA_IS_DAMAGED)
         good = self.voters.difference(troubled, missing)
-        stops = (it for node in sorted(good.intersection(self.ending["down"])) if (it := history.last("down", node)))
+        stops = (it for node in sorted(good.intersection(self.ending.down)) if (it := history.last("down", node)))
         nodes = [
             it.node for it in stops if it.values["how"] != "fatal" and not history.first("flags", it.node, it.at_us)
         ]
-        running = good.difference(self.ending["down"], self.ending["unreached"])
+        running = good.difference(self.ending.down, self.ending.unreached)
         return nodes if is_majority(running.union(nodes), self.voters) else []
 
     def _with_early_start(self, main: Finding, nodes: list[str]) -> Finding:
@@ -366,7 +369,7 @@ class Adviser:
 
     def _quick_repair(self, findings: tuple[Finding, ...], missing: list[str]) -> dict[str, list[str]]:
         """Return the stopped `nodes` whose start gives a majority without the `troubled` nodes, or {}."""
-        down = set(self.ending["down"])
+        down = set(self.ending.down)
         troubled = {node for it in findings if it.kind not in ("majority-lost", "stopped") for node in it.nodes}
         refused = {node for it in findings if it.kind in REFUSALS for node in it.nodes}
         nodes = _stopped_by_signal(self.history, (down & self.voters) - troubled)
@@ -386,7 +389,7 @@ class Adviser:
         removals = (filled(it, {"new": node, "url": url}) for node, url in unused.items() for it in advice)
         new = [it for it in removals if it.text and not any(it.command in old.command for old in finding.do_first)]
         # While there is no leader, this kind has its own advice about the voter.
-        if not new or (finding.kind == "new-voter-missing" and self.ending["no_leader"]):
+        if not new or (finding.kind == "new-voter-missing" and self.ending.no_leader):
             return finding
         return replace(finding, do_first=self._with_endpoints_note([*finding.do_first, *new]))
 
@@ -401,12 +404,12 @@ class Adviser:
 
     def _with_leader_check(self, finding: Finding) -> Finding:
         """If the files don't show whether the cluster has a leader at the end, add the advice to check this."""
-        is_unknown = self.ending["no_leader"] and not (self.ending["down"] or self.ending["searching"])
-        is_unknown = is_unknown or (finding.kind == "swapped" and self.ending["doubtful_leader"])
+        is_unknown = self.ending.no_leader and not (self.ending.down or self.ending.searching)
+        is_unknown = is_unknown or (finding.kind == "swapped" and bool(self.ending.doubtful_leader))
         if not is_unknown or self.history.simulated or finding.kind == "many-groups":
             return finding
         (advice,) = _with_own_commands(self.system.advice["leader-unknown"], self.history, self.system)
-        check = filled(advice, {"group": self.ending["group"]})
+        check = filled(advice, {"group": self.group})
         actions = list(finding.do_first)
         if not check.text or (check.command and any(check.command in it.command for it in actions)):
             return finding

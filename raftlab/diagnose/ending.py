@@ -4,6 +4,9 @@ from __future__ import annotations
 
 from typing import Any, Final
 
+from msgspec import Struct
+from msgspec.structs import asdict
+
 from raftlab.diagnose.history import MOMENT, OLD_NEWS, ClusterHistory, is_majority
 from raftlab.diagnose.signs import SECOND, Sign
 from raftlab.language import tr
@@ -292,90 +295,170 @@ def unreplaced_leader(history: ClusterHistory) -> str:
     return down.node if do_log and not history.first("election", "", down.at_us) else ""
 
 
-def state_at_the_end(history: ClusterHistory) -> dict[str, Any]:
-    """Return the values for `SENTENCES` and `LAST_LEADER`.
+class Ending(Struct, frozen=True, kw_only=True):
+    """The state of the cluster at the end of the files.
 
-    `down` has all nodes that are down, and `searching` has the running nodes that find no leader.
-    `asking` has the nodes that ask for votes in the last second, even if they have only just begun.
-    `all_lost` has all nodes in the files, if there are several, and each one runs and has lost its leader.
-    `too_few` says that the other voters are no majority. `too_many_down` says that `down` alone causes this.
-    `just_cut` has the followers that the leader loses in the last moment, if this costs the majority.
-    `early` has the nodes of the last known majority, if all their files end before the trouble of another voter.
+    Attributes:
+        leader: This is the last known leader. It is "" if there is none, or if there are separate clusters.
+        no_leader: The files show no node that still leads.
+        doubtful_leader: This node seems to lead, but two processes can have logged its lines.
+        unreplaced: This leader is down, and no node starts an election.
+        is_split: There seem to be separate clusters, each with its own leader.
+        shutdown: The files end with a shutdown.
+        size: This is the number of voters.
+        down: These nodes are down.
+        replaced: This node is down, and another cluster answers at its address.
+        unreached: These voters have no log lines, and connections to them fail.
+        searching: These nodes run, but find no leader.
+        asking: These nodes ask for votes in the last second. Perhaps they have only just begun.
+        all_lost: If each node in the files runs and has lost its leader, this list has these nodes.
+        too_few: Without `down` and `searching`, the voters are no majority.
+        too_many_down: Without `down`, the voters are no majority.
+        all_restored: All voters have started from a restored snapshot.
+        support: This says which nodes follow the leader.
     """
+
+    leader: str
+    no_leader: bool
+    doubtful_leader: str
+    unreplaced: str
+    is_split: bool
+    shutdown: bool
+    size: int
+    down: list[str]
+    replaced: str
+    unreached: list[str]
+    searching: list[str]
+    asking: list[str]
+    all_lost: list[str]
+    too_few: bool
+    too_many_down: bool
+    all_restored: bool
+    support: Support
+
+    @property
+    def enough(self) -> bool:
+        return not self.too_few
+
+    @property
+    def all_follow(self) -> bool:
+        """Return whether all voters follow the leader, and no other node has trouble."""
+        return self.support.has_all and not (self.down or self.searching)
+
+    def values(self) -> dict[str, Any]:
+        """Return the values for the sentences at the top of this module."""
+        one, other = self.all_lost if len(self.all_lost) == 2 else ("", "")
+        more = {"enough": self.enough, "all_follow": self.all_follow, "one_lost": one, "other_lost": other}
+        return asdict(self) | asdict(self.support) | more
+
+
+class Support(Struct, frozen=True, kw_only=True):
+    """Says which voters still follow the last leader.
+
+    Attributes:
+        has_majority: The files show that a majority follows the leader.
+        has_all: The files show that all voters follow the leader.
+        majority: These nodes follow the leader, and the leader comes first. The list is empty if no majority lasts
+            until the last half second.
+        just_cut: The leader loses these followers in the last half second, and so it loses its majority.
+        early: These nodes are the last known majority. But their files end before the trouble of another voter.
+        half_cut: These nodes follow despite connection errors. With them, the leader has a majority.
+        copy: This follower uses the ID of the voter `owner`.
+    """
+
+    has_majority: bool = False
+    has_all: bool = False
+    majority: list[str] = []
+    just_cut: list[str] = []
+    early: list[str] = []
+    half_cut: list[str] = []
+    copy: str = ""
+    owner: str = ""
+
+
+def state_at_the_end(history: ClusterHistory) -> Ending:
+    """Return the state of the cluster at the end of the files."""
     leader = history.last("new-leader")
     voters = set(history.voters(leader.node if leader else ""))
     nodes = sorted({history.heir(it) for it in history.files} - history.gone())
     down = [name for name in nodes if (it := history.last("down", name)) and "back" not in it.marks]
-    searches = (history.period("search", name, history.end_us, 3 * SECOND) for name in nodes if name not in down)
-    failed = [
-        it for it in searches if it and "back" not in it.marks and not history.first("follows", it.node, it.end_us + 1)
-    ]
-    searching = [it.node for it in failed if it.values["tries"] > 2]
-    if leader and _has_lost_its_role(history, leader):
+    searches = _failed_searches(history, [it for it in nodes if it not in down])
+    if leader and not _still_leads(history, leader):
         leader = None
-    if leader and (_is_from_before_a_restore(history, leader) or _has_left_its_term(history, leader)):
-        leader = None
-    doubtful_leader = ""
-    if any(it.node in nodes for it in history.all("wrong-id")):  # Two processes can log lines with the same ID.
-        owners, taken_for = ({getattr(it, key) for it in history.all("wrong-id")} for key in ("node", "peer"))
-        if any(it.node == it.values["owner"] for it in history.all("wrong-id")):
+
+    doubtful_leader, wrong_ids = "", history.all("wrong-id")
+    if any(it.node in nodes for it in wrong_ids):  # Two processes can log lines with the same ID.
+        owners, taken_for = {it.node for it in wrong_ids}, {it.peer for it in wrong_ids}
+        if any(it.node == it.values["owner"] for it in wrong_ids):
             down = sorted(set(down).difference(owners, taken_for).union(stopped_copy(history)))
         if leader and (len(owners) > 1 or leader.node in owners | taken_for):
             doubtful_leader, leader = leader.node, None
-    is_split = len(history.lone_leaders()) > 1 or (leader is not None and _has_rival(history, leader.node))
-    unreached, trying = _unreached(history, voters), [it.node for it in failed if it.values["tries"]]
-    # If too few voters can be reached, then more elections won't help. So one failed election is enough.
-    too_few_answer = not any(is_majority(voters.difference(down, it), voters) for it in (unreached, trying))
-    if unreached and too_few_answer and not leader:
-        searching = trying
-    too_few = bool(voters) and not is_majority(voters.difference(down, searching), voters)
-    name = leader.node if leader and (leader.node in history.files or not searching) else ""
+
+    unreached, searching = _unreached(history, voters), [it.node for it in searches]
+    too_few_answer = not any(is_majority(voters.difference(down, it), voters) for it in (unreached, searching))
+    # One or two failed elections are normal, unless the candidate can reach too few voters.
+    if leader or not (unreached and too_few_answer):
+        searching = [it.node for it in searches if it.values["tries"] > 2]
+
     up = voters.difference(down, searching)
-    supporters, earlier = (
-        up & _supporters(history, leader, at_us) if leader and not is_split else set[str]()
-        for at_us in (history.end_us, history.end_us - SECOND // 2)
-    )
-    followers = up & _supporters(history, leader, 0) if leader and not is_split else set()
-    half_cut = sorted(it for it in followers - supporters if _follows_despite_errors(history, it))
-    is_old = any(_misses_trouble(history, supporters | earlier, it) for it in voters - up)
-    early = sorted(supporters) if is_old and len(supporters) > 1 and is_majority(supporters, voters) else []
-    if early:
-        supporters = earlier = set()
-    borrowed = {it: owner for it in history.files if (owner := history.id_owner(it))}
-    copy = next((it for it in sorted(supporters) if borrowed.get(it) in voters - supporters), "")
-    supporters = {borrowed.get(it, it) for it in supporters}  # The leader counts IDs, not processes.
-    has_majority, had_majority = (
-        len(it) > 1 and is_majority(it, voters) and not history.shutdown for it in (supporters, earlier)
-    )
+    name = leader.node if leader and (leader.node in history.files or not searching) else ""
+    is_split = len(history.lone_leaders()) > 1 or (leader is not None and _has_rival(history, leader.node))
     all_lost = history.is_etcd and len(nodes) > 1 and all(_has_lost_its_leader(history, it) for it in nodes)
-    lost = nodes if all_lost and not (down or is_split) else []
-    one_lost, other_lost = lost if len(lost) == 2 else ("", "")
-    return {
-        "all_lost": lost,
-        "one_lost": one_lost,
-        "other_lost": other_lost,
-        "just_cut": sorted(earlier - supporters) if had_majority and not (has_majority or borrowed) else [],
-        "early": early,
-        "half_cut": half_cut if is_majority(supporters.union(half_cut), voters) else [],
-        "copy": copy,
-        "owner": borrowed.get(copy, ""),
-        "has_majority": has_majority,
-        "majority": sorted(supporters, key=lambda it: (it != name, it)) if has_majority or had_majority else [],
-        "all_follow": len(supporters) > 1 and supporters == voters and not (down or searching),
-        "all_restored": bool(voters) and voters <= {*_restored(history)},
-        "is_split": is_split,
-        "unreplaced": unreplaced_leader(history),
-        "shutdown": bool(history.shutdown),
-        "too_few": too_few,
-        "enough": not too_few,
-        "too_many_down": bool(voters) and not is_majority(voters.difference(down), voters),
-        "down": down,
-        "unreached": unreached,
-        "size": len(voters),
-        "replaced": down[0] if len(down) == 1 and not history.shutdown and _is_replaced(history, down[0]) else "",
-        "searching": searching,
-        "asking": [it.node for it in failed if it.values["tries"] and history.end_us - it.end_us < SECOND],
-        "leader": "" if is_split else name,
-        "doubtful_leader": doubtful_leader,
-        "no_leader": not name,
-    }
+    return Ending(
+        leader="" if is_split else name,
+        no_leader=not name,
+        doubtful_leader=doubtful_leader,
+        unreplaced=unreplaced_leader(history),
+        is_split=is_split,
+        shutdown=bool(history.shutdown),
+        size=len(voters),
+        down=down,
+        replaced=down[0] if len(down) == 1 and not history.shutdown and _is_replaced(history, down[0]) else "",
+        unreached=unreached,
+        searching=searching,
+        asking=[it.node for it in searches if history.end_us - it.end_us < SECOND],
+        all_lost=nodes if all_lost and not (down or is_split) else [],
+        too_few=bool(voters) and not is_majority(up, voters),
+        too_many_down=bool(voters) and not is_majority(voters.difference(down), voters),
+        all_restored=bool(voters) and voters <= {*_restored(history)},
+        support=_support(history, leader, voters, up) if leader and not is_split else Support(),
+    )
+
+
+def _still_leads(history: ClusterHistory, leader: Sign) -> bool:
+    return not any(it(history, leader) for it in (_has_lost_its_role, _is_from_before_a_restore, _has_left_its_term))
+
+
+def _failed_searches(history: ClusterHistory, nodes: list[str]) -> list[Sign]:
+    """Return the periods at the end of the files in which one of these nodes starts elections, but finds no leader."""
+    searches = (it for node in nodes if (it := history.period("search", node, history.end_us, 3 * SECOND)))
+    failed = (it for it in searches if it.values["tries"] and "back" not in it.marks)
+    return [it for it in failed if not history.first("follows", it.node, it.end_us + 1)]
+
+
+def _support(history: ClusterHistory, leader: Sign, voters: set[str], up: set[str]) -> Support:
+    """Return which voters follow the leader. The voters in `up` run, and don't look for a leader."""
+    at_the_end = up & _supporters(history, leader, history.end_us)
+    just_before = up & _supporters(history, leader, history.end_us - SECOND // 2)
+    # At time 0, no connection is broken yet.
+    disconnected = (up & _supporters(history, leader, 0)) - at_the_end
+    half_cut = sorted(it for it in disconnected if _follows_despite_errors(history, it))
+    are_files_old = any(_misses_trouble(history, at_the_end | just_before, it) for it in voters - up)
+    if are_files_old and len(at_the_end) > 1 and is_majority(at_the_end, voters):
+        return Support(early=sorted(at_the_end))
+
+    owners = {it: owner for it in history.files if (owner := history.id_owner(it))}
+    copy = next((it for it in sorted(at_the_end) if owners.get(it) in voters - at_the_end), "")
+    ids = {owners.get(it, it) for it in at_the_end}  # The leader counts IDs, not processes.
+    has_majority, had_majority = (
+        len(it) > 1 and is_majority(it, voters) and not history.shutdown for it in (ids, just_before)
+    )
+    return Support(
+        has_majority=has_majority,
+        has_all=len(ids) > 1 and ids == voters,
+        majority=sorted(ids, key=lambda it: (it != leader.node, it)) if has_majority or had_majority else [],
+        just_cut=sorted(just_before - ids) if had_majority and not (has_majority or owners) else [],
+        half_cut=half_cut if is_majority(ids.union(half_cut), voters) else [],
+        copy=copy,
+        owner=owners.get(copy, ""),
+    )

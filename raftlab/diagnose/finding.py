@@ -54,3 +54,40 @@ class Finding(Struct, frozen=True):
         """Return whether the main finding's advice comes first. It doesn't if it sends the user to this finding."""
         is_urgent = any(node in self.nodes for it in main.do_first for node in it.repair_first)
         return self.do_first != main.do_first and not is_urgent
+
+
+class Diagnosis(Struct, frozen=True):
+    """A diagnosis has all findings, the most important one first. `healthy` is None if the files show too little.
+
+    `ending` describes the cluster at the end of the files. `remarks` has other facts, such as missing files and wrong
+    clocks. If there are no findings, `headline` is the whole answer.
+    """
+
+    healthy: bool | None
+    headline: str
+    findings: tuple[Finding, ...] = ()
+    remarks: str = ""
+    missing: tuple[str, ...] = ()
+    """These voters have no lines in the files."""
+    ending: str = ""
+    cannot_write: bool = False
+    """The files show that nobody can write at the end."""
+    endangers_data: bool = False
+    """At the end, the cluster seems to lack its old data or its old majority, or there seem to be separate clusters."""
+    write_test: str = ""
+    """If `ending` can't tell whether writes succeed, this text names `write_command`, which tests it."""
+    write_command: str = ""
+    lacks_leader: bool = False
+    """At the end, nodes find no leader, and no file shows that a majority still works."""
+    is_over: bool = False
+    """The files show the end of each trouble, and no node fails at the end."""
+
+    @property
+    def is_urgent(self) -> bool:
+        """Return whether the state at the end of the files needs action at once."""
+        return self.cannot_write or self.endangers_data or self.lacks_leader
+
+    @property
+    def is_broken(self) -> bool:
+        """Return whether a finding shows that a rule of Raft is broken."""
+        return any(it.kind in ("broken-rule", "two-leaders") for it in self.findings)

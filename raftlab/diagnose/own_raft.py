@@ -7,8 +7,7 @@ from typing import TYPE_CHECKING
 from raftlab.core.events import InvariantBroken, NodeObserved
 from raftlab.core.model import UNKNOWN
 from raftlab.core.times import format_clock
-from raftlab.diagnose.answer import Diagnosis
-from raftlab.diagnose.finding import Finding, ProofStep
+from raftlab.diagnose.finding import Diagnosis, Finding, ProofStep
 from raftlab.diagnose.playbook import Action
 from raftlab.language import sentences, shown, tr
 from raftlab.own_raft import timers

@@ -10,14 +10,13 @@ from textwrap import indent
 from typing import TYPE_CHECKING, Final
 
 from raftlab.core.widths import cells, wrap
-from raftlab.diagnose.answer import SEEMS_OVER
+from raftlab.diagnose.ending_words import SEEMS_OVER
 from raftlab.language import sentences, tr
 
 if TYPE_CHECKING:
     from collections.abc import Sequence
 
-    from raftlab.diagnose.answer import Diagnosis
-    from raftlab.diagnose.finding import Finding
+    from raftlab.diagnose.finding import Diagnosis, Finding
     from raftlab.diagnose.playbook import Action
 
 AFTER_MAIN: Final = tr("First follow the advice for the main finding.")

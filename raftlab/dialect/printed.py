@@ -20,7 +20,7 @@ _ID: Final = r"([0-9a-f]{1,16})"
 _NODES: Final = r"([\d ]*)"
 _ROLE: Final = r"State(Follower|PreCandidate|Candidate|Leader)"
 
-_FORMS: Final = {  # not for people
+_FORMS: Final = {  # not translated
     "heading": rf"> {_NUMBER} .*",
     "ready": r"Ready(?: MustSync=\w+)?:|<empty Ready>",
     "soft": rf"Lead:{_NUMBER} State:{_ROLE}",

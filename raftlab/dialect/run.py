@@ -92,7 +92,7 @@ def _carry_out(world: World, block: Block) -> list[str]:
             handlers.append(command.words[0])
         action = COMMANDS.get(command.command)
         if action is None:
-            if "unknown command" not in block.expected:  # not for people
+            if "unknown command" not in block.expected:  # not translated
                 raise Unsupported(
                     tr(
                         "raftlab doesn't know the command `{command}`. Check its spelling, or remove it",

@@ -4,7 +4,7 @@ Reading and writing use the same tables of keys. This module decides the order o
 out. If a scenario contains something that YAML has no key for, an assertion fails, because that is a bug in raftlab.
 """
 
-# not for people: the strings are YAML
+# not translated: the strings are YAML
 
 from __future__ import annotations
 

@@ -169,6 +169,6 @@ def expire_leases(step: Step) -> None:
     alive = running_leases(node)
     for name in [name for name, due_us in node.leases.items() if due_us <= clock_us and name in alive]:
         step.emit(LeaseExpired(*step.stamp, "expire_leases", name))
-        step.rules.accept_batch(step, [f"lease revoke {name}"])  # not for people
+        step.rules.accept_batch(step, [f"lease revoke {name}"])  # not translated
     if node.role is LEADER:
         step.rules.look_after_leases(step)

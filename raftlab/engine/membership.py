@@ -88,7 +88,7 @@ def change_members(step: Step, command: ChangeMembers) -> None:
         # A joint change is safe without these rules, because it always needs a majority of the old voters.
         changed = set(wanted.voters) ^ set(node.config.voters)
         if changed and not step.rules.commit_before_change(step):
-            reason = "own term"  # not for people
+            reason = "own term"  # not translated
         elif not step.rules.one_at_a_time(step, changed):
             reason = "several"
     if reason:

@@ -32,7 +32,7 @@ def accept_proposal(step: Step, text: str, client: str, sequence: int, session: 
     if node.transfer_to is not None:
         outcome = "transferring"  # During a transfer, the client must wait for the next leader (dissertation 3.10).
     elif len(text.encode(errors="replace")) > parameters.max_request_bytes:
-        outcome = "too large"  # not for people
+        outcome = "too large"  # not translated
     else:
         # With a session, the entry names its client and sequence number. So a repeated request has no effect.
         whose = (client, sequence) if session else (None, 0)

@@ -41,7 +41,7 @@ def accept_read(step: Step, key: str, client: str, sequence: int, consistency: s
     if consistency == "serializable":
         _answer(step, "serializable_read", context, key, client, sequence, consistency)
     elif step.cluster.parameters.read_mode == "log":
-        rules.accept_proposal(step, f"get {key}", client, sequence)  # not for people
+        rules.accept_proposal(step, f"get {key}", client, sequence)  # not translated
     elif node.role is LEADER:
         start_read(step, context, key, client, sequence, None)
     elif node.leader is None:

@@ -46,7 +46,16 @@ class Step:
     """
 
     __slots__ = (
-        "cause", "chance", "cluster", "emit", "fsync", "node", "now_us", "rules", "send_to", "timer",
+        "_send",
+        "cause",
+        "chance",
+        "cluster",
+        "emit",
+        "fsync",
+        "node",
+        "now_us",
+        "rules",
+        "timer",
     )  # fmt: skip
 
     cluster: Cluster
@@ -59,7 +68,7 @@ class Step:
         self.rules = rules
         self.chance = chance
         self.emit: Callable[[Event], int] = world.emit
-        self.send_to: Callable[[Step, str, Message, str], None] = world.send
+        self._send: Callable[[Step, str, Message, str], None] = world.send
         self.timer: Callable[[Step, str, int, str, bool], None] = world.set_timer
         self.fsync: Callable[[Step], None] = world.start_fsync
 
@@ -80,12 +89,12 @@ class Step:
 
     def send(self, to: str, message: Message, rule: str) -> None:
         """Send a message to another node, without waiting for the disk."""
-        self.send_to(self, to, message, rule)
+        self._send(self, to, message, rule)
 
     def promise(self, to: str, message: Message, rule: str) -> None:
         """Send a message as soon as this node's term, vote and log are on disk (Figure 2)."""
         if self.node.disk is None:
-            self.send_to(self, to, message, rule)
+            self._send(self, to, message, rule)
         else:
             self.rules.wait_for_disk(self, to, message, rule)
 

@@ -31,7 +31,7 @@ if TYPE_CHECKING:
     from raftlab.explore.actions import Action
     from raftlab.trace import Timeline
 
-EXAMPLES: Final = {"two leaders at once": "len(leaders) >= 2", "no leader": "leader is None"}  # not for people
+EXAMPLES: Final = {"two leaders at once": "len(leaders) >= 2", "no leader": "leader is None"}  # not translated
 """A user can give one of these names to `--reach`, instead of the condition itself."""
 _NEEDED: Final = {
     "reads": ("reads=1",),
@@ -323,7 +323,7 @@ class AllRuns(SearchedRuns):
             yield joined(
                 tr("This search is too small to test {guarantees}.", guarantees=listed(names)),
                 *(reason for reason, _ in missing),
-                tr("Add `{options}`.", options=" ".join(f"--limit {limit}" for _, limit in missing)),  # not for people
+                tr("Add `{options}`.", options=" ".join(f"--limit {limit}" for _, limit in missing)),  # not translated
             )
 
     def _cannot_test(self, guarantee: str | None) -> bool:

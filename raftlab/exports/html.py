@@ -76,7 +76,7 @@ def page(
         "BEATS": "\n".join(_item(show, number, clocks[number]) for number in range(len(show.beats))),
         # "</script>" inside a string would end the element that contains the data.
         "DATA": msgspec.json.encode(data).decode().replace("</", "<\\/").replace("<!--", "<\\u0021--"),
-        "SCRIPT": f'"use strict";\n(() => {{\n{script}\n}})();',  # not for people
+        "SCRIPT": f'"use strict";\n(() => {{\n{script}\n}})();',  # not translated
     }
     text = (_PAGE / "page.html").read_text("utf-8")
     return re.sub(r"@@(\w+)@", lambda found: parts[found[1]], text)

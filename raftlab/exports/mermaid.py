@@ -126,7 +126,7 @@ class _Diagram:
 
     def _note_line(self, node: str | None, text: str) -> str:
         over = self._people.get(node or "") or self._everybody()
-        return f"Note over {over}: {escaped(text)}"  # not for people
+        return f"Note over {over}: {escaped(text)}"  # not translated
 
     def _everybody(self) -> str:
         names = list(self._people.values())
@@ -135,7 +135,7 @@ class _Diagram:
     def text(self) -> str:
         """Return the text of the whole diagram."""
         lines = ["sequenceDiagram"]
-        lines += [f"participant {it} as {escaped(name)}" for name, it in self._people.items()]  # not for people
+        lines += [f"participant {it} as {escaped(name)}" for name, it in self._people.items()]  # not translated
         warnings = modified_label(variants_of(self._timeline)), incomplete_note(self._timeline)
         lines += [self._note_line(None, it) for it in warnings if it]
         lines += self._lines

@@ -132,7 +132,7 @@ class _Sheet:
         name = tr("Space-time diagram: {title}", title=self.title)
         return "\n".join(
             [
-                '<?xml version="1.0" encoding="UTF-8"?>',  # not for people
+                '<?xml version="1.0" encoding="UTF-8"?>',  # not translated
                 f'<svg xmlns="http://www.w3.org/2000/svg" width="{self.width:.0f}" height="{height:.0f}" '
                 f'viewBox="0 0 {self.width:.0f} {height:.0f}" role="img">',
                 f"<title>{_safe(name)}</title>",
@@ -256,7 +256,7 @@ class _Sheet:
         turn += 180 if abs(turn) > 90 else 0
         x, y = x1 + (x2 - x1) * part, y1 + (y2 - y1) * part
         place = f' transform="translate({x:.1f} {y:.1f}) rotate({turn:.1f})" style="fill:{mix(colour, LIGHT.ink, 0.4)}"'
-        self.put(f'<text y="-4" class="label halo"{place}>{_safe(label)}</text>')  # not for people
+        self.put(f'<text y="-4" class="label halo"{place}>{_safe(label)}</text>')  # not translated
 
     def stub(self, x: float, y: float, step: int, colour: str, label: str) -> None:
         """Draw a message whose arrival is unknown."""
@@ -286,7 +286,7 @@ class _Sheet:
             self.mark(place)
         else:
             self.across(place, said, level)
-        classes = "bad turn" if level >= ALARM else "turn" if level >= TURN else "muted"  # not for people
+        classes = "bad turn" if level >= ALARM else "turn" if level >= TURN else "muted"  # not translated
         tip = f"<title>{_safe(tr('event {position:,}: {sentence}', position=moment.main, sentence=said))}</title>"
         self.put(
             f'<text x="{self.notes:.1f}" y="{y + 4:.1f}" class="{classes}">{_safe(_cut(said, _SENTENCE))}{tip}</text>'

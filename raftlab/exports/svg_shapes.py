@@ -7,7 +7,7 @@ from typing import Final
 from raftlab.language import tr
 from raftlab.view.palette import LIGHT
 
-STYLE: Final = (  # not for people
+STYLE: Final = (  # not translated
     f"""
 text {{ font-family: "DejaVu Sans", Verdana, Arial, sans-serif; font-size: 12px; fill: {LIGHT.ink}}}
 .title {{ font-size: 19px; font-weight: bold}} .name {{ font-size: 15px; font-weight: bold; text-anchor: middle}}

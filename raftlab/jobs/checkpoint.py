@@ -123,10 +123,10 @@ def _restore(search: SharedSearch, header: _Header, file: IO[bytes]) -> None:
         rows, origins = translator.unpack(record.packet), np.frombuffer(record.origins, "<u4")
         table.add(rows, origins.astype(np.int64))
         if len(table) != known + len(origins) or (origins >= np.arange(known, len(table))).any():
-            raise ValueError("the states are not a tree")  # not for people
+            raise ValueError("the states are not a tree")  # not translated
     levels = header.levels
     if min(levels) < 1 or not sum(levels[:-1]) <= header.expanded < sum(levels) <= len(table):
-        raise ValueError("the counts don't fit")  # not for people
+        raise ValueError("the counts don't fit")  # not translated
     search.generated, search.levels, search.expanded = header.generated, levels, header.expanded
 
 
@@ -144,5 +144,5 @@ def _read(file: IO[bytes], kind: type[Record]) -> Record:
     size, checksum = _FRAME.unpack(file.read(_FRAME.size))
     data = file.read(min(size, 1000 * _STATES_IN_A_RECORD))
     if crc32(data) != checksum:
-        raise ValueError("the checksum is wrong")  # not for people
+        raise ValueError("the checksum is wrong")  # not translated
     return msgpack.decode(data, type=kind)

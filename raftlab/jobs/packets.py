@@ -89,7 +89,7 @@ class Translator:
         theirs = [np.frombuffer(data, f"<u{size}") for data, size in packet.columns]
         rows = np.column_stack([ours.many(it) for ours, it in zip(self._ours.values(), theirs, strict=True)])
         if rows.min(initial=0) < 0:
-            raise ValueError("a number has no example")  # not for people
+            raise ValueError("a number has no example")  # not translated
         return rows
 
     def _is_new(self, state: int) -> bool:
@@ -108,7 +108,7 @@ class Translator:
     def _learn(self, before: int, step: int, after: int) -> None:
         fields = [ours.one(before >> shift & FIELD) << shift for shift, ours in self._ours.items()]
         if min(fields) < 0 or self._model.broken(parent := sum(fields)):
-            raise ValueError("an example starts in an impossible state")  # not for people
+            raise ValueError("an example starts in an impossible state")  # not translated
         _note(self._ours, after, self._model.successors(parent)[step])
 
 
@@ -118,4 +118,4 @@ def _note(tables: dict[int, _Table], key: int, value: int) -> None:
         if known < 0:
             table.put(key >> shift & FIELD, value >> shift & FIELD)
         elif known != value >> shift & FIELD:
-            raise ValueError("the same step has different results in two searches")  # not for people
+            raise ValueError("the same step has different results in two searches")  # not translated

@@ -106,7 +106,7 @@ class StateTable(Mapping[int, int | None]):
     def bytes_to_grow(self) -> int:
         """Return how many more bytes the table can need soon."""
         is_nearly_full = 2 * (self._count + _SOON) > len(self._slots)
-        row_bytes = self.rows[0].nbytes + self.origins.itemsize
+        row_bytes = self.rows[:1].nbytes + self.origins.itemsize
         return 3 * self._slots.nbytes * is_nearly_full + min(len(self.rows) // 8, _SOON) * row_bytes
 
     def add(self, rows: Rows, origins: Integers, meanwhile: Callable[[], None] = lambda: None) -> None:

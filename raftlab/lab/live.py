@@ -170,7 +170,7 @@ class LiveEtcd:
                 work()
             except EtcdError as error:
                 text = stored("Your request ended with an error: {error}", error=error)
-                if "deadline exceeded" in text or "timed out" in text:  # not for people
+                if "deadline exceeded" in text or "timed out" in text:  # not translated
                     text = stored(
                         "Your request got no answer before the timeout. You can't know whether it has succeeded."
                     )

@@ -23,7 +23,7 @@ def _after_the_pipe_ends(script: str, *arguments: str) -> subprocess.Popen[bytes
     command = [
         "/bin/sh",
         "-c",
-        f"trap '' HUP INT QUIT TERM; read line; {script}",  # not for people
+        f"trap '' HUP INT QUIT TERM; read line; {script}",  # not translated
         "raftlab-cleanup",
         *arguments,
     ]

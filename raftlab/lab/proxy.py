@@ -35,7 +35,7 @@ class Proxy:
 
     def __init__(self, processes: Processes) -> None:
         self._lock = Lock()
-        code = (  # not for people
+        code = (  # not translated
             f"import sys; sys.path[:] = {[str(Path(it).resolve()) for it in sys.path]!r}; import {__name__} as proxy"
         )
         command = [sys.executable, "-c", f"{code}; proxy.Server().serve()"]

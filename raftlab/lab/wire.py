@@ -23,7 +23,7 @@ _TYPES: Final = {
 _SHORT_TEXTS: Final = {
     r"put (\S+) = (.*)": r"\1=\2",
     r'PUT /0/members/\w+/attributes = {"name":"(.*?)".*': r"\1 addr",
-    r"cluster version (\d+\.\d+).*": r"v\1",  # not for people
+    r"cluster version (\d+\.\d+).*": r"v\1",  # not translated
 }
 _KEEP_ALIVE: Final = b"\x08\x08\x10\x00\x18\x00"  # This is a MsgHeartbeat without a sender or a receiver.
 

@@ -39,7 +39,7 @@ class Process:
                     tr("raftlab can't find the program `{command}`. Check the command after `--`", command=command[0])
                 ) from None
         # After `kill -9`, raftlab can't call `stop`. But this shell notices that raftlab's pipe has closed.
-        script = f"read line; kill -9 -{self._process.pid}"  # not for people
+        script = f"read line; kill -9 -{self._process.pid}"  # not translated
         self._guard = subprocess.Popen(["/bin/sh", "-c", script], stdin=subprocess.PIPE, start_new_session=True)
 
     def result(self) -> str | None:

@@ -102,7 +102,7 @@ def _cargo(command: list[str], scratch: Path) -> Tests:
     names = re.findall(r"(?m)^(\S+): test$", _output([*start, "--list"], scratch))
     if not {"--ignored", "--include-ignored"} & set(start):  # An ignored test doesn't run, so it would seem to pass.
         ignored = _output([*start, "--list", "--ignored"], scratch).splitlines()
-        names = [it for it in names if f"{it}: test" not in ignored]  # not for people
+        names = [it for it in names if f"{it}: test" not in ignored]  # not translated
     exact = [it for it in start if it != "--exact"] + ["--exact"]
     # The user's filter can be the exact name of another test. Cargo would run that test too, so we skip it.
     return {name: [*exact, name, *(f"--skip={it}" for it in names if it != name and it in command)] for name in names}

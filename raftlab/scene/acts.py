@@ -424,7 +424,7 @@ class Director:
             # Only a leader adds the empty entry of its term.
             log = tuple(it for row in start.rows if row.name == node for it in row.log if it.index <= last)
             start = _changed(start, (node,), lambda row: replace(row, log=log))
-        return Act(start, end)
+        return Act(start, _with_roles(start, {node: role}) if facts.get("stores_later") else end)
 
     def rivals(self, beat: Beat) -> Act:
         """Show several candidates that ask for votes or count votes in the same term."""

@@ -132,7 +132,7 @@ class Drawing:
         for flight in scene.arrived:
             flying += (it for it in self._flight(Flying(replace(flight, stays=True), 1), picture) if " way" in it.key)
             if flight.kind == "vote" and (way := self.way(flight, picture)) and way[0] - way[6] > 200:
-                key = f"{flight.name} answer"  # not for people
+                key = f"{flight.name} answer"  # not translated
                 x = way[0] - _tag_width(_HAS_IT) / 2 + self.painting(picture).places.fan - 4
                 flying += _tag(key, self.theme, x, way[1], 56, _HAS_IT, self.way_colour(flight))
         flying.sort(key=lambda it: " way" not in it.key)  # Trails go first, so that they cross no label.
@@ -170,7 +170,7 @@ class Drawing:
         if size < _LEAST_SENTENCE and not (scene.reason or scene.question):
             first, second = two_lines(scene.sentence)
             size = min(size_to_fit(it, 54, room, bold=True) for it in (first, second))
-            lines = (("sentence", 108, first), ("sentence 2", 174, second))  # not for people
+            lines = (("sentence", 108, first), ("sentence 2", 174, second))  # not translated
             return [Text(key, 1, 72, y, text, size, theme.ink, bold=True) for key, y, text in lines]
         found: list[Shape] = [Text("sentence", 1, 72, 114, scene.sentence, size, theme.ink, bold=True)]
         if scene.question and scene.lit is not None and not scene.is_revealed:  # The reason calls for a show of hands.
@@ -238,7 +238,7 @@ class Drawing:
         """Draw each option in its box. `texts` has the lines of each option."""
         theme, found = self.theme, list[Shape]()
         for place, (x, y, width, height) in enumerate(boxes):
-            key, lit = f"option {place}", place == scene.lit  # not for people
+            key, lit = f"option {place}", place == scene.lit  # not translated
             right = scene.is_revealed and place == question.right
             fill, ink = (theme.ink, theme.ground) if right else (theme.lit, theme.ink)
             # The chosen option gets only an outline, so that it doesn't look like the right answer.
@@ -252,7 +252,7 @@ class Drawing:
             ]
             first = middle + size * 0.36 - (len(texts[place]) - 1) * size * 0.58
             for number, line in enumerate(texts[place]):
-                name = f"{key} text {number}"  # not for people
+                name = f"{key} text {number}"  # not translated
                 found.append(Text(name, opacity, x + 104, first + number * size * 1.16, line, size, ink, bold=True))
         return found
 
@@ -264,7 +264,7 @@ class Drawing:
         way = self.way(flight, picture)
         if way is None:
             return []
-        key, colour = f"{flight.name} way", self.way_colour(flight)  # not for people
+        key, colour = f"{flight.name} way", self.way_colour(flight)  # not translated
         points = tuple(value for step in range(25) for value in _point(way, flying.progress * step / 24))
         trail: list[Shape] = [Path(key, 0.85 if flight.back else 0.5, points, colour, 6)]
         if flight.stays and not flight.is_slow and flight.source != flight.target:
@@ -431,7 +431,7 @@ class Painting:
         found = list[Shape]()
         colours = cycle((self.theme.ink, self.theme.gold))
         for number, ((label, nodes), colour) in enumerate(zip(self.picture.frames, colours, strict=False)):
-            key, left = f"frame {number}", self.places.margin - 36 + 16 * number  # not for people
+            key, left = f"frame {number}", self.places.margin - 36 + 16 * number  # not translated
             if not (ys := [self.y[name] for name in nodes if name in self.y]):
                 continue
             top, height = min(ys) - self.row_height / 2 - 4, max(ys) - min(ys) + self.row_height + 8
@@ -464,7 +464,7 @@ class Painting:
             if lit:  # The highlight has a gap at each partition line, so that it doesn't touch the line's words.
                 cuts = [(self.ys[it - 1] + self.ys[it]) / 2 for it in picture.cuts]
                 for part, (top, end) in enumerate(pairwise([places.top - 78, *cuts, places.bottom + 30])):
-                    key = f"lit {part}" if index == picture.lit else f"lit {part} {index}"  # not for people
+                    key = f"lit {part}" if index == picture.lit else f"lit {part} {index}"  # not translated
                     found.append(Box(key, 1, x - 6, top + 26, places.column + 4, end - top - 52, 16, theme.lit))
             text = str(index)
             colour = theme.ink if lit else theme.muted
@@ -591,7 +591,7 @@ class Painting:
             left = self.places.forward_x + self._reach(self.rows[arrow.candidate]) + 20
             right = self.places.line_x - self._reach(voter) - 20
             colour = theme.muted if arrow.text == NO else term_line(arrow.term, theme)
-            key, width = f"{voter.name} {_TAGS[arrow.text]}", _tag_width(arrow.text)  # not for people
+            key, width = f"{voter.name} {_TAGS[arrow.text]}", _tag_width(arrow.text)  # not translated
             reason = dict(self.picture.reasons).get(voter.name, NO)
             wider = max(map(_tag_width, two_lines(reason)))
             if arrow.text == NO and reason != NO and self.row_height >= 100 and right - left - wider >= 54:
@@ -604,7 +604,7 @@ class Painting:
             if right - left >= 50:
                 lines += self._arrow(arrow, left, right, colour)
         for name in self.picture.late_voters if labels and self.row_height >= 100 else ():
-            text, key = tr("yes (late)"), f"{name} late vote"  # not for people
+            text, key = tr("yes (late)"), f"{name} late vote"  # not translated
             x = self.places.line_x - self._reach(self.rows[name]) - 20 - max(map(_tag_width, two_lines(text))) / 2
             labels[name] = _tall_tag(key, theme, x, self.y[name], text, theme.faint)
         return lines + [shape for label in labels.values() for shape in label]
@@ -614,7 +614,7 @@ class Painting:
         one, other = self.y[arrow.candidate], self.y[arrow.voter]
         x, y, back = (right - 4, other, -20) if arrow.text == ASK else (left, one, 20)
         left, right = (left, x + back) if arrow.text == ASK else (x + back, right)
-        key = f"arrow {arrow.candidate} {arrow.voter} {arrow.text}"  # not for people
+        key = f"arrow {arrow.candidate} {arrow.voter} {arrow.text}"  # not translated
         return _arrow_shapes(key, _bend(left, one, right, other), (x, y), back, colour)
 
     def _way(self, row: Row, y: float) -> Shape:
@@ -653,7 +653,7 @@ class Painting:
 
     def _rival_arrow(self, sender: str, name: str, colour: str) -> list[Shape]:
         """Draw a straight arrow from a candidate to a rival. If there is no room between them, draw an arc."""
-        key = f"rival {sender} {name}"  # not for people
+        key = f"rival {sender} {name}"  # not translated
         x, one, other = self.places.forward_x, self.y[sender], self.y[name]
         reach, down = max(self._reach(self.rows[it]) for it in (sender, name)) + 18, 1 if one < other else -1
         hits_crown = one < other and self.rows[name].role in ("leader", "old")
@@ -760,7 +760,7 @@ class Painting:
         index = row.log[-1].index if row.log else 1
         if index not in self.columns or (not row.log and (row.last or row.snapshot)):
             return []
-        key, x, width = f"{row.name} compared", self._entry_x(index), self.places.column - 8  # not for people
+        key, x, width = f"{row.name} compared", self._entry_x(index), self.places.column - 8  # not translated
         edges = _inside(x, y - self.cell_height / 2, width, self.cell_height, -4)
         if row.log:  # From far away, a solid frame would make a dashed entry look committed.
             return [
@@ -773,7 +773,7 @@ class Painting:
     def _refusal(self, row: Row, y: float) -> list[Shape]:
         """Draw the answer "no" beside a node, on the side where its messages leave."""
         x = self.x(row) + self._door(row)[1] * (self._reach(row) + 62)
-        key, colour = f"{row.name} refusal", self.theme.muted  # not for people
+        key, colour = f"{row.name} refusal", self.theme.muted  # not translated
         asking = [it for it in self.picture.bars if it.has_votes and it.node in self.y and it.node != row.name]
         arrow = list[Shape]()
         if row.role != "follower" and len(asking) == 1 and self.rows[asking[0].node].role != "follower":
@@ -835,7 +835,7 @@ class Painting:
         if self._has_deleted_below(row):
             return []
         end = self._entry_x(min(row.commit_index, self.columns[-1]) + 1) - 8
-        key, ink, y = f"{row.name} commit", self.theme.ink, y + self.cell_height / 2 + 12  # not for people
+        key, ink, y = f"{row.name} commit", self.theme.ink, y + self.cell_height / 2 + 12  # not translated
         words = tr("{node} knows: committed up to {index}", node=row.name, index=row.commit_index)
         size = size_to_fit(words, min(32, self.gap - 18), self.places.right - self.places.log_x)
         start = max(self.places.log_x, end - width_of(words, size))
@@ -869,7 +869,7 @@ class Painting:
         y += self.cell_height / 2 + 4 + height / 2
         found: list[Shape] = []
         for cell in cells:
-            key = f"{row.name} deleted {cell.index}"  # not for people
+            key = f"{row.name} deleted {cell.index}"  # not translated
             found += self._lost(key, cell, self._entry_x(cell.index), y, height)
         # Below an entry that stays, the word would seem to be about that entry.
         x, is_last = self._entry_x(cells[-1].index + 1) + 6, all(it.index <= cells[-1].index for it in row.log)
@@ -896,7 +896,7 @@ class Painting:
         label = Text(f"{row.name} deleted", 1, start, y + 13, word, _SMALLEST, self.theme.bad)
         found: list[Shape] = [label] if start >= free else []
         for place, cell in enumerate(cells):
-            key = f"{row.name} deleted {cell.index}"  # not for people
+            key = f"{row.name} deleted {cell.index}"  # not translated
             found += self._lost(key, cell, left + place * places.column, y, self.cell_height)
         return found
 
@@ -932,7 +932,7 @@ class Painting:
         places, theme, term = self.places, self.theme, cell.term
         x = self._entry_x(cell.index)
         width, height = places.column - 8, self.cell_height
-        key = f"{row.name} entry {cell.index} {term}"  # not for people
+        key = f"{row.name} entry {cell.index} {term}"  # not translated
         top = y - height / 2
         if cell.state == "lost":
             return self._lost(key, cell, x, y, height)
@@ -996,7 +996,7 @@ class Painting:
         last = min(row.snapshot, self.columns[-1])
         term = row.snapshot_term
         width = (last - self.columns[0] + 1) * places.column - 8
-        key, x = f"{row.name} snapshot", places.log_x  # not for people
+        key, x = f"{row.name} snapshot", places.log_x  # not translated
         text = tr("term {term}", term=term) if row.shows_snapshot_term else snapshot_text(row.snapshot)
         size = size_to_fit(text, 36, width - 48, bold=True)
         return [
@@ -1051,7 +1051,7 @@ class Painting:
 
     def _ring(self, row: Row, x: float, y: float, radius: float) -> list[Shape]:
         """Draw the ring of a candidate, a leader or an old leader, and the crown."""
-        theme, key = self.theme, f"{row.name} ring"  # not for people
+        theme, key = self.theme, f"{row.name} ring"  # not translated
         if row.shown_role == "candidate":
             later = self.later.row(row.name)
             ring: list[Shape] = [
@@ -1073,7 +1073,7 @@ class Painting:
         """Draw an election timer as a small clock. An arc around the node would look like a candidate's ring."""
         if not (row.timer or row.time_left) or row.is_dim or row.role in ("leader", "old"):
             return []
-        key, colour = f"{row.name} timer", self.theme.ink if row.runs_out_next else self.theme.muted  # not for people
+        key, colour = f"{row.name} timer", self.theme.ink if row.runs_out_next else self.theme.muted  # not translated
         angles = (radians(360 * row.timer * step / 24) for step in range(25))
         edge = (it for angle in angles for it in (x - 21 * sin(angle), y - 21 * cos(angle)))
         return [
@@ -1109,7 +1109,7 @@ class Painting:
 
     def _badge(self, row: Row, x: float, y: float, radius: float) -> list[Shape]:
         """Draw a node's status: a cross after a crash, a square after a stop, or a pause sign."""
-        theme, key = self.theme, f"{row.name} badge"  # not for people
+        theme, key = self.theme, f"{row.name} badge"  # not translated
         if row.status == "up" or row.never_ran:
             return []
         k = radius * 0.42
@@ -1231,7 +1231,7 @@ class Painting:
         title = tr("majority") if bar.is_open and title else title
         label = share_of(len(bar.counted), count, "nodes") if bar.is_open and bar.blocked else bar.label
         width = (places.bar_width - line_gap - (count - 2) * gap) / count if count > 1 else 120.0
-        key, top, found = f"bar {bar.node} {number}", y - height / 2, list[Shape]()  # not for people
+        key, top, found = f"bar {bar.node} {number}", y - height / 2, list[Shape]()  # not translated
         later = next((it for it in self.later.bars if it.node == bar.node and it.voters == bar.voters), None)
         coming = later.counted[len(bar.counted) :] if later is not None else ()
         for place in range(count):
@@ -1309,7 +1309,7 @@ class Painting:
             label = width_of(row.group, 32) + 8 if row.group and row.role == "follower" else 0
             way = (max(430, 190 + width_of(client.words, _SMALLEST)), y, x - self.size(row) - 26 - label, y)
         body = (79, y + 31, 82, y + 14, 92, y + 4, 112, y, 132, y + 4, 142, y + 14, 145, y + 31, 79, y + 31)
-        key = f"client {client.name}"  # not for people
+        key = f"client {client.name}"  # not translated
         colour = theme.bad if client.name in self.picture.marked.clients else theme.muted
         line = [Path(f"{key} way", 1, way, theme.muted, 4, DOTTED)] if has_line else []
         shapes: list[Shape] = [

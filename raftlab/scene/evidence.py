@@ -124,10 +124,15 @@ def _one_vote(timeline: Timeline, broken: e.InvariantBroken, position: int) -> t
     yes = tuple(_votes(timeline, position, last.current_term).get(candidate, ()))
     if not yes:
         return ()
-    label = share_of(len(yes), len(voters), "votes")
+    bar = given_votes(candidate, voters, yes, last.current_term)
     if forgets and position >= broken.proofs[-1][0]:
-        yes, label = tuple(it for it in yes if it != node), tr("{node} forgot its vote", node=node)
-    return (Bar(candidate, voters, yes, last.current_term, label),)
+        bar = replace(bar, counted=tuple(it for it in yes if it != node), label=tr("{node} forgot its vote", node=node))
+    return (bar,)
+
+
+def given_votes(candidate: str, voters: tuple[str, ...], yes: tuple[str, ...], term: int) -> Bar:
+    """Return a bar that doesn't look like a win, because a recording doesn't show whether a vote arrives."""
+    return Bar(candidate, voters, yes, term, share_of(len(yes), len(voters), "voted", node=candidate), is_open=True)
 
 
 def _votes(timeline: Timeline, position: int, term: int) -> dict[str, dict[str, None]]:

@@ -200,7 +200,7 @@ class Hall:
             rim = theme.ink if lit else theme.lane
             found.append(Box(f"scene {place}", 1, x, y, 568, 272, 24, theme.lane, rim, 6))
             frame = self._drawing.frame(scene)
-            found += moved(  # not for people
+            found += moved(  # not translated
                 [it for it in frame.still if not it.key.startswith("text")], x + 8, y - 52, 0.288, f"scene {place} "
             )
             number = str(view.first + place + 1)

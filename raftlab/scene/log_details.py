@@ -252,8 +252,8 @@ def with_short_commands(act: Act, beat: Beat, timeline: Timeline) -> Act:
     """Return the animation in which a small box shows a command's effect: "if x==1 then x=2" becomes "x=2?"."""
 
     def labelled(cell: Cell) -> Cell:
-        text = re.sub(r"^lease |(?<=^lease grant \w\w) .*| @\w+$", "", cell.command)  # not for people
-        if found := re.fullmatch(r"if .*? then (.*; )?(.*)", text):  # not for people
+        text = re.sub(r"^lease |(?<=^lease grant \w\w) .*| @\w+$", "", cell.command)  # not translated
+        if found := re.fullmatch(r"if .*? then (.*; )?(.*)", text):  # not translated
             text = f"{'…' * bool(found[1])}{found[2]}?"
         return replace(cell, text=cut(text, _LONGEST_LABEL))
 

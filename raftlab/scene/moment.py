@@ -17,7 +17,7 @@ from raftlab.core.model import CANDIDATE, CRASHED, LEADER, PRE_CANDIDATE, REMOVE
 from raftlab.core.origin import OWN_RAFT
 from raftlab.language import tr
 from raftlab.scene.acts import Flight
-from raftlab.scene.evidence import evidence, first_proven
+from raftlab.scene.evidence import evidence, first_proven, given_votes
 from raftlab.scene.picture import ASK, NO, UNTOLD, Bar, Picture, Row, Stage, side_by_side
 from raftlab.scene.reach import config_of, groups, own_copy, share_of, sides
 from raftlab.scene.scene import Flying, Scene
@@ -194,6 +194,7 @@ def _vote_bar(cluster: Cluster, node: Node, *, given: bool) -> Bar:
         vote = (node.current_term, node.name)
         nodes = sorted(cluster.nodes.values(), key=lambda it: it is not node)
         yes = tuple(it.name for it in nodes if (it.current_term, it.voted_for) == vote)
+        return given_votes(node.name, voters, yes, node.current_term)
     kind = "pre-votes" if node.role is PRE_CANDIDATE else "votes"
     return Bar(node.name, voters, yes, node.current_term, share_of(len(yes), len(voters), kind))
 

@@ -184,7 +184,7 @@ class Bar(Struct, frozen=True):
         coming: This many answers are still on their way.
         blocked: If a majority isn't enough to commit the entry (5.4.2), this is the leader's term. Otherwise it is 0.
         title: This text appears above the line that marks the majority.
-        is_open: If true, the bar belongs to a question, so it doesn't show whether the answers are enough.
+        is_open: If true, the bar doesn't show whether the answers are enough, for example during a question.
         twice: This voter has also voted for another candidate, so it is marked red.
         has_votes: If true, each answer gets an arrow. The answers are votes, or they confirm that a node still leads.
         asked: The candidate has just asked these nodes for their votes.
@@ -575,7 +575,7 @@ def _command(entry: Entry) -> str:
 
 def _change(cluster: Cluster, node: Node, entry: Entry) -> str:
     """Return what a membership entry does to the voters, such as "+n4"."""
-    if added := re.fullmatch(r"member add (n\d+) \w+ \S+", entry.text):  # not for people
+    if added := re.fullmatch(r"member add (n\d+) \w+ \S+", entry.text):  # not translated
         return f"+{added[1]}"  # etcd's entry names only the added node, and not all voters.
     new = Config.parse(entry.text)
     if new.outgoing:

@@ -23,6 +23,7 @@ _SHARES: Final = {
     "old": tr_as("share", "{count} of {total} old voters"),
     "new": tr_as("share", "{count} of {total} new voters"),
     "votes": tr_as("share", "{count} of {total} votes"),
+    "voted": tr_as("share", "{count} of {total} voted for {node}"),
     "pre-votes": tr_as("share", "{count} of {total} pre-votes"),
     "confirmed": tr_as("share", "{count} of {total} confirmed"),
     "confirmed-old": tr_as("share", "{count} of {total} old voters confirmed"),

@@ -47,7 +47,7 @@ def draw_table(sheet: Sheet, theme: Theme, width: float, height: float) -> list[
     if sheet.cursor is not None:
         found.append(Box("cursor", 1, -16, (sheet.cursor - first) * step, width / scale + 32, step, 11, theme.lit))
     for line, column, box, length in fields:
-        key, x, top = f"field {first + line} {column}", lefts[column], (line + 0.08) * step  # not for people
+        key, x, top = f"field {first + line} {column}", lefts[column], (line + 0.08) * step  # not translated
         fill, rim = term_colour(box.colour), term_line(box.colour, theme)
         if box.look == "node":
             # A short name gets a circle. A longer text needs a wider shape.

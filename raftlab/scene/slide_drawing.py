@@ -215,6 +215,6 @@ class SlideDrawing(Drawing):
             if 2 < len(picture.columns) <= COLUMNS:  # This picture needs no room for messages, so one more entry fits.
                 places = replace(places, line_x=250, log_x=342, columns=3)
             shapes = Painting(self.theme, picture, picture, places).shapes()
-            key = f"cluster {place} "  # not for people
+            key = f"cluster {place} "  # not translated
             found += moved(shapes, 72 + place * _ROOM / len(slide.clusters), 0, scale, key)
         return found

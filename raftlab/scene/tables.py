@@ -210,7 +210,7 @@ def _keys(table: Table, timeline: Timeline, position: int) -> Iterator[tuple[Box
 def _time_left(cluster: Cluster, lease: str) -> str:
     leader = cluster.leader()
     waiting = leader.log.between(leader.last_applied + 1, leader.log.last_index) if leader else ()
-    if any(entry.text == f"lease revoke {lease}" for entry in waiting):  # not for people
+    if any(entry.text == f"lease revoke {lease}" for entry in waiting):  # not translated
         return tr("it ends now")
     if leader is None or lease not in leader.leases:
         return tr("no leader counts the time")
@@ -291,7 +291,7 @@ def _clients(table: Table, timeline: Timeline, position: int) -> Iterator[tuple[
 
 _IN_ONE_ROW: Final = {
     "timers": tr("timers"), "disks": tr("disks"), "round-trips": tr("round trips"), "commits": tr("commit index"),
-    "clocks": tr("since the lease began"),
+    "clocks": tr("lease age on each clock"),
 }  # fmt: skip
 """On a small screen, each of these tables becomes one row of numbers without bars."""
 KINDS: Final = {

@@ -115,7 +115,7 @@ def draw_tickets(picture: Picture, theme: Theme) -> list[Shape]:
     found: list[Shape] = [Text("tickets", 1, _LEFT, _TOP + 34, title, _SIZE, theme.muted)]
     x = _LEFT + width_of(title, _SIZE) + 12
     for it in tickets:
-        key, width = f"ticket {it}", widths[it]  # not for people
+        key, width = f"ticket {it}", widths[it]  # not translated
         line, line_width = (theme.bad, 6) if it in picture.marked.commands else (theme.ink, 2)
         found += [
             Box(key, 1, x, _TOP, width, 44, 22, theme.lit, line, line_width),

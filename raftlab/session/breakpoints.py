@@ -228,15 +228,15 @@ def _says_no_leader(text: str) -> bool:
 def _spelled_out(text: str, nodes: Collection[str]) -> str:
     """Translate plain words, such as "no leader" or "n2 crashes", into a condition. Return other texts unchanged."""
     if _says_no_leader(text):
-        return "leader is None"  # not for people
+        return "leader is None"  # not translated
     found = re.fullmatch(r"(\S+)(?:\.| +| +is +)(?:down|crash(?:e[sd])?|stops|stopped)", text)
     if found and found[1] in nodes:
-        return f"kind NodeCrashed node {found[1]}"  # not for people
-    if not re.search(r" (and|or) ", text):  # not for people
+        return f"kind NodeCrashed node {found[1]}"  # not translated
+    if not re.search(r" (and|or) ", text):  # not translated
         return text
     # These words can also be a part of a longer condition. Quoted texts stay as they are.
-    part = r"""("[^"]*"|'[^']*')|\bno leader\b|\b(\w+) crashes\b"""  # not for people
-    crash, loss = '(kind == "NodeCrashed" and node == "{}")', "leader is None"  # not for people
+    part = r"""("[^"]*"|'[^']*')|\bno leader\b|\b(\w+) crashes\b"""  # not translated
+    crash, loss = '(kind == "NodeCrashed" and node == "{}")', "leader is None"  # not translated
     return re.sub(part, lambda it: it[1] or (crash.format(it[2]) if it[2] else loss), text)
 
 

@@ -113,7 +113,7 @@ class Criteria(Struct, frozen=True):
         ]
         said = [f"{word} {', '.join(values)}" for word, values in parts if values]
         if self.broken:
-            said.append(f"invariant {', '.join(sorted(self.invariants))}".rstrip())  # not for people
+            said.append(f"invariant {', '.join(sorted(self.invariants))}".rstrip())  # not translated
         return " ".join(said)
 
 

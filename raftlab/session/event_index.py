@@ -29,7 +29,7 @@ _JUMPS: Final[dict[str, Matcher]] = {
     "election": KeyMatcher(("BecameCandidate", "BecamePreCandidate")),
     "conflict": KeyMatcher(("LogTruncated", "AppendRefused")),
     "broken": KeyMatcher(("InvariantBroken",)),
-    "commit": QueryMatcher(Query('kind == "CommitAdvanced" and rule != "follow_commit"')),  # not for people
+    "commit": QueryMatcher(Query('kind == "CommitAdvanced" and rule != "follow_commit"')),  # not translated
 }
 """These jumps use the trace's index (`trace.postings`), so they work before the scan is complete."""
 

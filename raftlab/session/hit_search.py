@@ -183,7 +183,7 @@ class Tracks:
         return length == 0 or track.knows(number, length)
 
 
-Eye = tuple["Callable[[Cluster, Event, int], bool]", list[tuple[int, int]]]  # not for people
+Eye = tuple["Callable[[Cluster, Event, int], bool]", list[tuple[int, int]]]  # not translated
 """This pair has the `sees` method of a `Looker`, and a list that collects the position and time of each hit."""
 
 

@@ -86,7 +86,7 @@ def _step_problems(play: LessonPlay) -> Iterator[str]:
         led_to = _try(play, step.solution)
         if led_to in (LATE, NOT_YET) and step.goal:
             queries = [query for _, query in step.goal.queries] + [step.goal.on_board]
-            condition = " and ".join(it.text for it in queries if it)  # not for people
+            condition = " and ".join(it.text for it in queries if it)  # not translated
             yield tr("`{condition}` doesn't become true in time", condition=condition)
         elif led_to:
             yield tr("the solution leads to {led_to!r}, not to the goal", led_to=led_to)

@@ -34,7 +34,7 @@ if TYPE_CHECKING:
 
 _BOLD_WORDS: Final = 5
 """If a bold text has this many words, its sentence becomes the heading of a slide."""
-_GOES_ON: Final = ("So ", "But ", "And ")  # not for people
+_GOES_ON: Final = ("So ", "But ", "And ")  # not translated
 """A sentence that begins with such a word needs the sentence before it."""
 _SENTENCE: Final = re.compile(
     r"""(?:`[^`]*`|"[^"]*"|“[^”]*”|\([^)]*\)|（[^）]*）|.)+?"""
@@ -232,7 +232,7 @@ def plain(text: str) -> str:
     """Return a text as one line, without emphasis and without words about keyboard keys. Code keeps its backticks."""
     parts = spans(" ".join(text.replace("**", "").split()))
     line = "".join(f"`{words}`" if style == "code" else words for style, words in parts)
-    line = line.replace('Press "Watch" (`enter`), and', "Watch, and")  # not for people
+    line = line.replace('Press "Watch" (`enter`), and', "Watch, and")  # not translated
     line = _BUTTON.sub(r"\1", _CHINESE_BUTTON.sub("", line))
     line = _KEYS.sub("", _CHINESE_KEYS.sub("", line))
     return _PRESS.sub(lambda it: it[1].upper(), _ABOUT_A_KEY.sub("", line)).strip()

@@ -450,7 +450,7 @@ def _note(reader: Reader) -> Note:
     return Note(position, at_us, _plain(text), what, _plain(stamp))
 
 
-def _written(notes: NoteSet) -> bytes:  # not for people
+def _written(notes: NoteSet) -> bytes:  # not translated
     """Return the content of a notes file, as YAML."""
     import json
 

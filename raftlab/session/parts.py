@@ -73,7 +73,7 @@ def _without(
     """Return a scene that plays a scenario with the broken rule `variant`, or None if `variant` is empty."""
 
     def begin() -> Player:
-        lane, topic = recorded(replace(scenario(), off=(variant,))), "broken rules"  # not for people
+        lane, topic = recorded(replace(scenario(), off=(variant,))), "broken rules"  # not translated
         return Player(lane, Show(lane.timeline, topic, lines=lines, only_lines=bool(lines), is_lecture=is_lecture))
 
     return Part(variant, tr("{title} (without the rule)", title=title), begin) if variant else None

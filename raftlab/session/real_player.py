@@ -29,7 +29,7 @@ _NEWS: Final = (
     "CommandGiven", "NodeCrashed", "NodeRestarted", "NodeRemoved", "BecameFollower", "BecameCandidate", "BecameLeader",
     "EntryAppended", "EntriesAppended", "CommitAdvanced", "ConfigChanged", "ReadAnswered", "SnapshotInstalled",
 )  # fmt: skip
-_OWN_ENTRY: Final = re.compile(r"`(n\d+ addr|v\d+\.\d+)`")  # not for people
+_OWN_ENTRY: Final = re.compile(r"`(n\d+ addr|v\d+\.\d+)`")  # not translated
 
 
 def _show(timeline: Timeline, start: int) -> Show:

@@ -40,7 +40,7 @@ def crash(cluster: Cluster, node: Node, now_us: int, cause: int, chance: Chance,
         if lose:
             last = min(last, sure)  # The node loses all unsaved entries, and also `lose` saved entries.
         elif last > sure:
-            last = chance.between(sure, last, "torn tail", node.name, node.crashes)  # not for people
+            last = chance.between(sure, last, "torn tail", node.name, node.crashes)  # not translated
             while last > sure and (log.term_at(last) or 0) > held.term:
                 # A node saves a term before the entries of this term. If the term isn't on disk, neither is the entry.
                 last -= 1

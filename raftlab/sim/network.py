@@ -43,7 +43,7 @@ Fate = tuple[int, str, int | None, int]
 - The fourth is the time at which the sender has sent the last byte. It matters only with limited bandwidth.
 """
 
-Drawer = Callable[["tuple[int, int, int] | None", int, "Message"], Fate]  # not for people
+Drawer = Callable[["tuple[int, int, int] | None", int, "Message"], Fate]  # not translated
 """A Drawer decides whether and when a message arrives. Its arguments are `Node.sent[to]`, the time and the message."""
 
 

@@ -86,7 +86,7 @@ class RandomCampaign:
                 now_us += 6 * self.parameters.election_timeout_max_us
         end_us = now_us + CALM_TIMEOUTS * self.parameters.election_timeout_max_us
         clocks, workloads = self.clocks(), self.workloads()
-        scenario = Scenario(  # not for people
+        scenario = Scenario(  # not translated
             f"campaign-{self.seed}", f"Campaign {self.seed}", "", tuple(self.nodes), self.seed, self.parameters,
             self.link, {}, tuple(self.script), workloads, end_us, clocks=clocks,
         )  # fmt: skip

@@ -129,7 +129,7 @@ class Query:
         except SyntaxError as error:
             column = error.offset or len(self.text) + 1  # The offset is 0 if the query ends too early.
             problem = error.msg
-            if problem == "invalid decimal literal":  # not for people
+            if problem == "invalid decimal literal":  # not translated
                 problem = tr("write numbers without a unit, and put texts in quotes")
             raise QueryError(
                 tr(

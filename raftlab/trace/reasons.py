@@ -197,7 +197,7 @@ def _append_refused(past: Past, event: e.AppendRefused) -> list[Reason]:
 
 
 def _noted(past: Past, event: e.SourceNoted) -> list[Reason]:
-    return _own_term(past, event) if event.text.startswith("ignored a late") else []  # not for people
+    return _own_term(past, event) if event.text.startswith("ignored a late") else []  # not translated
 
 
 def _own_term(past: Past, event: e.Event) -> list[Reason]:

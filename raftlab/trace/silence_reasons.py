@@ -20,8 +20,8 @@ from raftlab.trace.why import Reason
 _NOTES: Final = 3
 _RECENT_US: Final = 5_000_000
 """An older log line rarely explains a timeout."""
-_SIGNAL: Final = "received signal"  # not for people
-_CONNECTED: Final = "peer became active"  # not for people
+_SIGNAL: Final = "received signal"  # not translated
+_CONNECTED: Final = "peer became active"  # not translated
 
 
 def heard_nobody(past: Past, name: str | None) -> list[Reason]:

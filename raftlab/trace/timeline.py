@@ -236,7 +236,7 @@ class Timeline:
             except Exception as error:
                 self.failure = error
 
-        thread = threading.Thread(target=work, name="load trace", daemon=True)  # not for people
+        thread = threading.Thread(target=work, name="load trace", daemon=True)  # not translated
         thread.start()
         return thread
 
@@ -260,7 +260,7 @@ class Timeline:
     def event(self, position: int) -> Event:
         """Return the event at a position. Raise IndexError if there is no such event."""
         if not 0 <= position < len(self):
-            raise IndexError(f"there is no event {position}; there are {len(self)}")  # not for people
+            raise IndexError(f"there is no event {position}; there are {len(self)}")  # not translated
         return self.store.block(position // BLOCK)[position % BLOCK]
 
     def events(self, start: int = 0, stop: int | None = None) -> list[Event]:
@@ -289,7 +289,7 @@ class Timeline:
         Raise IndexError if there is no such event.
         """
         if not -1 <= position < len(self):
-            raise IndexError(f"there is no event {position}; there are {len(self)}")  # not for people
+            raise IndexError(f"there is no event {position}; there are {len(self)}")  # not translated
         number = (position + 1) // BLOCK
         with self._lock:
             recent, first = self._recent, number * BLOCK

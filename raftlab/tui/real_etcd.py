@@ -40,7 +40,7 @@ _REFUSAL_S: Final = 6
 _OWN_ENTRIES: Final = {
     "–": tr("[{entry}] is a new leader's empty entry."),
     r"v\d+\.\d+": tr("[{entry}] is etcd's version."),
-    r"n\d+ addr": tr("[{entry}] stores a node's address."),  # not for people
+    r"n\d+ addr": tr("[{entry}] stores a node's address."),  # not translated
     r"\+n\d+": tr("[{entry}] adds a voter."),
     re.escape(MEMBERS): tr("[{entry}] changes the list of nodes."),
 }
@@ -123,7 +123,7 @@ class Guide(ProsePane):
             return ""
         ours = Path(sys.executable).with_name("etcdctl")  # This folder might not be on the user's PATH.
         program = shlex.quote(str(ours)) if ours.exists() else ours.name
-        command = f"`{program} --endpoints={node.endpoint.url} put x 1`"  # not for people
+        command = f"`{program} --endpoints={node.endpoint.url} put x 1`"  # not translated
         texts = (tr("In another terminal: {command}", command=command), command)
         return next((text for text in texts if cell_len(text) <= self.size.width), "")
 
@@ -140,7 +140,7 @@ class RealEtcdScreen(WatchScreen):
 
     SIGNS: Final = (
         ("–", tr("an empty entry")),
-        ("n1 addr", tr("an entry with the address of n1")),  # not for people
+        ("n1 addr", tr("an entry with the address of n1")),  # not translated
         ("v3.5", tr("an entry with the version of etcd")),
     )
     player: RealPlayer

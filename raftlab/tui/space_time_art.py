@@ -49,7 +49,7 @@ RELATION_SIGNS: Final = {
 _RELATION_WORDS: Final = {
     Relation.HERE: tr("▸ here"), Relation.CAUSE: tr("▲ cause"), Relation.CONSEQUENCE: tr("▼ effect"),
     Relation.BEFORE: tr("△▽ before, after"), Relation.AFTER: tr("△▽ before, after"),
-    Relation.CONCURRENT: tr("∥○ concurrent"),
+    Relation.CONCURRENT: tr("∥○ no known link"),
 }  # fmt: skip
 _MARK_WORDS: Final = {
     "●": tr("●• event"), "•": tr("●• event"), "✓": tr("✓ commit"), "↑": f"↑ {tr_as('mark', 'starts')}",
@@ -57,7 +57,7 @@ _MARK_WORDS: Final = {
     "!": tr("! broken rule"), "┄": tr("┄ whole cluster"),
 }  # fmt: skip
 _ARROW_WORDS: Final = {"✕": tr("✕ lost"), "?": tr("? sender or receiver unknown")}
-_LABEL_WORDS: Final = {HEART: tr("♥ heartbeat"), "AE ": "AE AppendEntries"}  # not for people
+_LABEL_WORDS: Final = {HEART: tr("♥ heartbeat"), "AE ": "AE AppendEntries"}  # not translated
 
 _LINES: Final = {
     Look.LEADER: "┃", Look.OLD_LEADER: "┃", Look.CANDIDATE: "╎", Look.PRE_CANDIDATE: "╎", Look.FOLLOWER: "│",

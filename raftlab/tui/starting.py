@@ -28,7 +28,7 @@ if TYPE_CHECKING:
 
 def debug_traces(opened: Opened, paths: Sequence[str], following: Following | None = None) -> None:
     """Show the debugger on a trace. The rest of the trace loads in the background."""
-    require_size("raftlab debug")  # not for people
+    require_size("raftlab debug")  # not translated
     if "-" not in paths:
         remember(opened=tuple(paths))
     _run(lambda: debug_screen(opened, paths, following))
@@ -93,7 +93,7 @@ def break_raft(name: str) -> None:
     """Show the screen "Break Raft". Raise RaftlabError if `name` is unknown."""
     from raftlab.tui.room import RoomScreen, room_with_saved_game
 
-    require_size("raftlab break")  # not for people
+    require_size("raftlab break")  # not translated
     room = room_with_saved_game(name)
     _run(lambda: RoomScreen(room))
 
@@ -119,7 +119,7 @@ def learn(name: str) -> None:
     Raises:
         LessonError: there is no such lesson, or its files have mistakes.
     """
-    require_size("raftlab learn")  # not for people
+    require_size("raftlab learn")  # not translated
     screen = learn_screen(name)
     _run(lambda: screen)
 

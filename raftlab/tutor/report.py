@@ -40,7 +40,7 @@ def write_report(path: Path, progress: Progress, name: str, exams: Sequence[tupl
 
 
 def _keep_other_than_report(path: Path) -> None:
-    refuse_other_kind(path, r"(?s)<!doctype html>.*print-color-adjust: exact; }\nhtml { --fill")  # not for people
+    refuse_other_kind(path, r"(?s)<!doctype html>.*print-color-adjust: exact; }\nhtml { --fill")  # not translated
 
 
 def report_page(progress: Progress, name: str, exams: Sequence[tuple[Lesson, Words]]) -> str:
@@ -65,7 +65,7 @@ def free_path() -> Path:
 def _exam(lesson: Lesson, words: Words, record: LessonRecord) -> Iterator[str]:
     asked = questions(lesson, record)
     left = sum(it.mark == "open" for it in asked)
-    yield f'<section><div class="top"><h2>{_text(words.title)}</h2>'  # not for people
+    yield f'<section><div class="top"><h2>{_text(words.title)}</h2>'  # not translated
     if record.was_reset:
         yield _p(tr("The student saw some questions, and then reset this exam."))
     if left == len(asked):
@@ -74,17 +74,17 @@ def _exam(lesson: Lesson, words: Words, record: LessonRecord) -> Iterator[str]:
     yield _p(tr("<strong>{score}</strong> questions right at the first try, without a hint", score=score(asked)))
     if left:
         yield _p(tr("The student hasn't answered {left} of {total} questions yet.", left=left, total=len(asked)))
-    yield f'<div class="log">{"".join(map(_box, asked))}</div></div>'  # not for people
+    yield f'<div class="log">{"".join(map(_box, asked))}</div></div>'  # not translated
     for title, own in by_lesson(asked).items():
         right = tr("{score} right", score=score(own))
-        yield f'<div class="row"><h3>{_text(title)}<small>{right}</small></h3><div>'  # not for people
+        yield f'<div class="row"><h3>{_text(title)}<small>{right}</small></h3><div>'  # not translated
         yield from (_question(it, words.steps[it.step.id]) for it in own)
         yield "</div></div>"
     yield "</section>"
 
 
 def _box(question: Question) -> str:
-    return f'<b class="box {question.mark}" title="{MARKS[question.mark]}">{question.number}</b>'  # not for people
+    return f'<b class="box {question.mark}" title="{MARKS[question.mark]}">{question.number}</b>'  # not translated
 
 
 def _question(question: Question, words: StepWords) -> str:
@@ -96,21 +96,21 @@ def _question(question: Question, words: StepWords) -> str:
         if not question.step.options and (part := words.options.get(question.step.mistake(question.answer))):
             text += "<small>" + tr("The first mistake is at “{part}”", part=_text(part.rstrip(":："))) + "</small>"
     inner = f"{_box(question)}<span>{text}</span><small>{MARKS[question.mark]}</small>"
-    return f'<div class="question">{inner}</div>'  # not for people
+    return f'<div class="question">{inner}</div>'  # not translated
 
 
 def _course(progress: Progress) -> Iterator[str]:
     groups = course()
     done = [progress.lesson(lesson.name).done for group in groups for lesson in group.lessons]
-    yield f'<section class="course"><div class="top"><h2>{tr("The course")}</h2>'  # not for people
+    yield f'<section class="course"><div class="top"><h2>{tr("The course")}</h2>'  # not translated
     yield _p(tr("<strong>{count} of {total}</strong> lessons done", count=sum(done), total=len(done))) + "</div>"
     for term, group in enumerate(groups, 1):
-        yield f'<div class="row" style="--fill: {term_colour(term)}; --on: {text_on_term(term)}">'  # not for people
-        yield f'<h3>{_text(group.title)}</h3><div class="lessons">'  # not for people
+        yield f'<div class="row" style="--fill: {term_colour(term)}; --on: {text_on_term(term)}">'  # not translated
+        yield f'<h3>{_text(group.title)}</h3><div class="lessons">'  # not translated
         for lesson in group.lessons:
             state = lesson.progress(progress.lesson(lesson.name))
             look = "right" if progress.lesson(lesson.name).done else "hint" if state else "open"
-            yield f'<div class="box {look}"><b>{lesson.number}</b>'  # not for people
+            yield f'<div class="box {look}"><b>{lesson.number}</b>'  # not translated
             yield f"<span>{_text(lesson.title)}<small>{state}</small></span></div>"
         yield "</div></div>"
     yield "</section>"

@@ -2,7 +2,8 @@
 
 Each kind is one class. The class defines its keys in lesson.yaml, its sections in the text, and its valid answers. It
 also decides when the learner can go on. Most other code uses only the fields of `LessonStep`. To add a kind, write a
-class here and put it into KINDS.
+class here and put it into KINDS. If the kind needs new keys or a new look, also change `session.lesson_controls` and
+the screens.
 """
 
 from __future__ import annotations
@@ -219,14 +220,14 @@ class AskStep(LessonStep, frozen=True, kw_only=True):
 
     @property
     def sections(self) -> tuple[str, ...]:
-        options = [f"option {name}" for name in self.options or self.parts]  # not for people
+        options = [f"option {name}" for name in self.options or self.parts]  # not translated
         general = [] if options else ["wrong"]
         return (
             "question",
             *options,
             "right",
             *general,
-            *(f"wrong {path.leads_to}" for path in self.wrong),  # not for people
+            *(f"wrong {path.leads_to}" for path in self.wrong),  # not translated
         )
 
     def read_answer(self, text: str) -> str:
@@ -419,7 +420,7 @@ class ActStep(LessonStep, frozen=True, kw_only=True):
 
     @property
     def sections(self) -> tuple[str, ...]:
-        return ("goal", "right", "wrong", *(f"wrong {fail.name}" for fail in self.fails))  # not for people
+        return ("goal", "right", "wrong", *(f"wrong {fail.name}" for fail in self.fails))  # not translated
 
 
 KINDS: dict[str, type[LessonStep]] = {

@@ -22,7 +22,7 @@ class Look(Enum):
     """
 
     LEADER = "leader"
-    OLD_LEADER = "old leader"  # not for people
+    OLD_LEADER = "old leader"  # not translated
     CANDIDATE = "candidate"
     PRE_CANDIDATE = "pre-candidate"
     FOLLOWER = "follower"

@@ -9,7 +9,7 @@ from typing import Final, Literal, NamedTuple
 _MARKS: Final = re.compile(r"(\*\*.+?\*\*|`.+?`|(?<!\w)[*_](?=\S).+?(?<=\S)[*_](?!\w))", re.ASCII)
 _FENCE: Final = re.compile(r"\s*(`{3,}+(?!.*`)|~{3,})(.*)")
 _ITEM: Final = re.compile(r"\s*([-*]|\d+[.)])\s+(.*)")
-_BUTTON: Final = re.compile(r' ?["“][^"“”]+["”] ?[(（](`(?:.|enter|space)`)[)）](\w?)')  # not for people
+_BUTTON: Final = re.compile(r' ?["“][^"“”]+["”] ?[(（](`(?:.|enter|space)`)[)）](\w?)')  # not translated
 
 
 class Block(NamedTuple):

@@ -240,11 +240,11 @@ def switch(label: str, is_on: bool, action: Callable[[], object], **attributes: 
 
 def _options(choice: Choice) -> Child:
     first = next((it for it in (choice.options[choice.place], *choice.options) if it.possible), None)
-    are_nodes = all(re.fullmatch(r"n\d", it.value) for it in choice.options)
+    are_nodes = all(re.fullmatch(r"n\d|[a-z]", it.value) for it in choice.options)
     options = (
         tag(
             "button.button", it.label, " ", tag("small", it.note), on_click=partial(choice.then, it.value),
-            disabled=not it.possible, data_focus=it is first, data_keys=it.value[1] if are_nodes else str(number),
+            disabled=not it.possible, data_focus=it is first, data_keys=it.value[-1] if are_nodes else str(number),
         )
         for number, it in enumerate(choice.options[: -1 if choice.takes_text else None], 1)
     )  # fmt: skip

@@ -1,6 +1,6 @@
 """Builds the site: `python -m raftlab.web.build site`. Each download has a fixed checksum, and is cached."""
 
-# not for people: only developers build the site
+# not translated: only developers build the site
 
 from __future__ import annotations
 

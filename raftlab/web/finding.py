@@ -8,8 +8,8 @@ from functools import partial
 from typing import Final
 
 from raftlab.core.screen_text import screen_text
-from raftlab.diagnose.answer import NO_SPARE_NODE, Diagnosis
-from raftlab.diagnose.finding import Finding, ProofStep
+from raftlab.diagnose.ending_words import NO_SPARE_NODE
+from raftlab.diagnose.finding import Diagnosis, Finding, ProofStep
 from raftlab.diagnose.playbook import Action
 from raftlab.diagnose.rendering import AFTER_MAIN, THEN, next_step, numbered
 from raftlab.language import tr

@@ -118,7 +118,7 @@ class Host:
         for name, draw in self._actions.items():
             if name.startswith("draw "):
                 frame = draw()
-                parts |= {f"{name} still": frame.still, f"{name} moving": frame.moving}  # not for people
+                parts |= {f"{name} still": frame.still, f"{name} moving": frame.moving}  # not translated
         changed = {name: part for name, part in parts.items() if self._sent.get(name) != part}
         self._sent |= changed
         if stored := {name: text for name, text in browser.storage.items() if self._stored.get(name) != text}:

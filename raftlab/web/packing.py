@@ -9,7 +9,7 @@ The script runs the imports to find out which pack a module belongs to:
     rest    This pack has the rest of Python's library.
 """
 
-# not for people: only developers build the site
+# not translated: only developers build the site
 
 from __future__ import annotations
 

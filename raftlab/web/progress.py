@@ -35,7 +35,7 @@ class BrowserProgress(Progress):
             try:
                 return read_records(text, name).get(name, LessonRecord())
             except LessonError:
-                self._browser.storage[f"unreadable {_PREFIX}{name}"] = text  # not for people
+                self._browser.storage[f"unreadable {_PREFIX}{name}"] = text  # not translated
         return LessonRecord()
 
 

@@ -37,7 +37,7 @@ if TYPE_CHECKING:
 ENDINGS: Final = (".png", ".gif", ".mp4")
 STORYBOARDS: Final = (".png", ".pdf")
 _ON_A_PAGE: Final = 8
-_MARK: Final = "Drawn by raftlab show"  # not for people
+_MARK: Final = "Drawn by raftlab show"  # not translated
 """Each file has this text as a comment. raftlab replaces only files that have it."""
 
 

@@ -29,8 +29,8 @@ def test_each_action_that_stops_a_voter_says_so_or_has_its_own_warning(source: s
 def test_no_advice_stops_a_needed_node_without_naming_the_risk(name: str) -> None:
     history = history_of(recorded(OUTAGES / name).timeline)
     ending = state_at_the_end(history)
-    voters = set(history.voters(ending["leader"]))
-    running = voters.difference(ending["down"], ending["searching"])
+    voters = set(history.voters(ending.leader))
+    running = voters.difference(ending.down, ending.searching)
     needed = [it for it in running if is_majority(running, voters) and not is_majority(running - {it}, voters)]
 
     for action in (it for finding in diagnosed(OUTAGES / name).findings for it in finding.do_first):

@@ -36,7 +36,7 @@ def picture(timeline: Timeline) -> list[str]:
         "down": [f"{it.node} {type(it).__name__} {where}" for it, where in ranges],
         "steps": [f"{event} at {shown}" for event, shown in steps.items() if event != shown],
         "changes": [f"{second(it.sign.at_us)} {it.values}" for it in changes],
-        "end": [f"{key}={value}" for key, value in state_at_the_end(history).items() if value],
+        "end": [f"{key}={value}" for key, value in sorted(state_at_the_end(history).values().items()) if value],
     }
     return [f"{name}: {', '.join(map(str.strip, parts))}" for name, parts in rows.items() if parts]
 

@@ -206,7 +206,7 @@ def test_a_broken_run_names_the_values_and_explains_the_guarantee(secret: str, k
         ("read-at-once", "4", "vote-twice", "each term has only one candidate"),
         ("read-at-once", "4", "lead-on-in-higher-term", "No leader sees a higher term"),
         ("read-at-once", "4", "vote-without-comparing", "no node votes for a candidate whose log is behind"),
-        ("read-at-once", "4", "append-without-comparing", "no follower stores an entry after a wrong"),
+        ("read-at-once", "4", "append-without-comparing", "no follower keeps a wrong entry"),
         ("append-without-comparing", "6", "forget-vote-at-restart", "No node votes twice"),
         ("vote-twice", "4", "read-at-once", "Experiment 4 tests this rule, and it went well. So this rule is on."),
         (
@@ -264,7 +264,7 @@ def test_the_reason_against_a_guess_is_true_in_each_experiment_that_goes_wrong(s
             ),
             # With these two rules on, the sentence is true in every run.
             "whose log is behind": secret != "vote-without-comparing",
-            "after a wrong": secret != "append-without-comparing",
+            "keeps a wrong": secret != "append-without-comparing",
         }
         press(room, "n")
         for place, guess in enumerate(suspects(), 1):

@@ -15,8 +15,8 @@ import pytest
 from raftlab.content import data_path
 from raftlab.core.commands import Crash
 from raftlab.core.events import CommandGiven
-from raftlab.diagnose.answer import Diagnosis, diagnose, history_of
-from raftlab.diagnose.finding import ProofStep
+from raftlab.diagnose.answer import diagnose, history_of
+from raftlab.diagnose.finding import Diagnosis, ProofStep
 from raftlab.diagnose.periods import Period, lifetimes, periods, shown_at
 from raftlab.diagnose.playbook import Action
 from raftlab.scene.colours import DARK
@@ -1363,7 +1363,7 @@ def test_a_note_explains_the_stripes_that_replace_the_bar_of_a_snapshot():
         return stepper._snapshot_note(Mock(rows=[Mock(snapshot=42, log=())], columns=columns)).text
 
     assert "1–42 is a snapshot" in note((41, 42, 43))
-    assert "stripes" not in note((41, 42, 43))
+    assert "stripes at the left" not in note((41, 42, 43))
     assert "stripes at the left of a log mark everything before index 43" in note((43, 44, 45))
 
 

@@ -21,19 +21,19 @@ if TYPE_CHECKING:
     from playwright.sync_api import Page
 
 _LATER_VISITS: Final = 3
-_MARK: Final = (  # not for people
+_MARK: Final = (  # not translated
     """name => new Promise((done, fail) => {
   setTimeout(() => fail(new Error(`no mark ${name}`)), 120000);
   new PerformanceObserver(marks => marks.getEntriesByName(name).forEach(it => done(it.startTime)))
     .observe({type: "mark", buffered: true});
 })"""
 )
-_BYTES: Final = (  # not for people
+_BYTES: Final = (  # not translated
     """until => performance.getEntries().filter(it => performance.timeOrigin + it.startTime < until)
   .reduce((sum, it) => sum + (it.encodedBodySize ?? 0), 0)"""
 )
 # The script below counts the frames in which the page calls JSON.parse. The page does that for each update.
-_FRAMES_PER_S: Final = (  # not for people
+_FRAMES_PER_S: Final = (  # not translated
     """async () => {
   const frames = new Set(), parse = JSON.parse, begin = performance.now();
   JSON.parse = text => (frames.add(document.timeline.currentTime), parse(text));

@@ -64,7 +64,7 @@ def first_screen_s(path: str) -> float:
         drawn = b""
         while _FIRST_EVENT not in _ESCAPES.sub(b"", drawn):
             if not select.select([terminal], [], [], _PATIENCE_S)[0]:
-                raise RuntimeError("the debugger shows nothing")  # not for people
+                raise RuntimeError("the debugger shows nothing")  # not translated
             drawn += os.read(terminal, 1 << 16)
         return time.monotonic() - begin
 

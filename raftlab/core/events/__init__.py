@@ -1,7 +1,7 @@
 """The events of a cluster. Each kind of event has a small class that says how the event changes the state.
 
 An event records the result of a decision. For example, a TimerSet event contains the timeout that was chosen at random.
-So an event's `evolve` method never decides anything. It only copies the result into the cluster's state. To get the
+So an event's `evolve` method makes no random choice, and sends no message. It only updates the state. To get the
 state at a moment, apply all events up to that moment. Importers create the same events from the log files of real
 systems. UNKNOWN marks a value that a log file doesn't give.
 

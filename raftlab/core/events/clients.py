@@ -125,7 +125,7 @@ class ClientAnswered(Event, frozen=True, gc=False):
         return "done" if self.answer is None else "value"
 
     def evolve(self, cluster: Cluster) -> None:
-        _settle(cluster, self.client, self.sequence, self.outcome in ("ok", "too large"))  # not for people
+        _settle(cluster, self.client, self.sequence, self.outcome in ("ok", "too large"))  # not translated
         if self.index and self.node is not None:
             cluster.node(self.node).waiting.pop(self.index, None)
 

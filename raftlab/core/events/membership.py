@@ -56,7 +56,7 @@ class ConfigRefused(Event, frozen=True, gc=False):
 
     def rule_id(self) -> str:
         """Return the rule that forbids the change. If `reason` has no rule of its own, return the event's rule."""
-        rules = {  # not for people
+        rules = {  # not translated
             "pending": "one_change_pending", "several": "one_at_a_time", "own term": "commit_before_change",
             "joint": "leave_joint",
         }  # fmt: skip

@@ -289,7 +289,7 @@ def _command(entry: Entry) -> str:
 
 def _words(result: Result) -> str:
     changes = ", ".join(
-        f"del {it.key}" if it.value is None else f"{it.key}={it.value}"  # not for people
+        f"del {it.key}" if it.value is None else f"{it.key}={it.value}"  # not translated
         for it in result.changes
     )
     return (

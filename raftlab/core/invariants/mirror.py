@@ -105,4 +105,4 @@ def listed_in_english(names: Collection[str]) -> str:
     ordered = sorted(names)
     if len(ordered) < 2:
         return ordered[0] if ordered else stored("nobody")
-    return f"{', '.join(ordered[:-1])} and {ordered[-1]}"  # not for people
+    return f"{', '.join(ordered[:-1])} and {ordered[-1]}"  # not translated

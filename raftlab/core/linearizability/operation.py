@@ -62,7 +62,7 @@ class CheckOutcome(Enum):
     """The result of a check. UNKNOWN means that the search needed too many steps."""
 
     LINEARIZABLE = "linearizable"
-    VIOLATED = "not linearizable"  # not for people
+    VIOLATED = "not linearizable"  # not translated
     UNKNOWN = "unknown"
 
 

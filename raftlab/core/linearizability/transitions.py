@@ -178,5 +178,5 @@ def _follow(branch: Sequence[Simple], values: list[Value], places: Mapping[str, 
             told.append((it.key, values[place]))
     if len(told) == 1:
         return told[0][1]
-    parts = (f"{key} missing" if value is None else f"{key}={value}" for key, value in told)  # not for people
+    parts = (f"{key} missing" if value is None else f"{key}={value}" for key, value in told)  # not translated
     return "; ".join(parts) or None

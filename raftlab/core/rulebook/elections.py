@@ -39,7 +39,7 @@ ELECTIONS: tuple[Rule, ...] = (
         "5.1",
         tr(
             "When a node receives a message with a higher term, it usually adopts this term and becomes a follower. "
-            "Some vote requests and PreVotes are exceptions: see the rule `keep_to_leader`."
+            "PreVotes have their own rule, and `keep_to_leader` makes an exception for some vote requests."
         ),
         "Election Safety",
         (

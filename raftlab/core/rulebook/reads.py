@@ -104,7 +104,7 @@ READING: tuple[Rule, ...] = (
             "A node answers a serializable read immediately, with the value in its own state machine. The value can "
             "be old. A client can even read a new value first, and then an older one."
         ),
-        "Only Committed Values",  # not for people
+        "Only Committed Values",  # not translated
     ),
     Rule(
         "notify_watches",

@@ -29,7 +29,7 @@ def add_rejected_connections(case: Case) -> bool:
     name, word = (
         ("client-expired", "after") if case.kind == "certificate-expired" else ("connection-rejected", "before")
     )
-    date = f"is {word} {first.values['date']}"  # not for people
+    date = f"is {word} {first.values['date']}"  # not translated
     start_us = max(case.start_us - OLD_NEWS, case.marks["start"].at_us if "start" in case.marks else -EVER)
     rejected = [
         replace(it, name=first.name, values=first.values | {"text": it.values["text"]})
@@ -78,4 +78,4 @@ def find_refusing_client(case: Case) -> bool:
 def adds_a_reason(case: Case) -> bool:
     """Check that the error says more than "bad certificate", or that no other line reports this refusal."""
     named = case.history.first("own-certificate", "", case.start_us - OLD_NEWS, case.start_us + OLD_NEWS)
-    return not named or "bad certificate" not in case.values["error"]  # not for people
+    return not named or "bad certificate" not in case.values["error"]  # not translated

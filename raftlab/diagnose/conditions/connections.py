@@ -134,7 +134,7 @@ def gets_plain_http(case: Case) -> bool:
         return False
     history = case.history
     leader = history.last("new-leader")
-    if leader and leader.at_us < case.start_us and leader.node == state_at_the_end(history)["leader"] in history.files:
+    if leader and leader.at_us < case.start_us and leader.node == state_at_the_end(history).leader in history.files:
         case.values["kept"] = leader.node
     return _logs_plain_http(case) or _listens_with_https(case)
 
@@ -156,7 +156,7 @@ def _logs_plain_http(case: Case) -> bool:
     history, at_us = case.history, case.marks["first"].at_us
     flags = history.last("flags", case.node, end_us=at_us)
     rejected = history.all("connection-rejected", case.node, flags.at_us if flags else -EVER, case.end_us + OLD_NEWS)
-    plain = [it for it in rejected if "not look like a TLS" in it.values["error"]]  # not for people
+    plain = [it for it in rejected if "not look like a TLS" in it.values["error"]]  # not translated
     if sum(abs(it.at_us - at_us) < SECOND for it in plain) < 3 or (flags and flags.values["url"].startswith("http:")):
         return False
     case.marks["plain"], case.start_us, case.end_us = plain[0], plain[0].at_us, plain[-1].at_us
@@ -242,7 +242,7 @@ def reconnects_at_once(case: Case) -> bool:
     for sign in case.signs:
         after = case.history.all("connected", sign.node, sign.at_us, sign.at_us + SECOND)
         back = next((it for it in after if it.peer == sign.peer), None)
-        if back and "failed to read" in sign.values.get("text", ""):  # not for people
+        if back and "failed to read" in sign.values.get("text", ""):  # not translated
             breaks = links.setdefault((sign.node, sign.peer), [])
             if not breaks or sign.at_us > breaks[-1][1].at_us:
                 breaks.append((sign, back))
@@ -259,7 +259,7 @@ def reconnects_at_once(case: Case) -> bool:
 
 def note_waiting_reads(case: Case) -> bool:
     """Record whether at least 3 reads wait for ReadIndex. These reads are slow because of Raft, not the database."""
-    waits = sum("waiting for ReadIndex" in it.values.get("text", "") for it in case.signs)  # not for people
+    waits = sum("waiting for ReadIndex" in it.values.get("text", "") for it in case.signs)  # not translated
     case.values["reads_wait"] = waits >= 3
     return True
 

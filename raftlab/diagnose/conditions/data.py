@@ -152,10 +152,10 @@ def has_another_id(case: Case) -> bool:
     # A wrong address can't explain that the node's own process starts with old data and with another ID.
     case.values["loaded_id"] = writer == case.node and "start" in case.marks and case.marks["start"].values.get("term")
     ending = state_at_the_end(history)
-    if case.node not in ending["down"]:
-        voters = set(history.voters(ending["leader"]))  # The copy has just started, so its own list can be incomplete.
-        rest = voters.difference(ending["down"], [case.node])
-        is_needed = case.values["owner"] in voters.intersection(ending["down"]) and not is_majority(rest, voters)
+    if case.node not in ending.down:
+        voters = set(history.voters(ending.leader))  # The copy has just started, so its own list can be incomplete.
+        rest = voters.difference(ending.down, [case.node])
+        is_needed = case.values["owner"] in voters.intersection(ending.down) and not is_majority(rest, voters)
         case.values |= {"copy_can_run": True, "copy_is_needed": is_needed}
     case.values["can_be_swapped"] = case.values["owner"] not in history.files
     return case.values["owner"] != case.node and not history.first("removed", case.node, end_us=case.first.at_us)

@@ -116,7 +116,7 @@ def peer_sleeps(case: Case) -> bool:
     history, node = case.history, case.node
     error = case.marks["first"].values.get("error", "timeout")
     # A paused process still accepts connections, so an error while connecting shows other trouble.
-    if not history.is_etcd or "timeout" not in error or "dial tcp" in error:  # not for people
+    if not history.is_etcd or "timeout" not in error or "dial tcp" in error:  # not translated
         return False
     wakes = history.first("line", node, case.start_us - 3 * SECOND)
     wakes_us = wakes.at_us if wakes else history.last_us.get(node, -EVER)
@@ -384,5 +384,5 @@ def note_the_directory(case: Case) -> bool:
     known = (case.history.last(name, case.node, end_us=case.first.at_us) for name in ("flags", "place"))
     old = next((it.values["directory"] for it in known if it), "")
     case.values["old_directory"] = "" if case.values.get("directory", old) == old else old
-    case.values["wrong_type"] = bool(re.search("(is|not) a directory", case.values["text"]))  # not for people
+    case.values["wrong_type"] = bool(re.search("(is|not) a directory", case.values["text"]))  # not translated
     return True

@@ -28,7 +28,7 @@ def tenth_of_a_timeout(step: Step) -> None:
     """Wrong: the election timeouts are ten times too short, so they can run out before the votes arrive."""
     node, parameters = step.node, step.cluster.parameters
     low, high = parameters.election_timeout_min_us // 10, parameters.election_timeout_max_us // 10
-    after_us = step.chance.between(low, high, "election timeout", node.name, node.timeouts_drawn)  # not for people
+    after_us = step.chance.between(low, high, "election timeout", node.name, node.timeouts_drawn)  # not translated
     step.timer(step, "election", after_us, "randomize_timeout", True)
 
 

@@ -5,7 +5,7 @@ A message that looks like Raft's but matches no pattern has the form "unknown". 
 leading zeros. The id `0` means nobody.
 """
 
-# not for people: these are the words of etcd
+# not translated: these are the words of etcd
 from __future__ import annotations
 
 import re

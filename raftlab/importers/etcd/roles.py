@@ -26,11 +26,11 @@ REPEATS: Final = stored("a Raft line that repeats earlier lines")
 NO_STATE: Final = stored("a Raft line that says nothing about the state")
 _CHANGES: Final = ("became_", "leader_", "new_raft", "process_")
 _FIRST_ERRORS: Final = (
-    "error verifying flags", "failed to verify flags", "flag provided",  # not for people
-    "error listing data dir", "failed to list data dir",  # not for people
+    "error verifying flags", "failed to verify flags", "flag provided",  # not translated
+    "error listing data dir", "failed to list data dir",  # not translated
 )  # fmt: skip
 """Only a process that has not yet logged its start can stop with these errors."""
-_EARLY_ERRORS: Final = ("listen tcp", "discovery failed")  # not for people
+_EARLY_ERRORS: Final = ("listen tcp", "discovery failed")  # not translated
 """etcd can stop with these errors before or after it logs its start."""
 _FIRST_SETTINGS: Final = ("--etcd-version=", f"--{ON_COMMAND_LINE[0]}=")
 """A new process first logs its version or its command line. The facts of these lines begin like this."""
@@ -276,18 +276,18 @@ def removed(builder: Builder, member: Member, fact: Fact) -> str | None:
 def note(builder: Builder, member: Member, fact: Fact) -> None:
     """Emit a line as a note. After a fatal error, also emit the end of the process."""
     _end_old_process(builder, member, fact)
-    can_need_repair = fact.form == "fatal" or fact.args[0].startswith("updated member")  # not for people
+    can_need_repair = fact.form == "fatal" or fact.args[0].startswith("updated member")  # not translated
     if can_need_repair and (place := builder.places.pop(member.id, None)):
         builder.trace.emit(e.SourceNoted, member.name, text=place)
     text = builder.readable(fact.args[0])
     if fact.form == "fatal":
         if member.signal is not None and text.startswith(_EARLY_ERRORS):
             builder.crash(member, earlier=True)
-        member.emit(e.SourceNoted, text=f"fatal: {text}")  # not for people
+        member.emit(e.SourceNoted, text=f"fatal: {text}")  # not translated
         builder.crash(member)
     elif member.booting:  # The node counts as running only when Raft starts.
         builder.trace.emit(e.SourceNoted, member.name, text=text)
     else:
         member.emit(e.SourceNoted, text=text)
-    if member.up and text.startswith("received signal"):  # not for people
+    if member.up and text.startswith("received signal"):  # not translated
         member.signal = len(builder.trace.events) - 1

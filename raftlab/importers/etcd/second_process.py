@@ -21,8 +21,8 @@ SLACK_US: Final = 10_000
 _START_US: Final = 1_000_000
 """The first lines of one start can be this far apart."""
 
-_NOTE: Final = "a second process starts with the same ID"  # not for people
-_END_NOTE: Final = "the second process stops (error: {})"  # not for people
+_NOTE: Final = "a second process starts with the same ID"  # not translated
+_END_NOTE: Final = "the second process stops (error: {})"  # not translated
 """A trace stores each note as a text. Two signs in diagnose/playbook/etcd.yaml match these texts."""
 
 _STARTS: Final = ("process_started", "settings", "new_raft")
@@ -119,7 +119,7 @@ def second_start(first: Stream, second: Stream) -> Fact | None:
     if first.end_us <= start.at_us + max(SLACK_US, second.resolution_us * is_coarse):
         return None
     # If the process runs at another node's address, its own warning about the id explains more.
-    if any(it.form == "note" and "ID mismatch" in it.args[0] for it in second.facts):  # not for people
+    if any(it.form == "note" and "ID mismatch" in it.args[0] for it in second.facts):  # not translated
         return None
     return None if _shows_the_same_start(first, second, start) else start
 
@@ -143,7 +143,7 @@ def _shows_the_same_start(first: Stream, second: Stream, start: Fact) -> bool:
 
 
 def _is_an_end(fact: Fact) -> bool:
-    is_signal = fact.form == "note" and fact.args[0].startswith("received signal")  # not for people
+    is_signal = fact.form == "note" and fact.args[0].startswith("received signal")  # not translated
     return is_signal or fact.form in ("fatal", "process_ended")
 
 

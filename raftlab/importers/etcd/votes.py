@@ -130,8 +130,8 @@ def lower_term(builder: Builder, member: Member, fact: Fact) -> None:
         name, pre = builder.names.key(sender), kind == "MsgPreVote"
         member.emit(VoteRefused, cause, candidate=name, reason="term", term=int(term), pre=pre)
     elif kind == "MsgVoteResp" or (kind == "MsgPreVoteResp" and has_new_term):
-        note = f"ignored a late vote answer from {builder.names.key(sender)}"  # not for people
-        request = f" for term {term}" if kind == "MsgVoteResp" else ""  # not for people
+        note = f"ignored a late vote answer from {builder.names.key(sender)}"  # not translated
+        request = f" for term {term}" if kind == "MsgVoteResp" else ""  # not translated
         member.emit(SourceNoted, cause, text=note + request)
 
 

@@ -33,7 +33,7 @@ class RealSide(Side):
             self._cluster.nodes[node].endpoint.put(key, "1", timeout_s)
         except EtcdError as error:
             # After a timeout, the request may still be committed. Both Python and etcd report it as "timed out".
-            return "unknown" if "timed out" in str(error) else "refused"  # not for people
+            return "unknown" if "timed out" in str(error) else "refused"  # not translated
         return "ok"
 
     def running(self) -> list[str]:

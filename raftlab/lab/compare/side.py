@@ -48,7 +48,7 @@ class Side(ABC):
 
     def play(self, steps: Sequence[str]) -> SideOutcome:
         """Do the steps, wait until all nodes agree, and return the outcome."""
-        for step in ("elect A B C", "settle", *steps, "settle"):  # not for people
+        for step in ("elect A B C", "settle", *steps, "settle"):  # not translated
             method, *words = step.split()
             getattr(self, method)(*(self.names.get(word, word) for word in words))
         letters, events = {name: letter for letter, name in self.names.items()}, list(self.events())

@@ -115,6 +115,8 @@ class Painting:
                 lines = [label] if cells(label) <= places.width - x else []
             for down, line in enumerate(lines, -1 if len(lines) == 3 else 0):
                 self.canvas.text(x, y + down, line, palette.bad if label == row.fault else palette.ink)
+        elif columns and row.log and (row.has_newer or row.log[-1].index > columns[-1]):
+            self.canvas.text(min(places.log_x + len(columns) * places.column, places.width - 1), y, "…", palette.muted)
         self._deleted(row, y + 1 + places.high, palette)
         if columns and row.snapshot >= columns[0]:
             self._snapshot(row, y, palette)

@@ -8,7 +8,7 @@ A colour is a string such as "#0072B2", or the number of a terminal colour such 
 "ink", for the terminal's default background and text colour. "dim" is the default text colour, but paler.
 """
 
-# not for people
+# not translated
 from __future__ import annotations
 
 from functools import lru_cache

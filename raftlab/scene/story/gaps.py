@@ -233,7 +233,7 @@ def explain_results(timeline: Timeline, beats: list[Beat]) -> None:
             beat.reason = tr("But the check in `{text}` fails.", text=text)
         elif outcome == "ok" and text.startswith("if "):
             beat.reason = tr("The check in `{text}` succeeds.", text=text)
-        elif outcome == "ok" and text.startswith("lease revoke"):  # not for people
+        elif outcome == "ok" and text.startswith("lease revoke"):  # not translated
             beat.reason = tr("This entry ends the lease, and deletes its keys.")
 
 

@@ -445,7 +445,7 @@ class Clients:
             else:
                 self._refuse_read(event.node or asked.node, asked.text, event.outcome)
         elif event.outcome == "ok" and ((event.answer and " " in asked.text) or is_person(event.client)):
-            answer = event.answer or ("false" if event.meaning == "else" else "OK")  # not for people
+            answer = event.answer or ("false" if event.meaning == "else" else "OK")  # not translated
             answer = answer if len(answer) <= 28 else f"{answer[:27]}…"
             text = tr("{node} answers the client: `{answer}`.", node=event.node, answer=answer)
             if event.meaning == "error":
@@ -480,7 +480,7 @@ class Clients:
         because = tr("No leader has confirmed the value, so it could be old.") if node else ""
         if node is not None and not runs(self.walk.cluster, node.name):
             because = tr("{name} isn't running now.", name=name)
-        elif outcome == "too large":  # not for people
+        elif outcome == "too large":  # not translated
             because = tr("The request is longer than `max-request-bytes`.")
         elif outcome == "transferring":
             because = tr(

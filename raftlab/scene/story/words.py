@@ -231,14 +231,14 @@ NOT_RECORDED: Final = ("elect.lost", "elect.split", "elect.pair", "entry.send", 
 """These kinds of beats are only about messages, such as the votes that reach a loser. A recording doesn't get them."""
 CHANGE_REFUSED: Final = {
     "pending": tr("An earlier membership change isn't finished yet."),
-    "own term": tr("It must first commit an entry of its own term."),  # not for people
+    "own term": tr("It must first commit an entry of its own term."),  # not translated
     "several": tr("The leader can add or remove only one voter at a time."),
     "leader": tr("It isn't the leader."),
     "transferring": tr("It is transferring its leadership."),
     "joint": tr("An earlier membership change isn't finished yet."),
 }
 
-ABOUT: Final = {  # not for people
+ABOUT: Final = {  # not translated
     "elections": ("elect.", "pre.", "down.", "transfer", "transfer.end"),
     "the log": ("log.", "entry."),
     "members": ("conf.", "down.left"),

@@ -39,7 +39,8 @@ from raftlab.scene.marks import Marks
 from raftlab.scene.picture import Picture, Row, shortened
 from raftlab.scene.scene import Show
 from raftlab.scene.story import Beat
-from raftlab.scene.story.found import broken_beat, missed_commands, step_beats
+from raftlab.scene.story.found import step_beats
+from raftlab.scene.story.found_broken import broken_beat, missed_commands
 from raftlab.session.lane import Lane
 from raftlab.session.player import Player
 from raftlab.session.room.content import Ending, Experiment, Stage, content
@@ -47,9 +48,9 @@ from raftlab.session.room.reads import unanswered_reads
 from raftlab.trace import Timeline
 
 NODES: Final = ("n1", "n2", "n3")
-NOT_ELECTED: Final = "Election Quorum"  # not for people
+NOT_ELECTED: Final = "Election Quorum"  # not translated
 """This invariant is no guarantee of Raft. But a player can see that it breaks, so the game reports it, too."""
-DIFFERENT_DATA: Final = "State Machine Safety"  # not for people
+DIFFERENT_DATA: Final = "State Machine Safety"  # not translated
 MOST_COMMANDS: Final = 40
 _CHECKED: Final = (*GUARANTEES, NOT_ELECTED)
 _MOST_EVENTS: Final = 10_000
@@ -192,7 +193,7 @@ def _problem_beat(timeline: Timeline, position: int, event: InvariantBroken) -> 
     """Return the beat that shows a broken guarantee in plain words, and marks its evidence."""
     beat, cluster = broken_beat(timeline, position, event), timeline.state(position)
     beat.sentence = symptom_of(event.invariant)
-    if event.invariant == "Log Matching":  # not for people
+    if event.invariant == "Log Matching":  # not translated
         beat.sentence, beat.reason = beat.reason, _NEVER_HAPPENS
         leader = cluster.leader()
         right = {it.text for it in leader.log.between(1, leader.log.last_index)} if leader else set()
@@ -202,7 +203,7 @@ def _problem_beat(timeline: Timeline, position: int, event: InvariantBroken) -> 
         beat.marked = Marks(
             entries=tuple((it.name, index) for it in cluster.nodes.values() if it.commit_index >= index)
         )
-    elif event.invariant == "Election Safety":  # not for people
+    elif event.invariant == "Election Safety":  # not translated
         beat.facts["bars"] = double_vote_bars(timeline, position, cluster.nodes[str(event.node)].current_term)
     return beat
 

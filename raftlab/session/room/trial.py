@@ -203,12 +203,12 @@ class Trial:
     def _judged(self, prediction: str) -> str:
         """Return the prediction, what raftlab knows about it, and what the run shows."""
         name = tr("The broken guarantee is called “{name}”.", name=shown(self._broken))
-        if self._broken == "Liveness":  # not for people
+        if self._broken == "Liveness":  # not translated
             name = tr("Liveness means that the cluster keeps working.")
         if self._broken == self._guess:
             return sentences(prediction, tr("**You were right.**"), name)
         examples, guess = content().examples, self._guess
-        if guess == "Liveness":  # not for people
+        if guess == "Liveness":  # not translated
             verdict = tr("**No, the data doesn't always stay correct.** Without this rule, clients can get wrong data.")
         elif safe := next((it for it in content().safe if self._variant in it.rules and guess in it.guarantees), None):
             verdict = sentences(tr("**That can't happen here.**"), safe.why)

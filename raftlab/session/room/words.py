@@ -34,7 +34,7 @@ class Words:
             return Panel("words", title, buttons=[self._back, Button(tr("Pictures"), self._toggle, "w")], page=page)
         buttons = [next_button(player), self._back]
         if has_ended(player):
-            buttons = [replace(self._back, key="enter escape")]  # not for people
+            buttons = [replace(self._back, key="enter escape")]  # not translated
         if player.beat:
             buttons.append(Button(tr("Previous picture"), player.back, "left", look="previous"))
         buttons.append(Button(tr("List of all words"), self._toggle, "w"))

@@ -130,7 +130,7 @@ def _answered(event: e.ClientAnswered) -> str:
             node=event.node,
             request=request,
         )
-    if event.outcome == "too large":  # not for people
+    if event.outcome == "too large":  # not translated
         return tr("{node} refuses {request}: the request is too large", node=event.node, request=request)
     if event.outcome == "transferring":
         return tr(

@@ -92,7 +92,7 @@ _REFUSALS: Final = {
     "pending": tr("{node} refuses a membership change ({config}): the previous change is not finished yet"),
     "transferring": tr("{node} refuses a membership change ({config}): it is transferring its leadership"),
     "leader": tr("{node} refuses a membership change ({config}): it is not the leader"),
-    "own term": tr(  # not for people (the key)
+    "own term": tr(  # not translated (the key)
         "{node} refuses a membership change ({config}). It must first commit an entry of its own term"
     ),
     "several": tr("{node} refuses a membership change ({config}): it can add or remove only one voter at a time"),
@@ -123,7 +123,7 @@ def _change_refused(event: e.ConfigRefused) -> str:
         if event.leader and event.reason == "leader"
         else ""
     )
-    if event.reason == "own term":  # not for people
+    if event.reason == "own term":  # not translated
         hint = tr("Send a command, wait until it is committed, and try again")
     return followed_by(fact, hint)
 

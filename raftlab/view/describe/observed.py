@@ -16,7 +16,7 @@ from raftlab.view.describe.phrases import Words
 from raftlab.view.looks import state_word
 from raftlab.view.message_words import config_text
 
-_SLOW_REQUESTS = ("process raft request (duration: ", "request stats (time spent: ")  # not for people
+_SLOW_REQUESTS = ("process raft request (duration: ", "request stats (time spent: ")  # not translated
 _NAMES = {
     "status": tr_as("field", "status"), "role": tr_as("field", "role"), "term": tr_as("field", "term"),
     "vote": tr_as("field", "vote"), "leader": tr_as("field", "leader"), "commit": tr_as("field", "commit index"),
@@ -65,14 +65,14 @@ def _noted(event: e.SourceNoted) -> str:
         return tr(
             "{node} stops with an error: {quotation}", node=event.node, quotation=event.text.removeprefix("fatal: ")
         )
-    if event.text == f"lost leader {event.node}":  # not for people
+    if event.text == f"lost leader {event.node}":  # not translated
         return tr("{node} notes that it is no longer the leader", node=event.node)
-    if event.node and event.text.startswith("received signal; shutting down"):  # not for people
+    if event.node and event.text.startswith("received signal; shutting down"):  # not translated
         return tr("{node} gets a signal to stop", node=event.node)
     if event.text == FORCED_START:
         return tr("{node} starts with `--force-new-cluster`", node=event.node)
-    if event.text.startswith("ignored a late vote answer from "):  # not for people
-        voter = event.text.partition(" from ")[2].partition(" for term ")[0]  # not for people
+    if event.text.startswith("ignored a late vote answer from "):  # not translated
+        voter = event.text.partition(" from ")[2].partition(" for term ")[0]  # not translated
         return tr("{node} ignores {voter}'s answer: {node} is already in a later term", node=event.node, voter=voter)
     if event.text.startswith(_SLOW_REQUESTS) and (took_us := logged_duration(event.text)):
         return tr("{node} spends {duration} on a request", node=event.node, duration=span(took_us))

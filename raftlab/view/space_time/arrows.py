@@ -23,7 +23,7 @@ Sending = e.MessageSent | e.MessageDuplicated
 Ending = e.MessageReceived | e.MessageDropped
 
 
-class Fate(Enum):  # not for people
+class Fate(Enum):  # not translated
     """These values say what happened to a message, as far as the visible events show."""
 
     ARRIVES = "arrives"

@@ -37,7 +37,7 @@ def open_page(browser: Browser, address: Address) -> Page:
     return page
 
 
-_ONE_TEST = {  # not for people
+_ONE_TEST = {  # not translated
     "go": "go test -run ReElection",
     "python": "pytest -k test_election",
     "rust": "cargo test election",
@@ -163,7 +163,7 @@ class Check(Page):
             (
                 tr("Run one test"),
                 tr("The environment variable `RAFTLAB` names the file for the recording. Use a new file for each run."),
-                command(f"RAFTLAB=run1.jsonl {_ONE_TEST[self._language]}"),  # not for people
+                command(f"RAFTLAB=run1.jsonl {_ONE_TEST[self._language]}"),  # not translated
             ),
             (
                 tr("Drop the recording here"),

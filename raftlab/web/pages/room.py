@@ -106,7 +106,7 @@ class RoomPage(Page):
     def _button(self, button: Button, panel: Panel) -> Element:
         if "enter" not in button.key:
             return self._element("button", button, button.label, data_look=button.look)
-        keys = f"{button.key} right" if panel.goes_on else button.key  # not for people
+        keys = f"{button.key} right" if panel.goes_on else button.key  # not translated
         label = marked(button.label)
         return self._element(
             "button.main", button, label, data_focus=button.label, data_keys=keys, data_opens_in_place=True

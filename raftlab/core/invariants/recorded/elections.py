@@ -141,8 +141,9 @@ class Elections:
                     state,
                     "vote",
                     stored(
-                        "The log of {node} ends with entry {last_index} from term {last_term}. The log with the lower "
-                        "last term is behind, even if it is longer.",
+                        "The log of {node} ends with entry {last_index} from term {last_term}. This term is higher, so "
+                        "the log of {vote} is behind. The lengths don't matter.",
+                        vote=vote,
                         node=state.node,
                         last_index=mine.last_index,
                         last_term=mine.last_term,

@@ -235,7 +235,7 @@ class Logs:
                     index=entry.index,
                     entry_term=entry.term,
                 )
-                return Proof(it, "last", text)
+                return Proof(it, "log" if entry in it.added else "role", text)
         return None
 
     def _snapshot(self, state: State) -> None:
@@ -459,6 +459,15 @@ def _stores_after(state: State, entry: Entry, before: int | None) -> Proof:
 
 
 def _commits(state: State, entry: Entry) -> Proof:
+    if state.commit > entry.index:
+        text = stored(
+            "{node} commits up to entry {commit}. This includes entry {index} from term {term}.",
+            node=state.node,
+            commit=state.commit,
+            index=entry.index,
+            term=entry.term,
+        )
+        return Proof(state, "commit", text)
     return Proof(
         state,
         "commit",

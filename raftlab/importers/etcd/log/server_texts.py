@@ -3,7 +3,7 @@
 Each warning and error becomes a note, unless it matches NOISE. We reword common capnslog messages to match zap's.
 """
 
-# not for people: these are the words of etcd
+# not translated: these are the words of etcd
 from __future__ import annotations
 
 import re

@@ -1,6 +1,6 @@
 """Read a JSON line of etcd's logger zap. The field `msg` says what the line means, and `caller` is ignored."""
 
-# not for people: these are the words of etcd
+# not translated: these are the words of etcd
 from __future__ import annotations
 
 import json

@@ -9,7 +9,7 @@ Unprintable bytes are escaped with backslashes. A long value is cut, and its len
 out the passwords of etcd's users, the request's id, and flags that only change the answer.
 """
 
-# not for people: the text of an entry is a command, as in etcdctl
+# not translated: the text of an entry is a command, as in etcdctl
 from __future__ import annotations
 
 import hashlib

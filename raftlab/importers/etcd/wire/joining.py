@@ -62,7 +62,7 @@ def join(streams: Sequence[Sequence[Fact]]) -> None:
                 key = kind, sender, fact.node, term
                 passed = _nearest(fact, key, by_term.get(key, ()), "arrival")
             if passed is None and fact.form == "append_rejected":
-                key = "MsgApp", fact.args[4], fact.node, f"{fact.args[3]} after {fact.args[2]}"  # not for people
+                key = "MsgApp", fact.args[4], fact.node, f"{fact.args[3]} after {fact.args[2]}"  # not translated
                 passed = _nearest(fact, key, by_key.get(key, ()), "arrival")
             if passed is not None:
                 passed.arrival, fact.sending = fact, passed
@@ -85,7 +85,7 @@ def wire_key(fact: Fact) -> Key | None:
         case "MsgAppResp" if wire.reject:
             return kind, sender, to, str(wire.index)
         case "MsgApp":
-            return kind, sender, to, f"{wire.index} after {wire.log_term}"  # not for people
+            return kind, sender, to, f"{wire.index} after {wire.log_term}"  # not translated
     return None
 
 

@@ -103,7 +103,7 @@ class Wire(Struct, frozen=True):
 def entries_of(wire: Wire) -> tuple[Entry, ...]:
     """Return the entries of a message. Their texts give only the size, because a capture has no commands."""
     return tuple(
-        Entry(index, term, "config" if kind in _CONFIG_CHANGES else "normal", f"{size} bytes")  # not for people
+        Entry(index, term, "config" if kind in _CONFIG_CHANGES else "normal", f"{size} bytes")  # not translated
         if size or kind in _CONFIG_CHANGES
         else Entry(index, term, "noop")
         for kind, term, index, size in wire.entries

@@ -13,10 +13,10 @@ from msgspec.structs import replace
 
 from raftlab.core.commands import AnyCommand
 from raftlab.core.model import is_etcd_id, original_name
-from raftlab.diagnose.answer import Diagnosis, diagnose, history_of
+from raftlab.diagnose.answer import diagnose, history_of
 from raftlab.diagnose.ending import state_at_the_end
 from raftlab.diagnose.filling import node_words
-from raftlab.diagnose.finding import Finding, ProofStep
+from raftlab.diagnose.finding import Diagnosis, Finding, ProofStep
 from raftlab.diagnose.history import UNNAMED, ClusterHistory
 from raftlab.diagnose.periods import (
     Period,
@@ -115,7 +115,7 @@ class RunView:
         self.stepper.id_owner = history.id_owner
         self.stepper.down = down_ranges(history, timeline, found.findings)
         times = periods(history, found.findings, timeline.end_us)
-        is_unsure = not history.simulated and (self.lacks_files or ending["no_leader"])
+        is_unsure = not history.simulated and (self.lacks_files or ending.no_leader)
         gaps_us = [it.from_us for it in times if it.kind == "gap"]
         # Before the first known leader, the files can miss one.
         is_unsure = is_unsure or bool(gaps_us and not history.first("new-leader", end_us=min(gaps_us)))

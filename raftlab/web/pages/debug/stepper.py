@@ -31,7 +31,8 @@ from raftlab.core.events import (
 from raftlab.core.model import UNKNOWN, Cluster, Status, is_etcd_id, original_name
 from raftlab.core.origin import OWN_RAFT
 from raftlab.core.screen_text import screen_text
-from raftlab.diagnose.answer import UNTIMED, has_whole_seconds, id_warning
+from raftlab.diagnose.answer import id_warning
+from raftlab.diagnose.evidence import UNTIMED, has_whole_seconds
 from raftlab.diagnose.finding import UNSEEN_PAUSES, Finding, ProofStep
 from raftlab.diagnose.periods import Period
 from raftlab.diagnose.playbook import kinds
@@ -273,7 +274,7 @@ class Stepper:
         if refused := re.search(r"peer (\S+) failed to find local node", event.text):
             text = tr("{peer} refuses {node}'s connection: it is starting or stopping, or doesn't know {node}.")
             return text.format(node=event.node, peer=refused[1]), event.text
-        if "A tick missed to fire" in event.text:  # not for people
+        if "A tick missed to fire" in event.text:  # not translated
             return tr("{node} skips a clock tick, because it is starting or busy.", node=event.node), event.text
         level, _, text = event.text.partition(": ")
         runs = (it.node for it, where in self.down if position in where and isinstance(it, NodeObserved))
@@ -356,7 +357,7 @@ class Stepper:
                 event.at_us, event.node, event.cause, event.rule, unknown=event.unknown
             )
         if isinstance(event, SourceNoted):  # The diagnosis needs such a note, but nothing happened at that time.
-            return event.text.startswith("raftlab found that")  # not for people
+            return event.text.startswith("raftlab found that")  # not translated
         return isinstance(event, MessageDropped) and (event.reason == "unseen" or self._is_inferred(position))
 
     def _is_inferred(self, position: int) -> bool:
@@ -794,6 +795,10 @@ def _snapshot_note(shown: Picture) -> Child:
             "This can be older entries or a snapshot."
         )
         notes.append(text.format(index=first))
+    if any(row.has_newer for row in shown.rows):
+        notes.append(
+            tr("A log with thin stripes at the right has more entries after index {index}.", index=shown.columns[-1])
+        )
     return bool(notes) and tag("p.muted.snapshot-note", marked(sentences(*notes)))
 
 
@@ -892,6 +897,6 @@ def _with_end_of_error(message: str, label: str, error: str) -> str:
         message = shorten(message, _TWO_LINES // 2 - 10, placeholder="")
     start = f"{message} … {label}"
     room = _TWO_LINES - len(start)
-    if len(error) > room and error.startswith("failed to find database"):  # not for people
+    if len(error) > room and error.startswith("failed to find database"):  # not translated
         return start + shorten(error, room, placeholder=" …")  # Its end only says that a file doesn't exist.
     return start + (error if len(error) <= room else f"… {error[2 - room :].split(' ', 1)[-1]}")

@@ -1,0 +1,177 @@
+"""Add related events to a finding, such as a recent change or the stop of another node."""
+
+from __future__ import annotations
+
+import re
+from typing import TYPE_CHECKING, Final
+
+from msgspec.structs import replace
+
+from raftlab.diagnose.advice import (
+    stays_down,
+)
+from raftlab.diagnose.case import Case
+from raftlab.diagnose.case_words import MOST_STEPS, loss_of_majority
+from raftlab.diagnose.changes import Change, changes_before, is_correction
+from raftlab.diagnose.evidence import Evidence
+from raftlab.diagnose.filling import fill, node_words
+from raftlab.diagnose.finding import Finding, ProofStep
+from raftlab.diagnose.history import MOMENT, OLD_NEWS
+from raftlab.diagnose.playbook import Action, kinds
+from raftlab.diagnose.signs import SECOND
+from raftlab.language import sentences, tr
+
+if TYPE_CHECKING:
+    pass
+
+_OTHERS_DOWN: Final = (
+    tr("{?has_node}<down:Another node|Other nodes>, {down}, <down:is|are> down at the end of these files."),
+    tr("At the end of these files, {down} <down:is|are> down."),
+)
+_CLEANUP_FLAGS: Final = ("snapshot-count", "auto-compaction-retention", "auto-compaction-mode")
+"""A valid value of such a flag can fill the memory or the disk, but it explains no other fatal error."""
+_ONLY_AT_A_START: Final = ("wrong-flags", "already-running")
+_COMMAND_SIGNS: Final = ("voters", "removed", "address-updated")
+
+
+def _repeats_start(step: ProofStep, changes: list[Change], kept: list[ProofStep]) -> bool:
+    """Return whether a step only says that a node restarts, and a `kept` step for a change describes this start."""
+    starts = (it.sign for it in changes if it.sign.name == "setting" and it.sign.at_us in {new.at_us for new in kept})
+    return any(
+        0 <= step.at_us - it.at_us < SECOND and step.text == fill(tr("{node} restarts."), {"node": it.node})
+        for it in starts
+    )
+
+
+def with_changes(known: Evidence, finding: Finding, last: Case) -> Finding:
+    """Add recent changes, such as a new flag, to the steps of a finding. Then sort the steps by time.
+
+    The given steps must be sorted by importance, because only `MOST_STEPS` of them stay. If a change could be the
+    cause, and the `last` case has not ended, the advice is to check this change.
+    """
+    main_us = known.timeline.time_of(finding.main)
+    changes = changes_before(known.history, finding.from_us, main_us + MOMENT) if known.history.is_etcd else []
+    changes = [it for it in changes if not is_correction(known.history, it) and not _is_foreign(known, it, finding)]
+    # These findings have steps that already name the cause.
+    if finding.kind in ("short-timeout", "rare-heartbeats") or "long_timeout" in last.marks:
+        changes = []
+    if finding.kind == "already-running" and "stop" not in last.marks:  # A second process is no restart.
+        changes = [it for it in changes if it.node != last.node]
+    if finding.kind in ("overloaded", "heartbeat-late", "killed", "all-ended", "stopped"):
+        # Only the node's own changes matter.
+        changes = [it for it in changes if it.values.get("node") in finding.nodes]
+    if finding.kind in ("updated-address", "unused-address", "other-address"):
+        changes = [it for it in changes if it.node in ("", *finding.nodes)]
+    if finding.kind == "killed" and finding.can_be_earlier:
+        # After the node's last line, a membership change can be the repair. But a step looks like a cause.
+        alive = known.history.last("line", finding.nodes[0], end_us=finding.from_us - MOMENT)
+        changes = [it for it in changes if it.sign.name != "voters" or (alive and it.sign.at_us <= alive.at_us)]
+    if "ends" in last.marks and finding.kind not in ("wrong-flags", "no-memory", "disk-error"):
+        changes = [it for it in changes if it.values.get("flag") not in _CLEANUP_FLAGS]
+    if finding.kind == "wrong-flags" or last.first.name == "down":
+        changes = [it for it in changes if not it.is_new_flag or it.sign.node in finding.nodes]
+    if earlier := last.marks.get("earlier"):  # The finding for the earlier certificate error shows these changes.
+        changes = [it for it in changes if it.node != last.node or it.sign.at_us > earlier.at_us]
+    changes.sort(key=lambda it: it.node not in finding.nodes)
+    steps = [_change_step(known, it, finding) for it in changes[:MOST_STEPS]]
+    # If the case has found the wrong address, its own advice says how to undo this change.
+    if not known.outcomes[last].works_again and not (last.values.get("new_address") or "other_refusal" in last.marks):
+        finding = known.adviser.with_change_check(finding, changes, main_us, known.time)
+    # Every node logs a membership change, so the finding can already have this step from another file.
+    events = {it.event for it in finding.steps}
+    told = [it.at_us for name in _COMMAND_SIGNS for it in known.history.all(name) if it.position in events]
+    new = [it for it in steps if all(abs(it.at_us - at_us) > MOMENT for at_us in told)]
+    kept = [*new[:1], *finding.steps, *new[1:]]
+    kept = sorted(kept, key=lambda it: it.event in known.repeats)[:MOST_STEPS]
+    kept = [it for it in kept if it.event == finding.main or not _repeats_start(it, changes, new[:1])]
+    return replace(finding, steps=tuple(sorted(kept, key=lambda it: (it.at_us, it.event))))
+
+
+def _change_step(known: Evidence, change: Change, finding: Finding) -> ProofStep:
+    """Return the step for a change. If the headline doesn't name the changed node, add a sentence of doubt."""
+    text = fill(change.text, change.values)
+    if _is_about_another_node(known, change, finding):
+        text = sentences(text, tr("raftlab can't tell whether this change matters."))
+    return known.step(text, change.sign, change.sign.at_us)
+
+
+def _is_about_another_node(known: Evidence, change: Change, finding: Finding) -> bool:
+    named = {*finding.nodes, *re.findall(r"(?a)[\w.+-]*[\w+]", finding.headline)}
+    named |= {it for it in known.history.files if it.endswith("+") and node_words(it) in finding.headline}
+    # A node without a log file can be the node with the trouble, under a new ID.
+    return bool(finding.nodes) and change.node in {*known.history.files} - named
+
+
+def _is_foreign(known: Evidence, change: Change, finding: Finding) -> bool:
+    """Return whether the change belongs to another finding: its node has trouble of its own after the change.
+
+    A restart that is over doesn't count, because each new setting needs one.
+    """
+    cases = (it for it in known.outcomes if change.node in it.nodes and it.end_us >= change.sign.at_us)
+    return _is_about_another_node(known, change, finding) and any(
+        it.first.name != "down" or "back" not in it.marks for it in cases
+    )
+
+
+def with_lost_majority(known: Evidence, finding: Finding) -> Finding:
+    """If the cluster lost its majority during trouble with certificates, add this loss, stops and restarts."""
+    if not (sign := loss_of_majority(known, finding.kind, finding.from_us, finding.to_us)):
+        return finding
+    words = kinds()["new-voter-missing"].steps
+    steps = [it for it in finding.steps if it.event == finding.main]
+    steps.append(known.step(fill(words["gave_up"], {"node": sign.node}), sign, sign.at_us))
+    for down in reversed(known.history.all("down", end_us=sign.at_us)):
+        if (back := down.marks.get("back")) and finding.from_us - OLD_NEWS <= back.at_us <= finding.to_us:
+            steps.append(known.step(fill(words["restarted"], {"restarted": back.node}), back, back.at_us))
+        elif down.values["is_signal"] and down.end_us >= sign.at_us:
+            steps.append(known.step(fill(words["stopped"], {"stopped": down.node}), down, down.at_us))
+    steps += (it for it in finding.steps if all(it.event != new.event for new in steps))
+    kept = sorted(steps[:MOST_STEPS], key=lambda it: (it.at_us, it.event))
+    return replace(finding, steps=tuple(kept))
+
+
+def with_other_stop(known: Evidence, main: Finding) -> Finding:
+    """If nobody can write, and the first action starts another node, add a step for the stop of this node."""
+    nodes = (node for it in main.do_first[:1] for node in it.starts if node not in main.nodes)
+    stops = (it for node in nodes if node in known.ending.down and (it := known.history.last("down", node)))
+    stop = max(stops, key=lambda it: it.at_us, default=None)
+    kept = [it for it in main.steps if len(main.steps) < MOST_STEPS or it.event not in known.repeats]
+    if not (stop and known.ending.too_few) or len(kept) >= MOST_STEPS:
+        return main
+    values = {"stop": stop.node, **{f"stop.{key}": value for key, value in stop.values.items()}}
+    step = known.step(fill(kinds()["majority-lost"].steps["stop"], values), stop, stop.at_us)
+    if any(it.event == step.event for it in main.steps):
+        return main
+    return replace(main, steps=tuple(sorted((*kept, step), key=lambda it: (it.at_us, it.event))))
+
+
+def with_other_failed_starts(known: Evidence, main: Finding) -> Finding:
+    """If nobody can write, also name the other voters that fail to start in the headline."""
+    cases = (it for it in known.outcomes if it.node in known.voters and it.node in known.ending.down)
+    failed = [it for it in cases if stays_down(it) and ("attempt" in it.marks or it.kind in _ONLY_AT_A_START)]
+    also_fails = any(it.kind == main.kind and it.node in main.nodes for it in failed)
+    if not (known.ending.too_many_down and (also_fails or {*main.nodes} & {*known.ending.down})):
+        return main
+    text = tr("{nodes} also failed to start.") if also_fails else tr("{nodes} failed to start.")
+    others = {"nodes": sorted({it.node for it in failed} - {*main.nodes})}
+    untold = [node for node in others["nodes"] if all(node not in it.text for it in main.do_first)]
+    if advice := fill(tr("Also repair {nodes}. That advice is under “Also found”."), {"nodes": untold}):
+        main = replace(main, do_first=(*main.do_first, Action(advice)))
+    return replace(main, headline=sentences(main.headline, fill(text, others)))
+
+
+def with_nodes_to_start(known: Evidence, main: Finding) -> Finding:
+    """If the first action starts a node that the headline doesn't name, add that this node is down."""
+    if not (known.shows_majority() or known.ending.too_many_down):
+        return main
+    in_headline = {*re.findall(r"(?a)[\w.+-]*[\w+]", main.headline)}
+    named = {*main.nodes, *in_headline}
+    down = [node for it in main.do_first[:1] for node in it.starts + it.repair_first if node in known.ending.down]
+    values = {"down": sorted({*down} - named), "has_node": bool(in_headline & known.voters)}
+    return replace(main, headline=sentences(main.headline, fill(_OTHERS_DOWN, values)))
+
+
+def with_third_voter(known: Evidence, main: Finding) -> Finding:
+    """If the ending warns that only 2 voters remain, add the advice to add a voter."""
+    is_needed = known.has_ending(main) and known.shows_majority() and known.two_remain()
+    return known.adviser.with_third_voter(main) if is_needed else main

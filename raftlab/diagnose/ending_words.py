@@ -1,0 +1,212 @@
+"""Say how the files end: which nodes lead or are down, and whether clients can write."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING, Final
+
+from raftlab.core.model import original_name
+from raftlab.diagnose.advice import (
+    RUNNING_NODE,
+)
+from raftlab.diagnose.case_values import MIXED_IDS
+from raftlab.diagnose.ending import (
+    ALL_RESTORED,
+    COPY_COUNTS,
+    DOUBTFUL,
+    ENDS_EARLY,
+    LAST_LEADER,
+    LEADS,
+    NO_PROOF,
+    OUTSIDE,
+    SENTENCES,
+    SPLIT,
+    UNREACHED,
+    down_when_forced_out,
+    leader_changes_in_shutdown,
+    stopped_by_removal,
+)
+from raftlab.diagnose.evidence import FORCED_OUT, Evidence
+from raftlab.diagnose.filling import fill
+from raftlab.diagnose.finding import Finding
+from raftlab.diagnose.history import OLD_NEWS
+from raftlab.diagnose.signs import SECOND
+from raftlab.language import sentences, tr
+
+if TYPE_CHECKING:
+    from collections.abc import Sequence
+
+
+WRITES_UNKNOWN: Final = tr("raftlab can't tell whether writes succeed.")
+_STUCK: Final = tr(
+    "Perhaps {stuck} still can't serve clients. To test each node, run `etcdctl endpoint health --cluster`."
+)
+_TWO_REMAIN: Final = tr("Only 2 voters remain: {voters}. If one of them fails, nobody can write.")
+WRITE_COMMAND: Final = "etcdctl lease grant 10 --endpoints=RUNNING_NODE"  # not translated
+_WRITE_TEST: Final = tr("For a harmless test of writes, run `{command}`.", command=WRITE_COMMAND)
+_WRITES_ALONE: Final = tr(
+    "{leader} is the only voter in its cluster, and can accept writes that {gone} <gone:doesn't|don't> have."
+)
+NO_SPARE_NODE: Final = tr("If one more node fails, nobody can write.")
+SEEMS_OVER: Final = tr("The trouble seems to be over.")
+_REFUSED_CLIENTS: Final = ("access-denied", "request-too-large", "request-failed", "client-expired")
+"""With these kinds of trouble, our test of writes can succeed while the clients' requests fail."""
+
+
+def may_be_planned(findings: Sequence[Finding]) -> bool:
+    """Return whether the main finding can be planned work. Its end doesn't show that the user's trouble is over."""
+    return findings[0].kind == "rolling-restart"
+
+
+def _left_behind(known: Evidence) -> list[str]:
+    """Return the nodes that the last leader has forced out, if it still runs as the only voter."""
+    history, leader = known.history, known.ending.leader
+    forced = history.last("forced-new-cluster", leader) if leader and not history.shutdown else None
+    if not forced or history.voters(leader) != [leader]:
+        return []
+    told = [it for it in stopped_by_removal(history) if history.first("removed-still-running", it, forced.at_us)]
+    return sorted({*told, *down_when_forced_out(history)}) if told else []
+
+
+def _seems_over(known: Evidence) -> bool:
+    """Return whether all voters follow one leader at the end, and the files show the end of each trouble."""
+    return known.ending.all_follow and known.has_all_ended()
+
+
+def is_over(known: Evidence) -> bool:
+    """Return whether each trouble has ended, a majority follows a leader, and no node is known to fail."""
+    ending = known.ending
+    fails = ending.down or ending.searching or ending.unreached or _reserve_warning(known)
+    return bool(ending.support.has_majority or ending.support.just_cut) and not fails and known.has_all_ended()
+
+
+def write_test_words(known: Evidence, main: Finding) -> str:
+    """Return how to test writes. Explain the placeholder only if the advice doesn't."""
+    is_explained = any(RUNNING_NODE in it.reason for it in main.do_first)
+    return sentences(known.old_etcd, _WRITE_TEST, "" if is_explained else RUNNING_NODE)
+
+
+def last_state(known: Evidence, findings: Sequence[Finding]) -> tuple[str, str]:
+    """Return two texts about the end of the files: which nodes lead or are down, and whether writes work."""
+    if not known.has_ending(findings[0]):
+        return "", ""
+    ending, writes = known.ending, _writes(known, findings)
+    values = ending.values() | {"down": _nodes_down(known, findings), "region": known.region}
+    if known.shows_majority():
+        values["time"] = known.time(known.history.end_us)
+        leads, *rest = (fill(it, values) for it in (LEADS, *OUTSIDE, COPY_COUNTS, ALL_RESTORED))
+        rest += fill(UNREACHED, {"unreached": known.unreached()}), _reserve_warning(known)
+        rest.append(fill(_STUCK, {"stuck": _stuck(known)}) or _quiet_majority(known))
+        leader = "" if known.has_alarm() else sentences(leads, _later_win(known, findings[0]))
+        return sentences(leader, *rest), writes
+    # Always mention separate clusters, even if the first sentence is about something else.
+    doubtful = DOUBTFUL if ending.enough and not (ending.is_split or ending.shutdown) else ""
+    state = sentences(*dict.fromkeys(fill(it, values) for it in (SENTENCES, SPLIT, doubtful)))
+    changes = leader_changes_in_shutdown(known.history)
+    if alone := _restored_alone(known):
+        last_us, away = known.history.last_us, {*known.ending.down, *known.history.gone()}
+        early = [it for it in known.history.files if it not in away and last_us[it] < last_us[ending.leader]]
+        return sentences(state, alone, _later_win(known, findings[0]), _ends_early(known, early)), writes
+    leader = fill(LAST_LEADER, values | {"is_first": not state, "changes": changes})
+    is_open = writes == WRITES_UNKNOWN and not ending.support.has_majority and len(known.voters) != 1
+    doubt = fill(NO_PROOF, values) if is_open else ""
+    warning = _reserve_warning(known) if ending.support.half_cut else ""
+    doubt = doubt and sentences(doubt, warning, _ends_early(known, ending.support.early))
+    return sentences(state, leader, leader and _later_win(known, findings[0]), doubt), writes
+
+
+def _writes(known: Evidence, findings: Sequence[Finding]) -> str:
+    """Return a sentence about the writes at the end of the files, or "" if there is nothing to add."""
+    ending = known.ending
+    if ending.enough and known.has_alarm():
+        return tr("Nobody can write, because an alarm is on.")
+    if known.lacks_old_data():
+        return tr("The cluster still seems to lack its old data.")
+    if gone := _left_behind(known):
+        return fill(_WRITES_ALONE, {"leader": ending.leader, "gone": gone})
+    if ending.support.has_majority and _seems_over(known) and not may_be_planned(findings):
+        return SEEMS_OVER
+    if ending.shutdown and ending.leader and _seems_over(known):
+        return tr("The trouble seems to have ended before the shutdown.")
+    if ending.too_few or ending.shutdown or ending.unreplaced:
+        return ""
+    has_news = ending.leader or ending.doubtful_leader or _nodes_down(known, findings)
+    can_run = known.missing or not {*known.history.files} <= {*ending.down}
+    return WRITES_UNKNOWN if has_news and can_run else ""
+
+
+def _nodes_down(known: Evidence, findings: Sequence[Finding]) -> list[str]:
+    """Return the nodes that the ending calls "down". Leave out the nodes that have never joined."""
+    history, down = known.history, known.ending.down
+    if known.ending.enough and any(it.kind in FORCED_OUT for it in findings):
+        down = sorted({*down, *stopped_by_removal(history), *down_when_forced_out(history)})
+    lists = (it.values for it in history.all("voters"))
+    listed = {original_name(node) for it in lists for node in (*it["voters"], *it.get("learners", ()))}
+    return [it for it in down if original_name(it) in listed] if known.ending.leader in listed else down
+
+
+def _quiet_majority(known: Evidence) -> str:
+    """Say why a leader seems to lead, although its last line is long before the end of the files."""
+    last_us = known.history.last_us.get(known.ending.leader, known.history.end_us)
+    text = tr("{leader} logs nothing about its role after {time}. That is normal for a leader that keeps leading.")
+    is_quiet = last_us + 3 * OLD_NEWS < known.history.end_us and not (known.has_alarm() or known.lacks_old_data())
+    return fill(text, {"leader": known.ending.leader, "time": known.time(last_us)}) if is_quiet else ""
+
+
+def _stuck(known: Evidence) -> list[str]:
+    """Return the running nodes that perhaps serve no clients, although they follow the leader."""
+    history = known.history
+    firsts = [it for it in known.outcomes if it.kind == "first-request-fails"]
+    firsts += (it for it in known.outcomes if it.kind == "already-running" and "ends" not in it.marks)
+    timed_out = {it.node for it in firsts if not history.first("started", it.node, it.first.at_us + 1)}
+    still_slow = {it.node for it in known.outcomes if "still_slow" in it.marks}
+    return sorted((timed_out | still_slow) - {*known.ending.down})
+
+
+def can_test_writes(known: Evidence) -> bool:
+    """Return whether one test write reaches the right cluster, and shows that the clients' writes work."""
+    is_refused = any(it.kind in _REFUSED_CLIENTS for it in known.outcomes)
+    if any(it.kind in MIXED_IDS and not known.has_ended(it) for it in known.outcomes):
+        return False  # If two processes confirm entries with one ID, a write can crash one of them.
+    return known.history.is_etcd and not (is_refused or _stuck(known) or _restored_alone(known))
+
+
+def _ends_early(known: Evidence, nodes: list[str]) -> str:
+    last_us = max((known.history.last_us[it] for it in nodes), default=0)
+    return fill(ENDS_EARLY, {"early": nodes, "time": known.time(last_us)})
+
+
+def _reserve_warning(known: Evidence) -> str:
+    """Return a warning if the cluster has lost voters, and now needs every voter that still works."""
+    if known.two_remain():
+        return fill(_TWO_REMAIN, {"voters": sorted(known.voters)})
+    return "" if known.needed_voters() in (None, known.voters) else NO_SPARE_NODE
+
+
+def _restored_alone(known: Evidence) -> str:
+    """Return a sentence if a restore has made the last leader a cluster of its own."""
+    history, leader = known.history, known.ending.leader
+    start = history.last("started", leader) if leader and not history.shutdown else None
+    if not (start and start.values.get("restored")) or history.voters(leader) != [leader]:
+        return ""
+    if len(history.voters(leader, start.at_us - SECOND // 10)) < 2:
+        return ""
+    alone = tr("{leader} started from a restored snapshot at {time}, and leads a separate cluster with one voter.")
+    return fill(alone, {"leader": leader, "time": known.time(start.at_us)})
+
+
+def _later_win(known: Evidence, main: Finding) -> str:
+    """Return when the last leader won, if the main finding says that another node replaced this leader."""
+    leader = known.ending.leader
+    won = known.history.last("leads", leader, main.from_us) if leader in main.nodes else None
+    cases = (it for it in known.outcomes if it.kind == main.kind and it.start_us == main.from_us)
+    new = next((it.marks["new_leader"] for it in cases if "new_leader" in it.marks), None)
+    if not (won and new and new.peer == leader and new.at_us < won.at_us):
+        return ""
+    return fill(tr("{leader} became the leader again at {time}."), {"leader": leader, "time": known.time(won.at_us)})
+
+
+def other_trouble(known: Evidence, findings: Sequence[Finding]) -> str:
+    """Return a sentence with the voters whose trouble goes on, unless the main finding or the ending names them."""
+    nodes = {node for it in findings for node in known.adviser.still_troubled(it)}
+    others = sorted(nodes.difference(findings[0].nodes, known.ending.down))
+    return fill(tr("{nodes} <nodes:has|have> another problem, which seems to go on (see below)."), {"nodes": others})

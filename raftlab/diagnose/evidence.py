@@ -1,0 +1,201 @@
+"""Collect what the files show about a cluster: its voters, its troubles, and how these troubles end."""
+
+from __future__ import annotations
+
+import re
+from datetime import UTC, datetime, timedelta
+from pathlib import PurePath
+from typing import TYPE_CHECKING, Final
+
+from raftlab.core.model import is_etcd_id
+from raftlab.core.origin import LIVE_ETCD
+from raftlab.core.times import format_us
+from raftlab.diagnose.advice import (
+    Adviser,
+)
+from raftlab.diagnose.case import Case
+from raftlab.diagnose.changes import never_answered
+from raftlab.diagnose.ending import (
+    state_at_the_end,
+    stopped_by_removal,
+)
+from raftlab.diagnose.finding import Finding, ProofStep
+from raftlab.diagnose.history import UNNAMED, ClusterHistory, is_majority
+from raftlab.diagnose.outcome import CaseOutcome, State
+from raftlab.diagnose.playbook import System, kinds
+from raftlab.diagnose.signs import SECOND, Sign
+from raftlab.language import tr
+from raftlab.view.clock_words import span
+
+if TYPE_CHECKING:
+    from collections.abc import Sequence
+
+    from raftlab.trace import Timeline
+
+_OLD_ETCD: Final = tr("This etcd is older than 3.4, so first run `export ETCDCTL_API=3`.")
+SERIES: Final = ("leaders-killed", "leaders-lost")
+UNTIMED: Final = re.compile("for flag -|flag provided")
+"""etcd reads its flags before it writes time stamps. Such an error gets the time of the line before it."""
+FORCED_OUT: Final = ("forced-new-cluster", "majority-removed", "removal-unseen")
+"""After a planned removal, it is normal that a node is down. After these kinds of trouble, it is news."""
+_ALARMS: Final = ("no-space", "corrupt-alarm")
+_OLD_RAFT_STAMP: Final = re.compile(r"\d{4}-\d\d-\d\d \d\d:\d\d:\d\d\.\d{6}")
+"""Since etcd 3.4, the lines of the Raft library have other time stamps."""
+
+
+def has_whole_seconds(timeline: Timeline, position: int) -> bool:
+    """Return whether an event's log line has a time without parts of a second."""
+    origin = timeline.origin(position)
+    return bool(origin and re.search(r"\d:\d\d:\d\d(?![.,]\d)", origin.stamp))
+
+
+class Evidence:
+    """The facts from one trace that all parts of a diagnosis need."""
+
+    def __init__(
+        self, timeline: Timeline, name: str, history: ClusterHistory, system: System, outcomes: dict[Case, CaseOutcome]
+    ) -> None:
+        self.timeline, self.name, self.history, self.outcomes = timeline, name, history, outcomes
+        self.is_live = timeline.header.source == LIVE_ETCD
+        leader = history.last("new-leader")
+        voters = [] if history.simulated else history.voters(leader.node if leader else "")
+        self.voters = set(voters)
+        # A node that fails to join never logs the ID that the leader added. So don't report this ID as missing.
+        unused = {case.values.get("unused_id") for case in outcomes}
+        self.missing = [node for node in voters if node not in history.files and node not in unused]
+        self.region = timeline.header.group if "raft-rs" in timeline.header.source else ""
+        self.ending = state_at_the_end(history)
+        self.old_etcd = _OLD_ETCD if self._is_before_3_4() else ""
+        self.adviser = Adviser(
+            history, system, self.voters, self.ending, outcomes, plain_clients=timeline.header.plain_clients,
+            group=timeline.header.group, old_etcd=self.old_etcd,
+        )  # fmt: skip
+        self.repeats: set[int] = set()  # The steps at these positions only say how often a fatal error was logged.
+
+    def unused_voters(self) -> dict[str, str]:
+        """Return each added voter that has never answered, with its first URL or ""."""
+        missing = (it for it in self.surely_missing() if it in self.ending.unreached and is_etcd_id(it))
+        return {it: self.timeline.header.peer_urls.get(it, "") for it in missing if never_answered(self.history, it)}
+
+    def unreached(self) -> list[str]:
+        """Return the voters without log lines to which connections fail. Leave out those of `unused_voters`."""
+        unused = self.unused_voters()
+        return [it for it in self.surely_missing() if it in self.ending.unreached and it not in unused]
+
+    def _is_before_3_4(self) -> bool:
+        """Return whether the files come from an etcd before 3.4. Without a logged version, the time stamps decide."""
+        history = self.history
+        if versions := [it.values["value"] for it in history.all("setting") if it.values["flag"] == "etcd-version"]:
+            return bool(re.match(r"3\.[0-3]\.", versions[-1]))
+        sign = history.last("follower") or history.last("election") or history.last("follows")
+        origin = self.timeline.origin(sign.position) if sign and history.is_etcd else None
+        return bool(origin and _OLD_RAFT_STAMP.fullmatch(origin.stamp))
+
+    def lacks_leader(self) -> bool:
+        """Return whether nodes find no leader at the end, while the files show no leader or only a silent one."""
+        is_lost = self.ending.searching or self.ending.all_lost
+        return bool(is_lost and (self.ending.no_leader or self.ending.support.early)) and not self.history.shutdown
+
+    def has_alarm(self) -> bool:
+        """Return whether an alarm of etcd stops all writes at the end of the files."""
+        lasts = {it.kind: it for it in self.outcomes if it.kind in _ALARMS}
+        return any("back" not in it.marks and not self.outcomes[it].works_again for it in lasts.values())
+
+    def lacks_old_data(self) -> bool:
+        """Return whether a majority formed an empty cluster, and the files show no attempt to repair this."""
+        cases = (it for it in self.outcomes if it.kind == "empty-majority")
+        last = max(cases, key=lambda it: it.start_us, default=None)
+        return last is not None and self.outcomes[last].state is State.NO_SIGN_OF_AN_END
+
+    def lacks_old_majority(self, findings: Sequence[Finding]) -> bool:
+        """Return whether a majority of the old voters was forced out of the cluster, and is still down."""
+        stopped = set(stopped_by_removal(self.history))
+        starts_us = [it.from_us for it in findings if it.kind in FORCED_OUT]
+        old = (self.history.voters(node, at_us - 1) for node in stopped for at_us in starts_us)
+        return any(is_majority(stopped, voters) for voters in old)
+
+    def has_all_ended(self) -> bool:
+        lasts = {(it.kind, *it.nodes): it for it in self.outcomes}.values()
+        # The cluster can have a leader again and still have such trouble.
+        can_last = any(
+            kinds()[it.kind].until == "unknown" or it.kind in ("many-elections", "late-answers") for it in lasts
+        )
+        # A node that returns disturbs the cluster only until the next election.
+        rest = (it for it in lasts if not (it.values.get("away") and "new_leader" in it.marks))
+        return not can_last and all(map(self.has_ended, rest))
+
+    def has_ended(self, case: Case) -> bool:
+        if case.kind == "restored" and self.ending.all_restored and self.ending.all_follow:
+            # This restore is the repair of an earlier, incomplete restore.
+            return any(it.kind == "restore-mistake" and "restored_too" in it.marks for it in self.outcomes)
+        if case.kind in SERIES and self.history.end_us - case.last.at_us < case.last.at_us - case.first.at_us:
+            return False  # The files end too soon to show that the series has stopped.
+        if case.kind == "unreachable" and case.node in self.history.gone():
+            return True
+        continues = case.kind == "paused" or (case.kind == "paused-follower" and "wakes" in case.marks)
+        return continues or "back" in case.marks or self.outcomes[case].works_again
+
+    def has_ending(self, main: Finding) -> bool:
+        return not self.history.simulated and main.kind != "many-groups"  # Many groups have no single leader.
+
+    def shows_majority(self) -> bool:
+        """Return whether the ending says that a leader seems to lead a majority."""
+        return bool(self.ending.support.has_majority or self.ending.support.just_cut) and not self.ending.replaced
+
+    def needed_voters(self) -> set[str] | None:
+        """Return the voters that still work, if the cluster needs each of them. Otherwise return None."""
+        up = self.voters.difference(self.ending.down, (it.node for it in self.outcomes if self.is_shut_out(it)))
+        return None if self.adviser.has_reserve(up) or self.has_learners() or self.has_alarm() else up
+
+    def two_remain(self) -> bool:
+        """Return whether removals have left only 2 voters, and both work."""
+        return len(self.voters) == 2 and self.needed_voters() == self.voters and bool(self.history.gone())
+
+    def is_shut_out(self, case: Case) -> bool:
+        """Return whether the node still has no leader, and no other voter accepts its connections."""
+        by_all = case.kind in ("plain-http", "certificate-expired") or self.voters <= {case.node, *case.others}
+        goes_on = self.outcomes[case].state is State.NO_SIGN_OF_AN_END
+        return by_all and goes_on and case.node in self.ending.searching
+
+    def surely_missing(self) -> tuple[str, ...]:
+        """Return the voters that have no lines in the files."""
+        # If a file's node has no name, or only an address, it may be a voter that seems to be missing.
+        if any(it.startswith(UNNAMED) or (":" in it and it not in self.history.voters()) for it in self.history.files):
+            return ()
+        # If raftlab knows only the ID of a voter, the file of any unknown node can belong to this voter.
+        if not self.voters.issuperset(self.history.files):
+            return tuple(it for it in self.missing if not re.fullmatch("[0-9a-f]{8,}", it))
+        return tuple(self.missing)
+
+    def has_learners(self) -> bool:
+        return any(it.values.get("learners") for it in self.history.all("voters")[-1:])
+
+    def step(self, text: str, sign: Sign, at_us: int) -> ProofStep:
+        """Return a step with this text, and with the file and line that prove the event `sign`."""
+        proof = sign.values.get("proof", sign.position)
+        origin = None if self.is_live else self.timeline.origin(proof)
+        # In a trace file, line 1 is the header, so event 0 is in line 2.
+        file, line = (origin.file, origin.line) if origin else (self.name, sign.position + 2)
+        # The steps of a finding have their own numbers, so a second "step 8" would confuse the reader.
+        when = "" if self.timeline.header.unit == "step" else self.time(at_us)
+        if UNTIMED.search(sign.values.get("error") or ""):
+            when = tr("{time} or later", time=when)
+        return ProofStep(text, proof if origin else sign.position, at_us, when, file, line)
+
+    def span(self, time_us: int) -> str:
+        """Return a length of time as text, or "" if it is unknown."""
+        if time_us <= 0 or self.timeline.header.unit == "step":
+            return ""
+        return span(round(time_us, -5) if time_us > SECOND else time_us)
+
+    def time(self, at_us: int) -> str:
+        """Return a moment as text."""
+        unit, day_us = self.timeline.header.unit, 86_400 * SECOND
+        if unit == "step":  # The files have no times, so name the log line.
+            origin = self.timeline.origin(max(0, self.timeline.index_at(at_us)))
+            return f"{PurePath(origin.file).name}:{origin.line}" if origin else tr("step {number}", number=at_us)
+        if unit == "us":
+            return format_us(at_us)
+        moment = datetime(1970, 1, 1, tzinfo=UTC) + timedelta(microseconds=max(0, at_us))
+        is_one_day = self.timeline.time_of(0) // day_us == self.timeline.end_us // day_us
+        return f"{moment:%H:%M:%S}" if is_one_day else f"{moment:%Y-%m-%d %H:%M:%S}"

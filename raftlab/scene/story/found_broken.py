@@ -1,0 +1,225 @@
+"""Explain how a run breaks a guarantee. This is the last beat of a run that a search has found."""
+
+from __future__ import annotations
+
+from itertools import product
+from typing import TYPE_CHECKING
+
+from raftlab.core import events as e
+from raftlab.core.model import LEADER
+from raftlab.core.operations import Add, Delete, Put, parse
+from raftlab.core.rulebook.rule import GUARANTEES
+from raftlab.language import sentences, shown, tr
+from raftlab.scene.marks import Marks
+from raftlab.scene.story.beat import Beat
+from raftlab.scene.story.found_names import client_label, entry_content, names_key
+from raftlab.scene.story.words import entry_name, list_or_count
+
+if TYPE_CHECKING:
+    from collections.abc import Iterator
+
+    from raftlab.core.log import Entry
+    from raftlab.core.model import Cluster
+    from raftlab.trace import Timeline
+
+
+def broken_sentence(broken: e.InvariantBroken) -> str:
+    """Return a sentence that names the broken invariant. Only some invariants are guarantees of Raft."""
+    if broken.invariant in GUARANTEES:
+        return tr("This run breaks the guarantee “{name}”.", name=shown(broken.invariant))
+    return tr("This run breaks {invariant}.", invariant=shown(broken.invariant))
+
+
+def broken_beat(timeline: Timeline, position: int, broken: e.InvariantBroken) -> Beat:
+    """Return the beat that explains how an invariant broke. It names no revision, as the picture shows none."""
+    found: list[tuple[Entry, str]] = []
+    reason = tr("{sentence}.", sentence=shown(broken.text))
+    facts: dict[str, object] = {"node": broken.node}
+    if broken.invariant == "Linearizable Read":
+        reason = _old_answer(timeline, position)
+        if read := _last_read(timeline, position):
+            facts = {"node": read.node, "client_words": client_label(read)}
+    elif broken.invariant == "Election Safety":
+        reason = _several_leaders(timeline.state(position), broken.node) or reason
+    elif broken.invariant == "At Most Once":  # The checker's text names the client, but the story doesn't.
+        reason = tr("The client has repeated one request, and {name} applies it twice.", name=broken.node)
+    elif broken.invariant == "Leader Completeness":  # A lost command is easier to understand than other entries.
+        found = sorted(_lacking_entries(timeline, position), key=lambda it: it[0].kind != "normal")
+    elif broken.invariant == "Log Matching" and broken.node:
+        found = [*_log_differences(timeline, position, broken.node), *_earlier_twins(timeline, position, broken.node)]
+        found += _snapshot_differences(timeline, position, broken.node)
+    elif broken.invariant == "State Machine Safety":
+        found = list(_applied_differences(timeline, position))
+    lit, reason = next(((entry.index, sentence) for entry, sentence in found), (0, reason))
+    facts["lit"] = lit
+    marked = Marks(clients=(tr("client"),) if "client_words" in facts else ())
+    return Beat(
+        "broken", position, timeline.time_of(position), facts, 99, broken_sentence(broken), reason, marked=marked
+    )
+
+
+def _several_leaders(cluster: Cluster, name: str | None) -> str:
+    """Return a sentence if the node `name` and other nodes lead the same term now. Otherwise return ""."""
+    term = next((it.current_term for it in cluster.leaders() if it.name == name), None)
+    names = sorted(it.name for it in cluster.leaders() if it.current_term == term)
+    text = tr("{nodes} both lead term {term}.") if len(names) == 2 else tr("{nodes} all lead term {term}.")
+    return text.format(nodes=list_or_count(names, 9), term=term) if len(names) > 1 else ""
+
+
+def _last_read(timeline: Timeline, position: int) -> e.ReadAnswered | None:
+    reads = [it for it in timeline.events(0, position + 1) if isinstance(it, e.ReadAnswered)]
+    return reads[-1] if reads else None
+
+
+def _old_answer(timeline: Timeline, position: int) -> str:
+    """Return a text that says why the last read got an old value. If possible, name a command that the read missed."""
+    answer = ""
+    missed = tr("Before this read began, a client already knew newer data.")
+    if read := _last_read(timeline, position):
+        answer = (
+            tr("The answer `{key}={value}` is old.", key=read.key, value=read.value)
+            if read.value is not None
+            else tr("The answer says that `{key}` doesn't exist. This answer is old.", key=read.key)
+        )
+        for name, entry in missed_commands(timeline, position, read):
+            is_plain = isinstance(parse(entry.text), Put | Delete | Add)
+            if not is_plain or entry.text in (f"{read.key}={read.value}", f"add {read.key} 0"):  # not translated
+                continue  # This command doesn't show that the value has changed.
+            missed = tr(
+                "Before this read, {name} told a client that {entry} was done.", name=name, entry=entry_name(entry)
+            )
+    return sentences(answer, missed)
+
+
+def missed_commands(timeline: Timeline, position: int, read: e.ReadAnswered) -> Iterator[tuple[str, Entry]]:
+    """Yield each command for the read's key that a node had confirmed before the read, but that the reader lacks."""
+    if not (reader := timeline.state(position).nodes.get(read.node or "")):
+        return
+    applied = reader.log.between(reader.log.snapshot_index + 1, reader.last_applied)
+    for at, event in enumerate(timeline.events(0, position + 1)):
+        if isinstance(event, e.ClientAsked) and (event.client, event.sequence) == (read.client, read.sequence):
+            return
+        if isinstance(event, e.ClientAnswered) and event.outcome == "ok" and event.result == "ok" and event.node:
+            entry = timeline.state(at).nodes[event.node].log.entry(event.index) if event.index else None
+            if (
+                entry
+                and names_key(entry, read.key)
+                and entry.index > reader.log.snapshot_index
+                and entry not in applied
+            ):
+                yield event.node, entry
+
+
+def _lacking_entries(timeline: Timeline, position: int) -> Iterator[tuple[Entry, str]]:
+    """Yield each entry that a leader lacks, although the leader of an older term has committed it. Add a sentence."""
+    leaders = [it for it in timeline.state(position).nodes.values() if it.role is LEADER]
+    for at, event in enumerate(timeline.events(0, position + 1)):
+        if not (isinstance(event, e.CommitAdvanced) and event.rule == "advance_commit" and event.node):
+            continue
+        old = timeline.state(at).nodes[event.node]
+        for new in [it for it in leaders if it.current_term > old.current_term]:
+            for entry in old.log.between(max(old.log.snapshot_index, new.log.snapshot_index) + 1, event.index):
+                own = new.log.entry(entry.index)
+                if own is None or own.text != entry.text:
+                    is_repeated = entry.kind == "normal" and any(it.text == entry.text for it in new.log)
+                    sentence = tr(
+                        "{name} leads term {term}, but lacks {what}. {other} committed it as entry {index} in term "
+                        "{commit_term}.",
+                        name=new.name,
+                        term=new.current_term,
+                        what=tr("a repeated {command}", command=entry_content(entry))
+                        if is_repeated
+                        else entry_content(entry),
+                        other=old.name,
+                        index=entry.index,
+                        commit_term=old.current_term,
+                    )
+                    yield entry, sentence
+
+
+def _applied_differences(timeline: Timeline, position: int) -> Iterator[tuple[Entry, str]]:
+    """Yield each entry that a node applies, although a different entry was applied at its index. Add a sentence."""
+    first: dict[int, tuple[str, Entry]] = {}
+    for at, event in enumerate(timeline.events(0, position + 1)):
+        if not (isinstance(event, e.EntryApplied | e.EntriesApplied) and event.node):
+            continue
+        old, new = (timeline.state(it).nodes[event.node] for it in (at - 1, at))
+        for own in new.log.between(old.last_applied + 1, new.last_applied):
+            other, theirs = first.setdefault(own.index, (new.name, own))
+            if own != theirs:
+                sentence = tr(
+                    "{name} applies {own} (term {term}) as entry {index}. But {other} has already applied {theirs} "
+                    "(term {first_term}) as entry {index}.",
+                    name=new.name,
+                    own=entry_content(own),
+                    term=own.term,
+                    index=own.index,
+                    other=other,
+                    theirs=entry_content(theirs),
+                    first_term=theirs.term,
+                )
+                yield own, sentence
+
+
+def _log_differences(timeline: Timeline, position: int, name: str) -> Iterator[tuple[Entry, str]]:
+    """Compare this node's log with each other log. Yield each different entry that breaks the rule, and a sentence.
+
+    Such entries come before a shared last entry, or they have the same index and term.
+    """
+    nodes = timeline.state(position).nodes
+    log = nodes[name].log
+    last = log.last_index
+    for own in log.between(log.snapshot_index + 1, last):
+        for other in sorted(nodes.values(), key=lambda it: it.role is not LEADER):  # A leader has sent the entries.
+            theirs = other.log.entry(own.index)
+            shares_last = other.log.entry(last) == log.entry(last)
+            if not theirs or own == theirs or not (shares_last or own.term == theirs.term):
+                continue
+            commands_differ = own.kind == theirs.kind == "normal" and own.text != theirs.text
+            if shares_last and commands_differ:
+                text = tr(
+                    "The logs share entry {last}, but entry {index} is `{own}` on {name} and `{theirs}` on {other}."
+                )
+            elif shares_last:
+                text = tr("{name} and {other} share entry {last}, but they have different entries at index {index}.")
+            elif commands_differ:
+                text = tr("Entry {index} of term {term} is `{own}` on {name}, but `{theirs}` on {other}.")
+            else:
+                text = tr("{name} and {other} have different entries with index {index} and term {term}.")
+            sentence = text.format(
+                name=name, other=other.name, last=last, term=own.term, index=own.index, own=own.text, theirs=theirs.text
+            )
+            yield own, sentence
+
+
+def _snapshot_differences(timeline: Timeline, position: int, name: str) -> Iterator[tuple[Entry, str]]:
+    """Yield a node's last entry if another node has it, but differs from the node's own snapshot. Add a sentence."""
+    nodes = timeline.state(position).nodes
+    last = nodes[name].log.entry(nodes[name].log.last_index)
+    text = tr(
+        "{name} and {other} share entry {last}. But entry {index} is {own} in {name}'s snapshot, and {theirs} on "
+        "{other}. A follower doesn't check the entries in its snapshot, because they should all be committed."
+    )
+    for at, taken in enumerate(timeline.events(0, position)):
+        if not (last and isinstance(taken, e.SnapshotTaken) and taken.node == name):
+            continue
+        for own, other in product(timeline.state(at - 1).nodes[name].log, nodes.values()):
+            theirs = other.log.entry(own.index)
+            if own.index <= taken.index and other.log.entry(last.index) == last and theirs and theirs != own:
+                contents = {"own": entry_content(own), "theirs": entry_content(theirs)}
+                yield last, text.format(name=name, other=other.name, last=last.index, index=own.index, **contents)
+
+
+def _earlier_twins(timeline: Timeline, position: int, name: str) -> Iterator[tuple[Entry, str]]:
+    """Yield each entry of a node whose index and term another entry had earlier in the run. Add a sentence."""
+    log = timeline.state(position).nodes[name].log
+    text = tr(
+        "{name} has {own} as entry {index} of term {term}. Earlier, {other} had {theirs} with this index and term. "
+        "raftlab's check includes earlier logs."
+    )
+    for it in timeline.events(0, position):
+        if not isinstance(it, e.EntryAppended):
+            continue
+        if (own := log.entry(it.entry.index)) and own != it.entry and own.term == it.entry.term:
+            contents = {"own": entry_content(own), "theirs": entry_content(it.entry)}
+            yield own, text.format(name=name, index=own.index, term=own.term, other=it.node, **contents)
