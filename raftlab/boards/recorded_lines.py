@@ -16,7 +16,7 @@ from raftlab.core.events import MessageReceived
 from raftlab.core.log import UNKNOWN
 from raftlab.core.model import CANDIDATE, CRASHED, LEADER
 from raftlab.language import tr
-from raftlab.scene.acts import Flight
+from raftlab.scene.acts.director import Flight
 from raftlab.scene.picture import Row
 from raftlab.trace import Timeline
 

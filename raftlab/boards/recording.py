@@ -17,7 +17,7 @@ from raftlab.content import data_path
 from raftlab.core.errors import CommandError, TraceError
 from raftlab.core.widths import wrap
 from raftlab.language import tr, tr_as
-from raftlab.scene.acts import Act
+from raftlab.scene.acts.director import Act
 from raftlab.scene.picture import Picture
 from raftlab.scene.sheet import Box, Sheet
 

@@ -7,9 +7,7 @@ from typing import TYPE_CHECKING, Final
 
 from msgspec.structs import replace
 
-from raftlab.diagnose.advice import (
-    stays_down,
-)
+from raftlab.diagnose.advice import stays_down
 from raftlab.diagnose.case import Case
 from raftlab.diagnose.case_words import MOST_STEPS, loss_of_majority
 from raftlab.diagnose.changes import Change, changes_before, is_correction

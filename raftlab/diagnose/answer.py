@@ -16,9 +16,7 @@ from raftlab.diagnose.additions import (
     with_other_stop,
     with_third_voter,
 )
-from raftlab.diagnose.advice import (
-    filled,
-)
+from raftlab.diagnose.advice import filled
 from raftlab.diagnose.case import Case
 from raftlab.diagnose.case_values import MIXED_IDS
 from raftlab.diagnose.case_words import MOST_STEPS, joined_finding

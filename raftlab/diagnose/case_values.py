@@ -6,17 +6,10 @@ import re
 from typing import TYPE_CHECKING, Any, Final
 
 from raftlab.core.model import UNKNOWN, is_etcd_id
-from raftlab.diagnose.advice import (
-    next_to_add,
-    nodes_with_data,
-    place_of,
-    raft_address,
-)
+from raftlab.diagnose.advice import next_to_add, nodes_with_data, place_of, raft_address
 from raftlab.diagnose.case import Case
 from raftlab.diagnose.changes import is_added_again, never_answered
-from raftlab.diagnose.ending import (
-    has_left,
-)
+from raftlab.diagnose.ending import has_left
 from raftlab.diagnose.evidence import UNTIMED, Evidence, has_whole_seconds
 from raftlab.diagnose.filling import node_words
 from raftlab.diagnose.history import OLD_NEWS, UNNAMED, ClusterHistory, is_majority

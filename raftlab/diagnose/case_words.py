@@ -6,10 +6,7 @@ from typing import TYPE_CHECKING, Any, Final
 
 from msgspec.structs import replace
 
-from raftlab.diagnose.advice import (
-    REFUSALS,
-    for_all_nodes,
-)
+from raftlab.diagnose.advice import REFUSALS, for_all_nodes
 from raftlab.diagnose.case import Case
 from raftlab.diagnose.case_values import values_of
 from raftlab.diagnose.evidence import Evidence

@@ -5,9 +5,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, Final
 
 from raftlab.core.model import original_name
-from raftlab.diagnose.advice import (
-    RUNNING_NODE,
-)
+from raftlab.diagnose.advice import RUNNING_NODE
 from raftlab.diagnose.case_values import MIXED_IDS
 from raftlab.diagnose.ending import (
     ALL_RESTORED,

@@ -10,15 +10,10 @@ from typing import TYPE_CHECKING, Final
 from raftlab.core.model import is_etcd_id
 from raftlab.core.origin import LIVE_ETCD
 from raftlab.core.times import format_us
-from raftlab.diagnose.advice import (
-    Adviser,
-)
+from raftlab.diagnose.advice import Adviser
 from raftlab.diagnose.case import Case
 from raftlab.diagnose.changes import never_answered
-from raftlab.diagnose.ending import (
-    state_at_the_end,
-    stopped_by_removal,
-)
+from raftlab.diagnose.ending import state_at_the_end, stopped_by_removal
 from raftlab.diagnose.finding import Finding, ProofStep
 from raftlab.diagnose.history import UNNAMED, ClusterHistory, is_majority
 from raftlab.diagnose.outcome import CaseOutcome, State

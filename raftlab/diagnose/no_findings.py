@@ -4,9 +4,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Final
 
-from raftlab.diagnose.ending import (
-    LAST_LEADER,
-)
+from raftlab.diagnose.ending import LAST_LEADER
 from raftlab.diagnose.evidence import Evidence
 from raftlab.diagnose.filling import fill
 from raftlab.diagnose.finding import Diagnosis

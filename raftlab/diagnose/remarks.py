@@ -9,10 +9,7 @@ from typing import TYPE_CHECKING, Final
 from raftlab.core.model import is_etcd_id
 from raftlab.diagnose.case import is_handover
 from raftlab.diagnose.changes import has_returned
-from raftlab.diagnose.ending import (
-    SAME_TERM,
-    leaders_of_one_term,
-)
+from raftlab.diagnose.ending import SAME_TERM, leaders_of_one_term
 from raftlab.diagnose.evidence import SERIES, Evidence
 from raftlab.diagnose.filling import fill
 from raftlab.diagnose.finding import Finding

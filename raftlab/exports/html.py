@@ -19,7 +19,7 @@ from raftlab.content import data_path
 from raftlab.core.screen_text import screen_text
 from raftlab.language import LANGUAGE, tr
 from raftlab.scene.colours import DARK, LIGHT, term_line
-from raftlab.scene.drawing import Drawing
+from raftlab.scene.drawing.frames import Drawing
 from raftlab.scene.picture import Picture
 from raftlab.scene.places import Places, narrow, wide
 from raftlab.scene.scene import CHANGE_MS, FLIGHT_MS, Show

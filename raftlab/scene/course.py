@@ -12,14 +12,16 @@ from msgspec import Struct
 from msgspec.structs import replace
 
 from raftlab.core import events as e
-from raftlab.scene.acts import ROUND_TRIP_MS, Act, landed
+from raftlab.scene.acts.choosing import act_for
+from raftlab.scene.acts.director import Act, landed
+from raftlab.scene.acts.elections import ROUND_TRIP_MS
 from raftlab.scene.picture import ASK
 from raftlab.view.quorum import configuration
 
 if TYPE_CHECKING:
     from collections.abc import Sequence
 
-    from raftlab.scene.acts import Director, Flight
+    from raftlab.scene.acts.director import Director, Flight
     from raftlab.scene.picture import Picture, Row
     from raftlab.scene.story.beat import Beat
 
@@ -71,7 +73,7 @@ class Course:
 
     def _find(self, number: int) -> Stop:
         director, beat = self._director, _origin(self._beats[number])
-        act = director.act(self._beats[number])
+        act = act_for(director, self._beats[number])
         earlier = self._stops[-1] if self._stops else Stop(act, self._start - 1, self._start - 1)
         following = next((it for it in map(_origin, self._beats[number + 1 :]) if it is not beat), None)
         start = self._moved(act.start, earlier.shown) if act.start.position < earlier.shown else act.start
@@ -128,7 +130,7 @@ class Course:
             # A refused request changes no picture. So all requests of that moment can arrive before the refusal's beat.
             is_refusal = following.kind == "elect.no"
             limit = min(limit, timeline.index_at(following.at_us) if is_refusal else self._before(following))
-        flights = [it for it in director.act(beat).flights if not it.is_late]
+        flights = [it for it in act_for(director, beat).flights if not it.is_late]
         answers = {(it.source, it.target) for it in flights if it.after_ms}
         unsent = {(it.source, it.target) for it in flights if not it.after_ms}
         flying, last = set[int | None](), beat.position

@@ -9,7 +9,7 @@ from msgspec.structs import replace
 
 from raftlab.core.model import Config
 from raftlab.language import tr, tr_count
-from raftlab.scene.drawing import Frame
+from raftlab.scene.drawing.frames import Frame
 from raftlab.scene.measure import size_to_fit, width_of
 from raftlab.scene.scene import Scene
 from raftlab.scene.shapes import Box, Shape, Text, moved

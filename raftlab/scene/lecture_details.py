@@ -11,7 +11,7 @@ from raftlab.core.commands import ChangeMembers
 from raftlab.core.events import CommandGiven, MessageSent, TimerFired
 from raftlab.core.messages import AppendEntries
 from raftlab.language import tr, tr_as
-from raftlab.scene.acts import look_of
+from raftlab.scene.acts.messages import look_of
 from raftlab.scene.picture import Client
 from raftlab.scene.reach import reached, runs
 from raftlab.scene.story.words import is_person
@@ -21,7 +21,7 @@ if TYPE_CHECKING:
     from collections.abc import Collection, Mapping, Sequence
 
     from raftlab.core.model import Cluster, Node
-    from raftlab.scene.acts import Act, Flight
+    from raftlab.scene.acts.director import Act, Flight
     from raftlab.scene.picture import Picture, Row
     from raftlab.scene.story import Beat
     from raftlab.scene.tickets import Sale

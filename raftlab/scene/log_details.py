@@ -13,7 +13,9 @@ from raftlab.core import messages as m
 from raftlab.core.events import Event, MessageReceived
 from raftlab.core.widths import cut
 from raftlab.language import tr, tr_as
-from raftlab.scene.acts import ROUND_TRIP_MS, Act, Flight, look_of
+from raftlab.scene.acts.director import Act, Flight
+from raftlab.scene.acts.elections import ROUND_TRIP_MS
+from raftlab.scene.acts.messages import look_of
 from raftlab.scene.picture import NO, YES, Check, is_beyond_commit
 from raftlab.view.quorum import uncounted_voters, voters_of
 

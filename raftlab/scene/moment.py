@@ -16,7 +16,7 @@ from raftlab.core.log import UNKNOWN
 from raftlab.core.model import CANDIDATE, CRASHED, LEADER, PRE_CANDIDATE, REMOVED, UP, original_name
 from raftlab.core.origin import OWN_RAFT
 from raftlab.language import tr
-from raftlab.scene.acts import Flight
+from raftlab.scene.acts.director import Flight
 from raftlab.scene.evidence import evidence, first_proven, given_votes
 from raftlab.scene.picture import ASK, NO, UNTOLD, Bar, Picture, Row, Stage, side_by_side
 from raftlab.scene.reach import config_of, groups, own_copy, share_of, sides
@@ -78,24 +78,13 @@ class Moments:
         """
         if position < 0:
             picture = Picture(tuple(Row(name, term=None) for name in self._stage.order))
-            return Scene(sentence, reason, picture, picture, 1.0, (), (), 0, 0)
+            return _still(sentence, reason, picture)
         cluster = cluster or self.timeline.state(position)
         event = self.timeline.event(position)
         self._known.look(cluster)
         broken = self._proven_by(position, event)
         if broken is not None:
-            picture = evidence(self._stage, broken, position)
-            # `cluster` can have crashes that no event has reported yet. Show them unless the proof is about the node.
-            usual = self._stage.rows(cluster, position, picture.columns)
-            about = {self.timeline.event(at).node for at, _ in broken.proofs}
-            about |= {bar.node for bar in picture.bars}
-            down = {row.name: row for row in usual if row.status == "crashed" and row.name not in about}
-            rows = tuple(down.get(row.name, row) for row in picture.rows)
-            if not picture.columns:
-                pairs = zip(picture.rows, rows, strict=True)
-                rows = tuple(replace(new, last=old.last, snapshot=old.snapshot) for old, new in pairs)
-            picture = replace(picture, rows=rows)
-            return Scene(sentence, reason, picture, picture, 1.0, (), (), 0, 0)
+            return _still(sentence, reason, self._proof_picture(broken, cluster, position))
         is_recording = self._stage.is_recording
         is_from_log_files = self.timeline.header.unit == "clock" and not is_recording
         removed = _removed_to_draw(cluster, event) if is_from_log_files else []
@@ -125,17 +114,7 @@ class Moments:
         if is_from_log_files:
             if all(node.config is UNKNOWN or not node.config.voters for node in cluster.nodes.values()):
                 bars = ()  # The number of voters is unknown, because no log line has listed them yet.
-            # A starting node logs its voters one by one. So a node that isn't in the list yet can still be a voter.
-            learners = {name for node in cluster.nodes for name in config_of(cluster, node).learners}
-            if cluster.leaders():  # The leader can be from another cluster, so we also check each node's own voters.
-                known = (node for node in cluster.nodes.values() if node.config is not UNKNOWN)
-                learners |= {node.name for node in known if node.name not in voters_of(node.config)}
-            rows = tuple(replace(row, is_learner=row.is_learner and row.name in learners) for row in rows)
-            gone, drawn = {*removed, *self._removed_and_down(cluster, position)}, [row.name for row in rows]
-            rows = tuple(
-                replace(row, is_removed=row.name in gone, identity=id_label(row.name, drawn, self.restored))
-                for row in rows
-            )
+            rows = self._with_membership(rows, cluster, position, removed)
         about = {name for bar in bars for name in (bar.node, *bar.counted)} | _parties(event)
         if about and not is_recording:
             rows = tuple(replace(row, is_dim=row.name not in about) for row in rows)
@@ -149,7 +128,36 @@ class Moments:
             for row in rows
         )
         picture = Picture(rows, bars, columns, lit, cuts=self._stage.cuts(cluster), is_from_log_files=is_from_log_files)
-        return Scene(sentence, reason, picture, picture, 1.0, _flying(event, picture), (), 0, 0)
+        return _still(sentence, reason, picture, _flying(event, picture))
+
+    def _proof_picture(self, broken: e.InvariantBroken, cluster: Cluster, position: int) -> Picture:
+        """Return the picture for an event that reports a broken rule, or helps to prove it."""
+        picture = evidence(self._stage, broken, position)
+        # `cluster` can have crashes that no event has reported yet. Show them unless the proof is about the node.
+        usual = self._stage.rows(cluster, position, picture.columns)
+        about = {self.timeline.event(at).node for at, _ in broken.proofs}
+        about |= {bar.node for bar in picture.bars}
+        down = {row.name: row for row in usual if row.status == "crashed" and row.name not in about}
+        rows = tuple(down.get(row.name, row) for row in picture.rows)
+        if not picture.columns:
+            pairs = zip(picture.rows, rows, strict=True)
+            rows = tuple(replace(new, last=old.last, snapshot=old.snapshot) for old, new in pairs)
+        return replace(picture, rows=rows)
+
+    def _with_membership(
+        self, rows: tuple[Row, ...], cluster: Cluster, position: int, removed: list[str]
+    ) -> tuple[Row, ...]:
+        """Mark the learners, the removed nodes and the nodes with a new ID, as far as log files show them."""
+        # A starting node logs its voters one by one. So a node that isn't in the list yet can still be a voter.
+        learners = {name for node in cluster.nodes for name in config_of(cluster, node).learners}
+        if cluster.leaders():  # The leader can be from another cluster, so we also check each node's own voters.
+            known = (node for node in cluster.nodes.values() if node.config is not UNKNOWN)
+            learners |= {node.name for node in known if node.name not in voters_of(node.config)}
+        rows = tuple(replace(row, is_learner=row.is_learner and row.name in learners) for row in rows)
+        gone, drawn = {*removed, *self._removed_and_down(cluster, position)}, [row.name for row in rows]
+        return tuple(
+            replace(row, is_removed=row.name in gone, identity=id_label(row.name, drawn, self.restored)) for row in rows
+        )
 
     def _removed_and_down(self, cluster: Cluster, position: int) -> set[str]:
         """Return the removed nodes that are down, such as after a failed start. Leave out a node that has rejoined."""
@@ -167,6 +175,10 @@ class Moments:
         if isinstance(event, e.InvariantBroken):
             return event if event.proofs else None
         return self._first[1] if self._first and position in dict(self._first[1].proofs) else None
+
+
+def _still(sentence: str, reason: str, picture: Picture, flying: tuple[Flying, ...] = ()) -> Scene:
+    return Scene(sentence, reason, picture, picture, 1.0, flying, (), 0, 0)
 
 
 def _votes(cluster: Cluster, event: Event, *, given: bool) -> tuple[Bar, ...]:

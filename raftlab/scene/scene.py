@@ -14,7 +14,9 @@ from msgspec.structs import replace
 from raftlab.core.model import CANDIDATE
 from raftlab.core.widths import words_to_read
 from raftlab.language import listed, sentences, tr, tr_count
-from raftlab.scene.acts import SOON_US, Act, Director, Flight, landed
+from raftlab.scene.acts.choosing import act_for
+from raftlab.scene.acts.director import Act, Director, Flight, landed
+from raftlab.scene.acts.elections import SOON_US
 from raftlab.scene.course import ARRIVED_US, Course
 from raftlab.scene.lecture_details import (
     after_timeout,
@@ -315,7 +317,7 @@ class Show:
 
     def _whole_act(self, number: int) -> Act:
         """Return the pictures and messages of a beat, before `act` removes the hidden details."""
-        act = self._director.act(self.beats[number]) if self._course is None else self._course.stop(number).act
+        act = act_for(self._director, self.beats[number]) if self._course is None else self._course.stop(number).act
         if self.is_lecture and self._course is not None:
             act = Act(
                 self._detailed(act.start, number, number), self._detailed(act.end, number, number + 1), act.flights
@@ -428,7 +430,7 @@ class Show:
 
     def first_of(self, number: int) -> int:
         """Return the position of the state in a beat's first picture."""
-        act = self._director.act(self.beats[number]) if self._course is None else self._course.stop(number).act
+        act = act_for(self._director, self.beats[number]) if self._course is None else self._course.stop(number).act
         return act.start.position
 
     def last_of(self, number: int) -> int:

@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING, Literal
 from msgspec import Struct
 
 from raftlab.language import tr
-from raftlab.scene.acts import Act
+from raftlab.scene.acts.director import Act
 from raftlab.scene.picture import Picture
 from raftlab.scene.scene import Show
 from raftlab.scene.story.beat import Beat

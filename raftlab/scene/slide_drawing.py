@@ -8,7 +8,8 @@ from typing import TYPE_CHECKING, Final
 from msgspec.structs import replace
 
 from raftlab.language import tr
-from raftlab.scene.drawing import Drawing, Frame, Painting, options_top
+from raftlab.scene.drawing.frames import Drawing, Frame, options_top
+from raftlab.scene.drawing.painting import Painting
 from raftlab.scene.measure import size_to_fit, wrapped
 from raftlab.scene.picture import COLUMNS
 from raftlab.scene.places import GAP, WIDTH, narrow, wide
@@ -20,7 +21,7 @@ if TYPE_CHECKING:
     from collections.abc import Sequence
 
     from raftlab.scene.colours import Theme
-    from raftlab.scene.drawing import Edges
+    from raftlab.scene.drawing.frames import Edges
     from raftlab.scene.picture import Picture
     from raftlab.scene.places import Places
     from raftlab.scene.scene import Scene

@@ -18,7 +18,7 @@ from raftlab.core.model import CANDIDATE
 from raftlab.core.scenario import StoryLine
 from raftlab.documents.commands import word_of
 from raftlab.language import sentences, tr
-from raftlab.scene.acts import look_of
+from raftlab.scene.acts.messages import look_of
 from raftlab.scene.log_details import (
     check_in,
     with_broken_links,
@@ -51,7 +51,7 @@ if TYPE_CHECKING:
     from raftlab.core.commands import AnyCommand
     from raftlab.core.events import Event
     from raftlab.core.model import Cluster
-    from raftlab.scene.acts import Act
+    from raftlab.scene.acts.director import Act
     from raftlab.scene.picture import Check, Picture
     from raftlab.scene.scene import Scene
     from raftlab.scene.sheet import Rows

@@ -12,8 +12,8 @@ from msgspec.structs import replace
 from raftlab.core.commands import Propose
 from raftlab.core.widths import words_to_read
 from raftlab.language import sentences, tr
-from raftlab.scene.acts import Act
-from raftlab.scene.drawing import fits_one_line
+from raftlab.scene.acts.director import Act
+from raftlab.scene.drawing.frames import fits_one_line
 from raftlab.scene.log_details import with_check_answer
 from raftlab.scene.picture import COLUMNS
 from raftlab.scene.scene import STAYS_AT, Flying

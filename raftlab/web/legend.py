@@ -9,7 +9,8 @@ from msgspec.structs import replace
 
 from raftlab.language import tr
 from raftlab.scene.colours import Theme
-from raftlab.scene.drawing import Frame, Painting
+from raftlab.scene.drawing.frames import Frame
+from raftlab.scene.drawing.painting import Painting
 from raftlab.scene.picture import Bar, Cell, Picture, Row
 from raftlab.scene.places import Places
 from raftlab.tutor.lesson import Lesson

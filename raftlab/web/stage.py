@@ -10,7 +10,8 @@ from typing import Final
 from msgspec.structs import replace
 
 from raftlab.language import sentences, tr
-from raftlab.scene.drawing import Drawing, Frame, Painting
+from raftlab.scene.drawing.frames import Drawing, Frame
+from raftlab.scene.drawing.painting import Painting
 from raftlab.scene.picture import UNTOLD, WRONG_COMMIT, Picture, Row
 from raftlab.scene.places import Places, fitted, narrow, wide
 from raftlab.scene.reach import share_of

@@ -27,7 +27,7 @@ from raftlab.scene.shapes import DASHED, DOTTED, SOLID, Box, Circle, Path, Text
 if TYPE_CHECKING:
     from collections.abc import Callable, Sequence
 
-    from raftlab.scene.drawing import Frame
+    from raftlab.scene.drawing.frames import Frame
     from raftlab.scene.shapes import Shape
 
 FINE: Final = 4

@@ -154,7 +154,9 @@ def test_an_unsaved_log_says_what_has_changed(tmp_path, changes, words):
     assert timeline.event(timeline.postings("InvariantBroken")[0]).text.startswith(words)
 
 
-@pytest.mark.parametrize(("log", "words"), [("1" * 20, "This term is higher, so the log of c is behind"), ("12", "shorter log is behind")])
+@pytest.mark.parametrize(
+    ("log", "words"), [("1" * 20, "This term is higher, so the log of c is behind"), ("12", "shorter log is behind")]
+)
 def test_a_vote_for_a_log_that_is_behind_says_why_it_is_behind(tmp_path, log, words):
     timeline = played(
         tmp_path, f"b term=2 log=122; c term=2 log={log}; c term=3 role=candidate vote=c; b term=3 vote=c"

@@ -10,7 +10,7 @@ import pytest
 from msgspec.structs import replace
 
 from raftlab.core.commands import SetLink, SetTimer
-from raftlab.scene.acts import Flight
+from raftlab.scene.acts.director import Flight
 from raftlab.scene.cells import BOLD, UNDERLINE, Canvas, CellDrawing, drawing
 from raftlab.scene.cells.canvas import CROWN, between
 from raftlab.scene.cells.painting import Painting, _wrapped

@@ -10,7 +10,7 @@ import pytest
 from msgspec.structs import replace
 
 from raftlab.scene.colours import DARK, LIGHT, TERMS, Theme, contrast, mix, rgb, term_colour, text_on_term
-from raftlab.scene.drawing import Drawing, Frame
+from raftlab.scene.drawing.frames import Drawing, Frame
 from raftlab.scene.measure import width_of
 from raftlab.scene.picture import Picture, Row
 from raftlab.scene.places import fitted, narrow, wide

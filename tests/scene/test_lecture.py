@@ -11,9 +11,9 @@ import pytest
 from msgspec.structs import replace
 
 from raftlab.content import data_path
-from raftlab.scene.acts import Act
+from raftlab.scene.acts.director import Act
 from raftlab.scene.colours import DARK, TERMS, term_colour
-from raftlab.scene.drawing import Drawing
+from raftlab.scene.drawing.frames import Drawing
 from raftlab.scene.lecture_details import with_answer, with_buyers_of
 from raftlab.scene.scene import Show
 from raftlab.scene.shapes import Box, Shape, Text

@@ -23,10 +23,11 @@ from raftlab.core.commands import (
     TransferLeadership,
 )
 from raftlab.core.log import Log
-from raftlab.scene.acts import look_of
+from raftlab.scene.acts.messages import look_of
 from raftlab.scene.cells import CellDrawing
 from raftlab.scene.colours import DARK
-from raftlab.scene.drawing import Drawing, Painting
+from raftlab.scene.drawing.frames import Drawing
+from raftlab.scene.drawing.painting import Painting
 from raftlab.scene.log_details import with_check
 from raftlab.scene.measure import width_of
 from raftlab.scene.places import WIDE, fitted

@@ -21,7 +21,7 @@ from raftlab.core.commands import (
 )
 from raftlab.core.errors import CommandError
 from raftlab.scene.colours import DARK
-from raftlab.scene.drawing import Drawing
+from raftlab.scene.drawing.frames import Drawing
 from raftlab.scene.story import status
 from raftlab.session.changes import parameter_change
 from raftlab.session.lesson_play import LessonPlay

@@ -9,7 +9,7 @@ import pytest
 from msgspec.structs import replace
 
 from raftlab.scene.colours import DARK
-from raftlab.scene.drawing import Painting
+from raftlab.scene.drawing.painting import Painting
 from raftlab.scene.hall import Hall, View
 from raftlab.scene.picture import Picture, Row
 from raftlab.scene.places import WIDE

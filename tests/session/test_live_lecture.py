@@ -14,7 +14,9 @@ from raftlab.content import data_path
 from raftlab.core.model import Workload
 from raftlab.core.scenario import StoryLine
 from raftlab.scene.colours import DARK
-from raftlab.scene.drawing import Drawing
+from raftlab.scene.drawing.arrows import draw_refusal
+from raftlab.scene.drawing.frames import Drawing
+from raftlab.scene.drawing.logs import draw_deleted
 from raftlab.scene.hall import Hall, View
 from raftlab.scene.picture import YES, Stage
 from raftlab.scene.scene import Show
@@ -1323,7 +1325,7 @@ def test_a_leader_that_is_alone_shows_its_buyer_and_no_bar_across_the_cut() -> N
 def test_the_picture_shows_a_deleted_entry_whose_column_is_off_screen() -> None:
     scene = after(5, 1, "1 c > > w > > / 4 5 enter w w w > > > 1 r > > > x > > w >")
     painting = Drawing(DARK).painting(scene.after)
-    shapes = painting._deleted(scene.after.rows[-1], painting.y["n5"])
+    shapes = draw_deleted(painting, scene.after.rows[-1], painting.y["n5"])
 
     assert {"Mia", "Max", "Zoe"} <= {it.text for it in shapes if isinstance(it, Text)}
 
@@ -1372,7 +1374,7 @@ def test_pagedown_sends_the_buyer_that_finishes_a_what_if() -> None:
 def test_a_candidates_refusal_covers_no_other_node() -> None:
     picture = after(6, 8, "1 w > 4 z > > x > > >").after
     painting = Drawing(DARK).painting(picture)
-    (label,) = [it for it in painting._refusal(picture.rows[-1], painting.y["n5"]) if isinstance(it, Text)]
+    (label,) = [it for it in draw_refusal(painting, picture.rows[-1], painting.y["n5"]) if isinstance(it, Text)]
 
     assert abs(label.y - painting.y["n5"]) < 20
 

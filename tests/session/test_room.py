@@ -14,7 +14,7 @@ from raftlab.core.commands import Heal, Partition, Propose, Read, SetTimer
 from raftlab.core.errors import CommandError, RaftlabError
 from raftlab.explore import AllRuns, default_limits, explore
 from raftlab.scene.colours import DARK
-from raftlab.scene.drawing import Drawing
+from raftlab.scene.drawing.frames import Drawing
 from raftlab.scene.marks import Marks
 from raftlab.scene.picture import Check, Picture
 from raftlab.scene.scene import Scene

@@ -4,7 +4,7 @@ import pytest
 from msgspec.structs import replace
 
 from raftlab.scene.colours import DARK
-from raftlab.scene.drawing import Drawing
+from raftlab.scene.drawing.frames import Drawing
 from raftlab.scene.measure import width_of
 from raftlab.scene.picture import Row
 from raftlab.scene.places import fitted

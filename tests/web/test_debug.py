@@ -20,7 +20,7 @@ from raftlab.diagnose.finding import Diagnosis, ProofStep
 from raftlab.diagnose.periods import Period, lifetimes, periods, shown_at
 from raftlab.diagnose.playbook import Action
 from raftlab.scene.colours import DARK
-from raftlab.scene.drawing import Painting
+from raftlab.scene.drawing.painting import Painting
 from raftlab.scene.moment import Moments
 from raftlab.scene.picture import Picture, Row, short_name
 from raftlab.scene.places import WIDE

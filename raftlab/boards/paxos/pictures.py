@@ -11,7 +11,8 @@ from typing import TYPE_CHECKING
 from msgspec.structs import replace
 
 from raftlab.language import listed, sentences, tr
-from raftlab.scene.acts import APART_MS, Act, Flight
+from raftlab.scene.acts.director import Act, Flight
+from raftlab.scene.acts.general import APART_MS
 from raftlab.scene.picture import Bar, Cell, Picture, Row
 from raftlab.scene.sheet import Box, Rows, Sheet
 

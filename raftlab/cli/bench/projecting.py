@@ -88,7 +88,7 @@ def first_frame_s() -> float:
     import pygame
 
     from raftlab.scene.colours import DARK
-    from raftlab.scene.drawing import Drawing
+    from raftlab.scene.drawing.frames import Drawing
     from raftlab.session.parts import scenario_part
     from raftlab.window.paint import Painter
 

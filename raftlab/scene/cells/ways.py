@@ -6,7 +6,7 @@ from itertools import pairwise
 from typing import TYPE_CHECKING, Final
 
 from raftlab.core.widths import cells
-from raftlab.scene.acts import Flight
+from raftlab.scene.acts.director import Flight
 from raftlab.scene.cells.bars import ballot
 from raftlab.scene.cells.canvas import BOLD
 from raftlab.scene.cells.painting import client_end

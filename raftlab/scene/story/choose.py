@@ -31,7 +31,7 @@ from raftlab.scene.story.beat import Beat
 from raftlab.scene.story.elections import Elections
 from raftlab.scene.story.entries import Entries
 from raftlab.scene.story.faults import NO_PART, Faults
-from raftlab.scene.story.found import found_beats, is_found
+from raftlab.scene.story.found.beats import found_beats, is_found
 from raftlab.scene.story.lines import WRITTEN, add_lines, follow
 from raftlab.scene.story.mistakes import add_timing_mistake
 from raftlab.scene.story.others import Clients, Members, Others

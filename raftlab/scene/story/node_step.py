@@ -51,6 +51,6 @@ class NodeStep:
         return several + [event.entry for event in self.all(e.EntryAppended)]
 
     def beat(self, sentence: str, *notes: str, kind: str = "found", **facts: Any) -> Beat:
-        """Return a beat about this step. Later, `found._told` builds its reason from the `notes`."""
+        """Return a beat about this step. Later, `found.beats` builds its reason from the `notes`."""
         facts = {"node": self.name, "start": self.start, "arrivals": [], "notes": list(notes), **facts}
         return Beat(kind, self.last, self.at_us, facts, 99, tight(sentence))

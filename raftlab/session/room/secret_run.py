@@ -32,15 +32,16 @@ from raftlab.core.scenario import Scenario
 from raftlab.core.settings import LinkModel, Parameters
 from raftlab.explore import GUARANTEES
 from raftlab.language import listed, tr, tr_as
-from raftlab.scene.acts import Act, Flight, look_of, refusal_words
+from raftlab.scene.acts.director import Act, Flight, refusal_words
+from raftlab.scene.acts.messages import look_of
 from raftlab.scene.evidence import double_vote_bars
 from raftlab.scene.log_details import check_in, with_own_commits
 from raftlab.scene.marks import Marks
 from raftlab.scene.picture import Picture, Row, shortened
 from raftlab.scene.scene import Show
 from raftlab.scene.story import Beat
-from raftlab.scene.story.found import step_beats
-from raftlab.scene.story.found_broken import broken_beat, missed_commands
+from raftlab.scene.story.found.beats import step_beats
+from raftlab.scene.story.found.broken import broken_beat, missed_commands
 from raftlab.session.lane import Lane
 from raftlab.session.player import Player
 from raftlab.session.room.content import Ending, Experiment, Stage, content

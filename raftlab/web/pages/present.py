@@ -12,7 +12,7 @@ from msgspec.structs import asdict, replace
 from raftlab.content import data_path
 from raftlab.language import tr, tr_as
 from raftlab.scene.colours import DARK, LIGHT
-from raftlab.scene.drawing import Frame
+from raftlab.scene.drawing.frames import Frame
 from raftlab.scene.hall import Hall, View, scene_corner
 from raftlab.scene.places import HEIGHT, WIDTH
 from raftlab.scene.shapes import Text

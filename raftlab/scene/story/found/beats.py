@@ -15,9 +15,9 @@ from raftlab.core.rulebook.rule import GUARANTEES
 from raftlab.core.widths import cells
 from raftlab.language import sentences, shown, tr, tr_as
 from raftlab.scene.story.beat import Beat
-from raftlab.scene.story.found_actions import action_words, missing_messages, old_leader
-from raftlab.scene.story.found_broken import broken_beat
-from raftlab.scene.story.found_messages import (
+from raftlab.scene.story.found.actions import action_words, missing_messages, old_leader
+from raftlab.scene.story.found.broken import broken_beat
+from raftlab.scene.story.found.messages import (
     REQUESTS,
     arrival_sentence,
     deleted_entries,
@@ -27,8 +27,8 @@ from raftlab.scene.story.found_messages import (
     sent_again,
     unnoticed_conflict,
 )
-from raftlab.scene.story.found_names import committed_before, entry_names
-from raftlab.scene.story.found_results import LONGEST_REASON, result_beats
+from raftlab.scene.story.found.names import committed_before, entry_names
+from raftlab.scene.story.found.results import LONGEST_REASON, result_beats
 from raftlab.scene.story.mistakes import add_mistakes
 from raftlab.scene.story.node_step import NodeStep
 from raftlab.scene.story.words import entry_name, list_or_count, tight

@@ -12,7 +12,7 @@ from raftlab.core.rulebook.rule import GUARANTEES
 from raftlab.language import sentences, shown, tr
 from raftlab.scene.marks import Marks
 from raftlab.scene.story.beat import Beat
-from raftlab.scene.story.found_names import client_label, entry_content, names_key
+from raftlab.scene.story.found.names import client_label, entry_content, names_key
 from raftlab.scene.story.words import entry_name, list_or_count
 
 if TYPE_CHECKING:

@@ -8,8 +8,8 @@ from raftlab.core import events as e
 from raftlab.core import messages as m
 from raftlab.core.model import LEADER, UNKNOWN, UP, Config
 from raftlab.language import tr
-from raftlab.scene.story.found_messages import effects_of
-from raftlab.scene.story.found_names import entry_names, list_sentence
+from raftlab.scene.story.found.messages import effects_of
+from raftlab.scene.story.found.names import entry_names, list_sentence
 from raftlab.scene.story.node_step import NodeStep
 from raftlab.scene.story.words import list_or_count
 from raftlab.view.message_words import is_heartbeat

@@ -9,7 +9,7 @@ from raftlab.core.model import LEADER, Config
 from raftlab.core.widths import cells
 from raftlab.language import sentences, tr
 from raftlab.scene.story.beat import Beat
-from raftlab.scene.story.found_names import (
+from raftlab.scene.story.found.names import (
     client_label,
     committed_before,
     entry_names,

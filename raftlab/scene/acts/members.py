@@ -1,0 +1,73 @@
+"""Animate the beats of membership changes."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+from msgspec.structs import replace
+
+from raftlab.language import tr, tr_as
+from raftlab.scene.acts.director import Act, Director, Flight, majority_bars, with_copied_log
+from raftlab.scene.acts.elections import SOON_US
+from raftlab.scene.acts.general import answer_flights
+from raftlab.scene.picture import JOINT, Bar
+from raftlab.scene.reach import own_copy
+
+if TYPE_CHECKING:
+    from raftlab.scene.story import Beat
+
+
+def show_learn(director: Director, beat: Beat) -> Act:
+    """Show how the leader sends its log to new nodes."""
+    node, who, reached = beat.facts["node"], beat.facts["nodes"], beat.facts["reached"]
+    position = director.after(beat.position)
+    picture = director.show(position, about=(node, *who))
+    term = director.state(position).nodes[node].current_term
+    end, leader = picture, picture.row(node)
+    if leader is not None and not leader.snapshot:  # If the leader has a snapshot, the new nodes need that first.
+        end = with_copied_log(picture, node, reached)
+    flights = tuple(
+        Flight("entry", node, name, tr_as("flight", "log"), term, is_late=name not in reached) for name in who
+    )
+    return Act(picture, end, flights)
+
+
+def show_joint(director: Director, beat: Beat) -> Act:
+    """Show how the leader sends a joint configuration, or how the old and new voters confirm it."""
+    facts = beat.facts
+    node, index = facts["node"], facts["index"]
+    confirmed = beat.kind == "conf.yes"
+    position = director.before(beat.position + 1) if confirmed else director.after(beat.position)
+    cluster = director.state(position)
+    term = cluster.nodes[node].current_term
+    own = facts.get("own", own_copy(cluster.nodes[node], index))
+    who, already = facts.get("nodes", ()), (*own, *facts.get("counted", ()))
+    about = (node, *already, *who) if confirmed else ()
+    start = director.show(
+        position, index, about=about, bars=majority_bars(cluster, node, already, term, "confirmed", who)
+    )
+    if not confirmed:
+        voters = dict.fromkeys((*facts["old"], *facts["new"]))
+        others = [name for name in voters if name != node and not cluster.is_cut(node, name)]
+        soon = director.state(director.timeline.index_at(beat.at_us + SOON_US)).nodes
+        have = [name for name in others if name in soon and soon[name].log.term_at(index) == term]
+        flights = tuple(Flight("entry", node, name, JOINT, term, is_late=name not in have) for name in others)
+        return Act(start, with_copied_log(start, node, have), flights)
+    full = majority_bars(cluster, node, (*already, *who), term, "confirmed")
+    return Act(start, replace(start, bars=full), answer_flights([it for it in who if it != node], node, term))
+
+
+def show_new_members(director: Director, beat: Beat) -> Act:
+    """Show the new list of voters, and how many of them are a majority."""
+    facts = beat.facts
+    position = director.after(beat.position)
+    term = director.state(position).nodes[facts["node"]].current_term
+    bar = Bar(
+        facts["node"],
+        tuple(facts["voters"]),
+        (facts["node"],) if facts["node"] in facts["voters"] else (),
+        term,
+        tr("{need} of {n} must confirm", need=facts["need"], n=facts["n"]),
+    )
+    start = director.show(director.before(beat.position), facts["index"])
+    return Act(start, director.show(position, facts["index"], about=(facts["node"], *facts["voters"]), bars=(bar,)))

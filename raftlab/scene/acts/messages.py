@@ -1,0 +1,66 @@
+"""Choose the look of a flying message."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING, Final, NamedTuple
+
+from raftlab.core import messages as m
+from raftlab.language import tr, tr_as
+from raftlab.scene.acts.director import Flight, short_entry
+from raftlab.scene.picture import LONGEST, NO, snapshot_text
+
+if TYPE_CHECKING:
+    from collections.abc import Sequence
+
+    from raftlab.core.log import Entry
+
+HEARTBEAT: Final = tr("heartbeat")
+
+
+class MessageLook(NamedTuple):
+    """How a picture shows a message. The bar counts the votes of `candidate`. `show_show` uses `lit` and `near`."""
+
+    flight: Flight
+    candidate: str
+    lit: int
+    near: int
+
+
+def look_of(message: m.Message, sender: str, node: str) -> MessageLook:
+    """Return how a picture shows a message to `node`. A message without a label of its own gets a dot."""
+    kind, text, term, candidate = "value", "·", message.term, ""
+    lit = near = 0
+    match message:
+        case m.AppendEntries() if message.entries:
+            first, last = message.entries[0], message.entries[-1]
+            kind, text, near, term = "entry", entries_label(message.entries), last.index, first.term
+            lit = first.index if first is last else 0
+        case m.AppendEntries() | m.Heartbeat():
+            text = HEARTBEAT
+        case m.AppendEntriesReply():
+            kind, text = ("vote", sender) if message.success else ("no", NO)
+            lit = 0 if message.success else message.rejected_index
+        case m.RequestVote() | m.PreVote():
+            kind, text, candidate = "ask", "?", sender
+        case m.RequestVoteReply() | m.PreVoteReply():
+            kind, text = ("vote", sender) if message.granted else ("no", NO)
+            candidate = node
+        case m.InstallSnapshot():
+            kind, text = "snapshot", tr_as("flight", "piece") if message.offset else snapshot_text(message.last_index)
+        case m.TimeoutNow():
+            text = tr_as("flight", "lead!")
+        case m.ReadIndex():
+            kind, text = "ask", "?"
+        case m.ReadIndexReply():
+            text = tr("entry {read_index}", read_index=message.read_index)
+    return MessageLook(Flight(kind, sender, node, text, term), candidate, lit, near)
+
+
+def entries_label(entries: Sequence[Entry]) -> str:
+    """Return the label of a message: its entries if they fit, or else their number, such as "3 entries"."""
+    text = " ".join(map(short_entry, entries))
+    return text if len(entries) < 2 or (len(entries) == 2 and len(text) <= LONGEST) else amount(len(entries))
+
+
+def amount(count: int) -> str:
+    return tr("1 entry") if count == 1 else tr("{count} entries", count=count)

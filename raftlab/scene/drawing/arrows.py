@@ -1,0 +1,144 @@
+"""Draw the lines between nodes: links, vote requests and votes."""
+
+from __future__ import annotations
+
+from math import copysign
+from typing import TYPE_CHECKING, Final
+
+from raftlab.language import tr
+from raftlab.scene.colours import term_line
+from raftlab.scene.drawing.layout import CROWN_ROOM, Layout
+from raftlab.scene.drawing.parts import arrow_shapes, draw_tag, draw_tall_tag, points_of, tag_width
+from raftlab.scene.measure import size_to_fit, two_lines
+from raftlab.scene.picture import ASK, NO, YES
+from raftlab.scene.shapes import DOTTED, Path, Shape, Text
+
+if TYPE_CHECKING:
+    from raftlab.scene.picture import Arrow, Row
+
+_TAGS: Final = {ASK: "request", YES: "vote", NO: "refusal"}
+
+
+def draw_link_head(layout: Layout, source: str, target: str) -> Path:
+    """Draw an arrow's head at the end of a link that is broken in one direction."""
+    points = link_points(layout, source, target)
+    if (points[1] < points[-1]) != (layout.y[source] < layout.y[target]):  # A straight link always begins at the top.
+        points = (*points[2:], *points[:2])
+    tip = complex(*points[-2:])
+    back = complex(*points[-4:-2]) - tip
+    left, right = (tip + back / abs(back) * complex(16, it) for it in (-14, 14))
+    head = left.real, left.imag, tip.real, tip.imag, right.real, right.imag
+    return Path(f"head {source} {target}", 1, head, layout.theme.bad, 5)
+
+
+def link_points(layout: Layout, one: str, other: str) -> tuple[float, ...]:
+    """Return the points of a curve between two nodes. The farther apart they are, the wider it bends."""
+    (x1, out1), (x2, out2) = layout.door(layout.rows[one]), layout.door(layout.rows[other])
+    y1, y2 = layout.y[one], layout.y[other]
+    top, bottom = sorted((y1, y2))
+    column = [it for it in layout.picture.rows if top <= layout.y[it.name] <= bottom and layout.door(it)[1] == out1]
+    if out1 == out2 and len(column) == 2 and bottom - top > 300 and not layout.picture.working:
+        x, crown = layout.x(column[0]), 60 * (out1 > 0)  # No node is in the way, so the line can be straight.
+        return x, top + layout.reach(column[0]) + 16, x, bottom - layout.reach(column[1]) - 16 - crown
+    bend = abs(x2 - x1) / 2 if out1 != out2 else min(abs(y2 - y1) * 0.6, x1 if out1 < 0 else 160)
+    for row in layout.picture.rows:  # A curve that touches a leader would look like the leader's own link.
+        if out1 == out2 < 0 and row.role != "follower" and min(y1, y2) < layout.y[row.name] < max(y1, y2):
+            bend = min(bend, (x1 - layout.door(row)[0]) / 2)
+    return points_of((x1, y1, x1 + out1 * bend, y1, x2 + out2 * bend, y2, x2, y2))
+
+
+def draw_arrows(layout: Layout) -> list[Shape]:
+    """Draw the vote requests and their answers. Each voter gets a label, if there is room for it."""
+    lines, labels, theme = list[Shape](), dict[str, list[Shape]](), layout.theme
+    for arrow in layout.picture.arrows():
+        voter, y = layout.rows[arrow.voter], layout.y[arrow.voter]
+        left = layout.places.forward_x + layout.reach(layout.rows[arrow.candidate]) + 20
+        right = layout.places.line_x - layout.reach(voter) - 20
+        colour = theme.muted if arrow.text == NO else term_line(arrow.term, theme)
+        key, width = f"{voter.name} {_TAGS[arrow.text]}", tag_width(arrow.text)  # not translated
+        reason = dict(layout.picture.reasons).get(voter.name, NO)
+        wider = max(map(tag_width, two_lines(reason)))
+        if arrow.text == NO and reason != NO and layout.row_height >= 100 and right - left - wider >= 54:
+            labels[voter.name] = draw_tall_tag(key, theme, right - wider / 2, y, reason, colour)
+            right -= wider + 4
+        elif arrow.text == NO or right - left - width >= 90:
+            height = min(60, layout.cell_height)
+            labels[voter.name] = draw_tag(key, theme, right - width / 2, y, height, arrow.text, colour)
+            right -= width + 4
+        if right - left >= 50:
+            lines += _arrow(layout, arrow, left, right, colour)
+    for name in layout.picture.late_voters if labels and layout.row_height >= 100 else ():
+        text, key = tr("yes (late)"), f"{name} late vote"  # not translated
+        x = layout.places.line_x - layout.reach(layout.rows[name]) - 20 - max(map(tag_width, two_lines(text))) / 2
+        labels[name] = draw_tall_tag(key, theme, x, layout.y[name], text, theme.faint)
+    return lines + [shape for label in labels.values() for shape in label]
+
+
+def _arrow(layout: Layout, arrow: Arrow, left: float, right: float, colour: str) -> list[Shape]:
+    """Draw a curve between a candidate and a voter. Its head points to the receiver of the message."""
+    one, other = layout.y[arrow.candidate], layout.y[arrow.voter]
+    x, y, back = (right - 4, other, -20) if arrow.text == ASK else (left, one, 20)
+    left, right = (left, x + back) if arrow.text == ASK else (x + back, right)
+    key = f"arrow {arrow.candidate} {arrow.voter} {arrow.text}"  # not translated
+    return arrow_shapes(key, curve(left, one, right, other), (x, y), back, colour)
+
+
+def draw_way(layout: Layout, row: Row, y: float) -> Shape:
+    """Draw dots from a node to its log. Beside a timer, a candidate gets its label there instead."""
+    start, end = layout.places.forward_x + layout.size(row) + 26, layout.places.line_x + layout.radius
+    if row.is_real_candidate and row.time_left and layout.places.bars_on_top:
+        label = layout.picture.candidate_label
+        size = size_to_fit(label, 36, end - start)
+        return Text(f"{row.name} label", 1, start, y + size * 0.35, label, size, layout.theme.muted)
+    colour = layout.theme.muted if row.log else layout.theme.faint
+    return Path(f"{row.name} way", 1, (start, y, end, y), colour, 4, DOTTED)
+
+
+def draw_rival_requests(layout: Layout) -> list[Shape]:
+    """Draw the vote requests to candidates and leaders. Two opposite arrows form one line with two heads."""
+    rivals = [row.name for row in layout.picture.rows if row.role != "follower"]
+    pairs = ((bar, name) for bar in layout.picture.bars if bar.node in rivals for name in bar.asked if name in rivals)
+    side = layout.picture.sides()
+    near = ((bar.node, name, term_line(bar.term, layout.theme)) for bar, name in pairs if side[bar.node] == side[name])
+    return [shape for it in near for shape in _rival_arrow(layout, *it)]
+
+
+def _rival_arrow(layout: Layout, sender: str, name: str, colour: str) -> list[Shape]:
+    """Draw a straight arrow from a candidate to a rival. If there is no room between them, draw an arc."""
+    key = f"rival {sender} {name}"  # not translated
+    x, one, other = layout.places.forward_x, layout.y[sender], layout.y[name]
+    reach, down = max(layout.reach(layout.rows[it]) for it in (sender, name)) + 18, 1 if one < other else -1
+    hits_crown = one < other and layout.rows[name].role in ("leader", "old")
+    if hits_crown or _has_node_between(layout, one, other) or abs(other - one) < 2 * reach + 56:
+        x, start, end = x + reach, one + 28 * down, other - 28 * down
+        return arrow_shapes(key, (x + 20, start, x + 64, start, x + 64, end, x + 20, end), (x, end), 20, colour)
+    tip, base = other - reach * down, other - (reach + 20) * down
+    return [
+        Path(key, 1, (x, one + (reach + 20) * down, x, base), colour, 5),
+        Path(f"{key} head", 1, (x, tip, x - 12, base, x + 12, base, x, tip), colour, 3, fill=colour),
+    ]
+
+
+def _has_node_between(layout: Layout, one: float, other: float) -> bool:
+    """Return whether a leader or a candidate is between two values of y."""
+    forward = (layout.y[it.name] for it in layout.picture.rows if it.role != "follower")
+    return any(min(one, other) < y < max(one, other) for y in forward)
+
+
+def curve(left: float, left_y: float, right: float, right_y: float) -> tuple[float, ...]:
+    """Return a Bézier curve that leads from one row to another row."""
+    return (left, left_y, left + (right - left) * 0.7, left_y, left + (right - left) * 0.3, right_y, right, right_y)
+
+
+def draw_refusal(layout: Layout, row: Row, y: float) -> list[Shape]:
+    """Draw the answer "no" beside a node, on the side where its messages leave."""
+    x = layout.x(row) + layout.door(row)[1] * (layout.reach(row) + 62)
+    key, colour = f"{row.name} refusal", layout.theme.muted  # not translated
+    asking = [it for it in layout.picture.bars if it.has_votes and it.node in layout.y and it.node != row.name]
+    arrow = list[Shape]()
+    if row.role != "follower" and len(asking) == 1 and layout.rows[asking[0].node].role != "follower":
+        arrow = _rival_arrow(layout, row.name, asking[0].node, colour)
+        other = layout.y[asking[0].node]
+        if abs(other - y) > 2 * CROWN_ROOM and not _has_node_between(layout, y, other):  # The arrow has room.
+            x, y = layout.x(row), y + copysign(layout.reach(row) + 84, other - y)
+    return [*arrow, *draw_tag(key, layout.theme, x, y, min(60, layout.cell_height), NO, colour)]

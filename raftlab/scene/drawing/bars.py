@@ -1,0 +1,171 @@
+"""Draw the majority bars and the clients."""
+
+from __future__ import annotations
+
+from itertools import pairwise
+from typing import TYPE_CHECKING
+
+from msgspec.structs import replace
+
+from raftlab.language import tr
+from raftlab.scene.colours import mix, term_colour, term_line
+from raftlab.scene.drawing.layout import SMALLEST, Layout
+from raftlab.scene.drawing.parts import draw_ballot, draw_label, inner_edges
+from raftlab.scene.measure import size_to_fit, width_of
+from raftlab.scene.reach import share_of
+from raftlab.scene.shapes import DASHED, DOTTED, Box, Circle, Path, Shape, Text, faded, moved
+
+if TYPE_CHECKING:
+    from raftlab.scene.picture import Bar, Client
+
+
+def draw_bars(layout: Layout) -> list[Shape]:
+    """Draw all majority bars.
+
+    They are thinner if two bars are close, or if the picture has a client and a partition or a second bar.
+    """
+    bars, found = layout.picture.bars, list[Shape]()
+    if layout.places.bars_on_top and len(bars) > 2:
+        step = min(100.0, 320 / len(bars))
+        for place, bar in enumerate(sorted(bars, key=lambda it: layout.y.get(it.node, 0))):
+            y, title = 80 + (place + 0.5) * step, "" if place else bar.title
+            found += _bar(layout, bar, place, y, step * 0.76, title, beside=250)
+        return found
+    if layout.places.bars_on_top:
+        for place, bar in enumerate(bars):
+            label = bar.label
+            if layout.has_rivals and label:  # A bar is far from its node, so name it.
+                label = tr("{node}: {quotation}", node=bar.node, quotation=label)
+            title = "" if place and bar.title == bars[0].title else bar.title  # It would touch the upper label.
+            found += _bar(layout, replace(bar, label=label), place, 130 + 200 * place, 84, title)
+        return found
+    if not layout.places.bar_width:
+        return found
+    middles = [layout.bar_y(bar) for bar in bars]
+    if len({bar.node for bar in bars}) == 1:
+        middles.sort()  # The bar of the old voters goes above the bar of the new voters.
+        if len(bars) == 2 and layout.picture.cuts and not layout.picture.client:
+            # Both bars can be at one row, but each needs room for its label.
+            top = min(middles[0], layout.places.bottom - 230)
+            middles = [top, max(middles[1], top + 170)]
+    order = sorted(range(len(bars)), key=lambda place: middles[place])
+    for one, other in pairwise(order):
+        middles[other] = max(middles[other], middles[one] + 118)
+    apart = min((abs(a - b) for a in middles for b in middles if a != b), default=400)
+    is_tight = bool(layout.picture.client and (layout.picture.cuts or len(bars) > 1))
+    height = 84.0 if apart >= 210 and not is_tight else 56.0
+    for rank, place in enumerate(order):
+        bar = bars[place]
+        above = middles[order[rank - 1]] if rank else -2000
+        title = bar.title if middles[place] - above >= 250 and not is_tight else ""
+        found += _bar(layout, bar, place, middles[place], height, title)
+    return found
+
+
+def _bar(layout: Layout, bar: Bar, number: int, y: float, height: float, title: str, beside: int = 0) -> list[Shape]:
+    """Draw a majority bar: one slot for each voter, and a vertical line that marks the majority.
+
+    The label is below the bar. If `beside` isn't 0, the label goes into a space of this width at the right.
+    """
+    theme, count = layout.theme, len(bar.voters)
+    places = replace(layout.places, bar_width=layout.places.bar_width - beside)
+    need, gap, line_gap = count // 2 + 1, 6, 22.4
+    title = tr("majority") if bar.is_open and title else title
+    label = share_of(len(bar.counted), count, "nodes") if bar.is_open and bar.blocked else bar.label
+    width = (places.bar_width - line_gap - (count - 2) * gap) / count if count > 1 else 120.0
+    key, top, found = f"bar {bar.node} {number}", y - height / 2, list[Shape]()  # not translated
+    later = next((it for it in layout.later.bars if it.node == bar.node and it.voters == bar.voters), None)
+    coming = later.counted[len(bar.counted) :] if later is not None else ()
+    for place in range(count):
+        x = places.margin + place * (width + gap) + (line_gap - gap if place >= need else 0)
+        on_way = len(bar.counted) <= place < len(bar.counted) + bar.coming
+        rim = term_line(bar.term, theme) if on_way else theme.slot
+        slot = inner_edges(x, top, width, height, 1.5)
+        # All slots come first, or they would hide a vote that slides past them.
+        found.insert(place, Box(f"{key} slot {place}", 1, *slot, 11, theme.lane, rim, 4 if on_way else 3))
+        if place < len(bar.counted):
+            name = bar.counted[place]
+            found += _voice(layout, f"{key} {name}", x, top, width, height, bar, name)
+            if name == bar.twice:
+                found.append(Box(f"{key} gap", 1, *inner_edges(x, top, width, height, 4), 9, "", theme.lane, 7))
+                found.append(Box(f"{key} ring", 1, *inner_edges(x, top, width, height, -1), 13, "", theme.bad, 7))
+        elif place < len(bar.counted) + len(coming):
+            # A vote that arrives later starts as an invisible shape beside the node.
+            # From there, it slides into its slot.
+            name = coming[place - len(bar.counted)]
+            start = _voice(layout, f"{key} {name}", x, top, width, height, bar, name)
+            found += [faded(shape, 0) for shape in moved(start, places.forward_x - 110 - x - width / 2, 0)]
+    line_x = places.margin + need * width + (need - 1) * gap + line_gap / 2
+    full = len(bar.counted) >= need and not (bar.blocked or bar.is_open or bar.twice)
+    blocked = bool(bar.blocked) and not bar.is_open
+    colour = theme.gold if full else theme.bad if blocked else theme.ink
+    over = height * 0.2
+    found.append(Path(f"{key} line", 1, (line_x, top - over, line_x, top + height + over / 2), colour, 7))
+    if title:
+        bold = full or blocked
+        half = width_of(title, 36, bold=bold) / 2
+        x = min(max(places.margin + half, line_x), places.margin + places.bar_width - half)
+        ink = colour if bold else theme.muted
+        found.append(Text(f"{key} title", 1, x, top - over - 14, title, 36, ink, "middle", bold=bold))
+    if label and beside:
+        size, x = size_to_fit(label, SMALLEST, beside - 16, bold=True), places.margin + places.bar_width + 16
+        found.append(Text(f"{key} label", 1, x, y + size * 0.35, label, size, theme.ink, bold=True))
+    elif label:
+        size = size_to_fit(label, 40 if height > 60 else SMALLEST, places.bar_width, bold=True)
+        baseline = top + height + over + size * 0.9
+        x = places.margin
+        if places.bars_on_top and layout.has_rivals:
+            x += places.bar_width - width_of(label, size, bold=True)  # At the left, it would be on a rival's crown.
+        found.append(Text(f"{key} label", 1, x, baseline, label, size, theme.ink, bold=True))
+    return found
+
+
+def _voice(
+    layout: Layout, key: str, x: float, y: float, width: float, height: float, bar: Bar, name: str
+) -> list[Shape]:
+    if not bar.blocked or bar.is_open:
+        return draw_ballot(key, layout.theme, x, y, width, height, bar.term, name)
+    theme = layout.theme
+    fill = mix(theme.ground, term_colour(bar.term), 0.2)
+    box = Box(key, 1, *inner_edges(x, y, width, height, 2), 11, fill, term_line(bar.term, theme), 4, DASHED)
+    size = size_to_fit(name, 36, width - 8, bold=True)
+    return [box, draw_label(f"{key} text", x + width / 2, y + height / 2 + size * 0.36, name, size, theme.ink)]
+
+
+def draw_client(layout: Layout, client: Client) -> list[Shape]:
+    """Draw the client as a person, with a dotted line to its node."""
+    theme, places = layout.theme, layout.places
+    row = layout.rows[client.node]
+    x, y = layout.x(row), layout.y[client.node]
+    name, has_line = client.name, not client.has_left
+    with_node = tr("{client} at {node}", client=name, node=row.name)
+    is_in_row = places.bars_on_top and row.role == "follower"
+    if is_in_row:
+        name, way, has_line = with_node, (x, y, x, y), False
+    elif places.bars_on_top:
+        way = (x, places.top - 100, x, y - layout.size(row) - 60)
+        above = layout.picture.rows[: layout.picture.rows.index(row)]
+        if layout.picture.sides()[row.name] or any(layout.x(it) == x for it in above):
+            # The line would cross a partition or another node, so words must say where the client is.
+            name, has_line = with_node, False
+        y = places.top - 150
+    else:
+        label = width_of(row.group, 32) + 8 if row.group and row.role == "follower" else 0
+        way = (max(430, 190 + width_of(client.words, SMALLEST)), y, x - layout.size(row) - 26 - label, y)
+    body = (79, y + 31, 82, y + 14, 92, y + 4, 112, y, 132, y + 4, 142, y + 14, 145, y + 31, 79, y + 31)
+    key = f"client {client.name}"  # not translated
+    colour = theme.bad if client.name in layout.picture.marked.clients else theme.muted
+    line = [Path(f"{key} way", 1, way, theme.muted, 4, DOTTED)] if has_line else []
+    shapes: list[Shape] = [
+        *line,
+        Circle(f"{key} head", 1, 112, y - 24, 16.5, "", theme.ink, 5),
+        Path(f"{key} body", 1, body, theme.ink, 5),
+        Text(f"{key} name", 1, 166, y - 10, name, 38, theme.ink, bold=True),
+        Text(f"{key} words", 1, 166, y + 34, client.words, SMALLEST, colour),
+    ]
+    if not is_in_row:
+        return shapes
+    # On a phone, the client must fit into the small room at the left of its follower.
+    width = 96 + max(width_of(client.words, SMALLEST), width_of(name, 38, bold=True))
+    scale = min(1, (x - layout.size(row) - 24) / width)
+    return moved(shapes, 8 - 76 * scale, y - y * scale, scale)

@@ -1,0 +1,179 @@
+"""Compute where the parts of a picture are, and how large they are."""
+
+from __future__ import annotations
+
+from itertools import accumulate, pairwise
+from math import inf
+from typing import TYPE_CHECKING, Final
+
+from msgspec.structs import replace
+
+from raftlab.scene.picture import COLUMNS
+from raftlab.scene.places import GAP, PILL, Places
+
+if TYPE_CHECKING:
+    from raftlab.scene.acts.director import Flight
+    from raftlab.scene.colours import Theme
+    from raftlab.scene.picture import Bar, Picture, Row
+
+CROWN_ROOM: Final = 200
+"""Two large nodes need this distance between their middles, so that a crown fits between their rings."""
+SMALLEST: Final = 36
+"""Labels normally have at least this font size. The terms of entries and column numbers can be smaller."""
+WITH_BAND: Final = 78
+"""An entry needs this height for the stripe and the command."""
+
+
+class Layout:
+    """The positions and sizes of the parts of one picture."""
+
+    def __init__(self, theme: Theme, picture: Picture, later: Picture, places: Places) -> None:
+        alone = picture.rows[-1].name if len(picture.rows) - 1 in picture.cuts else None
+        if picture.client and picture.client.node == alone and any(it.node == alone for it in picture.bars):
+            picture = replace(picture, client=None)  # The client would push the bar across the partition line.
+        self.theme, self.picture, self.later, self.places = theme, picture, later, places
+        # If not all entries fit, we show the last ones, or those up to the highlighted entry.
+        last = picture.lit or max((cell.index for row in picture.rows for cell in row.log), default=0)
+        end = picture.columns.index(last) + 1 if last in picture.columns else len(picture.columns)
+        self.columns = picture.columns[max(0, end - places.columns) :][: places.columns]
+        self.row_height, self.ys = self.places.rows(picture)
+        self.y = {row.name: y for row, y in zip(picture.rows, self.ys, strict=True)}
+        self.rows = {row.name: row for row in picture.rows}
+        self.has_rivals = sum(it.role != "follower" for it in picture.rows) > 1
+        self.radius = min(52.0, self.row_height * 0.40)
+        # A small circle has room for a name, but not for a term.
+        self.has_pills = self.row_height < (65 if picture.without_terms else 100)
+        has_terms = not picture.without_terms and places.columns <= COLUMNS
+        self.cell_height = min(90.0 if has_terms else 80.0, self.row_height * 0.66)
+        if has_terms and not self.has_pills:
+            # A partition must not change the entries' look.
+            self.cell_height = max(self.cell_height, WITH_BAND)
+        self.gap = self.row_height - self.cell_height  # This much room is free between two logs.
+        self.are_rows_close = self.gap < 58  # A label doesn't fit between two close rows.
+
+    def free_place(self, needed: float) -> tuple[float, float]:
+        """Return the top and the height of the largest free space at the left.
+
+        If this space is lower than `needed`, also use the room below the caption, or the room above the progress bar.
+        """
+        below = 130 if self.picture.bars else 84
+        nodes = (self.y[row.name] for row in self.picture.rows if row.role != "follower")
+        lines = ((self.ys[it - 1] + self.ys[it]) / 2 for it in self.picture.cuts)
+        busy = sorted([*((y - 120, y + below) for y in nodes), *((y - 4, y + 20) for y in lines)])
+        tops = accumulate([self.places.top + 20, *(end for _, end in busy)], max)
+        bottoms = [*(start for start, _ in busy), self.places.bottom - 30]
+        gaps = [(bottom - top, top) for top, bottom in zip(tops, bottoms, strict=True)]
+        room, top = max(gaps)
+        if room < needed:
+            room, top = max((room, top), (gaps[0][0] + 80, gaps[0][1] - 80), (gaps[-1][0] + 112, gaps[-1][1]))
+        return top, room
+
+    def x(self, row: Row) -> float:
+        """Return the x of a node. Followers share one column, and all other nodes are to the left of it."""
+        return self.places.line_x if row.role == "follower" else self.places.forward_x
+
+    def size(self, row: Row) -> float:
+        """Return a node's radius. A leader or candidate is larger than a follower, if there is room."""
+        if row.role == "follower" or self.picture.frames:
+            return self.radius
+        return self._neighbour_radius() if self._neighbours(row) else self.radius * 1.22
+
+    def _neighbour_radius(self) -> float:
+        """Return the radius of two neighbours that lead. They shrink a little, if a crown then fits between them."""
+        fitting = (self.row_height - 48) / 2
+        is_tight = any(
+            one.role != "follower" and other.role in ("leader", "old") and place not in self.picture.cuts
+            for place, (one, other) in enumerate(pairwise(self.picture.rows), 1)
+        )
+        return fitting if is_tight and 40 <= fitting < self.radius else self.radius
+
+    def _neighbours(self, row: Row, *, above: bool = False) -> bool:
+        """Return whether another leader or candidate is close to this node. With `above`, look only upwards."""
+        # A partition makes two rows no less close, because its line needs the room between them.
+        rows, cuts = self.picture.rows, self.picture.cuts
+        y = {it.name: self.y[it.name] - GAP * sum(cut <= place for cut in cuts) for place, it in enumerate(rows)}
+        away = [y[row.name] - y[it.name] for it in rows if it.role != "follower"]
+        return any(0 < it < CROWN_ROOM or (not above and -CROWN_ROOM < it < 0) for it in away)
+
+    def reach(self, row: Row) -> float:
+        """Return half the width of a node."""
+        return PILL[0] / 2 if self.has_pills else self.size(row)
+
+    def entry_x(self, index: int) -> float:
+        return self.places.log_x + (index - self.columns[0]) * self.places.column
+
+    def largest_crown(self, row: Row) -> float:
+        """Return the size of the largest crown that fits below the ring or the partition line above a node."""
+        if not self._neighbours(row, above=True):
+            return inf
+        is_below_line = self.picture.rows.index(row) in self.picture.cuts
+        radius = self._neighbour_radius()
+        room = (self.row_height + GAP) / 2 - 6 if is_below_line else self.row_height - radius - 14
+        return (room - radius - 10) * 62 / 42  # `_CROWN` is 42 high, and suits a node with the radius 62.
+
+    def bar_y(self, bar: Bar) -> float:
+        """Return a bar's y, normally that of its node. With two bars for a node, use the average y of the voters.
+
+        Voters behind a partition line don't count, so that the bars stay on their node's side.
+        """
+        own = [it for it in self.picture.bars if it.node == bar.node]
+        y = self.y.get(bar.node, self.places.top + 67)
+        if self.picture.client is not None and self.picture.client.node == bar.node:
+            # The client is already beside the node, so the bars must go above or below it.
+            if len(own) > 1:
+                return (y + 110 if y < 680 else y - 280) + 136 * own.index(bar)
+            if self.picture.cuts and y < 800:
+                return y + 110
+            return y + 170 if y < 650 else y - 180
+        if len(own) > 1:
+            side = {name: sum(cut <= place for cut in self.picture.cuts) for place, name in enumerate(self.y)}
+            rows = [self.y[name] for name in bar.voters if name in side and side[name] == side.get(bar.node, 0)]
+            if rows:
+                return sum(rows) / len(rows)
+        return y
+
+    def way(self, source: str, target: str, *, back: bool) -> tuple[float, ...]:
+        """Return the path of a message as the four points of a Bézier curve.
+
+        Between two nodes, the curve begins and ends horizontally, so it crosses no other node. It bends near the
+        sender, so a request and its answer take different paths.
+        """
+        one, other = self.rows[source], self.rows[target]
+        if source == target:
+            y, end = self.y[source], self.x(one) - self.size(one) - 90
+            if self.places.bars_on_top and one.role == "follower":
+                return (end, y, end, y, 80, y, 80, y) if back else (80, y, 80, y, end, y, end, y)
+            if self.places.bars_on_top:
+                x, top, low = self.x(one), self.places.top - 100, y - self.size(one) - 70
+                return (x, low, x, low, x, top, x, top) if back else (x, top, x, top, x, low, x, low)
+            y -= 36  # The message passes above the client's words.
+            return (end, y, end, y, 380, y, 380, y) if back else (380, y, 380, y, end, y, end, y)
+        x1, out1 = self.door(one)
+        x2, out2 = self.door(other)
+        y1, y2, room = self.y[source], self.y[target], abs(x2 - x1) or 360
+        early, late = 0.28, 0.95
+        if out1 != out2 and any(bar.has_votes and bar.node == target for bar in self.picture.bars):
+            early, late = 0.95, 0.4  # An answer to a candidate bends later, or it would cover the labels of the votes.
+        return x1, y1, x1 + out1 * room * early, y1, x2 + out2 * room * late, y2, x2, y2
+
+    def label_x(self, flight: Flight, x: float, y: float, half: float) -> float:
+        """Return the x of a request's or an answer's label, so that it covers no node and no arrow's head.
+
+        The message is at (x, y), and `half` is half the width of its label.
+        """
+        front, follower = sorted((self.rows[flight.source], self.rows[flight.target]), key=self.x)
+        gap, head, fade = 14, 30, 40  # An arrow's head is `head` long. The label leaves the node's side within `fade`.
+        is_request = front.name == flight.source
+        right = self.x(follower) - self.reach(follower) - gap
+        if is_request:  # The answer's arrow is at the right of this one.
+            right = min(right - head, x + gap + head)
+        free = max(self.places.margin + half, min(x, right - half))
+        beside = max(free, self.x(front) + self.reach(front) + half + (20 if is_request else gap + head))
+        away = min(1, max(0, abs(y - self.y[front.name]) - self.reach(front) - fade) / fade)
+        return beside + (free - beside) * away
+
+    def door(self, row: Row) -> tuple[float, int]:
+        """Return the x at which messages leave and reach a node, and the side: -1 for left, 1 for right."""
+        if row.role == "follower":
+            return self.places.line_x - self.reach(row) - 8 - self.places.fan, -1
+        return self.places.forward_x + self.reach(row) + 14 + self.places.fan, 1

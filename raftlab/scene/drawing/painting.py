@@ -1,0 +1,192 @@
+"""Put all shapes of a still picture together."""
+
+from __future__ import annotations
+
+from itertools import cycle
+from typing import TYPE_CHECKING, Final
+
+from raftlab.language import tr
+from raftlab.scene.drawing.arrows import (
+    curve,
+    draw_arrows,
+    draw_link_head,
+    draw_refusal,
+    draw_rival_requests,
+    draw_way,
+    link_points,
+)
+from raftlab.scene.drawing.bars import draw_bars, draw_client
+from raftlab.scene.drawing.layout import Layout
+from raftlab.scene.drawing.logs import (
+    draw_cell,
+    draw_check,
+    draw_columns,
+    draw_commit_index,
+    draw_deleted,
+    draw_group,
+    draw_mark,
+    draw_newer,
+    draw_older,
+    draw_remark,
+    draw_snapshot,
+)
+from raftlab.scene.drawing.nodes import (
+    draw_beside,
+    draw_compared,
+    draw_node,
+    draw_role,
+    draw_time_left,
+    has_times_at_nodes,
+    term_text,
+)
+from raftlab.scene.drawing.parts import paler, points_of
+from raftlab.scene.measure import size_to_fit, width_of
+from raftlab.scene.picture import EMPTY_LOG, UNTOLD
+from raftlab.scene.shapes import DASHED, Box, Path, Shape, Text, faded
+
+if TYPE_CHECKING:
+    from raftlab.scene.picture import Row
+
+DIM: Final = 0.55
+_DIM_ENTRY: Final = 0.85
+"""A pale node's entries keep this opacity, so that the last row of a hall can read them."""
+_DIGIT_WIDTH: Final = 23
+
+
+def _all_shapes(layout: Layout) -> list[Shape]:
+    found = _frames(layout) + draw_columns(layout)
+    for place in layout.picture.cuts:
+        y = (layout.ys[place - 1] + layout.ys[place]) / 2
+        # The partition line starts further right if it would cross a bar. It runs behind a crown.
+        left: float = layout.places.margin
+        near = 90 if layout.picture.client else 120  # With a client, the bars are thinner.
+        if layout.picture.rows[place].role != "follower":
+            near = 130  # The title of this node's bar reaches up to the line.
+        if not layout.places.bars_on_top and any(abs(layout.bar_y(bar) - y) < near for bar in layout.picture.bars):
+            left += layout.places.bar_width + 24
+        right = float(layout.places.right)
+        if place == layout.picture.cuts[0]:
+            found.append(Text("cut words", 1, right, y + 13, tr("no connection"), 36, layout.theme.bad, "end"))
+            right -= width_of(tr("no connection"), 36) + 20
+        found.append(Path(f"cut {place}", 1, (left, y, right, y), layout.theme.bad, 5, DASHED))
+    found += [
+        Path(f"broken {a} {b}", 1, link_points(layout, a, b), layout.theme.bad, 5, DASHED)
+        for a, b in layout.picture.broken
+    ]
+    found += [draw_link_head(layout, *it) for it in layout.picture.one_way]
+    found += [
+        Path(f"link {a} {b}", 1, link_points(layout, a, b), layout.theme.muted, 4) for a, b in layout.picture.working
+    ]
+    found += draw_rival_requests(layout) + draw_arrows(layout)
+    for row in layout.picture.rows:
+        found += _row(layout, row)
+    if layout.picture.check is not None and layout.picture.check.index in layout.columns:
+        found += draw_check(layout, layout.picture.check)
+    has_room = not (layout.places.bars_on_top and layout.picture.bars)
+    if layout.picture.client is not None and layout.picture.client.node in layout.y and has_room:
+        found += draw_client(layout, layout.picture.client)
+    for client in layout.picture.waiting:
+        if not layout.places.bars_on_top and all(
+            abs(layout.bar_y(it) - layout.y[client.node]) > 170 for it in layout.picture.bars
+        ):
+            found += draw_client(layout, client)
+    found += draw_bars(layout)
+    if layout.picture.without_terms:
+        found = [it for it in found if not it.key.endswith((" dot", " term"))]
+    return found
+
+
+def _frames(layout: Layout) -> list[Shape]:
+    """Draw a frame around each group of nodes. Its label is in the row of the group's first node.
+
+    A node that is in two frames gets a label on the right.
+    """
+    found = list[Shape]()
+    colours = cycle((layout.theme.ink, layout.theme.gold))
+    for number, ((label, nodes), colour) in enumerate(zip(layout.picture.frames, colours, strict=False)):
+        key, left = f"frame {number}", layout.places.margin - 36 + 16 * number  # not translated
+        if not (ys := [layout.y[name] for name in nodes if name in layout.y]):
+            continue
+        top, height = min(ys) - layout.row_height / 2 - 4, max(ys) - min(ys) + layout.row_height + 8
+        edges = (left, top, layout.places.width - 2 * left, height)
+        found += [
+            Box(f"{key} fill", 0.08, *edges, 28, colour),
+            Box(key, 1, *edges, 28, "", colour, 5),
+            Text(f"{key} label", 1, layout.places.margin + 8, ys[0] + 14, label, 40, colour, bold=True),
+        ]
+    right = layout.places.width - layout.places.margin - 8
+    for name, y in layout.y.items():
+        if sum(name in nodes for _, nodes in layout.picture.frames) == 2:
+            text = tr("{node} is in both groups.", node=name)
+            found.append(Text(f"frame {name}", 1, right, y + 14, text, 40, layout.theme.ink, "end", bold=True))
+    return found
+
+
+def _row(layout: Layout, row: Row) -> list[Shape]:
+    y, opacity, marked = layout.y[row.name], DIM if row.is_dim else 1.0, layout.picture.marked
+    found: list[Shape] = []
+    for cell in row.log:
+        if cell.index in layout.columns:
+            found += draw_cell(layout, row, cell, y)
+            if cell.command in marked.commands or (row.name, cell.index) in marked.entries:
+                found += draw_mark(layout, row, cell, y)
+    if row.snapshot and layout.columns and row.snapshot >= layout.columns[0]:
+        found += draw_snapshot(layout, row, y)
+    elif layout.columns and layout.columns[0] > 1 and (row.log or row.snapshot):
+        found += draw_older(layout, row, y)
+    if row.has_newer and row.log and row.log[-1].index in layout.columns[-1:]:
+        found += draw_newer(layout, row, y)
+    log, found = [faded(it, _DIM_ENTRY) for it in found] if row.is_dim else found, []
+    if row.name in marked.compared:
+        found += draw_compared(layout, row, y)
+    # Far from its node, this label and its dotted line would look like a link to a missing node.
+    is_blank = row.last == UNTOLD and row.role != "follower" and not (row.time_left or row.label)
+    digits = 0 if layout.has_pills else max(len(term_text(it.term)) for it in layout.picture.rows)
+    x = layout.places.log_x + _DIGIT_WIDTH * max(0, digits - 2)  # A long term reaches into these labels' place.
+    if (row.last and not is_blank) or row.never_ran or row.label:
+        last = row.last if row.last in (UNTOLD, EMPTY_LOG) else tr("last entry {last}", last=row.last)
+        words = tr("not started") if row.never_ran else row.label or last
+        size = size_to_fit(words, 36, layout.places.right - x)
+        colour = layout.theme.ink if row.label or row.name in marked.compared else layout.theme.muted
+        found.append(Text(f"{row.name} last", 1, x, y + 13, words, size, colour))
+        if row.is_role_unknown and not row.remark and layout.row_height >= 100:
+            found.append(Text(f"{row.name} role", 1, x, y - 29, tr("role not known"), size, layout.theme.muted))
+    elif row.is_role_unknown and not layout.picture.has_logs:
+        words = tr("role not known")
+        size = size_to_fit(words, 36, layout.places.right - x)
+        found.append(Text(f"{row.name} role", 1, x, y + 13, words, size, layout.theme.muted))
+    # Among arrows, only a log needs the dots. Without them, its entries would belong to no node.
+    has_arrows = not row.log and any(it.candidate == row.name for it in layout.picture.arrows())
+    has_text = layout.picture.has_logs or (row.time_left and not has_times_at_nodes(layout))
+    if has_text and row.role != "follower" and not (has_arrows or is_blank):
+        found.append(draw_way(layout, row, y))
+    is_asked = any(it.voter == row.name for it in layout.picture.arrows())
+    # Dashes across a request would say that it is lost.
+    if layout.picture.is_cut(row) and not (is_asked or layout.picture.working):
+        other = next(it for it in layout.picture.rows if it.role != "follower")
+        left, right = layout.places.forward_x + layout.reach(other) + 20, layout.places.line_x - layout.radius - 20
+        points = points_of(curve(left, layout.y[other.name], right, y))
+        found.append(Path(f"{row.name} cut", 1, points, layout.theme.bad, 5, DASHED))
+        if row.lost_way:
+            tip, level, back = (right, y, -16) if row.lost_way == "in" else (left, layout.y[other.name], 16)
+            head = (tip + back, level - 14, tip, level, tip + back, level + 14)
+            found.append(Path(f"{row.name} cut head", 1, head, layout.theme.bad, 5))
+    if row.name in layout.picture.refused and not is_asked:
+        found += draw_refusal(layout, row, y)
+    found += (
+        draw_deleted(layout, row, y)
+        + draw_commit_index(layout, row, y)
+        + draw_group(layout, row, y)
+        + draw_role(layout, row, y)
+    )
+    found += draw_remark(layout, row, y) + draw_beside(layout, row, "fault", row.fault, layout.theme.bad)
+    found += draw_node(layout, row, layout.x(row), y, layout.size(row))
+    found = found if opacity == 1 else paler(layout, found, opacity)
+    return log + found + draw_time_left(layout, row, y)
+
+
+class Painting(Layout):
+    """A picture that is ready to be drawn."""
+
+    def shapes(self) -> list[Shape]:
+        return _all_shapes(self)

@@ -1,0 +1,95 @@
+"""Make the small shapes that several parts of a picture use, such as labels and arrows."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+from msgspec.structs import replace
+
+from raftlab.scene.colours import term_colour, term_line, text_on_term
+from raftlab.scene.drawing.layout import Layout
+from raftlab.scene.measure import size_to_fit, two_lines, width_of
+from raftlab.scene.picture import short_name
+from raftlab.scene.shapes import Box, Path, Shape, Text, faded
+
+if TYPE_CHECKING:
+    from raftlab.scene.colours import Theme
+
+
+def paler(layout: Layout, shapes: list[Shape], part: float) -> list[Shape]:
+    """Return the shapes with less opacity. Texts get the main text colour, so that they stay readable."""
+    return [faded(replace(it, colour=layout.theme.ink) if isinstance(it, Text) else it, part) for it in shapes]
+
+
+def draw_label(key: str, x: float, y: float, text: str, size: float, colour: str) -> Text:
+    """Return a bold text whose middle is at x."""
+    return Text(key, 1, x, y, text, size, colour, "middle", bold=True)
+
+
+def points_of(way: tuple[float, ...]) -> tuple[float, ...]:
+    """Return the points of a line that follows a Bézier curve."""
+    return tuple(it for step in range(25) for it in point_on(way, step / 24))
+
+
+def arrow_shapes(key: str, way: tuple[float, ...], tip: tuple[float, float], back: float, colour: str) -> list[Shape]:
+    """Draw a Bézier curve and an arrow's head. The base of the head is `back` units to the right of its `tip`."""
+    x, y = tip
+    return [
+        Path(key, 1, points_of(way), colour, 5),
+        Path(f"{key} head", 1, (x, y, x + back, y - 12, x + back, y + 12, x, y), colour, 3, fill=colour),
+    ]
+
+
+def tag_width(text: str) -> float:
+    return max(84, width_of(text, 36, bold=True) + 26)
+
+
+def draw_tag(key: str, theme: Theme, x: float, y: float, height: float, text: str, colour: str) -> list[Shape]:
+    """Draw a vote request or an answer as a box with a word. Its middle is at (x, y)."""
+    width = tag_width(text)
+    box = Box(key, 1, x - width / 2, y - height / 2, width, height, 11, theme.ground, colour, 4)
+    return [box, draw_label(f"{key} text", x, y + 12, text, 36, theme.ink)]
+
+
+def draw_tall_tag(key: str, theme: Theme, x: float, y: float, text: str, colour: str) -> list[Shape]:
+    """Draw an answer in two lines. Its middle is at (x, y)."""
+    lines = two_lines(text)
+    width = max(map(tag_width, lines))
+    box = Box(key, 1, x - width / 2, y - 46, width, 92, 11, theme.ground, colour, 4)
+    return [
+        box,
+        *(draw_label(f"{key} text {at}", x, y - 7 + 38 * at, it, 36, theme.ink) for at, it in enumerate(lines)),
+    ]
+
+
+def inner_edges(x: float, y: float, width: float, height: float, edge: float) -> tuple[float, float, float, float]:
+    return x + edge, y + edge, width - 2 * edge, height - 2 * edge
+
+
+def draw_ballot(
+    key: str, theme: Theme, x: float, y: float, width: float, height: float, term: int, name: str
+) -> list[Shape]:
+    """Draw a vote or a confirmation as a box with the voter's name. Messages and majority bars use this box."""
+    name = short_name(name)
+    size = size_to_fit(name, min(38, height * 0.66), width - 8, bold=True)
+    return [
+        Box(key, 1, x, y, width, height, 10, term_colour(term), term_line(term, theme), 2),
+        draw_label(f"{key} text", x + width / 2, y + height / 2 + size * 0.36, name, size, text_on_term(term)),
+    ]
+
+
+def draw_pressed(key: str, x: float, y: float, height: float) -> list[Shape]:
+    """Draw three thin lines, which mark a box as a snapshot."""
+    xs = (x + 12 + place * 9 for place in range(3))
+    top, bottom = y + 10, y + height - 10
+    return [Path(f"{key} line {place}", 0.32, (at, top, at, bottom), "#000000", 4) for place, at in enumerate(xs)]
+
+
+def point_on(way: tuple[float, ...], part: float) -> tuple[float, float]:
+    """Return the point on a Bézier curve for `part`, which goes from 0 (start) to 1 (end)."""
+    rest = 1 - part
+    weights = (rest**3, 3 * rest * rest * part, 3 * rest * part * part, part**3)
+    return (
+        sum(weight * way[2 * place] for place, weight in enumerate(weights)),
+        sum(weight * way[2 * place + 1] for place, weight in enumerate(weights)),
+    )
