@@ -184,7 +184,7 @@ rules:
     asides:
       0: This run is like Figure 8 of the Raft paper, with 3 nodes and no crashes. n1 acts as the paper's S1, and n2 as S5.
       11: In the paper, S5 stores its entry earlier, before S1 leads again. This order changes nothing, because no other node stores `x=2` before term 4.
-      18: Without the rule, confirmations would make n2 commit `x=2`. But the run ends before they arrive.
+      18: The rule is off, so confirmations can make n2 commit `x=2`. But the run ends before they arrive.
     goes_on: But n2 doesn't have the committed `x=1`. Watch what happens to this entry.
     with_rule: n2 still replaces `x=1`. But this time, n1 has not committed or applied `x=1`. Raft protects only committed entries, so no guarantee is broken. The client has got no confirmation for `x=1`.
     remarks:
@@ -225,7 +225,7 @@ rules:
     sentence: A leader answers a read only if a majority still follows it.
     protects: Linearizable Read
     why: "An old leader can have old data. So a leader first asks the nodes: “Do you still follow me?” If a majority has elected a new leader, too few nodes say “yes”."
-    with_rule: n1 asks the other nodes before it answers. It learns about term 2, and steps down. So the client gets no old value.
+    with_rule: n1 asks the other nodes before it answers. It learns about term 2, and steps down. So the client gets an error instead of an old value, and must ask again.
     remarks:
       8: "n1 first sends heartbeats. n2 and n3 refuse them: they are in term 2."
   no-pre-vote:
@@ -293,12 +293,12 @@ experiments:
       cut n3: "{crown} {majority} The next step cuts off n3, so that n3 misses the command."
       write n1: "{client} {set}"
       cut n1: "{commit} {dashed} The next step reconnects n3 and cuts off n1."
-      elect n3: A candidate describes its log. A log is **behind** if it ends with a lower term, or with the same term but earlier. With all rules on, n2 refuses, because n2 has an entry and n3 has none. A dashed entry counts, too.
+      elect n3: Before a vote, a node compares the candidate's log with its own log. n2 has an entry and n3 has none, so n3's log is **behind**. With all rules on, n2 refuses. A dashed entry counts, too.
     asides:
       1: &election "{candidate} {higher_term}"
       4: &copies "{entry} {follower}"
       5: &commit "{commit} {dashed}"
-      8: "n1 doesn't know about this election. Its grey crown marks an old leader, which is allowed: it can't commit anything new. But look at the new leader's log."
+      8: "n1 doesn't know about this election, so its crown is grey. Two leaders are allowed if their terms differ. But look at the new leader's log."
     surprises:
       7: "**Something is wrong.** Compare the entries of n2 and n3. What has n2 overlooked?"
     predict: n3 will now start an election. A node can refuse to vote, and `x=1` must never get lost. With all rules on, does n2 vote for n3?

@@ -135,7 +135,7 @@ def unmarked(path: Path) -> Iterator[ast.expr]:
         if _called(node) in CALLS:
             texts = [it for it in node.args[: CALLS[_called(node)]] if isinstance(it, ast.Constant)]
             children = [it for it in children if it not in texts]
-        elif _called(node) in _NAMED_FIRST or (_called(node) in ("Text", "_label") and len(node.args) > 5):
+        elif _called(node) in _NAMED_FIRST or (_called(node) in ("Text", "draw_label") and len(node.args) > 5):
             children = [it for it in children if it not in node.args[:1]]
         elif isinstance(node, ast.keyword) and node.arg in ("style", "classes", "data_keys", "id"):
             continue

@@ -66,7 +66,7 @@ def _rule_words(runs: list[Run]) -> str:
     if any(it.error for it in runs):
         return tr("can't read the recording")
     if any(it.restarts_empty for it in runs):
-        return tr("all nodes restarted with no saved state")
+        return tr("several clusters, or all nodes lost their state")
     if any(it.is_undecided for it in runs):
         return tr("perhaps a rule is broken")
     if (checked := sum(it.answer is not None for it in runs)) > 1:

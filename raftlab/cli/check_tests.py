@@ -57,8 +57,8 @@ def run_command(
         total = len(tests) * times
         if jobs is None and total > 1 and not can_run_together(command):
             say(
-                tr("raftlab isn't sure whether your tests share ports or files."),
-                tr("So it runs one test at a time. If they share none, `-j 4` runs 4 together."),
+                tr("Perhaps some code in this folder opens ports or files."),
+                tr("So raftlab runs one test at a time. If your tests share none, use `-j 4`."),
                 err=True,
             )
             jobs = 1

@@ -37,13 +37,10 @@ def _times(count: int) -> str:
 
 
 def values_of(known: Evidence, case: Case) -> dict[str, Any]:
+    """Return all values that the playbook's sentences and conditions can use for this case."""
     history = known.history
     start = history.last("started", case.node, end_us=case.first.at_us)
-    node = known.timeline.state(case.first.position).nodes.get(case.node)
-    known_id = start.values.get("id") if start else node.id if node and node.id is not UNKNOWN else ""
-    known_id = known_id or (case.node if history.is_etcd and is_etcd_id(case.node) else "")
-    if known_id == case.node and not is_etcd_id(known_id) and history.first("flags", case.node):
-        known_id = ""  # The node has logged its name, but has stopped before it had an ID.
+    known_id = _id_of(known, case, start)
     # A node that stops while it reads its old entries knows only some voters. A working leader knows all of them.
     voters = sorted(known.voters) if known.ending.support.has_majority else case.voters
     running = [name for name in voters if not history.period("down", name, history.end_us)]
@@ -83,14 +80,7 @@ def values_of(known: Evidence, case: Case) -> dict[str, Any]:
     values["no_other_way"] = not (too_few and values["can_recover"])
     values["region"] = values["group"] if "raft-rs" in known.timeline.header.source else ""
     values["no_group"] = not values["group"]
-    values["sender"] = address = values.get("address", "")
-    if owner := history.node_at(address):  # The sender can also be a client on the node's machine.
-        values["sender"] = tr("{node}'s address {address}", node=node_words(owner), address=address)
-    values["setting"] = re.sub(r"^([\d.]+)(m?s)$", r"\1 \2", values.get("setting", ""))
-    if "wait_us" in values and (late := case.marks.get("late")):  # The request can be at the end of its second.
-        values["wait_us"] -= SECOND * has_whole_seconds(known.timeline, late.position)
-    values["lacks_file"] = any("no such file" in it.values.get("text", "") for it in case.signs)  # not translated
-    values["is_untimed"] = bool(UNTIMED.search(values.get("error", "")))
+    _add_line_details(known, case, values)
     also = values.get("also") if case.kind == "new-voter-missing" else None
     if also and len(also) == 1 and never_answered(history, also[0]):
         values["also_url"] = known.timeline.header.peer_urls.get(also[0], "")
@@ -105,6 +95,37 @@ def values_of(known: Evidence, case: Case) -> dict[str, Any]:
     values["one_moment"] = values["time"] == values["end"]
     for key in [key for key in values if key.endswith("_us")]:
         values[key.removesuffix("_us")] = known.span(values[key])
+    _add_marks(known, case, values)
+    values["ends_at_once"] = values.get("ends.time") == values["time"]
+    return values
+
+
+def _id_of(known: Evidence, case: Case, start: Sign | None) -> str:
+    """Return the ID of the node, or "" if it is unknown. `start` is the node's last start before the trouble."""
+    history = known.history
+    node = known.timeline.state(case.first.position).nodes.get(case.node)
+    known_id = start.values.get("id") if start else node.id if node and node.id is not UNKNOWN else ""
+    known_id = known_id or (case.node if history.is_etcd and is_etcd_id(case.node) else "")
+    if known_id == case.node and not is_etcd_id(known_id) and history.first("flags", case.node):
+        known_id = ""  # The node has logged its name, but has stopped before it had an ID.
+    return known_id
+
+
+def _add_line_details(known: Evidence, case: Case, values: dict[str, Any]) -> None:
+    """Add or correct the values that come from the words of a log line."""
+    history = known.history
+    values["sender"] = address = values.get("address", "")
+    if owner := history.node_at(address):  # The sender can also be a client on the node's machine.
+        values["sender"] = tr("{node}'s address {address}", node=node_words(owner), address=address)
+    values["setting"] = re.sub(r"^([\d.]+)(m?s)$", r"\1 \2", values.get("setting", ""))
+    if "wait_us" in values and (late := case.marks.get("late")):  # The request can be at the end of its second.
+        values["wait_us"] -= SECOND * has_whole_seconds(known.timeline, late.position)
+    values["lacks_file"] = any("no such file" in it.values.get("text", "") for it in case.signs)  # not translated
+    values["is_untimed"] = bool(UNTIMED.search(values.get("error", "")))
+
+
+def _add_marks(known: Evidence, case: Case, values: dict[str, Any]) -> None:
+    """Add the values of each event that the case has marked. For the mark "back", one key is `back.time`."""
     marks, outcome = dict(case.marks), known.outcomes[case]
     if restore := later_restore(case):
         marks["later_restore"] = restore
@@ -118,8 +139,6 @@ def values_of(known: Evidence, case: Case) -> dict[str, Any]:
         values |= {mark: sign.node or True, f"{mark}.time": known.time(sign.at_us)}
         values[f"{mark}.is_earliest"] = all(sign.at_us <= it.at_us for it in marks.values())
         values["renamed"] = values.get("renamed") or sign.values.get("renamed", ())
-    values["ends_at_once"] = values.get("ends.time") == values["time"]
-    return values
 
 
 def _has_recovered(known: Evidence, case: Case) -> bool:

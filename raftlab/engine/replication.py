@@ -58,15 +58,15 @@ def replicate_in_window(step: Step, peer: str, rule: str) -> None:
     log, progress = node.log, node.progress[peer]
     inflight = progress.inflight
     most = parameters.max_inflight if progress.state == "replicate" else 1
-    beat = rule == "send_heartbeat"
+    is_heartbeat = rule == "send_heartbeat"
     while True:
         before = progress.next_index - 1
         full = len(inflight) >= most
         entries: tuple[Entry, ...] = ()
-        if not full or (beat and progress.state == "probe"):
+        if not full or (is_heartbeat and progress.state == "probe"):
             entries = log.between(before + 1, min(log.last_index, before + parameters.max_entries_per_message))
         if not entries:
-            if beat or (rule != "replicate" and not full):
+            if is_heartbeat or (rule != "replicate" and not full):
                 send_entries(step, peer, rule, before, ())
             return
         last = entries[-1].index
@@ -77,7 +77,8 @@ def replicate_in_window(step: Step, peer: str, rule: str) -> None:
             inflight = (last,)
             set_progress(step, "replicate", peer, progress.match_index, before + 1, last, "probe", inflight)
         send_entries(step, peer, rule, before, entries)
-        progress, beat, rule = node.progress[peer], False, "replicate"  # Send more messages only for more entries.
+        progress = node.progress[peer]
+        is_heartbeat, rule = False, "replicate"  # Send more messages only for more entries.
 
 
 def send_entries(step: Step, peer: str, rule: str, before: int, entries: tuple[Entry, ...]) -> None:
@@ -202,7 +203,15 @@ def refuse_entries(step: Step, leader: str, message: AppendEntries) -> None:
             first -= 1
     hint = (conflict_term, first) if step.cluster.parameters.back_off == "by_term" else (0, 0)
     step.because(step.emit(AppendRefused(*step.stamp, "check_consistency", leader, prev, "log", *hint)))
-    refusal = AppendEntriesReply(step.node.current_term, False, 0, prev, conflict_term, first, message.clock_us)
+    refusal = AppendEntriesReply(
+        term=step.node.current_term,
+        success=False,
+        match_index=0,
+        rejected_index=prev,
+        conflict_term=conflict_term,
+        conflict_index=first,
+        clock_us=message.clock_us,
+    )
     step.send(leader, refusal, "check_consistency")
 
 

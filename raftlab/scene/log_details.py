@@ -151,6 +151,40 @@ def with_snapshot_terms(act: Act, beat: Beat, timeline: Timeline) -> Act:
     return replace(act, start=labelled(act.start), end=labelled(act.end))
 
 
+def with_unsaved_entries(act: Act, beat: Beat, timeline: Timeline) -> Act:
+    """Label each node whose disk lacks the last entry."""
+    text = tr("not on disk yet")
+    return _with_remarks(act, timeline, lambda node: text if node.durable_index < node.log.last_index else "")
+
+
+def with_snapshot_ends(act: Act, beat: Beat, timeline: Timeline) -> Act:
+    """Label each node whose snapshot goes further than the block of its deleted entries."""
+
+    def remark(node: Node) -> str:
+        end = node.snapshot.index if node.snapshot else 0
+        return tr("{node}'s snapshot: 1–{index}", node=node.name, index=end) if end > node.log.snapshot_index else ""
+
+    return _with_remarks(act, timeline, remark)
+
+
+def _with_remarks(act: Act, timeline: Timeline, remark: Callable[[Node], str]) -> Act:
+    def labelled(picture: Picture) -> Picture:
+        nodes = timeline.state(picture.position).nodes
+        return replace(
+            picture, rows=tuple(replace(it, remark=it.remark or remark(nodes[it.name])) for it in picture.rows)
+        )
+
+    return replace(act, start=labelled(act.start), end=labelled(act.end))
+
+
+def with_conflict(act: Act, beat: Beat, timeline: Timeline) -> Act:
+    """Highlight the first index at which two different entries are committed."""
+    committed = {(it.index, it.term) for row in act.end.rows for it in row.log if it.state == "committed"}
+    indices = [index for index, _ in committed]
+    first = min((it for it in indices if indices.count(it) > 1), default=act.end.lit)
+    return replace(act, end=replace(act.end, lit=first))
+
+
 def with_own_commits(act: Act, beat: Beat, timeline: Timeline) -> Act:
     """Fill only the entries that their own node counts as committed. Also add the labels of `with_commit_news`."""
     act = with_commit_news(act, beat, timeline)

@@ -142,6 +142,10 @@ class Row(Struct, frozen=True):
         """Return this row with everything that the `other` row shows about its log."""
         return replace(self, log=other.log, last=other.last, has_newer=other.has_newer)
 
+    def filled(self, columns: Sequence[int]) -> int:
+        """Return how many of these columns the snapshot and the entries fill."""
+        return sum(index <= self.snapshot or any(it.index == index for it in self.log) for index in columns)
+
     @property
     def is_real_candidate(self) -> bool:
         """Return whether the node asks for votes, and not for pre-votes."""

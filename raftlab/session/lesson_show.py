@@ -25,12 +25,15 @@ from raftlab.scene.log_details import (
     with_check,
     with_commit_indices,
     with_commit_news,
+    with_conflict,
     with_failed_checks,
     with_late_votes,
     with_removed_nodes,
     with_request_numbers,
     with_short_commands,
+    with_snapshot_ends,
     with_snapshot_terms,
+    with_unsaved_entries,
 )
 from raftlab.scene.picture import YES
 from raftlab.scene.reach import longer_logs, runs
@@ -64,6 +67,13 @@ LEAST_AHEAD_US: Final = 1_500_000
 """To find the next beats, raftlab simulates this much time, or three election timeouts if that is longer."""
 AFTER_US: Final = 1_500_000
 """The clusters run this long after the last beat, because some goals must stay true for a while."""
+_DETAILS_FOR_TABLES: Final = (
+    ("voters", with_removed_nodes),
+    ("voters", with_conflict),
+    ("hears", with_broken_links),
+    ("sessions", with_request_numbers),
+    ("disks", with_unsaved_entries),
+)
 _REQUESTS: Final = frozenset({"propose", "read", "members", "transfer"})
 """These commands can't stop a try from failing.
 
@@ -222,6 +232,8 @@ class LessonShow:
         at_us = timeline.time_of(max(0, lane.position)) - timeline.time_of(0)
         two = "" if self.play.lesson.hides_terms else _two_leaders(lane.state())
         line = StoryLine(at_us=at_us, say=two or status(lane.state()), why=reason)
+        if not (reason or self.play.lesson.has_simple_commits) and _has_only_given_logs(lane):
+            line = replace(line, why=tr("The boxes are dashed, because no node knows what is committed."))
         if waiting := self._waiting_message(lane):
             say = tr("{sender}'s message is on its way to {node}.", sender=waiting.node, node=waiting.to)
             line = replace(line, say=say, why=reason or _check_and_entry(waiting))
@@ -523,6 +535,7 @@ class LessonShow:
                 is_outdated |= any(it.log and it.log[-1].index + 3 < real.nodes[it.name].log.last_index for it in rows)
                 if any(it.role is CANDIDATE for it in real.nodes.values()):
                     text = tr("Each election starts a higher term. A node's small number is its term.")
+                    text = text if self.play.lesson.has_simple_commits else tr("Each election starts a higher term.")
                     reason = sentences(reason, text)
             if is_outdated:
                 self.players[number] = self._still(lane, reason)
@@ -603,12 +616,10 @@ def add_details(
         show.add_detail(with_commit_news)
     if show.timeline.postings("SnapshotTaken"):
         show.add_detail(with_snapshot_terms)
-    if any(it.kind == "voters" for it in step.tables):
-        show.add_detail(with_removed_nodes)
-    if any(it.kind == "hears" for it in step.tables):
-        show.add_detail(with_broken_links)
-    if any(it.kind == "sessions" for it in step.tables):
-        show.add_detail(with_request_numbers)
+        show.add_detail(with_snapshot_ends)
+    for kind, detail in _DETAILS_FOR_TABLES:
+        if any(it.kind == kind for it in step.tables):
+            show.add_detail(detail)
     if any(it.kind in ("keys", "revisions") for other in lesson.steps for it in other.tables):
         show.add_detail(with_short_commands)
         explain_results(show.timeline, show.beats)
@@ -694,6 +705,12 @@ def _check_and_entry(sent: MessageSent) -> str:
 def _with_open_check(act: Act, check: Check) -> Act:
     picture = replace(act.end, check=check, lit=check.index)
     return replace(act, start=picture, end=picture)
+
+
+def _has_only_given_logs(lane: Lane) -> bool:
+    """Return whether all nodes have entries from the lesson's file, and no node has led or knows of a commit."""
+    has_led = any(it <= lane.position for it in lane.timeline.postings("BecameLeader"))
+    return not has_led and all(len(it.log) and not it.commit_index for it in lane.state().nodes.values())
 
 
 def _two_leaders(cluster: Cluster) -> str:

@@ -119,6 +119,10 @@ class Presenter:
     """Presents a lecture, or a few scenes to choose from.
 
     `act` passes the teacher's commands to a `Player`.
+
+    Several layers can lie over the scene at the same time. `_view` shows only the top one, and closing it uncovers the
+    next. From the top, they are: the black screen (`_black`), the list of scenes (`_listing`), a title `slide`, the
+    list of rules (`shows_rules`), the choice of a `_cut`, a chosen `_node`, and the help (`_helping`).
     """
 
     def __init__(

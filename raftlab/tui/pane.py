@@ -35,6 +35,9 @@ Line = tuple[Said, ...]
 class Pane(Cells):
     """Shows lines of text. A long line wraps if it has only one style. Otherwise its end is cut off."""
 
+    scroll_key = ""
+    """If the arrow keys alone don't scroll this pane, the label for hidden rows begins with this text."""
+
     def __init__(self, *, id: str | None = None, margin: int = 1) -> None:
         super().__init__(id=id)
         self.top = 0
@@ -75,9 +78,9 @@ class Pane(Cells):
                 if text != said.text:
                     break  # The rest of the row has no room.
         if below := self.count(rows[self.top + height :]):
-            self._mark(canvas, height - 1, rows[self.top + height - 1], "↓", below)
+            self._mark(canvas, height - 1, rows[self.top + height - 1], f"{self.scroll_key}↓", below)
         if self.top < len(rows) and (above := self.count(rows[: self.top])):
-            self._mark(canvas, 0, rows[self.top], "↑", above)
+            self._mark(canvas, 0, rows[self.top], f"{self.scroll_key}↑", above)
         return canvas
 
     def count(self, hidden: list[Line]) -> int:

@@ -189,7 +189,13 @@ class Acting:
 
     def _cut(self, draft: Cut) -> Child:
         nodes = (
-            switch(name, side == 0, partial(draft.move, name), data_keys=str(number), data_focus=number == 1)
+            switch(
+                name,
+                side == 0,
+                partial(draft.move, name),
+                data_keys=name if len(name) == 1 else str(number),
+                data_focus=number == 1,
+            )
             for number, (name, side) in enumerate(draft.places.items(), 1)
         )
         return tag("div.row", nodes), self._send(tr("Cut"), draft)

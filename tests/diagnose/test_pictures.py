@@ -30,13 +30,16 @@ def picture(timeline: Timeline) -> list[str]:
     times, ranges = periods(history, findings, timeline.end_us), down_ranges(history, timeline, findings)
     steps = {step.event: shown_at(step, history, timeline) for it in findings for step in it.steps}
     changes = changes_before(history, history.end_us, history.end_us)
+    ending = state_at_the_end(history).values()
     rows = {
         "findings": [f"{it.kind} {'+'.join(it.nodes)} {second(it.from_us)}-{second(it.to_us)}" for it in findings],
         "periods": [f"{it.node} {it.kind}{it.term or ''} {second(it.from_us)}-{second(it.to_us)}" for it in times],
         "down": [f"{it.node} {type(it).__name__} {where}" for it, where in ranges],
         "steps": [f"{event} at {shown}" for event, shown in steps.items() if event != shown],
         "changes": [f"{second(it.sign.at_us)} {it.values}" for it in changes],
-        "end": [f"{key}={value}" for key, value in sorted(state_at_the_end(history).values().items()) if value],
+        "end": [
+            f"{key}={value}" for key, value in sorted(ending.items()) if value and key not in ("support", "has_all")
+        ],
     }
     return [f"{name}: {', '.join(map(str.strip, parts))}" for name, parts in rows.items() if parts]
 

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import re
 from pathlib import Path
 
 import pytest
@@ -351,3 +352,15 @@ def test_the_advice_to_turn_on_pre_vote_warns_about_the_restarts(source: str) ->
 
     assert found
     assert all("Restart one node at a time" in it.risk for it in found)
+
+
+def test_some_code_or_pattern_sets_each_value_that_a_sentence_depends_on() -> None:
+    # A misspelt name in `{?!name}` would let dangerous advice through.
+    package = Path(__file__).parents[2] / "raftlab"
+    code = "".join(it.read_text("utf-8") for part in ("diagnose", "importers") for it in (package / part).rglob("*.py"))
+    playbook = "".join(it.read_text("utf-8") for it in (package / "diagnose/playbook").glob("*.yaml"))
+    known = {*re.findall(r'(\w+?)(?:_us)?["=>}]', code), *re.findall(r"\?P<(\w+)>", playbook)}
+    known |= {"wakes_reads", "also_wakes_reads"}  # `chains` builds these names from two parts.
+    used = {part for name in re.findall(r"\{\?!?([a-z_.]+)\}", playbook) for part in name.split(".")}
+
+    assert used - known == set()

@@ -155,7 +155,8 @@ def test_an_unsaved_log_says_what_has_changed(tmp_path, changes, words):
 
 
 @pytest.mark.parametrize(
-    ("log", "words"), [("1" * 20, "This term is higher, so the log of c is behind"), ("12", "shorter log is behind")]
+    ("log", "words"),
+    [("1" * 20, "Term 2 is higher than term 1, so the log of c is behind"), ("12", "shorter log is behind")],
 )
 def test_a_vote_for_a_log_that_is_behind_says_why_it_is_behind(tmp_path, log, words):
     timeline = played(

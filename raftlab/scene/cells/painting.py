@@ -109,7 +109,7 @@ class Painting:
             if cell.index in columns:
                 self._entry(cell, places.log_x + columns.index(cell.index) * places.column, y, palette)
         if label := row.remark or row.fault or row.group:
-            x = places.log_x + sum(cell.index in columns for cell in row.log) * places.column
+            x = places.log_x + row.filled(columns) * places.column
             lines = wrap(label, max(2, places.width - x)) if places.high else []
             if len(lines) not in (2, 3):  # Half of a label would only confuse the reader.
                 lines = [label] if cells(label) <= places.width - x else []

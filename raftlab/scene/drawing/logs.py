@@ -56,7 +56,7 @@ def draw_remark(layout: Layout, row: Row, y: float) -> list[Shape]:
         return []
     if row.role != "follower" and not (row.log or row.fault):
         return draw_beside(layout, row, "remark", row.remark, layout.theme.ink)
-    place = sum(cell.index in layout.columns for cell in row.log)
+    place = row.filled(layout.columns)
     x = layout.places.log_x + place * layout.places.column + 8
     room, inside = layout.places.right - x, layout.places.column - 16
     is_lit = layout.picture.lit in layout.columns[place : place + 1]
@@ -67,6 +67,9 @@ def draw_remark(layout: Layout, row: Row, y: float) -> list[Shape]:
         x = layout.places.line_x - layout.radius - 16 - room
     lines = [row.remark] if size_to_fit(row.remark, 36, room) >= 30 else two_lines(row.remark)
     size = min(size_to_fit(it, 36 if len(lines) == 1 else 30, room) for it in lines)
+    if size < 20 and row.snapshot and not layout.are_rows_close:
+        below = y + layout.cell_height / 2 + 42
+        return [Text(f"{row.name} remark", 1, x - 16, below, row.remark, 34, layout.theme.ink, "end")]
     if size < 20:  # A long log leaves no room.
         return []
     top = y + size * (0.9 - 0.55 * len(lines))
@@ -150,6 +153,7 @@ def draw_commit_index(layout: Layout, row: Row, y: float) -> list[Shape]:
         return []
     end = layout.entry_x(min(row.commit_index, layout.columns[-1]) + 1) - 8
     key, ink, y = f"{row.name} commit", layout.theme.ink, y + layout.cell_height / 2 + 12  # not translated
+    line = Path(key, 1, (layout.places.log_x, y, end, y, end, y - 8), ink, 5)
     words = tr("{node} knows: committed up to {index}", node=row.name, index=row.commit_index)
     size = size_to_fit(words, min(32, layout.gap - 18), layout.places.right - layout.places.log_x)
     start = max(layout.places.log_x, end - width_of(words, size))
@@ -158,7 +162,9 @@ def draw_commit_index(layout: Layout, row: Row, y: float) -> list[Shape]:
     x = layout.entry_x(row.log[-1].index + 1) if row.log else end
     if size < 32 and not row.remark and x + 16 + width_of(short, 36) <= layout.places.right:
         text = Text(text.key, 1, x + 16, layout.y[row.name] + 13, short, 36, ink)  # The rows leave no room below.
-    return [Path(key, 1, (layout.places.log_x, y, end, y, end, y - 8), ink, 5), text]
+    elif size < 24:
+        return [line]  # Nobody could read the words.
+    return [line, text]
 
 
 def _has_deleted_below(layout: Layout, row: Row) -> bool:

@@ -28,6 +28,8 @@ class Beat(Struct):
         kind: Most kinds are keys of `words.TEXTS`, such as "elect.win".
         position: The beat is about the event at this position.
         facts: These values fill the placeholders of the sentence. The picture uses them, too.
+            The code that creates a kind of beat decides its keys. Common keys are `node` (who acts), `term`, `index`
+            (of the entry), `voters` (who has said yes) and `start` (a position at which the beat's action begins).
         weight: The higher the weight, the more important the beat is.
         frames: A lecture's picture has these frames. Each pair is a label and the nodes in the frame.
         has_timers: If true, the picture shows the election timers.

@@ -55,7 +55,7 @@ class Famous(Struct, frozen=True):
     about: str
 
 
-class Stage(Struct, frozen=True):
+class Preparation(Struct, frozen=True):
     """A part of an experiment's preparation. One picture shows the result of the `moves`, with the two texts."""
 
     sentence: str
@@ -95,7 +95,7 @@ class Experiment(Struct, frozen=True, eq=False):
     title: str
     question: str
     moves: tuple[str, ...] = ()
-    preparation: tuple[Stage, ...] = ()
+    preparation: tuple[Preparation, ...] = ()
     finds: str = ""
     hint: str = ""
     own_hint: str = ""

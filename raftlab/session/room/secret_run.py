@@ -44,7 +44,7 @@ from raftlab.scene.story.found.beats import step_beats
 from raftlab.scene.story.found.broken import broken_beat, missed_commands
 from raftlab.session.lane import Lane
 from raftlab.session.player import Player
-from raftlab.session.room.content import Ending, Experiment, Stage, content
+from raftlab.session.room.content import Ending, Experiment, Preparation, content
 from raftlab.session.room.reads import unanswered_reads
 from raftlab.trace import Timeline
 
@@ -65,7 +65,7 @@ _CLUSTER: Final = Scenario("game", nodes=NODES, link=LinkModel(10_000, 0))
 _NEVER_HAPPENS: Final = tr("With all rules on, this never happens.")
 _CONFIRMS: Final = tr_as("flight", "I have it")
 _NEEDS: Final = tr("needs 2")
-_NO_PREPARATION: Final = Stage(tr("No node is the leader yet."), tr("All nodes start in term 0."))
+_NO_PREPARATION: Final = Preparation(tr("No node is the leader yet."), tr("All nodes start in term 0."))
 
 
 class SecretRun:
@@ -334,7 +334,7 @@ def _other_copies(timeline: Timeline, beat: Beat, flight: Flight) -> Iterator[Fl
         if isinstance(it, MessageSent) and it.fate == "deliver" and it.node == flight.source and it.to != flight.target:
             copy = look_of(it.message, flight.source, it.to).flight
             if (copy.kind, copy.text) == (flight.kind, flight.text):
-                yield replace(copy, stays=True, is_late=True)
+                yield replace(copy, stays=True, is_late=True, is_slow=True)
 
 
 def _with_values(last: Beat, act: Act, beat: Beat, timeline: Timeline) -> Act:

@@ -9,7 +9,7 @@ from msgspec.structs import replace
 
 from raftlab.core.commands import Propose, SetTimer
 from raftlab.language import tr
-from raftlab.session.room.content import Experiment, Stage, content
+from raftlab.session.room.content import Experiment, Preparation, content
 from raftlab.session.room.panel import Button, Panel, has_ended, next_button
 from raftlab.session.room.secret_run import SecretRun
 
@@ -21,7 +21,7 @@ class Words:
     """Shows the tour, or the list of all words. The button "Close" calls `leave`."""
 
     def __init__(self, leave: Callable[[], None]) -> None:
-        tour = Experiment("", "", preparation=(Stage(tr("Raft keeps the same data on these 3 nodes.")),))
+        tour = Experiment("", "", preparation=(Preparation(tr("Raft keeps the same data on these 3 nodes.")),))
         self.player = SecretRun("", [SetTimer("n1", 0), Propose("x=1", "n1")], tour).player
         self.player.go(0)
         self._back, self._shows_list = Button(tr("Close"), leave, "escape"), False

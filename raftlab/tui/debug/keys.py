@@ -48,7 +48,12 @@ DEBUG_KEYS: list[BindingType] = [
         hidden("P,left_square_bracket", "jump('important', -1)", tr("previous important event"), display="P ["),
         hidden("o", "jump('conflict', 1)", tr("next event in which a node deletes or refuses entries")),
         hidden("O", "jump('conflict', -1)", tr("previous event in which a node deletes or refuses entries")),
-        shown("i", "jump('broken', 1)", tr_as("key", "broken rule"), tr("next broken rule")),
+        shown(
+            "i",
+            "jump('broken', 1)",
+            tr_as("key", "broken rule"),
+            tr("next broken rule (a recording marks each rule only once)"),
+        ),
         hidden("I", "jump('broken', -1)", tr("previous broken rule")),
     ),
     *group(

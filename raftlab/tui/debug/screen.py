@@ -126,7 +126,9 @@ class DebugScreen(Screen[None]):
             with Vertical(id="stage"):
                 yield SceneView(id="scene")
                 yield TabLine(self.bring, id="tabs")
-                yield Pane(id="detail")
+                detail = Pane(id="detail")
+                detail.scroll_key = "ctrl+"
+                yield detail
                 yield SpaceTime(self.seek, id="space-time")
         yield TimeScale(self.seek, id="scale")
         yield KeyLine(id="keys")

@@ -134,15 +134,16 @@ class Elections:
                 stored("{node} votes for {vote}, but the log of {vote} is behind.", node=state.node, vote=vote),
                 Proof(
                     candidate,
-                    "last",
+                    "role",
                     text if theirs.last_index else stored("{vote} is a candidate. Its log is empty.", vote=vote),
                 ),
                 Proof(
                     state,
                     "vote",
                     stored(
-                        "The log of {node} ends with entry {last_index} from term {last_term}. This term is higher, so "
-                        "the log of {vote} is behind. The lengths don't matter.",
+                        "The log of {node} ends with entry {last_index} from term {last_term}. Term {last_term} is "
+                        "higher than term {their_term}, so the log of {vote} is behind.",
+                        their_term=theirs.last_term,
                         vote=vote,
                         node=state.node,
                         last_index=mine.last_index,

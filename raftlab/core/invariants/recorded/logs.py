@@ -34,6 +34,7 @@ class Logs:
         self._stored: dict[tuple[int, int], tuple[Entry, int | None, State]] = {}
         self._commands: set[tuple[int, str]] = set()  # the term and the command of each entry
         self._committed: dict[int, tuple[Entry, State]] = {}
+        self._deletions: dict[tuple[str, int, int], State] = {}  # The key is a node, an index and a term.
         for state in states:  # A process can still answer while the test is killing it, so include its copies.
             for entry in state.added:
                 self._copies[entry.index, entry.term].setdefault(state.node, state)
@@ -49,6 +50,9 @@ class Logs:
 
     def changed(self, state: State) -> None:
         """Check a log that has changed."""
+        if state.deleted is not None:
+            for gone in state.previous.log.between(state.deleted.index, state.previous.log.last_index):
+                self._deletions[state.node, gone.index, gone.term] = state
         if state.deleted is not None and not state.restarted:
             self._deleted(state, state.deleted)
         if state.has_new_snapshot:
@@ -279,10 +283,19 @@ class Logs:
                 text = stored(
                     "{node} leads term {term}, but has a different entry {index} than the committed one.", **values
                 )
+            proofs = [_commits(first, entry)]
+            if deletion := self._deletions.get((state.node, entry.index, entry.term)):
+                proofs.append(
+                    Proof(
+                        deletion,
+                        "last",
+                        stored("{node} loses its copy of entry {index}.", node=state.node, index=entry.index),
+                    )
+                )
             self._found.add(
                 "Leader Completeness",
                 text,
-                _commits(first, entry),
+                *sorted(proofs, key=lambda it: (it.state.at_us, it.state.line)),
                 Proof(state, "role", stored("{node} is the leader, but it doesn't have this entry.", node=state.node)),
                 index=entry.index,
             )

@@ -218,8 +218,10 @@ def _earlier_twins(timeline: Timeline, position: int, name: str) -> Iterator[tup
         "raftlab's check includes earlier logs."
     )
     for it in timeline.events(0, position):
-        if not isinstance(it, e.EntryAppended):
-            continue
-        if (own := log.entry(it.entry.index)) and own != it.entry and own.term == it.entry.term:
-            contents = {"own": entry_content(own), "theirs": entry_content(it.entry)}
-            yield own, text.format(name=name, index=own.index, term=own.term, other=it.node, **contents)
+        added = (
+            (it.entry,) if isinstance(it, e.EntryAppended) else it.entries if isinstance(it, e.EntriesAppended) else ()
+        )
+        for theirs in added:
+            if (own := log.entry(theirs.index)) and own != theirs and own.term == theirs.term:
+                contents = {"own": entry_content(own), "theirs": entry_content(theirs)}
+                yield own, text.format(name=name, index=own.index, term=own.term, other=it.node, **contents)
