@@ -232,7 +232,7 @@ rules:
     title: Ask before an election
     sentence: With PreVote, a node starts an election only if a majority would vote for it.
     protects: Liveness
-    why: "A node that can't hear the leader starts elections. Its higher term makes the leader step down. With PreVote, it keeps its term. These nodes lack a second rule that would help: ignore vote requests while you hear a leader."
+    why: "A node that can't hear the leader starts elections. Its higher term makes the leader step down. With PreVote, this node keeps its term. These nodes lack a second rule that would help: ignore vote requests while you hear a leader."
     with_rule: n3 first asks whether it could win. No answer arrives, because neither n1 nor n2 can reach n3. So n3 stays in term 1, and n1 stays the leader. n1 commits all 30 commands.
     failure: 12 commands find no leader. For 3 more, n2 steps down before it can answer.
     asides:
@@ -293,7 +293,7 @@ experiments:
       cut n3: "{crown} {majority} The next step cuts off n3, so that n3 misses the command."
       write n1: "{client} {set}"
       cut n1: "{commit} {dashed} The next step reconnects n3 and cuts off n1."
-      elect n3: Before a vote, a node compares the candidate's log with its own log. n2 has an entry and n3 has none, so n3's log is **behind**. With all rules on, n2 refuses. A dashed entry counts, too.
+      elect n3: Before a vote, a node compares the candidate's log with its own log. n3's log is **behind**, because n2 has an entry and n3 has none. With all rules on, n2 refuses. A dashed entry counts, too.
     asides:
       1: &election "{candidate} {higher_term}"
       4: &copies "{entry} {follower}"
@@ -444,7 +444,7 @@ experiments:
         why: Then n3 crashed. No other node got this entry.
       - moves: [restart n3, elect n2]
         sentence: n3 restarts, and n2 becomes the leader of term 2.
-        why: n1 and n2 have equal logs, and both vote for n2. So n2 doesn't need n3's vote.
+        why: n1 and n2 vote for n2. That is 2 of 3 votes, which is enough.
     moves: [cut n3, write n2, heal all, write n2 y=3]
     purposes:
       cut n3: "{crown} {majority} The next step cuts off n3, so that n3 misses the next command."

@@ -272,8 +272,9 @@ def _matters_more(other: Case, case: Case) -> bool:
     For example, `case` can be only a part of `other`, or a restart that is over.
     """
     if other.kind == "many-elections" and other.history.never_has_a_leader():
-        # The failed elections matter more than a crash, and more than a fault that ended long before they did.
-        is_over_early = "back" in case.marks and 2 * case.end_us < other.start_us + other.end_us
+        # The failed elections matter more than a crash, and more than a fault that ended in their first half.
+        middle_us = (other.start_us + other.end_us) / 2
+        is_over_early = "back" in case.marks and case.end_us < middle_us
         return case.kind == "crashed" or is_over_early
     if (
         case.kind == "unreachable"

@@ -39,7 +39,7 @@ def apply_committed(step: Step) -> None:
     """Do nothing. In etcd, committed entries are applied later, when the script processes a Ready."""
 
 
-def wants_proof(step: Step) -> bool:
+def needs_time(step: Step) -> bool:
     """Return False: etcd's leader puts no time into its messages, because it only counts ticks."""
     return False
 

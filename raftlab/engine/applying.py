@@ -138,7 +138,7 @@ def look_after_leases(step: Step) -> None:
             step.emit(LeaseRenewed(*step.stamp, "expire_leases", name, clock_us + lease.ttl_us))
     if node.leases:
         after_us = max(1, min(node.leases.values()) - clock_us)
-        step.timer(step, "lease", after_us, "expire_leases", False)
+        step.set_timer("lease", after_us, "expire_leases")
     elif "lease" in node.timers:
         step.emit(TimerCancelled(*step.stamp, "expire_leases", "lease"))
 

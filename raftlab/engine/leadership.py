@@ -182,7 +182,7 @@ def watch_quorum(step: Step) -> None:
     """Start the leader's CheckQuorum timer, or stop it if CheckQuorum is off (dissertation 6.2)."""
     parameters = step.cluster.parameters
     if parameters.check_quorum:
-        step.timer(step, "quorum", parameters.election_timeout_min_us, "check_quorum", False)
+        step.set_timer("quorum", parameters.election_timeout_min_us, "check_quorum")
     elif "quorum" in step.node.timers:
         step.emit(TimerCancelled(*step.stamp, "check_quorum", "quorum"))
 
@@ -195,7 +195,7 @@ def check_quorum(step: Step) -> None:
     if not step.rules.is_quorum(step, [node.name, *active]):
         step.rules.step_down(step, "check_quorum", stored("no majority has answered for an election timeout"))
     else:
-        step.timer(step, "quorum", timeout_us, "check_quorum", False)
+        step.set_timer("quorum", timeout_us, "check_quorum")
 
 
 # -- Transferring the leadership (dissertation 3.10) --------------------------------------------------------------
@@ -214,7 +214,7 @@ def transfer_leadership(step: Step, target: str) -> None:
         return
     step.because(step.emit(TransferStarted(*step.stamp, "transfer_leadership", target)))
     timeout_us = step.cluster.parameters.election_timeout_min_us
-    step.timer(step, "transfer", timeout_us, "transfer_leadership", False)
+    step.set_timer("transfer", timeout_us, "transfer_leadership")
     if node.progress[target].match_index == node.log.last_index:
         step.rules.let_take_over(step, target)
     else:

@@ -81,7 +81,7 @@ def send_out(step: Step) -> None:
     node, parameters = step.node, step.cluster.parameters
     if parameters.batch_delay_us:
         if "batch" not in node.timers:
-            step.timer(step, "batch", parameters.batch_delay_us, "send_out", False)
+            step.set_timer("batch", parameters.batch_delay_us, "send_out")
     else:
         for peer in list(node.progress):
             step.rules.replicate(step, peer, "replicate")

@@ -92,11 +92,11 @@ def entries_message(step: Step, before: int, entries: tuple[Entry, ...]) -> Appe
     log = node.log
     prev_log_term = log.last_term if before == log.last_index else log.term_at(before)
     assert prev_log_term is not None, f"{node.name} doesn't have entry {before}, which a follower needs"
-    clock_us = step.clock_us if step.rules.wants_proof(step) else 0
+    clock_us = step.clock_us if step.rules.needs_time(step) else 0
     return AppendEntries(node.current_term, before, prev_log_term, entries, node.commit_index, clock_us)
 
 
-def wants_proof(step: Step) -> bool:
+def needs_time(step: Step) -> bool:
     """Return whether the leader's messages need a time stamp. Reads, CheckQuorum and catching up need one."""
     node, parameters = step.node, step.cluster.parameters
     return parameters.check_quorum or bool(node.reads) or parameters.read_mode == "lease" or node.catch_up is not None
@@ -114,7 +114,7 @@ def begin_lead(step: Step) -> None:
 
 def set_heartbeat_timer(step: Step) -> None:
     """Start the timer for the next heartbeat (§5.2)."""
-    step.timer(step, "heartbeat", step.cluster.parameters.heartbeat_interval_us, "send_heartbeat", False)
+    step.set_timer("heartbeat", step.cluster.parameters.heartbeat_interval_us, "send_heartbeat")
 
 
 def send_heartbeat(step: Step) -> None:
@@ -124,7 +124,7 @@ def send_heartbeat(step: Step) -> None:
     if node.catch_up is not None:
         step.rules.give_up_catch_up(step)
     if step.cluster.parameters.separate_heartbeats:
-        clock_us = step.clock_us if step.rules.wants_proof(step) else 0
+        clock_us = step.clock_us if step.rules.needs_time(step) else 0
         for peer, progress in node.progress.items():
             commit = min(progress.match_index, node.commit_index)
             step.send(peer, Heartbeat(node.current_term, commit, "", clock_us), "send_heartbeat")

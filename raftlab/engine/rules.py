@@ -83,7 +83,7 @@ class Rules:
     give_up_requests = staticmethod(proposals.give_up_requests)
     replicate = staticmethod(replication.replicate)
     replicate_in_window = staticmethod(replication.replicate_in_window)
-    wants_proof = staticmethod(replication.wants_proof)
+    needs_time = staticmethod(replication.needs_time)
     begin_lead = staticmethod(replication.begin_lead)
     send_heartbeat = staticmethod(replication.send_heartbeat)
     handle_heartbeat = staticmethod(replication.handle_heartbeat)

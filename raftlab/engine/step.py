@@ -47,6 +47,7 @@ class Step:
 
     __slots__ = (
         "_send",
+        "_set_timer",
         "cause",
         "chance",
         "cluster",
@@ -55,7 +56,6 @@ class Step:
         "node",
         "now_us",
         "rules",
-        "timer",
     )  # fmt: skip
 
     cluster: Cluster
@@ -69,7 +69,7 @@ class Step:
         self.chance = chance
         self.emit: Callable[[Event], int] = world.emit
         self._send: Callable[[Step, str, Message, str], None] = world.send
-        self.timer: Callable[[Step, str, int, str, bool], None] = world.set_timer
+        self._set_timer: Callable[[Step, str, int, str, bool], None] = world.set_timer
         self.fsync: Callable[[Step], None] = world.start_fsync
 
     def enter(self, node: Node, now_us: int, cause: int | None) -> None:
@@ -100,7 +100,7 @@ class Step:
 
     def set_timer(self, timer: str, after_us: int, rule: str, *, drawn: bool = False) -> None:
         """Restart a timer of this node. The timer runs out after `after_us` on this node's clock."""
-        self.timer(self, timer, after_us, rule, drawn)
+        self._set_timer(self, timer, after_us, rule, drawn)
 
     @property
     def clock_us(self) -> int:

@@ -6,6 +6,7 @@ from collections.abc import Iterator
 from typing import TYPE_CHECKING, Any, Final
 
 from raftlab.core import events as e
+from raftlab.core.events.replication import appended_by
 from raftlab.core.invariants.recorded import Claim, State
 from raftlab.core.log import UNKNOWN
 from raftlab.core.model import CANDIDATE, FOLLOWER, LEADER, PRE_CANDIDATE, UP, Config
@@ -56,6 +57,7 @@ def trace_of(recording: Recording) -> Imported:
     origins: list[Origin | None] = [None]
     proving = {id(proof.state) for it in recording.violations for proof in it.proofs}
     positions: dict[int, int] = {}  # Maps each state in a proof to the position of its last event.
+    stores: dict[int, int] = {}  # For a proof about a log, we prefer the event that adds entries.
     for state in recording.states:
         trace.add(state)
         if id(state) in proving:
@@ -64,10 +66,12 @@ def trace_of(recording: Recording) -> Imported:
             cause = positions[id(state)] = len(events) - 1
             for it in recording.violations:
                 if it.state is state:
-                    proofs = tuple((positions.get(id(proof.state), cause), proof.text) for proof in it.proofs)
+                    places = ((stores if proof.field in ("log", "last") else positions, proof) for proof in it.proofs)
+                    proofs = tuple((known.get(id(proof.state), cause), proof.text) for known, proof in places)
                     text = it.text.removesuffix(".")
                     term = state.log.snapshot_term if it.invariant == "Snapshot Term" else 0
                     trace.emit(e.InvariantBroken, cause, it.invariant, text, proofs, it.index, term)
+            stores[id(state)] = next((at for at in range(len(origins), cause) if appended_by(events[at])), cause)
         report, count = reports[state.file], len(events) - len(origins)
         if count:
             origins += [Origin(state.file, state.line)] * count

@@ -288,7 +288,7 @@ def with_short_commands(act: Act, beat: Beat, timeline: Timeline) -> Act:
     """Return the animation in which a small box shows a command's effect: "if x==1 then x=2" becomes "x=2?"."""
 
     def labelled(cell: Cell) -> Cell:
-        text = re.sub(r"^lease |(?<=^lease grant \w\w) .*| @\w+$", "", cell.command)  # not translated
+        text = re.sub(r"^lease | @\w+$", "", cell.command)  # not translated
         if found := re.fullmatch(r"if .*? then (.*; )?(.*)", text):  # not translated
             text = f"{'…' * bool(found[1])}{found[2]}?"
         return replace(cell, text=cut(text, _LONGEST_LABEL))

@@ -12,6 +12,7 @@ from msgspec.structs import replace
 
 from raftlab.core import events as e
 from raftlab.core import messages as m
+from raftlab.core.events.replication import appended_by
 from raftlab.core.log import UNKNOWN
 from raftlab.core.model import CANDIDATE, CRASHED, LEADER, PRE_CANDIDATE, REMOVED, UP, original_name
 from raftlab.core.origin import OWN_RAFT
@@ -260,10 +261,8 @@ def _removed_to_draw(cluster: Cluster, event: Event) -> list[str]:
 
 def _entry_of(event: Event) -> int:
     """Return the index of the entry that an event is about, or 0."""
-    if isinstance(event, e.EntryAppended):
-        return event.entry.index
-    if isinstance(event, e.EntriesAppended) and event.entries:
-        return event.entries[-1].index
+    if entries := appended_by(event):
+        return entries[-1].index
     return event.index if isinstance(event, e.CommitAdvanced | e.EntryApplied) else 0
 
 

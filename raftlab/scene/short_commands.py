@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from typing import TYPE_CHECKING, Final
 
-from raftlab.core import events as e
+from raftlab.core.events.replication import appended_by
 from raftlab.core.origin import OWN_RAFT
 
 if TYPE_CHECKING:
@@ -24,10 +24,7 @@ class ShortCommands:
         texts: set[str] = set()
         for kind in ("EntryAppended", "EntriesAppended") if self._is_recording else ():
             for event in map(timeline.event, timeline.postings(kind)[:_SAMPLES]):
-                if isinstance(event, e.EntryAppended):
-                    texts.add(event.entry.text)
-                elif isinstance(event, e.EntriesAppended):
-                    texts.update(it.text for it in event.entries[:_SAMPLES])
+                texts.update(it.text for it in appended_by(event)[:_SAMPLES])
         samples = [set(enumerate(it)) for it in map(_values, texts) if it]
         self._shared = samples[0].intersection(*samples) if samples else set()
 

@@ -103,8 +103,13 @@ class Pane(Cells):
     def _mark(self, canvas: Canvas, y: int, row: Line, arrow: str, hidden: int) -> None:
         """Draw a label such as "↓ 3 more". If the label would cover text, draw only the arrow, in the margin."""
         theme, text = self.word_colours, f" {tr('{arrow} {hidden} more', arrow=arrow, hidden=hidden)} "
-        if self._margin + cell_len("".join(said.text for said in row).rstrip(" ─") + text) > canvas.width:
+        covers = self._margin + cell_len("".join(said.text for said in row).rstrip(" ─") + text) > canvas.width
+        if covers and self.scroll_key and y > 0:  # Nobody can guess this key, so the label replaces the row.
+            text = f" {tr('{arrow} {hidden} more', arrow=arrow, hidden=hidden + 1)} "
+            canvas.text(0, y, " " * canvas.width, theme.ink, theme.ground)
+            covers = False
+        if covers:
             # Use no background colour: the arrow would look like a label that is cut off.
-            canvas.text(canvas.width - 1, y, arrow, theme.gold_text, "", BOLD)
+            canvas.text(canvas.width - 1, y, arrow[-1], theme.gold_text, "", BOLD)
         else:
             canvas.text(canvas.width - cell_len(text), y, text, theme.ground, theme.muted)

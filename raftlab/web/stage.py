@@ -43,7 +43,7 @@ _STATES: Final = {
     "new": tr("{name} has not started."),
 }
 _ENTRIES: Final = {
-    "committed": tr("Entry {entry} is committed."),
+    "committed": tr("Entry {entry} is marked as committed."),
     "waiting": tr("Entry {entry} isn't known to be committed."),
     "untold": tr("Entry {entry} is committed, but this node doesn't know it."),
     "lost": tr("Entry {entry} is deleted."),

@@ -264,7 +264,7 @@ def test_a_run_in_which_all_nodes_restart_empty_is_kept() -> None:
     ran = raftlab("check -- sh -c", 'cp two "$RAFTLAB"')
 
     (kept,) = Path("raftlab-runs").rglob("*.jsonl")
-    assert "all nodes restarted with no saved state" in ran.stdout
+    assert "several clusters, or all nodes lost their state" in ran.stdout
     assert str(kept.parent) in ran.stdout
     assert ran.exit_code == 0
 

@@ -51,8 +51,8 @@
   why: 'A voter refuses a candidate (its term is on disk then), and votes for another one in the same term: the vote is sent without an fsync. After a crash the node
     votes a second time.'
 - file: raftlab/engine/proposals.py
-  old: "if \"batch\" not in node.timers:\n            step.timer(step, \"batch\", parameters.batch_delay_us, \"send_out\", False)"
-  new: step.timer(step, "batch", parameters.batch_delay_us, "send_out", False)
+  old: "if \"batch\" not in node.timers:\n            step.set_timer(\"batch\", parameters.batch_delay_us, \"send_out\")"
+  new: step.set_timer("batch", parameters.batch_delay_us, "send_out")
   why: Each command starts the batch timer again. If commands come faster than batch-delay, the leader sends no batch; the entries wait for the next heartbeat.
 - file: raftlab/engine/applying.py
   old: 'if parameters.snapshot_count or parameters.config_on == "apply" or node.reads or node.role is LEADER:'

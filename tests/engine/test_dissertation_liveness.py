@@ -68,7 +68,7 @@ def _within_bounds(took: list[float]) -> None:
 
 
 def _same_for_all(step: Any) -> None:
-    step.timer(step, "election", SHORTEST_US, "randomize_timeout", True)
+    step.set_timer("election", SHORTEST_US, "randomize_timeout", drawn=True)
 
 
 @guards("randomize_timeout", _same_for_all)

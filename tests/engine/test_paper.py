@@ -186,7 +186,7 @@ def test_5_2_candidate_falls_back_to_the_leader_of_its_term(rules: Rules) -> Non
 
 
 def _fixed_timeout(step: Any) -> None:
-    step.timer(step, "election", step.cluster.parameters.election_timeout_min_us, None, True)
+    step.set_timer("election", step.cluster.parameters.election_timeout_min_us, None, drawn=True)
 
 
 def _durations(arena: Arena, role: str, count: int) -> list[int]:

@@ -43,7 +43,7 @@ def nothing(*args: Any) -> None:
 
 
 def never_twice_the_same(step: Any) -> None:
-    step.timer(step, "election", step.cluster.parameters.election_timeout_min_us, None, True)
+    step.set_timer("election", step.cluster.parameters.election_timeout_min_us, None, drawn=True)
 
 
 def without(rule: str, function: Callable[..., Any]) -> Rules:

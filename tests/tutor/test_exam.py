@@ -66,6 +66,8 @@ def test_an_import_keeps_a_wrong_first_try_and_a_reset_is_noted(tmp_path: Path, 
     assert marks(here)[0] == "wrong"
     here.progress.reset(["small"])
     assert (marks(here)[0], here.progress.lesson("small").was_reset) == ("open", True)
+    here.progress.reset(["small"])
+    assert here.progress.lesson("small").was_reset
 
 
 def test_the_broken_rule_has_no_name_until_the_right_answer() -> None:

@@ -93,7 +93,7 @@ def test_on_a_bad_network_the_home_page_moves_keeps_an_early_click_and_says_what
             assert "✕" in page.evaluate("getComputedStyle(document.querySelector('#node-n4'), '::before').content")
 
         page.get_by_label("Restart n4").wait_for()
-        assert "Entry 4 (x=4) is committed." in page.text_content(".picture")
+        assert "Entry 4 (x=4) is marked as committed." in page.text_content(".picture")
         assert 4_000_000 < bytes_until_live(page) <= 8_500_000
 
         page.get_by_text("Start the first lesson").click()

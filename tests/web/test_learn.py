@@ -192,7 +192,7 @@ def test_a_menu_in_a_lesson_opens_with_the_commit_that_has_already_happened():
     learner.press("c")
 
     assert learner.play.session.state().leader().commit_index == 2
-    assert "Entry 2 (x=2, term 1) is committed." in learner.view.text
+    assert "Entry 2 (x=2, term 1) is marked as committed." in learner.view.text
 
 
 def test_two_clusters_side_by_side_have_rows_of_the_same_height():

@@ -172,3 +172,10 @@ class LeadConfirmed(Event, frozen=True, gc=False):
         node.active_us[self.peer] = self.at_us
         if self.sent_us > node.acked.get(self.peer, 0):
             node.acked[self.peer] = self.sent_us
+
+
+def appended_by(event: Event) -> tuple[Entry, ...]:
+    """Return the entries that an event adds to a log, alone or in a batch. For other events, return ()."""
+    if isinstance(event, EntryAppended):
+        return (event.entry,)
+    return event.entries if isinstance(event, EntriesAppended) else ()

@@ -21,7 +21,7 @@ if TYPE_CHECKING:
 def same_timeout(step: Step) -> None:
     """Wrong: all nodes wait for the shortest timeout. So they start their elections at the same moment."""
     shortest = step.cluster.parameters.election_timeout_min_us
-    step.timer(step, "election", shortest, "randomize_timeout", True)
+    step.set_timer("election", shortest, "randomize_timeout", drawn=True)
 
 
 def tenth_of_a_timeout(step: Step) -> None:
@@ -29,7 +29,7 @@ def tenth_of_a_timeout(step: Step) -> None:
     node, parameters = step.node, step.cluster.parameters
     low, high = parameters.election_timeout_min_us // 10, parameters.election_timeout_max_us // 10
     after_us = step.chance.between(low, high, "election timeout", node.name, node.timeouts_drawn)  # not translated
-    step.timer(step, "election", after_us, "randomize_timeout", True)
+    step.set_timer("election", after_us, "randomize_timeout", drawn=True)
 
 
 def start_without_asking(step: Step) -> None:
@@ -40,7 +40,7 @@ def start_without_asking(step: Step) -> None:
 
 def lead_on_alone(step: Step) -> None:
     """Wrong: a leader still leads when no majority answers it."""
-    step.timer(step, "quorum", step.cluster.parameters.election_timeout_min_us, "check_quorum", False)
+    step.set_timer("quorum", step.cluster.parameters.election_timeout_min_us, "check_quorum")
 
 
 def listen_to_anybody(step: Step, candidate: str, request: RequestVote | PreVote) -> bool:

@@ -113,6 +113,8 @@ class Painting:
             lines = wrap(label, max(2, places.width - x)) if places.high else []
             if len(lines) not in (2, 3):  # Half of a label would only confuse the reader.
                 lines = [label] if cells(label) <= places.width - x else []
+            if not lines and row.snapshot and all(not 0 < it - y < 5 for it in places.ys):
+                self.canvas.text(places.log_x, y + 1 + places.high, label, palette.ink)
             for down, line in enumerate(lines, -1 if len(lines) == 3 else 0):
                 self.canvas.text(x, y + down, line, palette.bad if label == row.fault else palette.ink)
         elif columns and row.log and (row.has_newer or row.log[-1].index > columns[-1]):

@@ -123,8 +123,25 @@ def _frames(layout: Layout) -> list[Shape]:
 
 
 def _row(layout: Layout, row: Row) -> list[Shape]:
-    y, opacity, marked = layout.y[row.name], DIM if row.is_dim else 1.0, layout.picture.marked
+    y = layout.y[row.name]
+    found = _instead_of_log(layout, row, y)
+    found += _cut_and_refusal(layout, row, y)
+    found += (
+        draw_deleted(layout, row, y)
+        + draw_commit_index(layout, row, y)
+        + draw_group(layout, row, y)
+        + draw_role(layout, row, y)
+    )
+    found += draw_remark(layout, row, y) + draw_beside(layout, row, "fault", row.fault, layout.theme.bad)
+    found += draw_node(layout, row, layout.x(row), y, layout.size(row))
+    found = paler(layout, found, DIM) if row.is_dim else found
+    return _log(layout, row, y) + found + draw_time_left(layout, row, y)
+
+
+def _log(layout: Layout, row: Row, y: float) -> list[Shape]:
+    """Draw the visible entries, the snapshot, and the stripes for hidden entries."""
     found: list[Shape] = []
+    marked = layout.picture.marked
     for cell in row.log:
         if cell.index in layout.columns:
             found += draw_cell(layout, row, cell, y)
@@ -136,7 +153,13 @@ def _row(layout: Layout, row: Row) -> list[Shape]:
         found += draw_older(layout, row, y)
     if row.has_newer and row.log and row.log[-1].index in layout.columns[-1:]:
         found += draw_newer(layout, row, y)
-    log, found = [faded(it, _DIM_ENTRY) for it in found] if row.is_dim else found, []
+    return [faded(it, _DIM_ENTRY) for it in found] if row.is_dim else found
+
+
+def _instead_of_log(layout: Layout, row: Row, y: float) -> list[Shape]:
+    """Draw the words in the place of a log, and the dots that lead there from the node."""
+    found: list[Shape] = []
+    marked = layout.picture.marked
     if row.name in marked.compared:
         found += draw_compared(layout, row, y)
     # Far from its node, this label and its dotted line would look like a link to a missing node.
@@ -160,6 +183,12 @@ def _row(layout: Layout, row: Row) -> list[Shape]:
     has_text = layout.picture.has_logs or (row.time_left and not has_times_at_nodes(layout))
     if has_text and row.role != "follower" and not (has_arrows or is_blank):
         found.append(draw_way(layout, row, y))
+    return found
+
+
+def _cut_and_refusal(layout: Layout, row: Row, y: float) -> list[Shape]:
+    """Draw the node's broken link and its refusal to vote, unless a vote request needs the room."""
+    found: list[Shape] = []
     is_asked = any(it.voter == row.name for it in layout.picture.arrows())
     # Dashes across a request would say that it is lost.
     if layout.picture.is_cut(row) and not (is_asked or layout.picture.working):
@@ -173,16 +202,7 @@ def _row(layout: Layout, row: Row) -> list[Shape]:
             found.append(Path(f"{row.name} cut head", 1, head, layout.theme.bad, 5))
     if row.name in layout.picture.refused and not is_asked:
         found += draw_refusal(layout, row, y)
-    found += (
-        draw_deleted(layout, row, y)
-        + draw_commit_index(layout, row, y)
-        + draw_group(layout, row, y)
-        + draw_role(layout, row, y)
-    )
-    found += draw_remark(layout, row, y) + draw_beside(layout, row, "fault", row.fault, layout.theme.bad)
-    found += draw_node(layout, row, layout.x(row), y, layout.size(row))
-    found = found if opacity == 1 else paler(layout, found, opacity)
-    return log + found + draw_time_left(layout, row, y)
+    return found
 
 
 class Painting(Layout):

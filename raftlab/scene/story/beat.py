@@ -25,7 +25,8 @@ class Beat(Struct):
     """One important moment in the story of a run.
 
     Attributes:
-        kind: Most kinds are keys of `words.TEXTS`, such as "elect.win".
+        kind: This name, such as "elect.win", picks the act in `acts.choosing`, and the sentence in `words.TEXTS`.
+            Kinds that aren't in `TEXTS`, such as "own" and "found", get their sentence from the code that creates them.
         position: The beat is about the event at this position.
         facts: These values fill the placeholders of the sentence. The picture uses them, too.
             The code that creates a kind of beat decides its keys. Common keys are `node` (who acts), `term`, `index`

@@ -6,6 +6,7 @@ from itertools import pairwise
 from typing import TYPE_CHECKING
 
 from raftlab.core import events as e
+from raftlab.core.events.replication import appended_by
 from raftlab.core.messages import RequestVote
 from raftlab.core.model import CANDIDATE, CRASHED
 from raftlab.language import listed, sentence_count, sentences, tr, tr_count
@@ -80,10 +81,11 @@ def with_late_entries(timeline: Timeline, beats: list[Beat]) -> list[Beat]:
         stop = timeline.step_start(beat.facts["start"] if beat.kind == "log.drop" else beat.position)
         late: dict[tuple[str, str], dict[str, int]] = {}  # For a sender and an entry: each receiver and its position.
         for at, event in enumerate(timeline.events(before.position, max(before.position, stop)), before.position):
-            if isinstance(event, e.EntryAppended) and at > before.position:
+            if (entries := appended_by(event)) and at > before.position:
                 arrival = timeline.event(timeline.step_start(at))
                 if isinstance(arrival, e.MessageReceived) and not runs(timeline.state(at), arrival.sender):
-                    late.setdefault((arrival.sender, entry_name(event.entry)), {})[str(event.node)] = at
+                    what = entry_name(entries[0]) if len(entries) == 1 else tr("{count} entries", count=len(entries))
+                    late.setdefault((arrival.sender, what), {})[str(event.node)] = at
         for (sender, what), who in late.items():
             at, nodes = max(who.values()), list_or_count(sorted(who), 4)
             sentence = tr_count("{nodes} gets {what}.", "{nodes} get {what}.", len(who), nodes=nodes, what=what)

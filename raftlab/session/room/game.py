@@ -248,7 +248,8 @@ class Game:
             tr("**Hint:** Watch the end of experiment {number}. {hint}", number=number, hint=experiment.hint),
         )
         knows_symptom = guarantee in self._results.values() or self.panel == self._experiments
-        first_useful = 2 if self._results.get(experiment) else int(knows_symptom)
+        is_there = self._experiment is experiment and self.panel == self._running
+        first_useful = 2 if self._results.get(experiment) or is_there else int(knows_symptom)
         position = max(self._hints % (len(hints) + 1), first_useful)
         self._hints, self._reply = position + 1, ""
         if position == len(hints):

@@ -244,7 +244,7 @@ def _on_its_way(timeline: Timeline, beat: Beat) -> Iterator[Beat]:
         sentence=tr("The message also asks: “Is your entry {index} from term {term}, like mine?”").format(
             index=check.index, term=check.term
         ),
-        reason=tr("With all rules on, two entries with the same number and term are equal."),
+        reason=tr("A term's leader uses each number only once. So number and term identify an entry."),
     )
 
 

@@ -12,6 +12,7 @@ from rich.cells import cell_len
 
 from raftlab.core.events import CommandGiven, InvariantBroken
 from raftlab.core.log import UNKNOWN
+from raftlab.core.origin import OWN_RAFT
 from raftlab.core.widths import padded
 from raftlab.diagnose.answer import id_warning
 from raftlab.diagnose.rendering import labelled, next_step, numbered
@@ -60,6 +61,9 @@ def diagnosis(view: View, *, advice_first: bool = False) -> list[Line]:
         return _muted(tr("There is no diagnosis for this run."))
     headline = id_warning(found.findings[:1]) or found.headline
     lines: list[Line] = [(Said(headline, "ink", BOLD),)]
+    is_broken = isinstance(view.event, InvariantBroken) and view.timeline.header.source == OWN_RAFT
+    if is_broken and view.position > view.timeline.postings("InvariantBroken")[0]:
+        lines[:0] = _muted(tr("The diagnosis is about the first broken rule, not about this one."))
     for finding in found.findings[:1]:
         lines += _muted(sentences(finding.effect, found.ending, found.write_test, found.remarks))
         for number, step in enumerate(finding.steps, 1):
@@ -182,13 +186,19 @@ def line(view: View) -> list[Line]:
     origin, event = view.timeline.origin(view.position), view.event
     facts = [(tr("event"), f"{view.position:,}, {type(event).__name__}")]
     facts.append((tr("time"), full_time(event.at_us, view.timeline.header.unit)))
-    if event.rule:
+    is_recording = view.timeline.header.source == OWN_RAFT
+    if event.rule and not is_recording:  # Nobody knows which rule the recorded code has followed.
         facts.append((tr("rule"), f"{event.rule} {section(event)}".rstrip()))
     text = msgspec.json.encode(event).decode()
     if origin is not None:
         facts.append((tr("file"), f"{origin.file}:{origin.line}"))
         text = line_of(origin.file, origin.line, origin.stamp, is_trusted=not view.timeline.is_from_file)
-    return [*((Said(f"{padded(name, 5)}  ", "muted"), Said(value)) for name, value in facts), (), (Said(text),)]
+    note = (
+        _muted(tr("`log` lists only the changed entries. `last` says where the log ends."))
+        if '"boot": ' in text
+        else []
+    )
+    return [*((Said(f"{padded(name, 5)}  ", "muted"), Said(value)) for name, value in facts), (), (Said(text),), *note]
 
 
 DETAILS: Final[dict[str, Callable[[View], list[Line]]]] = {

@@ -102,7 +102,6 @@ class TimeScale(Cells):
         for words in (
             tr("{leader} leads term {term}", leader=span.leader, term=span.term),
             f"{span.leader}",
-            f"{span.term}",
         ):
             if cell_len(words) + 2 <= width:
                 canvas.text(left + 1, 1, words, palette.on_fills[term])

@@ -6,6 +6,7 @@ from itertools import product
 from typing import TYPE_CHECKING
 
 from raftlab.core import events as e
+from raftlab.core.events.replication import appended_by
 from raftlab.core.model import LEADER
 from raftlab.core.operations import Add, Delete, Put, parse
 from raftlab.core.rulebook.rule import GUARANTEES
@@ -218,10 +219,7 @@ def _earlier_twins(timeline: Timeline, position: int, name: str) -> Iterator[tup
         "raftlab's check includes earlier logs."
     )
     for it in timeline.events(0, position):
-        added = (
-            (it.entry,) if isinstance(it, e.EntryAppended) else it.entries if isinstance(it, e.EntriesAppended) else ()
-        )
-        for theirs in added:
+        for theirs in appended_by(it):
             if (own := log.entry(theirs.index)) and own != theirs and own.term == theirs.term:
                 contents = {"own": entry_content(own), "theirs": entry_content(theirs)}
                 yield own, text.format(name=name, index=own.index, term=own.term, other=it.node, **contents)

@@ -116,12 +116,13 @@ class Stepper:
         self._level = 0
         self._shows_context = False
         self._typed = {"find": "", "break": ""}
+        # Log files can miss a crash or a start. Each of these events corrects the state at its range of positions.
         self.down: list[tuple[Event, range]] = []
         self.id_owner: Callable[[str, int], str] = lambda node, at_us: ""
-        self.ends: list[Period] = []  # In these periods, a node of a real cluster is down.
+        self.ends: list[Period] = []  # These periods give the label of a node that is down.
         self.findings: Callable[[], list[Finding]] = list
-        self.missing: tuple[str, ...] = ()  # These voters have no lines in the files.
-        self.without_lines: list[str] = []  # The diagnosis names these nodes, but they have no log lines.
+        self.missing: tuple[str, ...] = ()  # These voters have no log lines, so we add their rows to the picture.
+        self.without_lines: list[str] = []  # If one of these nodes has no row, a note below the picture says why.
         self.unnamed: dict[str, str] = {}  # This maps a name such as "unnamed-1" to the node's log file.
         self.proofs: dict[ProofStep, int] = {}
         self.front = "why"
