@@ -298,7 +298,7 @@ experiments:
       1: &election "{candidate} {higher_term}"
       4: &copies "{entry} {follower}"
       5: &commit "{commit} {dashed}"
-      8: "n1 doesn't know about this election, so its crown is grey. Two leaders are allowed if their terms differ. But look at the new leader's log."
+      8: "n1's crown is grey now, because a newer leader exists. Two leaders are allowed if their terms differ. But look at the new leader's log."
     surprises:
       7: "**Something is wrong.** Compare the entries of n2 and n3. What has n2 overlooked?"
     predict: n3 will now start an election. A node can refuse to vote, and `x=1` must never get lost. With all rules on, does n2 vote for n3?
@@ -444,7 +444,7 @@ experiments:
         why: Then n3 crashed. No other node got this entry.
       - moves: [restart n3, elect n2]
         sentence: n3 restarts, and n2 becomes the leader of term 2.
-        why: n1 and n2 vote for n2. That is 2 of 3 votes, which is enough.
+        why: n3 says no, because n2 lacks `x=1`. But the votes of n1 and n2 are enough. That is normal.
     moves: [cut n3, write n2, heal all, write n2 y=3]
     purposes:
       cut n3: "{crown} {majority} The next step cuts off n3, so that n3 misses the next command."
@@ -459,7 +459,7 @@ experiments:
       8: n2's message with `x=2` never reached n3. n2 doesn't know that yet, so it now sends only the next entry, `y=3`. This is normal in Raft.
     surprises:
       10: "**n3 should have refused.** The message also reports that entry 1 is committed. So n3 even marks the wrong `x=1` as committed."
-    predict: Entry 1 is the **previous entry**, because it comes just before `y=3`. n3's entry 1 is from term 1. With all rules on, does n3 notice the difference now?
+    predict: With all rules on, does n3 notice the difference now? n2 asks about the **previous entry**, which is entry 1, just before `y=3`. n3's entry 1 is from term 1.
     is_yes: true
     verdict: With all rules on, n3 refuses the message, because its entry 1 isn't from term 2.
     ending:

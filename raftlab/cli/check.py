@@ -119,16 +119,11 @@ def command(
     has failed. But if no test records anything, the exit code is 2, even after a failed test. Exit code 2 can also mean
     that raftlab can't start the tests or read a recording.
     """
-    if bool(files) == bool(test_command) or test_command[:1] == [""] or (files and (times or names or output)):
+    if bool(files) == bool(test_command) or test_command[:1] == [""]:
         raise click.UsageError(tr("Name a recording, or write your command after `--`: raftlab check -n 20 -- go test"))
-    for file in files:
-        check_readable(file, TraceError)
-        if os.path.isfile(file) and b'"raftlab_trace"' in Source(file).head[:20]:
-            text = tr(
-                "this file is a trace of raftlab, not a recording of your own Raft. To check a trace, use `raftlab "
-                "diagnose`"
-            )
-            raise TraceError(text, file=file)
+    if files and (times or names or output):
+        raise click.UsageError(tr("-n, --test and --output need a test command. For a recording, leave them out"))
+    _refuse_traces(files)
     _check_report_names(gradescope, html, files)
     pages = [it for it in files if os.path.isfile(it) and porcupine.recognises(Source(it).head)]
     files = tuple(it for it in files if it not in pages)
@@ -174,6 +169,18 @@ def command(
         sys.exit(1)
     if any(it.error for it in runs):
         sys.exit(MISTAKE)
+
+
+def _refuse_traces(files: tuple[str, ...]) -> None:
+    """Raise a TraceError if a file can't be read, or is a trace."""
+    for file in files:
+        check_readable(file, TraceError)
+        if os.path.isfile(file) and b'"raftlab_trace"' in Source(file).head[:20]:
+            text = tr(
+                "this file is a trace of raftlab, not a recording of your own Raft. To check a trace, use `raftlab "
+                "diagnose`"
+            )
+            raise TraceError(text, file=file)
 
 
 def _check_report_names(gradescope: Path | None, html: Path | None, files: tuple[str, ...]) -> None:

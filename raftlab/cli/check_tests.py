@@ -17,7 +17,7 @@ from raftlab.jobs import cores
 from raftlab.language import tr
 from raftlab.own_raft.results import write_results
 from raftlab.own_raft.runs import OUTPUT, Run, keep, run_tests
-from raftlab.own_raft.suites import can_run_together, find_tests
+from raftlab.own_raft.suites import find_tests, why_not_together
 from raftlab.signals import without_signals
 
 NOTHING_RECORDED: Final = tr(
@@ -55,9 +55,9 @@ def run_command(
         cleanup.callback(shutil.rmtree, scratch, ignore_errors=True)
         tests = find_tests(command, names, Path(scratch))
         total = len(tests) * times
-        if jobs is None and total > 1 and not can_run_together(command):
+        if jobs is None and total > 1 and (reason := why_not_together(command)):
             say(
-                tr("Perhaps some code in this folder opens ports or files."),
+                reason,
                 tr("So raftlab runs one test at a time. If your tests share none, use `-j 4`."),
                 err=True,
             )

@@ -67,6 +67,14 @@ _INCLUDES: Final = {
 
 def find_cases(history: ClusterHistory) -> list[Case]:
     """Return all cases in the order of kinds.yaml, but move minor or finished trouble further back."""
+    found = _urgent_first(_joined(_without_effects(_detected(history))))
+    found = _last_certificate_error_first(_last_failed_start_first(found))
+    stops = Counter(it.node for it in found if it.kind == "stopped")
+    return found[:1] + [it for it in found[1:] if not _is_part_of(found[0], it, stops[it.node])]
+
+
+def _detected(history: ClusterHistory) -> list[Case]:
+    """Return a case for each group of signs that meets the conditions of its kind."""
     found: list[Case] = []
     for name, kind in kinds().items():
         signs = history.all(kind.sign or name)
@@ -80,6 +88,14 @@ def find_cases(history: ClusterHistory) -> list[Case]:
             case = Case(name, node, group, history)
             if all(CONDITIONS[condition](case) for condition in kind.when):
                 found.append(case)
+    return found
+
+
+def _without_effects(found: list[Case]) -> list[Case]:
+    """Drop each case that another case explains. A dropped case can't explain a case in a later filter.
+
+    The filter for stalls comes last, because a dropped case must not add its effect to a stall.
+    """
     unused = {it.values.get("unused_id"): it.end_us + _MINUTE for it in found}
     silent = ("unreachable", "learner-missing")
     found = [it for it in found if it.kind not in silent or it.start_us > unused.get(it.node, -EVER)]
@@ -90,10 +106,7 @@ def find_cases(history: ClusterHistory) -> list[Case]:
     answers = [it for it in found if it.kind in _ANSWERS]
     found = [it for it in found if not _answers_soon(it, answers) and not _ends_for_a_restore(it)]
     stalls = [it for it in found if it.kind in (*_PAUSES, "slow-disk")]
-    found = _urgent_first(_joined([it for it in found if not _add_to_stalls(it, stalls)]))
-    found = _last_certificate_error_first(_last_failed_start_first(found))
-    stops = Counter(it.node for it in found if it.kind == "stopped")
-    return found[:1] + [it for it in found[1:] if not _is_part_of(found[0], it, stops[it.node])]
+    return [it for it in found if not _add_to_stalls(it, stalls)]
 
 
 def _is_a_silent_voter(case: Case, searches: list[Case]) -> bool:
@@ -176,7 +189,8 @@ def _is_part_of(main: Case, case: Case, stops: int) -> bool:
         return case.node in (*main.nodes, *main.values.get("new", ()))
     if main.kind == "new-voter-missing" and case.kind == "stopped" and main.marks.get("stopped") is case.first:
         return main.values["signalled"] and stops == 1
-    if case.kind == "no-majority" == _INCLUDES.get(main.kind) and main.start_us <= case.start_us <= main.end_us:
+    is_included = case.kind == _INCLUDES.get(main.kind)
+    if is_included and case.kind == "no-majority" and main.start_us <= case.start_us <= main.end_us:
         running = {it for it in case.values.get("silent", ()) if not case.history.period("down", it, case.start_us)}
         if "gave_up" in case.marks and running == {main.node}:  # Each node that is down has its own finding.
             return True
@@ -186,7 +200,7 @@ def _is_part_of(main: Case, case: Case, stops: int) -> bool:
         return False
     if case.kind == "stopped" and stops == 1:  # This restart may be the start of the main trouble.
         return main.first.name != "down" and case.start_us <= main.first.at_us <= case.end_us + 2 * OLD_NEWS
-    return case.kind == _INCLUDES.get(main.kind) and abs(case.start_us - main.start_us) < _MINUTE
+    return is_included and abs(case.start_us - main.start_us) < _MINUTE
 
 
 def _urgent_first(cases: list[Case]) -> list[Case]:

@@ -65,17 +65,20 @@ def was_skipped(name: str, output: str) -> bool:
     return f"--- SKIP: {name} (" in plain or bool(_PYTEST_SKIPPED.search(plain))
 
 
-def can_run_together(command: list[str]) -> bool:
-    """Guess whether tests can run in parallel: the code in the current folder must use no ports and no files."""
+def why_not_together(command: list[str]) -> str:
+    """Return why tests perhaps can't run in parallel, or "". The code in this folder must use no ports and no files."""
+    unknown = tr("raftlab can't tell whether your tests share ports or files.")
     if not re.fullmatch(r"go|cargo|pytest|python[\d.]*", Path(command[0]).name):
-        return False
+        return unknown
     code: list[Path] = []
     for number, (folder, folders, files) in enumerate(os.walk(".")):
         folders[:] = [it for it in folders if not it.startswith(".") and it not in ("target", "venv", "raftlab-runs")]
         code += [Path(folder, it) for it in files if it.endswith((".go", ".py", ".rs")) and "raftlab" not in it]
         if number + len(code) > 1000:
-            return False
-    return bool(code) and not any(it.is_file() and _PORTS_OR_FILES.search(it.read_bytes()) for it in code)
+            return unknown
+    if file := next((it for it in sorted(code) if it.is_file() and _PORTS_OR_FILES.search(it.read_bytes())), None):
+        return tr("{file} seems to open ports or files.", file=file)
+    return "" if code else unknown
 
 
 def _go(command: list[str], scratch: Path) -> Tests:

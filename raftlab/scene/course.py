@@ -51,7 +51,8 @@ class Stop(Struct, frozen=True):
 class Course:
     """Finds the `Stop` of each beat.
 
-    In a lecture, a commit after an action doesn't send an entry again that has already arrived.
+    A teacher's action can interrupt the animation of a commit. With `is_lecture`, the rest of this animation leaves
+    out the messages that arrived before the action.
     """
 
     def __init__(self, director: Director, beats: Sequence[Beat], start: int, *, is_lecture: bool = False) -> None:

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from bisect import bisect_right
+from itertools import takewhile
 from typing import TYPE_CHECKING
 
 from msgspec.structs import replace
@@ -16,7 +17,7 @@ from raftlab.scene.reach import share_of
 
 if TYPE_CHECKING:
     from raftlab.core.model import Node
-    from raftlab.scene.picture import Stage
+    from raftlab.scene.picture import Cell, Stage
     from raftlab.trace import Timeline
 
 
@@ -56,14 +57,18 @@ def evidence(stage: Stage, broken: e.InvariantBroken, position: int) -> Picture:
     columns, rows = stage.columns(cluster, lit), []
     for row in stage.rows(cluster, position, columns):
         role = "candidate" if row.status == "up" and cluster.nodes[row.name].role is CANDIDATE else row.role
+        label = ""
         if bars and role in ("follower", "candidate"):
             # Only a node that has a bar moves to the left, next to this bar.
             forward = "former" if role == "follower" else role
             role = forward if any(bar.node == row.name for bar in bars) else "follower"
+            label = tr("candidate") if (forward, role) == ("candidate", "follower") else ""
         term, is_compared = row.snapshot_term, bool(broken.snapshot_term) and row.snapshot == broken.index
         if is_compared and row.name == broken.node and position >= broken.proofs[-1][0]:
             term = broken.snapshot_term
-        rows.append(replace(row, role=role, snapshot_term=term, shows_snapshot_term=is_compared and term > 0))
+        rows.append(
+            replace(row, role=role, group=label, snapshot_term=term, shows_snapshot_term=is_compared and term > 0)
+        )
     bars = bars or list(_one_vote(timeline, broken, position))
     if broken.invariant == "Vote Up To Date":
         # A voter compares only the last entries of the logs, so we hide all other entries.
@@ -71,7 +76,19 @@ def evidence(stage: Stage, broken: e.InvariantBroken, position: int) -> Picture:
         return Picture(tuple(ends), tuple(bars), only_ends=True)
     if is_about_votes:
         return Picture(tuple(replace(row, log=(), snapshot=0, last="") for row in rows), tuple(bars))
-    return Picture(tuple(rows), tuple(bars), columns, lit, longest=stage.longest)
+    deleted = _just_deleted(stage, position, columns)
+    return Picture(tuple(rows), tuple(bars), columns, lit, longest=stage.longest, deleted=deleted)
+
+
+def _just_deleted(stage: Stage, position: int, columns: tuple[int, ...]) -> tuple[tuple[str, Cell], ...]:
+    """Return the entries that the recorded line of this event deletes, each with its node."""
+    timeline = stage.timeline
+    line = takewhile(lambda at: timeline.origin(at) == timeline.origin(position), range(position, 0, -1))
+    for at in line if timeline.origin(position) else ():
+        if isinstance(event := timeline.event(at), e.LogTruncated):
+            rows = (it for it in stage.rows(timeline.state(at - 1), at - 1, columns) if it.name == event.node)
+            return tuple((row.name, it) for row in rows for it in row.log if it.index >= event.from_index)
+    return ()
 
 
 def double_vote_bars(timeline: Timeline, position: int, term: int) -> tuple[Bar, ...]:
@@ -94,7 +111,7 @@ def _old_vote(timeline: Timeline, broken: e.InvariantBroken, position: int) -> s
     if broken.invariant != "Election Quorum" or first is None or position < broken.proofs[-1][0]:
         return ""
     voter = str(timeline.event(first).node)
-    return tr("{node} voted in term {term}", node=voter, term=timeline.state(first).nodes[voter].current_term)
+    return tr("{node}'s vote is old: term {term}", node=voter, term=timeline.state(first).nodes[voter].current_term)
 
 
 def _end(node: Node) -> str:

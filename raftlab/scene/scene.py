@@ -6,6 +6,7 @@ appears. A pause ends the beat. Times such as `at_ms` count from the start of th
 
 from __future__ import annotations
 
+import re
 from typing import TYPE_CHECKING, Final
 
 from msgspec import Struct
@@ -200,7 +201,7 @@ class Show:
                 beat.sentence = WITHOUT_TERM[beat.kind].format(**beat.facts)
             if beat.kind in ("elect.start", "elect.two") and beat.reason not in self._own_reasons:
                 beat.reason, ring = ring, ""  # Explain the ring only once.
-            elif tr("term") in beat.reason:
+            elif re.search(rf"(?<![a-z]){tr('term')}", beat.reason):
                 beat.reason = ""
             if beat.kind == "elect.win" and (old := self.timeline.state(beat.position).leaders()[1:]):
                 text = tr("The grey crown marks the old leader, {node}. It doesn't know about this election.")

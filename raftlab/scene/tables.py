@@ -291,7 +291,7 @@ def _clients(table: Table, timeline: Timeline, position: int) -> Iterator[tuple[
 
 _IN_ONE_ROW: Final = {
     "timers": tr("timers"), "disks": tr("disks"), "round-trips": tr("round trips"), "commits": tr("commit index"),
-    "clocks": tr("lease age on each clock"),
+    "clocks": tr("clocks since the lease began"),
 }  # fmt: skip
 """On a small screen, each of these tables becomes one row of numbers without bars."""
 KINDS: Final = {

@@ -23,7 +23,7 @@ if TYPE_CHECKING:
     from raftlab.trace import Timeline
 
 
-class Course(Struct, frozen=True):
+class RunSummary(Struct, frozen=True):
     """A summary has a run's elections, each term's leader, the time without a leader, and the highest commit index."""
 
     elections: int
@@ -85,7 +85,7 @@ def first_difference(one: Timeline, other: Timeline) -> int | None:
     return next((place for place in range(shared) if one.event(place) != other.event(place)), None)
 
 
-def course(timeline: Timeline) -> Course:
+def course(timeline: Timeline) -> RunSummary:
     """Return the summary of a whole run."""
     overview = Overview()
     overview.extend(timeline)
@@ -94,7 +94,7 @@ def course(timeline: Timeline) -> Course:
     state = timeline.state(len(timeline) - 1)
     commits = (node.commit_index for node in state.nodes.values() if isinstance(node.commit_index, int))
     broken = (timeline.event(place) for place in timeline.postings("InvariantBroken"))
-    return Course(
+    return RunSummary(
         len(timeline.postings("BecameCandidate")),
         tuple(dict.fromkeys(led)),
         sum(span.to_us - span.from_us for span in spans if span.term is None),
@@ -103,7 +103,7 @@ def course(timeline: Timeline) -> Course:
     )
 
 
-def compared(was: Course, would: Course) -> list[tuple[str, str, str]]:
+def compared(was: RunSummary, would: RunSummary) -> list[tuple[str, str, str]]:
     """Return a table that compares the original run (`was`) with the changed run (`would`). Row 0 has the headings."""
     return [
         ("", tr("what happened"), tr("what would have happened")),
@@ -115,7 +115,7 @@ def compared(was: Course, would: Course) -> list[tuple[str, str, str]]:
     ]
 
 
-def _leaders(course: Course) -> str:
+def _leaders(course: RunSummary) -> str:
     return ", ".join(tr("{leader} (term {term})", leader=leader, term=term) for term, leader in course.leaders) or tr(
         "none"
     )

@@ -56,7 +56,7 @@ class TitleLine(Cells):
         return canvas
 
 
-_OTHER_TAB = tr("shift+tab: choose")
+_OTHER_TAB = tr("shift+tab: other tab")
 """In a narrow window, only this key opens another tab."""
 
 

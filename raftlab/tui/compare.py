@@ -35,7 +35,7 @@ if TYPE_CHECKING:
     from textual.app import ComposeResult
 
     from raftlab.session import Session
-    from raftlab.session.what_if import Course
+    from raftlab.session.what_if import RunSummary
 
 LOOK_S: Final = 2.0
 """The time limit for scanning a run, in seconds. The runs are short, so one scan usually reads all events."""
@@ -143,7 +143,7 @@ class CompareScreen(Screen[None]):
         self._seek(position)
 
 
-def _table(was: Course, would: Course) -> list[Line]:
+def _table(was: RunSummary, would: RunSummary) -> list[Line]:
     """Return a table that compares the two runs. Where they differ, the second run's value is bold."""
     rows = compared(was, would)
     width = max(cell_len(one) for _, one, _ in rows) + 4

@@ -12,7 +12,7 @@ import pytest
 from click.testing import CliRunner
 
 from raftlab.cli import main
-from raftlab.own_raft.suites import can_run_together, find_tests
+from raftlab.own_raft.suites import find_tests, why_not_together
 from tests.cli.test_adapter import PROGRAMS
 from tests.own_raft.lines import AGAIN, DOUBLE_VOTE, STORED, UNREST, recording
 
@@ -117,9 +117,9 @@ def test_each_test_of_pytest_runs_alone_and_ports_forbid_parallel_runs(tmp_path,
     tests = find_tests([*start, *options, "test_a.py"], (), tmp_path)
 
     assert list(tests.values()) == [[*start, f"test_a.py::test_{it}", *options] for it in "xy"]
-    assert can_run_together(start)
+    assert not why_not_together(start)
     Path("node.py").write_text("import socket")
-    assert not can_run_together(start)
+    assert "node.py" in why_not_together(start)
 
 
 @pytest.mark.parametrize(("option", "scores"), [("", [1, 1, 1, 0]), ("--strict", [1, 0, 0, 0])])

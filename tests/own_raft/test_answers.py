@@ -400,10 +400,10 @@ def test_an_unsaved_change_just_before_a_restart_names_the_field_down(path, late
     ("changes", "lines"),
     [
         (f"{STORED}; b log=", [7, 8, 9]),
-        (f"{SECOND}; c log=1; c log=", [11, 12, 13]),
+        (f"{SECOND}; c log=1; c log=", [9, 12, 13]),
         (
             f"{STORED}; c term=1 log=1; b term=2 role=candidate vote=b; c term=2 vote=b; b role=leader; c log=",
-            [11, 12, 13],
+            [9, 12, 13],
         ),
         (f"{ELECTED}; a log=1 n=0; b log=1; b log=11; b log=1; a log=11", [9, 10]),
     ],

@@ -189,7 +189,7 @@ def test_an_election_without_a_majority_shows_the_old_vote_and_no_entries(tmp_pa
     picture = last_picture(played(tmp_path, changes), "InvariantBroken")
 
     assert not picture.has_logs
-    assert [(it.counted, it.label) for it in picture.bars] == [(("b",), "c voted in term 2")]
+    assert [(it.counted, it.label) for it in picture.bars] == [(("b",), "c's vote is old: term 2")]
 
 
 @pytest.mark.parametrize("end", ["", "; c vote=c"])

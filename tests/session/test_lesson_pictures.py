@@ -32,6 +32,7 @@ from raftlab.scene.log_details import with_check
 from raftlab.scene.measure import width_of
 from raftlab.scene.places import WIDE, fitted
 from raftlab.scene.reach import sides
+from raftlab.scene.scene import Show
 from raftlab.scene.shapes import SOLID, Box, Circle, Text
 from raftlab.scene.story import status, tell
 from raftlab.scene.tables import Table, _round_trips
@@ -71,7 +72,7 @@ def pictures(name: str, step: int) -> list[str]:
         ("uses", 4, "missing"),
         ("snapshots", 1, "4 5 6 7 8"),
         ("final-exam", 5, "+n4 +n5"),
-        ("single-server-changes", 8, "-n1"),
+        ("single-server-changes", 9, "-n1"),
         ("partition-recovery", 1, "Alice ┈"),
     ],
 )
@@ -139,7 +140,7 @@ def test_a_step_ends_with_the_picture_that_its_explanation_is_about(name: str, s
 
 
 def test_the_lesson_about_the_bug_of_2015_says_which_nodes_disagree() -> None:
-    show = at("single-server-changes", 7)
+    show = at("single-server-changes", 8)
     show.answer("wins")
     show.finish()
 
@@ -438,7 +439,7 @@ def test_the_first_lesson_says_node_instead_of_voter() -> None:
 
 
 def test_a_follower_that_commits_too_far_ends_with_wrong_data() -> None:
-    show = at("disks", 7)
+    show = at("disks", 8)
     show.solve()
     show.finish()
 
@@ -942,7 +943,7 @@ def captions(show: LessonShow) -> str:
 
 
 def test_a_wrong_commit_index_of_a_follower_does_not_fill_its_entry() -> None:
-    show = at("disks", 7)
+    show = at("disks", 8)
     show.solve()
     show.finish()
     timeline = show.play.session.timeline
@@ -1019,7 +1020,7 @@ def test_the_task_about_figure_7_has_no_bar_for_an_entry_of_an_older_term() -> N
 
 
 def test_the_heartbeat_to_the_follower_with_a_bug_checks_the_last_entry_of_the_leader() -> None:
-    check = at("disks", 7).players[0].scene().after.check
+    check = at("disks", 8).players[0].scene().after.check
 
     assert check is not None
     assert check.words == "entry 2 from term 2?"
@@ -1110,7 +1111,7 @@ def test_a_question_can_have_its_own_caption() -> None:
     assert at("single-server-changes", 10).players[0].scene().sentence == "n4 has refused to vote for n1."
 
 
-@pytest.mark.parametrize(("step", "client"), [(1, "Bob"), (2, "Bob"), (4, "Bob"), (5, "Carol"), (6, "Bob"), (7, "Bob")])
+@pytest.mark.parametrize(("step", "client"), [(1, "Bob"), (2, "Bob"), (4, "Bob"), (5, "Carol"), (7, "Bob"), (9, "Bob")])
 def test_the_captions_about_a_read_name_the_reader(step: int, client: str) -> None:
     shown = " ".join(captions_of("reads", step))
 
@@ -1119,7 +1120,7 @@ def test_the_captions_about_a_read_name_the_reader(step: int, client: str) -> No
 
 
 def test_the_story_of_july_2015_stops_at_the_two_lists() -> None:
-    assert captions_of("single-server-changes", 6)[-1] == "n2 commits its list: n2, n3 and n4."
+    assert captions_of("single-server-changes", 7)[-1] == "n2 commits its list: n2, n3 and n4."
 
 
 def captions_of(name: str, step: int) -> list[str]:
@@ -1130,7 +1131,7 @@ def captions_of(name: str, step: int) -> list[str]:
 
 
 def test_the_commit_index_stays_if_the_deleted_entry_is_beside_the_node() -> None:
-    texts = texts_in(last_scenes("disks", 7)[0])[0]
+    texts = texts_in(last_scenes("disks", 8)[0])[0]
 
     assert {"deleted", "n1 knows: committed up to 2"} <= texts
 
@@ -1145,7 +1146,9 @@ def test_a_question_about_commit_indices_shows_them_only_after_the_answer() -> N
 
 
 def test_the_caption_names_every_follower_with_entries_that_the_leader_lacks() -> None:
-    assert last_scenes("vote-rule", 6)[0].reason == "n1, n2 and n5 still have entries that n4 doesn't have."
+    next(results(show := at("vote-rule", 6)))
+
+    assert Show(show.play.session.timeline).beats[-1].reason == "n1, n2 and n5 still have entries that n4 doesn't have."
 
 
 def test_the_caption_does_not_give_away_an_open_task() -> None:
@@ -1292,7 +1295,7 @@ def test_the_bar_of_a_commit_counts_the_entry_of_the_leaders_term() -> None:
 
 
 def test_a_lease_lasts_too_long_on_a_slow_clock() -> None:
-    next(results(show := at("reads", 7)))
+    next(results(show := at("reads", 9)))
 
     assert show.tables()[0][1].text == "n1: 273 ms  n2: 334 ms"
 

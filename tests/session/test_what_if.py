@@ -8,7 +8,7 @@ from raftlab.core.commands import Crash
 from raftlab.core.errors import CommandError
 from raftlab.core.events import BecameCandidate, BecameLeader, CommandGiven, CommandLeftOut, InvariantBroken
 from raftlab.session import Lane, open_scenario, open_traces
-from raftlab.session.what_if import Course, course, first_difference, instead, without
+from raftlab.session.what_if import RunSummary, course, first_difference, instead, without
 from raftlab.sim import Simulation
 from raftlab.trace import Timeline
 from tests.importers.recordings import COPY, logs
@@ -60,7 +60,7 @@ def test_the_course_of_a_run_is_counted_event_by_event() -> None:
     ]
     leaders = [(event.term, event.node) for event in timeline if isinstance(event, BecameLeader)]
 
-    assert course(timeline) == Course(
+    assert course(timeline) == RunSummary(
         elections=sum(isinstance(event, BecameCandidate) for event in timeline),
         leaders=tuple(leaders),
         leaderless_us=sum(leaderless),

@@ -64,7 +64,7 @@ async def test_a_long_summary_gets_the_whole_screen() -> None:
 
 
 async def test_tab_shows_the_text_that_the_picture_hides() -> None:
-    async with showing(lambda: screen_at("reads", 6), SMALL) as (app, pilot):
+    async with showing(lambda: screen_at("reads", 7), SMALL) as (app, pilot):
         await pilot.press("1", "enter", "n")
         assert "↑" in words_in(app, "#text")
 
@@ -91,7 +91,13 @@ async def test_the_key_that_repairs_the_network_stays_after_a_cut() -> None:
 
 @pytest.mark.parametrize(
     ("lesson", "step"),
-    [("partition-recovery", 9), ("disks", 6), ("disks", 7), *(("partial-partitions", it) for it in (4, 6, 8))],
+    [
+        ("partition-recovery", 9),
+        ("disks", 6),
+        ("disks", 8),
+        *(("partial-partitions", it) for it in (4, 6, 8)),
+        *(("reads", it) for it in (2, 4, 7, 9)),
+    ],
 )
 async def test_a_question_about_the_logs_leaves_room_for_them(lesson: str, step: int) -> None:
     async with showing(lambda: screen_at(lesson, step), SMALL) as (app, _):

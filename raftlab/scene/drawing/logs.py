@@ -162,7 +162,7 @@ def draw_commit_index(layout: Layout, row: Row, y: float) -> list[Shape]:
     x = layout.entry_x(row.log[-1].index + 1) if row.log else end
     if size < 32 and not row.remark and x + 16 + width_of(short, 36) <= layout.places.right:
         text = Text(text.key, 1, x + 16, layout.y[row.name] + 13, short, 36, ink)  # The rows leave no room below.
-    elif size < 24:
+    elif size < 28:
         return [line]  # Nobody could read the words.
     return [line, text]
 

@@ -166,8 +166,13 @@ class Logs:
         if (new := state.log.entry(index)) and new.term != entry.term:
             text = stored("{node} replaces this entry with an entry from term {term}.", node=node, term=new.term)
             deletes = Proof(state, "log", text)
+        stores = old
+        while entry not in stores.added and stores.previous.line and stores.previous.log.entry(index) == entry:
+            stores = stores.previous
         has = Proof(
-            old, "last", stored("{node} has entry {index} from term {term}.", node=node, index=index, term=entry.term)
+            stores,
+            "log" if entry in stores.added else "last",
+            stored("{node} has entry {index} from term {term}.", node=node, index=index, term=entry.term),
         )
         if state.role is old.role is LEADER and state.term == old.term:
             self._found.add(
