@@ -442,9 +442,9 @@ experiments:
       - moves: [elect n3, cut n3, write n3, crash n3, heal all]
         sentence: n3 was the leader of term 1, and stored `x=1` as entry 1.
         why: Then n3 crashed. No other node got this entry.
-      - moves: [restart n3, elect n2]
-        sentence: n3 restarts, and n2 becomes the leader of term 2.
-        why: n3 says no, because n2 lacks `x=1`. But the votes of n1 and n2 are enough. That is normal.
+      - moves: [elect n2, restart n3, heartbeat n2]
+        sentence: n2 becomes the leader of term 2. Then n3 restarts.
+        why: n1 and n2 have voted for n2. After its restart, n3 hears from n2, and follows it.
     moves: [cut n3, write n2, heal all, write n2 y=3]
     purposes:
       cut n3: "{crown} {majority} The next step cuts off n3, so that n3 misses the next command."
@@ -459,7 +459,7 @@ experiments:
       8: n2's message with `x=2` never reached n3. n2 doesn't know that yet, so it now sends only the next entry, `y=3`. This is normal in Raft.
     surprises:
       10: "**n3 should have refused.** The message also reports that entry 1 is committed. So n3 even marks the wrong `x=1` as committed."
-    predict: With all rules on, does n3 notice the difference now? n2 asks about the **previous entry**, which is entry 1, just before `y=3`. n3's entry 1 is from term 1.
+    predict: n2 asks about the **previous entry**, just before `y=3`. n3's entry 1 is from term 1. With all rules on, does n3 notice the difference now?
     is_yes: true
     verdict: With all rules on, n3 refuses the message, because its entry 1 isn't from term 2.
     ending:

@@ -95,7 +95,8 @@ def time_without_leader(known: Evidence, findings: Sequence[Finding]) -> str:
     is_said = known.ending.too_few and main.kind in _ABOUT_NO_LEADER and time in main.named_times
     # A lost majority has its own finding, which says how long nobody could write.
     losses = [it for it in findings if it.kind == "majority-lost" and it.leaderless_us]
-    losses = losses if gaps[0].to_us < known.history.end_us else []
+    if gaps[0].to_us >= known.history.end_us:
+        losses = []  # This gap lasts until the files end, and our sentence must say so.
     is_said = is_said or any(it.from_us <= gaps[0].from_us and gaps[0].to_us <= it.to_us + SECOND for it in losses)
     if (len(gaps) == 1 and is_said) or length in map(known.span, main.leaderless_us):
         return ""  # A finding already says it.

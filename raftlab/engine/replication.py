@@ -130,13 +130,13 @@ def send_heartbeat(step: Step) -> None:
             step.send(peer, Heartbeat(node.current_term, commit, "", clock_us), "send_heartbeat")
         return
     replicate, last_index = step.rules.replicate, node.log.last_index
-    beat = None
+    heartbeat = None
     for peer, progress in list(node.progress.items()):
         if progress.next_index > last_index and progress.state != "snapshot":
             # All followers with a complete log get the same message, so build it only once.
-            if beat is None:
-                beat = entries_message(step, last_index, ())
-            step.send(peer, beat, "send_heartbeat")
+            if heartbeat is None:
+                heartbeat = entries_message(step, last_index, ())
+            step.send(peer, heartbeat, "send_heartbeat")
         else:
             replicate(step, peer, "send_heartbeat")
 

@@ -619,6 +619,7 @@ def test_a_found_run_can_go_on_from_each_event() -> None:
         ("--off stand-without-raising-term --limit terms=0", 1, "both lead term 0"),
         ("--limit disk=slow --limit elections=won --limit terms=1", 2, "Use `elections=any`"),
         ("--model tla --limit depth=2", 0, "the depth includes the first state"),
+        ("--off commit-on-rejection", 1, "n2 sends n3 a heartbeat"),
         ("--property speed", 2, "election-safety"),
         ("--limit terms=many", 2, "must be a number"),
         ("--limit colour=1", 2, "no limit 'colour'"),

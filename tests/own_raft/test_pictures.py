@@ -224,3 +224,23 @@ def test_an_old_leadership_does_not_explain_a_later_election(tmp_path):
     timeline = open_traces([str(tmp_path / "run.jsonl")]).timeline
     election = timeline.postings("BecameCandidate")[-1]
     assert [it.position for it in explain(timeline, election)] == [election]
+
+
+def test_a_wrong_deletion_shows_the_deleted_entry(tmp_path):
+    picture = last_picture(played(tmp_path, f"{STORED}; b log="), "InvariantBroken")
+    assert [(name, it.index) for name, it in picture.deleted] == [("b", 1)]
+
+
+def test_votes_that_may_not_arrive_dont_look_like_a_win(tmp_path):
+    (bar,) = last_picture(
+        played(tmp_path, f"{STORED}; b term=2 role=candidate vote=b; c term=2 vote=b"), "VoteGranted"
+    ).bars
+    assert (bar.label, bar.is_open) == ("2 of 3 voted for b", True)
+
+
+def test_a_leader_without_a_committed_entry_is_shown_losing_it(tmp_path):
+    timeline = played(
+        tmp_path, f"{STORED}; a commit=1; b log=; b term=2 role=candidate vote=b; c term=2 vote=b; b role=leader"
+    )
+    proofs = timeline.event(timeline.postings("InvariantBroken")[-1]).proofs
+    assert "b loses its copy of entry 1." in dict(proofs).values()

@@ -1107,10 +1107,6 @@ def test_a_leader_in_the_middle_does_not_hide_the_broken_link_between_its_follow
     assert show.players[0].scene().after.broken == (("n1", "n3"),)
 
 
-def test_a_question_can_have_its_own_caption() -> None:
-    assert at("single-server-changes", 10).players[0].scene().sentence == "n4 has refused to vote for n1."
-
-
 @pytest.mark.parametrize(("step", "client"), [(1, "Bob"), (2, "Bob"), (4, "Bob"), (5, "Carol"), (7, "Bob"), (9, "Bob")])
 def test_the_captions_about_a_read_name_the_reader(step: int, client: str) -> None:
     shown = " ".join(captions_of("reads", step))
@@ -1314,3 +1310,31 @@ def test_the_caption_of_a_transaction_says_whether_its_check_succeeds() -> None:
 
     reasons = [it.reason for it in show.players[0].show.beats]
     assert "But the check in `if lock missing then lock=bob` fails." in reasons
+
+
+def test_a_slow_disk_gets_a_label_until_it_has_the_entry() -> None:
+    assert [it.name for it in last_scenes("cost", 4)[0].after.rows if it.remark] == ["n3", "n4", "n5"]
+
+
+def test_a_label_says_how_far_a_snapshot_goes_beyond_its_block() -> None:
+    assert "n1's snapshot: 1–8" in texts_in(at("snapshots", 5).players[0].scene())[0]
+
+
+def test_the_last_picture_highlights_two_different_committed_entries() -> None:
+    assert last_scenes("joint-consensus", 4)[0].after.lit == 2
+
+
+def test_logs_from_the_lessons_file_explain_their_dashes() -> None:
+    assert "dashed" in at("vote-rule", 5).players[0].scene().reason
+
+
+def test_a_step_without_an_animation_can_have_its_own_caption() -> None:
+    assert at("log-replication", 12).players[0].scene().sentence == "In our first cluster, n4 has repaired n5's log."
+
+
+def test_an_ignored_vote_request_gets_no_answer() -> None:
+    (lesson := at("a-real-outage", 8)).solve()
+    show = lesson.players[0].show
+    (act,) = [show.act(place) for place, it in enumerate(show.beats) if it.kind == "elect.no"]
+
+    assert (act.flights, act.end.refused) == ((), ())

@@ -784,7 +784,7 @@ def test_experiment_6_begins_with_a_picture_for_each_term(secret: str) -> None:
 def test_experiment_6_needs_two_elections_and_shows_only_its_own_mistake(secret: str) -> None:
     run = after_experiment(secret, "6").game.run
 
-    assert sum(isinstance(it, SetTimer) for it in run.commands) == 2
+    assert sum(isinstance(it, SetTimer) and it.timer == "election" for it in run.commands) == 2
     assert run.broken == ("Log Matching" if secret == "append-without-comparing" else "")
 
 

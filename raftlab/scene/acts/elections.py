@@ -7,6 +7,7 @@ from typing import TYPE_CHECKING, Final
 
 from msgspec.structs import replace
 
+from raftlab.core import events as e
 from raftlab.core.log import UNKNOWN
 from raftlab.core.model import CANDIDATE
 from raftlab.language import tr, tr_as
@@ -70,6 +71,9 @@ def show_refuse_vote(director: Director, beat: Beat) -> Act:
     yes = (node,) if votes is UNKNOWN else tuple(name for name, granted in votes.items() if granted) or (node,)
     picture = director.show(position, about=(node, *who), bars=majority_bars(cluster, node, yes, term, "votes"))
     picture = with_roles(picture, {node: "candidate"})
+    refusal = director.timeline.event(beat.position)
+    if isinstance(refusal, e.VoteRefused) and refusal.reason == "lease" and not refusal.pre:  # No answer is sent.
+        return Act(picture, with_changed_rows(picture, who, lambda row: replace(row, group=tr("ignores the request"))))
     flights = tuple(Flight("no", name, node, NO, term, back=True) for name in who)
     return Act(picture, director.with_reasons(replace(picture, refused=tuple(who)), node), flights)
 

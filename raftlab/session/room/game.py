@@ -33,6 +33,7 @@ ALLOWED: Final = ("timer", "propose", "read", "partition", "heal", "crash", "res
 """The player can give only these kinds of commands."""
 MOVES: Final[dict[str, tuple[str, Callable[[str, str], AnyCommand]]]] = {
     "elect": (tr("Start an election on {node}"), lambda node, _: SetTimer(node, 0)),
+    "heartbeat": (tr("Let {node} send a heartbeat"), lambda node, _: SetTimer(node, 0, "heartbeat")),
     "cut": (tr("Cut off only {node}"), lambda node, _: Partition(((node,), tuple(it for it in NODES if it != node)))),
     "heal": (tr("Reconnect all nodes"), lambda _, __: Heal()),
     "write": (tr("Send `{text}` to {node}"), lambda node, text: Propose(text, node)),

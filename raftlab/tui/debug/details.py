@@ -35,9 +35,9 @@ if TYPE_CHECKING:
 LONGEST: Final = 300_000
 """A trace with more events than this isn't diagnosed, because that would block the screen for over half a second."""
 PARTS: Final = {
-    "roles": tr("roles"), "terms": tr("terms"), "votes": tr("votes"), "leaders": tr("leaders"),
+    "roles": tr("roles"), "terms": tr("terms"), "votes": tr("votes"), "leaders": tr("each follower's leader"),
     "entries": tr("entries"), "commits": tr("commits"), "messages": tr("messages"), "timers": tr("timers"),
-    "progress": tr("progress"),
+    "progress": tr("nextIndex and matchIndex"),
 }  # fmt: skip
 """The kinds of facts that a trace can have about a node, each with its label."""
 LABELS: Final = {

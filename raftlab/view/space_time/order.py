@@ -12,7 +12,7 @@ from __future__ import annotations
 from enum import Enum
 from typing import TYPE_CHECKING
 
-from raftlab.core.events import TimerFired
+from raftlab.core.events import InvariantBroken, TimerFired
 
 if TYPE_CHECKING:
     from collections.abc import Sequence
@@ -67,7 +67,10 @@ def graph_of(moments: Sequence[Moment]) -> networkx.DiGraph[int]:
         before = latest.get(moment.lane)
         for position, event in enumerate(moment.events, moment.first):
             graph.add_node(position)
-            graph.add_edges_from((it, position) for it in (before, event.cause) if it is not None and it in graph)
+            proofs = dict(event.proofs) if isinstance(event, InvariantBroken) else ()
+            graph.add_edges_from(
+                (it, position) for it in (before, event.cause, *proofs) if it is not None and it in graph
+            )
             before = position
         if moment.lane is not None:
             latest[moment.lane] = moment.last

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+from collections import Counter
 from collections.abc import Callable, Sequence
 from functools import partial
 from pathlib import Path
@@ -189,10 +190,14 @@ class Check(Page):
 
     def _list(self) -> Child:
         broken, count = sum(bool(it.broken) for it in self._answers), len(self._answers)
+        names = Counter(_name(it.file) for it in self._answers)
         rows = (
             tag(
                 "button.recording",
-                tag("span", re.sub(r"\.jsonl(\.gz)?$", "", _name(it.file))), " ",
+                tag(
+                    "span", re.sub(r"\.jsonl(\.gz)?$", "", _name(it.file)),
+                    names[_name(it.file)] > 1 and f" ({tr('{count:,} lines', count=it.lines)})",
+                ), " ",
                 tag("b", shown(it.first.invariant)) if it.first else tag("span.muted", _unbroken_words(it)),
                 on_click=partial(self._choose, it),
                 aria_current=self._chosen is not None and it is self._chosen[0] and "true",

@@ -166,9 +166,7 @@ class Logs:
         if (new := state.log.entry(index)) and new.term != entry.term:
             text = stored("{node} replaces this entry with an entry from term {term}.", node=node, term=new.term)
             deletes = Proof(state, "log", text)
-        stores = old
-        while entry not in stores.added and stores.previous.line and stores.previous.log.entry(index) == entry:
-            stores = stores.previous
+        stores = _storing(old, entry)
         has = Proof(
             stores,
             "log" if entry in stores.added else "last",
@@ -237,14 +235,19 @@ class Logs:
             states.append(first[2])
         for it in states:
             if (it.node, it.term) == (leader.node, leader.term) and it.log.term_at(entry.index) == entry.term:
+                values = {"node": it.node, "term": it.term, "index": entry.index, "entry_term": entry.term}
+                if (earlier := _storing(it, entry)) is it:
+                    return Proof(
+                        it,
+                        "log",
+                        stored("{node} leads term {term}, and has entry {index} from term {entry_term}.", **values),
+                    )
                 text = stored(
-                    "{node} leads term {term}, and has entry {index} from term {entry_term}.",
-                    node=it.node,
-                    term=it.term,
-                    index=entry.index,
-                    entry_term=entry.term,
+                    "{node} leads term {term}. Since line {line}, it has entry {index} from term {entry_term}.",
+                    line=earlier.line,
+                    **values,
                 )
-                return Proof(it, "log" if entry in it.added else "role", text)
+                return Proof(it, "role", text)
         return None
 
     def _snapshot(self, state: State) -> None:
@@ -474,6 +477,13 @@ def _stores_after(state: State, entry: Entry, before: int | None) -> Proof:
         before=before,
     )
     return Proof(state, "log", text)
+
+
+def _storing(state: State, entry: Entry) -> State:
+    """Return the state in which the node has stored an entry of its log."""
+    while entry not in state.added and state.previous.line and state.previous.log.entry(entry.index) == entry:
+        state = state.previous
+    return state
 
 
 def _commits(state: State, entry: Entry) -> Proof:

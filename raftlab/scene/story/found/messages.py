@@ -180,7 +180,7 @@ def effects_of(step: NodeStep, *, tells_applying: bool = True) -> Iterator[str]:
         elif answer.success and (unsaved := new.log.between(new.durable_index + 1, answer.match_index)):
             yield tr("{name} confirms {entries} without waiting for its disk.", name=name, entries=entry_names(unsaved))
     if step.all(e.SnapshotInstalled):
-        yield tr("The leader has deleted old entries, so it sends {name} its snapshot. {name} installs it.", name=name)
+        yield tr("{name} installs the leader's snapshot, because the leader has deleted old entries.", name=name)
     elif tells_applying and step.all(e.CommitAdvanced):
         yield tr(
             "{name} applies {entries}.",

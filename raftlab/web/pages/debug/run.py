@@ -88,7 +88,8 @@ class RunView:
         texts += [step.text for it in found.findings if it.kind == "new-voter-missing" for step in it.steps]
         named = (it for it in sorted(history.gone()) if any(node_words(it) in text for text in texts))
         missing = *found.missing, *(it for it in named if it not in history.files)
-        # If the voters are unknown, only a leader's followers name it. But an unnamed node can be this leader.
+        # Without a list of voters, we still give each known leader a row, even if it has no file.
+        # But if a file has no node name, it can be the leader's file. Then this node would get two rows.
         has_names = not any(it.startswith(UNNAMED) for it in history.files)
         leaders = [it.node for it in history.all("new-leader") if has_names and not history.voters()]
         lanes = dict.fromkeys(history.files, True)
