@@ -443,13 +443,13 @@ experiments:
         sentence: n3 was the leader of term 1, and stored `x=1` as entry 1.
         why: Then n3 crashed. No other node got this entry.
       - moves: [elect n2, restart n3, heartbeat n2]
-        sentence: n2 becomes the leader of term 2. Then n3 restarts.
-        why: n1 and n2 have voted for n2. After its restart, n3 hears from n2, and follows it.
+        sentence: n2 wins term 2. Then n3 restarts, and follows n2.
+        why: n3 keeps `x=1`. That is normal: n2 has no entry yet that could replace it.
     moves: [cut n3, write n2, heal all, write n2 y=3]
     purposes:
       cut n3: "{crown} {majority} The next step cuts off n3, so that n3 misses the next command."
       write n2: "{client} A client will now send `x=2`. This command will be n2's entry 1."
-      heal all: "`x=1` isn't committed, and its client has never heard “done”. So Raft can delete this entry. The next step lets n2 reach n3."
+      heal all: "A client hears “done” only after a commit. `x=1` isn't committed, so Raft can delete it. The next step lets n2 reach n3."
       write n2 y=3: "Compare entry 1: n2 has `x=2`, but n3 still has `x=1`. No node has noticed this difference yet."
     asides:
       0: "{term} {set} {entry}"

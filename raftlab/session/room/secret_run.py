@@ -244,7 +244,7 @@ def _on_its_way(timeline: Timeline, beat: Beat) -> Iterator[Beat]:
         sentence=tr("The message also asks: “Is your entry {index} from term {term}, like mine?”").format(
             index=check.index, term=check.term
         ),
-        reason=tr("A term has one leader, which uses each entry number once. So this question is enough."),
+        reason=tr("A term has only one leader. So the same entry number and term mean the same command."),
     )
 
 
