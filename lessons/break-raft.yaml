@@ -444,7 +444,7 @@ experiments:
         why: Then n3 crashed. No other node got this entry.
       - moves: [elect n2, restart n3, heartbeat n2]
         sentence: n2 wins term 2. Then n3 restarts, and follows n2.
-        why: n3 keeps `x=1`. That is normal: n2 has no entry yet that could replace it.
+        why: n3 keeps `x=1`. That is normal, because n2 has no entry yet that could replace it.
     moves: [cut n3, write n2, heal all, write n2 y=3]
     purposes:
       cut n3: "{crown} {majority} The next step cuts off n3, so that n3 misses the next command."

@@ -46,7 +46,12 @@ def evidence(stage: Stage, broken: e.InvariantBroken, position: int) -> Picture:
         for name in mine if broken.invariant == "Vote Once" else dict.fromkeys((*leaders, *mine)):
             yes = tuple(votes[name])
             label = _old_vote(timeline, broken, position) if name == broken.node else ""
-            bars.append(Bar(name, voters, yes, term, label or share_of(len(yes), len(voters), "votes"), twice=twice))
+            if broken.invariant == "Election Quorum" and name not in leaders and not label:
+                bars.append(given_votes(name, voters, yes, term))
+            else:
+                bars.append(
+                    Bar(name, voters, yes, term, label or share_of(len(yes), len(voters), "votes"), twice=twice)
+                )
     elif broken.invariant == "Quorum Commit" and leader and (entry := leader.log.entry(broken.index)):
         have = tuple(it.name for it in cluster.nodes.values() if it.log.term_at(entry.index) == entry.term)
         label = share_of(len(have), len(voters), "have", index=entry.index)
@@ -62,7 +67,7 @@ def evidence(stage: Stage, broken: e.InvariantBroken, position: int) -> Picture:
             # Only a node that has a bar moves to the left, next to this bar.
             forward = "former" if role == "follower" else role
             role = forward if any(bar.node == row.name for bar in bars) else "follower"
-            label = tr("candidate") if (forward, role) == ("candidate", "follower") else ""
+            label = tr("another candidate") if (forward, role) == ("candidate", "follower") else ""
         term, is_compared = row.snapshot_term, bool(broken.snapshot_term) and row.snapshot == broken.index
         if is_compared and row.name == broken.node and position >= broken.proofs[-1][0]:
             term = broken.snapshot_term
