@@ -110,7 +110,7 @@ rules:
     protects: Election Safety
     also_breaks: [Log Matching, State Machine Safety, Linearizable Read, Leader Completeness]
     why: A candidate votes for itself. In its old term, this could be its second vote. In a new term, it has not voted yet.
-    with_rule: n1 wins term 1, and n2 wins term 2. Two leaders are safe if their terms differ.
+    with_rule: n1 wins term 1, and n2 wins term 2. Two leaders are allowed if their terms differ.
     on_limits: [terms=2]
   lead-on-in-higher-term:
     title: Step down
@@ -184,7 +184,7 @@ rules:
     asides:
       0: This run is like Figure 8 of the Raft paper, with 3 nodes and no crashes. n1 acts as the paper's S1, and n2 as S5.
       11: In the paper, S5 stores its entry earlier, before S1 leads again. This order changes nothing, because no other node stores `x=2` before term 4.
-      18: The rule is off, so confirmations can make n2 commit `x=2`. But the run ends before they arrive.
+      18: The run ends before the confirmations for `x=2` reach n2.
     goes_on: But n2 doesn't have the committed `x=1`. Watch what happens to this entry.
     with_rule: n2 still replaces `x=1`. But this time, n1 has not committed or applied `x=1`. Raft protects only committed entries, so no guarantee is broken. The client has got no confirmation for `x=1`.
     remarks:
@@ -215,7 +215,7 @@ rules:
       8: n1 and n3 lack this committed entry. n1's entry 1 is a different one.
       9: n1 counts votes with its own list, which has n1, n2 and n3. Neither n1 nor n3 has heard that n2 removed n3.
       10: Now two leaders use two lists. n1 and n3 are a majority of n1's list. n2 and n4 are a majority of n2's list.
-      11: A new leader adds an empty entry here to finish its earlier change. That is allowed. The problem is that n1 lacks n2's entry 1.
+      11: n1 adds an empty entry to finish its change from term 1. That is allowed. The problem is that n1 lacks n2's entry 1.
     remarks:
       5: We add this one command to the run, because n2 must now commit an entry first.
     on_limits: [commands=1, depth=6]
@@ -293,7 +293,7 @@ experiments:
       cut n3: "{crown} {majority} The next step cuts off n3, so that n3 misses the command."
       write n1: "{client} {set}"
       cut n1: "{commit} {dashed} The next step reconnects n3 and cuts off n1."
-      elect n3: Before a vote, a node compares the candidate's log with its own log. n3's log is **behind**, because n2 has an entry and n3 has none. With all rules on, n2 refuses. A dashed entry counts, too.
+      elect n3: With all rules on, n2 refuses, because n3's empty log is **behind** n2's log. (If both logs have entries, the log whose last entry has the lower term is behind. In a tie, the shorter log is behind.)
     asides:
       1: &election "{candidate} {higher_term}"
       4: &copies "{entry} {follower}"
@@ -380,7 +380,7 @@ experiments:
       cut n1: "{client} {set} {term} {crown}"
       elect n2: &without-n1 "{majority} n2 and n3 can elect a leader without n1. Normally, a node starts an election when it hears no leader for some time."
       write n2: n1 doesn't know about this election. {old_leader} The next step changes `x` on n2, and n1 won't notice this.
-      read n1: "With all rules on, n1 first asks the others: “Do you still follow me?” The client gets no answer, because no other node hears this question."
+      read n1: "With all rules on, n1 first asks the others: “Do you still follow me?” The client gets no answer, because no other node hears n1."
     asides:
       2: *election
       4: *copies
@@ -456,7 +456,7 @@ experiments:
       3: "{follower} Each entry keeps the term in which a leader created it."
       4: "{commit} {dashed}"
       7: n2 can't commit `y=3` yet, because n1's answer hasn't arrived.
-      8: n2's message with `x=2` never reached n3. n2 doesn't know that yet, so it now sends only the next entry, `y=3`. This is normal in Raft.
+      8: The entry `x=2` never reached n3, but n2 assumes that it is still on its way. To save time, n2 doesn't wait, and sends only the next entry, `y=3`. Raft allows this.
     surprises:
       10: "**n3 should have refused.** The message also reports that entry 1 is committed. So n3 even marks the wrong `x=1` as committed."
     predict: n2 asks about the **previous entry**, just before `y=3`. n3's entry 1 is from term 1. With all rules on, does n3 notice the difference now?

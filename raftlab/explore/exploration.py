@@ -337,7 +337,7 @@ class AllRuns(SearchedRuns):
             yield tr("This guarantee is about the leader of a higher term."), "terms=2"
         elif not limits.terms and "stand-without-raising-term" not in self.off:
             yield tr("No node can start an election."), "terms=1"
-        if limits.nodes == 1 and not limits.changes and guarantee == "Election Safety":
+        if limits.nodes == 1 and not limits.changes and guarantee not in ("At Most Once", "Leader Append-Only"):
             yield tr("The cluster has only one voter."), "nodes=3"
         # Membership changes, reads and retries can add entries, too.
         has_other_entries = limits.changes or limits.reads or (limits.commands and limits.retries)
@@ -401,6 +401,9 @@ def _condition(text: str, limits: Limits) -> Query:
     except QueryError as error:
         if not isinstance(error.__context__, SyntaxError):
             raise
+        if phrase := next((it for it in EXAMPLES if it in text), None):
+            hint = tr("`{phrase}` works only alone. In a longer condition, write `{code}`")
+            raise QueryError(hint.format(phrase=phrase, code=EXAMPLES[phrase])) from None
         hint = tr("{problem}. A condition can't use events, such as a crash. Ask about the nodes, as in `n1.term > 1`")
         raise QueryError(hint.format(problem=error)) from None
     nodes = limits.scenario(()).nodes

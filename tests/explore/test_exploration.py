@@ -620,6 +620,7 @@ def test_a_found_run_can_go_on_from_each_event() -> None:
         ("--limit disk=slow --limit elections=won --limit terms=1", 2, "Use `elections=any`"),
         ("--model tla --limit depth=2", 0, "the depth includes the first state"),
         ("--off commit-on-rejection", 1, "n2 sends n3 a heartbeat"),
+        ("--limit nodes=1 --limit commands=2 --property log-matching", 0, "--limit nodes=3"),
         ("--property speed", 2, "election-safety"),
         ("--limit terms=many", 2, "must be a number"),
         ("--limit colour=1", 2, "no limit 'colour'"),

@@ -62,7 +62,7 @@ _TIMERS: Final = Parameters(
 )
 _PIPELINING: Final = replace(_TIMERS, max_inflight=MOST_COMMANDS)
 _CLUSTER: Final = Scenario("game", nodes=NODES, link=LinkModel(10_000, 0))
-_NEVER_HAPPENS: Final = tr("With all rules on, this never happens.")
+_NEVER_HAPPENS: Final = tr("With all rules on, logs that share an entry also share all earlier entries.")
 _CONFIRMS: Final = tr_as("flight", "I have it")
 _NEEDS: Final = tr("needs 2")
 _NO_PREPARATION: Final = Preparation(tr("No node is the leader yet."), tr("All nodes start in term 0."))

@@ -80,6 +80,10 @@ class DebugScreen(Screen[None]):
     BINDINGS: ClassVar[list[BindingType]] = DEBUG_KEYS
     HORIZONTAL_BREAKPOINTS = [(0, "-narrow"), (WIDE, "-wide")]
     VERTICAL_BREAKPOINTS = [(0, "-low"), (28, "-middle"), (38, "-high")]
+    SIGNS = (
+        ("─ n1 ─", tr("time scale: in this time, n1 leads")),
+        ("▼ / !", tr("time scale: now, a cut, a broken rule")),
+    )
 
     def __init__(
         self,
