@@ -337,7 +337,11 @@ class AllRuns(SearchedRuns):
             yield tr("This guarantee is about the leader of a higher term."), "terms=2"
         elif not limits.terms and "stand-without-raising-term" not in self.off:
             yield tr("No node can start an election."), "terms=1"
-        if limits.nodes == 1 and not limits.changes and guarantee not in ("At Most Once", "Leader Append-Only"):
+        # If a disk can lose entries, even a single log can contradict its own past.
+        compares_logs = (
+            guarantee in ("Log Matching", "State Machine Safety") and not limits.torn and limits.disk == "fast"
+        )
+        if limits.nodes == 1 and not limits.changes and (compares_logs or guarantee == "Election Safety"):
             yield tr("The cluster has only one voter."), "nodes=3"
         # Membership changes, reads and retries can add entries, too.
         has_other_entries = limits.changes or limits.reads or (limits.commands and limits.retries)
