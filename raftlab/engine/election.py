@@ -54,7 +54,7 @@ def randomize_timeout(step: Step) -> None:
     # The next two lines do the same as Chance.between, but faster. This code runs for each heartbeat.
     word = step.chance.word("election timeout", node.name, node.timeouts_drawn)  # not translated
     after_us = shortest + (word * (parameters.election_timeout_max_us - shortest + 1) >> 64)
-    step.set_timer("election", after_us, "randomize_timeout", drawn=True)
+    step.timer(step, "election", after_us, "randomize_timeout", True)
 
 
 def adopt_term(step: Step, term: int, sender: str) -> None:

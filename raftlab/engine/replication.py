@@ -83,7 +83,7 @@ def replicate_in_window(step: Step, peer: str, rule: str) -> None:
 
 def send_entries(step: Step, peer: str, rule: str, before: int, entries: tuple[Entry, ...]) -> None:
     """Send `peer` an AppendEntries with the entries that follow the index `before` (§5.3)."""
-    step.send(peer, entries_message(step, before, entries), rule)
+    step.send_to(step, peer, entries_message(step, before, entries), rule)
 
 
 def entries_message(step: Step, before: int, entries: tuple[Entry, ...]) -> AppendEntries:
@@ -136,7 +136,7 @@ def send_heartbeat(step: Step) -> None:
             # All followers with a complete log get the same message, so build it only once.
             if heartbeat is None:
                 heartbeat = entries_message(step, last_index, ())
-            step.send(peer, heartbeat, "send_heartbeat")
+            step.send_to(step, peer, heartbeat, "send_heartbeat")
         else:
             replicate(step, peer, "send_heartbeat")
 
@@ -222,7 +222,10 @@ def acknowledge(step: Step, leader: str, message: AppendEntries, equal_up_to: in
     """
     node = step.node
     reply = AppendEntriesReply(node.current_term, True, equal_up_to, clock_us=message.clock_us)
-    step.promise(leader, reply, "append_entries")
+    if node.disk is None:  # `promise` would do the same, but this code runs for every heartbeat.
+        step.send_to(step, leader, reply, "append_entries")
+    else:
+        step.promise(leader, reply, "append_entries")
 
 
 def append_entries(step: Step, entries: tuple[Entry, ...]) -> None:

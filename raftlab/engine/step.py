@@ -46,16 +46,7 @@ class Step:
     """
 
     __slots__ = (
-        "_send",
-        "_set_timer",
-        "cause",
-        "chance",
-        "cluster",
-        "emit",
-        "fsync",
-        "node",
-        "now_us",
-        "rules",
+        "cause", "chance", "cluster", "emit", "fsync", "node", "now_us", "rules", "send_to", "timer",
     )  # fmt: skip
 
     cluster: Cluster
@@ -68,8 +59,9 @@ class Step:
         self.rules = rules
         self.chance = chance
         self.emit: Callable[[Event], int] = world.emit
-        self._send: Callable[[Step, str, Message, str], None] = world.send
-        self._set_timer: Callable[[Step, str, int, str, bool], None] = world.set_timer
+        # The most frequent rules call the next two directly, not through `send` and `set_timer`. That saves 3%.
+        self.send_to: Callable[[Step, str, Message, str], None] = world.send
+        self.timer: Callable[[Step, str, int, str, bool], None] = world.set_timer
         self.fsync: Callable[[Step], None] = world.start_fsync
 
     def enter(self, node: Node, now_us: int, cause: int | None) -> None:
@@ -89,18 +81,18 @@ class Step:
 
     def send(self, to: str, message: Message, rule: str) -> None:
         """Send a message to another node, without waiting for the disk."""
-        self._send(self, to, message, rule)
+        self.send_to(self, to, message, rule)
 
     def promise(self, to: str, message: Message, rule: str) -> None:
         """Send a message as soon as this node's term, vote and log are on disk (Figure 2)."""
         if self.node.disk is None:
-            self._send(self, to, message, rule)
+            self.send_to(self, to, message, rule)
         else:
             self.rules.wait_for_disk(self, to, message, rule)
 
     def set_timer(self, timer: str, after_us: int, rule: str, *, drawn: bool = False) -> None:
         """Restart a timer of this node. The timer runs out after `after_us` on this node's clock."""
-        self._set_timer(self, timer, after_us, rule, drawn)
+        self.timer(self, timer, after_us, rule, drawn)
 
     @property
     def clock_us(self) -> int:
