@@ -400,7 +400,7 @@ def test_an_unsaved_change_just_before_a_restart_names_the_field_down(path, late
     ("changes", "lines"),
     [
         (f"{STORED}; b log=", [7, 8, 9]),
-        (f"{SECOND}; c log=1; c log=", [9, 12, 13]),
+        (f"{SECOND}; c log=1; c log=", [11, 12, 13]),
         (
             f"{STORED}; c term=1 log=1; b term=2 role=candidate vote=b; c term=2 vote=b; b role=leader; c log=",
             [9, 12, 13],
