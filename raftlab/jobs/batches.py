@@ -108,7 +108,8 @@ class Stepper:
         skipped = np.hstack([first + it.skipped for first, it in results.items()])
         if (steps := self._steps(states.take(skipped, axis=0))) is None:
             return dict.fromkeys(results)
-        (parents, successors, counts), whole, end = steps, {}, 0
+        parents, successors, counts = steps
+        whole, end = {}, 0
         for first, it in results.items():
             begin, end = end, end + len(it.skipped)
             part = slice(*parents.searchsorted([begin, end]))

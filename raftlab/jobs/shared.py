@@ -44,7 +44,7 @@ if TYPE_CHECKING:
 SMALLEST_BATCH = 600
 _TASKS_FOR_A_WORKER: Final = 10
 _ANSWERS_AT_ONCE: Final = 8
-"""A worker skips only a few states in each batch. A tiny batch is slow, so we collect them from several answers."""
+"""A tiny batch is slow. So the main process collects the skipped states of this many answers."""
 _BATCHES_FOR_A_PROCESS: Final = 48
 _MOST_SUCCESSORS: Final = 500_000
 """A batch has about this many successors at most. A search can stop only between two batches."""

@@ -131,7 +131,7 @@ class StateTable(Mapping[int, int | None]):
     def _make_room(self, more: int, meanwhile: Callable[[], None]) -> None:
         needed = self._count + more
         if needed > len(self.rows):
-            # New memory is slow to get. With large steps, the workers would run out of tasks in this time.
+            # The arrays grow in small steps, because the workers get no new tasks during a step.
             self.rows.resize((needed + min(needed // 8, _SOON), self.rows.shape[1]), refcheck=False)
             self.origins.resize(len(self.rows), refcheck=False)
         if 2 * needed > len(self._slots):

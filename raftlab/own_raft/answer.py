@@ -214,8 +214,7 @@ def _notes(recording: Recording, timer_hints: tuple[str, ...]) -> tuple[str, ...
                 "The nodes restart with no saved state, so raftlab assumes that this file contains {count} clusters. "
                 "The debugger shows only the cluster that begins at line {line}. If your test starts several "
                 "clusters, these restarts are normal. To run each subtest alone, use `raftlab check --test`. "
-                "If your test has only "
-                "one cluster, its nodes have lost their saved state.",
+                "If your test has only one cluster, its nodes have lost their saved state.",
                 count=recording.clusters,
                 line=recording.states[0].line,
             )
@@ -249,8 +248,8 @@ def _other_causes(first: Violation, recording: Recording) -> Iterator[str]:
             "You can also get this result if your code records a change too late, or never. Each node must record its"
             " state before it sends a message."
         )
-    returns = any(it.previous is state and it.added[:1] == (state.deleted,) for it in states)
-    if _looks_like_snapshot(state) and not returns and not any(it.log.snapshot_index for it in states):
+    stores_it_again = any(it.previous is state and it.added[:1] == (state.deleted,) for it in states)
+    if _looks_like_snapshot(state) and not stores_it_again and not any(it.log.snapshot_index for it in states):
         yield tr(
             "The log of {node} loses its first entries, as it does after a snapshot. If {node} takes a snapshot here, "
             "record the field `first`. docs/own-raft.md explains how to record snapshots.",

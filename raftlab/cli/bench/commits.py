@@ -5,7 +5,7 @@ change is an event. PySyncObj sends its messages over localhost and has no event
 at the same time. PySyncObj is measured only if it is installed (with the extra `bench`).
 """
 
-# not translated: the strings in this file are test data or names of measurements, so we do not translate them.
+# not translated: the strings in this file are test data or names of measurements.
 from __future__ import annotations
 
 import time

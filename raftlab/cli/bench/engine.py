@@ -5,7 +5,7 @@ the client sends a request every 400 ms. Heartbeats are cheap and can make a rat
 how many events of each kind there were.
 """
 
-# not translated: the strings in this file are test data or names of measurements, so we do not translate them.
+# not translated: the strings in this file are test data or names of measurements.
 from __future__ import annotations
 
 import gc

@@ -1,6 +1,6 @@
 """Measure the speed of a search with one process and with two. The time to start a process is not included."""
 
-# not translated: the strings in this file are test data or names of measurements, so we do not translate them.
+# not translated: the strings in this file are test data or names of measurements.
 from __future__ import annotations
 
 import gc

@@ -1,6 +1,6 @@
 """Measure how fast raftlab imports the log files of real systems."""
 
-# not translated: the strings in this file are test data or names of measurements, so we do not translate them.
+# not translated: the strings in this file are test data or names of measurements.
 from __future__ import annotations
 
 import tempfile

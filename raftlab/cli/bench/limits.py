@@ -1,6 +1,6 @@
 """Measure how fast Python itself can use a heap and create events. The engine can't be faster than that."""
 
-# not translated: the strings in this file are test data or names of measurements, so we do not translate them.
+# not translated: the strings in this file are test data or names of measurements.
 from __future__ import annotations
 
 from heapq import heappop, heappush

@@ -4,7 +4,7 @@ Opening and loading are measured in wall-clock time, because a user waits for th
 time, which depends less on other programs.
 """
 
-# not translated: the strings in this file are test data or names of measurements, so we do not translate them.
+# not translated: the strings in this file are test data or names of measurements.
 from __future__ import annotations
 
 import asyncio

@@ -1,6 +1,6 @@
 """Measure the window of `raftlab show`: the time to draw a frame, to write a film, and to start."""
 
-# not translated: the strings in this file are test data or names of measurements, so we do not translate them.
+# not translated: the strings in this file are test data or names of measurements.
 from __future__ import annotations
 
 import os

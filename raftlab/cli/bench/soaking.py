@@ -1,6 +1,6 @@
 """Measure how much faster `raftlab soak` is with two processes than with one."""
 
-# not translated: the strings in this file are test data or names of measurements, so we do not translate them.
+# not translated: the strings in this file are test data or names of measurements.
 from __future__ import annotations
 
 import time

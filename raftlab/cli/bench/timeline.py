@@ -1,6 +1,6 @@
 """Measure how fast raftlab opens and searches traces with 1 million and 10 million events."""
 
-# not translated: the strings in this file are test data or names of measurements, so we do not translate them.
+# not translated: the strings in this file are test data or names of measurements.
 from __future__ import annotations
 
 import subprocess
