@@ -500,7 +500,7 @@ def test_a_found_run_can_go_on_from_each_event() -> None:
             0,
             "no read",
         ),
-        ("--off match-on-rejection", 1, "sends n3 nothing until n3 confirms."),
+        ("--off match-on-rejection", 1, "sends n3 nothing yet: an answer is missing."),
         ("--property linearizable-read --limit terms=5 --max-seconds 1", 0, "no client reads"),
         (
             "--off vote-without-comparing --property state-machine-safety --limit commands=0 --limit reads=2",
