@@ -275,7 +275,7 @@ definitions:
   set: The command `x=1` means “set `x` to 1”.
   entry: A node stores each command as an **entry** in its **log**, a numbered list. The log is in the node's row.
   follower: The leader sends copies to the other nodes, its **followers**.
-  commit: When the leader hears that a majority has a new entry, it **commits** the entry. Now the entry must never get lost.
+  commit: When the leader hears that a majority has a new entry, it **commits** the entry, and tells the client “done”. Now the entry must never get lost.
   dashed: An entry is dashed until its node knows of the commit. This news can come much later.
   apply: To **apply** a committed entry means to run its command.
   heartbeat: A **heartbeat** is a leader's message without entries.
@@ -380,7 +380,7 @@ experiments:
       cut n1: "{client} {set} {term} {crown}"
       elect n2: &without-n1 "{majority} n2 and n3 can elect a leader without n1. Normally, a node starts an election when it hears no leader for some time."
       write n2: n1 doesn't know about this election. {old_leader} The next step changes `x` on n2, and n1 won't notice this.
-      read n1: "With all rules on, n1 first asks the others: “Do you still follow me?” The client gets no answer, because no other node hears n1."
+      read n1: "With all rules on, n1 first asks the others: “Do you still follow me?” n1 doesn't answer, because no node hears it. The client can then ask another node."
     asides:
       2: *election
       4: *copies

@@ -213,6 +213,12 @@ def _about_cluster(created: Event) -> Iterator[str]:
         )
     elif len(created.nodes) > 3:
         yield tr("The cluster has {count} nodes.", count=len(created.nodes))
+    if (window := created.parameters.max_inflight) > 1:
+        yield tr(
+            "Leaders use pipelining: up to {count} messages with entries can wait for a follower's answer. "
+            "Pipelining starts only after this follower has accepted a message.",
+            count=window,
+        )
 
 
 def _print_text(result: Result, trace: str | None) -> None:
@@ -221,7 +227,8 @@ def _print_text(result: Result, trace: str | None) -> None:
         from raftlab.scene.story import tell
 
         beats = [
-            (tr("{sentence}.", sentence=it.sentence.rstrip(".。")), it.reason) for it in tell(result.timeline).beats
+            (tr("{sentence}.", sentence=it.sentence.rstrip(".。")), it.reason, *it.facts.get("left_out", ()))
+            for it in tell(result.timeline).beats
         ]
         lines = [*_about_cluster(result.timeline.event(0)), *(sentences(*beat) for beat in beats)]
         say("", *(f"  {line}" for line in lines), "")

@@ -59,6 +59,9 @@ class LessonList(Pane):
     def count(self, hidden: list[Line]) -> int:
         return sum(len(row) > 1 for row in hidden)  # Only a lesson's row has two pieces: its number and its title.
 
+    def more(self, arrow: str, count: int) -> str:
+        return tr("{arrow} {hidden} more", arrow=arrow, hidden=count)
+
 
 class HomeScreen(Screen[None]):
     """Lists the lessons. The cursor starts on the first unfinished lesson."""

@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING
 from msgspec import Struct
 from rich.cells import cell_len
 
-from raftlab.language import tr
+from raftlab.language import tr_count
 from raftlab.scene.cells import BOLD
 from raftlab.scene.cells.palette import hue
 from raftlab.tui.cells import Cells
@@ -84,8 +84,12 @@ class Pane(Cells):
         return canvas
 
     def count(self, hidden: list[Line]) -> int:
-        """Return the number that a label such as "↓ 3 more" shows for these hidden rows."""
+        """Return the number that a label such as "↓ 3 more lines" shows for these hidden rows."""
         return len(hidden)
+
+    def more(self, arrow: str, count: int) -> str:
+        """Return the label for `count` hidden rows."""
+        return tr_count("{arrow} {count} more line", "{arrow} {count} more lines", count, arrow=arrow)
 
     def rows(self, line: Line, room: int) -> list[Line]:
         """Return the rows that a line needs at a width of `room` cells."""
@@ -101,11 +105,11 @@ class Pane(Cells):
         ]
 
     def _mark(self, canvas: Canvas, y: int, row: Line, arrow: str, hidden: int) -> None:
-        """Draw a label such as "↓ 3 more". If the label would cover text, draw only the arrow, in the margin."""
-        theme, text = self.word_colours, f" {tr('{arrow} {hidden} more', arrow=arrow, hidden=hidden)} "
+        """Draw a label such as "↓ 3 more lines". If the label would cover text, draw only the arrow, in the margin."""
+        theme, text = self.word_colours, f" {self.more(arrow, hidden)} "
         covers = self._margin + cell_len("".join(said.text for said in row).rstrip(" ─") + text) > canvas.width
         if covers and self.scroll_key and y > 0:  # Nobody can guess this key, so the label replaces the row.
-            text = f" {tr('{arrow} {hidden} more', arrow=arrow, hidden=hidden + 1)} "
+            text = f" {self.more(arrow, hidden + 1)} "
             canvas.text(0, y, " " * canvas.width, theme.ink, theme.ground)
             covers = False
         if covers:

@@ -343,7 +343,7 @@ def _words(panel: Panel, width: int, *, has_room: bool = True) -> list[Line]:
         label = tr("rule on") if is_on else tr("rule off")
         if has_room:
             label = tr("This rule is on") if is_on else tr("This rule is off")
-            sentence = tr("The rule: {sentence}", sentence=sentence)
+            sentence = tr("It says: {sentence}", sentence=sentence)
         state = Said(f" {label} ", "ink" if is_on else "bad_text", BOLD | REVERSE)
         lines += [(Said(""), state, Said(f" {sentence}")), ()]
     for text in filter(None, (panel.text, panel.note, panel.news, panel.hint, panel.harm if is_wide else "")):

@@ -500,7 +500,7 @@ def test_a_found_run_can_go_on_from_each_event() -> None:
             0,
             "no read",
         ),
-        ("--off match-on-rejection", 1, "sends n3 nothing yet: an answer is missing."),
+        ("--off match-on-rejection", 1, "So n2 starts pipelining to n1."),
         ("--property linearizable-read --limit terms=5 --max-seconds 1", 0, "no client reads"),
         (
             "--off vote-without-comparing --property state-machine-safety --limit commands=0 --limit reads=2",
@@ -738,7 +738,7 @@ def test_figure_8_says_why_the_old_leader_still_leads_and_why_it_steps_down() ->
     lines = story(("commit-old-term-by-counting",))
 
     assert next(line for line in lines if "a heartbeat" in line).endswith("n1's message to n2 is lost.")
-    assert "n2 gets an answer from n3. n2 sees term 3 and steps down." in lines
+    assert "n2 gets n3's refusal. n2 sees term 3 and steps down." in lines
 
 
 @pytest.mark.parametrize(

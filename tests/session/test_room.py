@@ -492,7 +492,7 @@ async def test_experiment_6_explains_its_moves_and_its_end_in_a_small_terminal()
 
 
 def test_the_site_marks_the_sentence_of_a_switch_as_the_rule() -> None:
-    assert "The rule: A node doesn't vote" in Reader("#/break/vote-without-comparing").view.text
+    assert "It says: A node doesn't vote" in Reader("#/break/vote-without-comparing").view.text
 
 
 def test_the_game_tells_that_a_follower_asks_the_leader_before_a_read() -> None:
@@ -2084,7 +2084,7 @@ async def test_the_terminal_says_in_a_whole_sentence_that_the_rule_is_on() -> No
         press(room, "enter")
     async with showing(lambda: RoomScreen(room), SMALL) as (app, pilot):
         await pilot.pause()
-        assert "This rule is on The rule: A leader or candidate" in " ".join(words_on(app).split())
+        assert "This rule is on It says: A leader or candidate" in " ".join(words_on(app).split())
 
 
 def test_an_own_experiment_says_when_the_player_cannot_act() -> None:

@@ -107,6 +107,7 @@ def _correction(step: NodeStep, right: Node, correct: list[e.Event]) -> str:
         (e.NodeRestarted in real and right.voted_for != node.voted_for, tr("It should remember its vote.")),
         (e.VoteGranted in extra, tr("It should refuse to vote.")),
         (e.VoteGranted in missing, tr("It should vote anyway.")),
+        (e.BecameLeader in extra and bool(step.before.config.outgoing), tr("It should get a majority of each list.")),
         (e.BecameLeader in extra, tr("It should wait for more votes.")),
         (e.MessageHeld in missing, tr("It should wait for its disk.")),
         (e.ConfigRefused in missing, tr("It should refuse this change.")),

@@ -12,6 +12,7 @@ from msgspec.structs import replace
 from raftlab.core.commands import AnyCommand, Heal, Partition, Propose, Read, Restart, SetTimer
 from raftlab.core.errors import CommandError, ScenarioError
 from raftlab.core.events import (
+    AppendRefused,
     BecameCandidate,
     BecameLeader,
     CommitAdvanced,
@@ -232,6 +233,8 @@ def _on_its_way(timeline: Timeline, beat: Beat) -> Iterator[Beat]:
         return
     flight, entry = replace(look_of(message, event.sender, name).flight, stays=True), message.entries[0]
     beat.facts["compared"] = check.index
+    if any(isinstance(it, AppendRefused) and it.reason == "log" for it in timeline.events(start, beat.position + 1)):
+        beat.facts["check"] = replace(check, matches=False)
     what = tr("the empty entry") if entry.kind == "noop" else f"`{shortened(entry.text)}`"
     own = partial(Beat, "own", start - 1, beat.at_us)
     yield own(
@@ -307,7 +310,8 @@ def _for_players(act: Act, beat: Beat, timeline: Timeline) -> Act:
         flights = (replace(flights[0], stays=True),)  # No log shows that this message has arrived.
     if beat.kind == "found" and [it.kind for it in flights] == ["entry"]:
         flights += tuple(_other_copies(timeline, beat, flights[0]))
-    start = replace(act.start, check=end.check)  # The prediction about a check appears before the picture moves.
+    # The prediction about a check appears before the picture moves.
+    start = replace(act.start, check=end.check and replace(end.check, matches=None))
     start, end = (
         replace(it, bars=tuple(replace(bar, title=bar.title and _NEEDS) for bar in it.bars)) for it in (start, end)
     )

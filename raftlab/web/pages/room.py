@@ -168,5 +168,5 @@ def _next_experiment(panel: Panel) -> Button | None:
 
 def _rule(sentence: str, is_on: bool) -> Element:
     state = tr("This rule is on") if is_on else tr("This rule is off")
-    rule = tag("span", tr("The rule: {sentence}", sentence=sentence))
+    rule = tag("span", tr("It says: {sentence}", sentence=sentence))
     return tag("div.rule-state", tag("b", state), " ", rule, data_off=not is_on)

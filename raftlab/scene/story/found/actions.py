@@ -208,5 +208,5 @@ def missing_messages(step: NodeStep) -> Iterator[str]:
         for peer in sorted(step.after.progress.keys() - {step.name, *(it.to for it in sent)}):
             text = tr("{name} sends nothing to {peer}: {name} still waits for an answer.")
             if step.after.progress[peer].state == "probe":
-                text = tr("{name} sends {peer} nothing yet: an answer is missing.")
+                text = tr("{name} waits for {peer}'s answer, so {peer} gets nothing yet.")
             yield text.format(name=step.name, peer=peer)

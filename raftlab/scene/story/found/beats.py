@@ -24,6 +24,7 @@ from raftlab.scene.story.found.messages import (
     details_of,
     effects_of,
     noticed_conflict,
+    pipelining_notes,
     sent_again,
     unnoticed_conflict,
 )
@@ -48,6 +49,7 @@ class _Style(Struct, frozen=True):
 
     has_timers: bool = True
     tells_applying: bool = True
+    tells_pipelining: bool = True
     tells_every_request: bool = True  # If false, a request that changes nothing gets no beat.
     tells_missed_leader: bool = True  # If true, a lost message to a leader gets its note even in a full line.
     stresses_step_down: bool = False  # If true, an old leader that hears from a new leader gets a beat of its own.
@@ -59,6 +61,7 @@ _REACH: Final = _Style(has_details=True)
 _GAME: Final = _Style(
     has_timers=False,
     tells_applying=False,  # Otherwise players think that only followers apply entries.
+    tells_pipelining=False,
     tells_every_request=False,
     tells_missed_leader=False,  # The picture shows why a message is lost.
     stresses_step_down=True,
@@ -84,9 +87,10 @@ def found_beats(timeline: Timeline, stop: int) -> list[Beat]:
     # One step can break several invariants. The story ends with the invariant that the search has reported.
     for broken in ([it for it in findings if it.invariant == timeline.header.found] or findings)[-1:]:
         last = broken_beat(timeline, stop - 1, broken)
-        others = {it.invariant for it in findings if is_reach} - {broken.invariant}
+        others = {it.invariant for it in findings} - {broken.invariant}
         notes = [tr("The run also breaks “{name}”.", name=shown(it)) for it in GUARANTEES if it in others]
-        beats.append(replace(last, reason=sentences(last.reason, *notes)))
+        last.facts["left_out"] = [] if is_reach else notes
+        beats.append(replace(last, reason=sentences(last.reason, *notes)) if is_reach else last)
     return sorted(beats, key=lambda beat: beat.position)
 
 
@@ -125,6 +129,7 @@ def _told(steps: list[NodeStep], style: _Style) -> list[Beat]:
         for note in [it for it in (*missing, *votes) if it not in notes]:
             if style.has_details or not notes or cells(tight(sentences(*notes, note))) <= LONGEST_REASON:
                 notes.append(note)
+        beat.facts["left_out"] = [it for it in missing if it not in notes]  # A printed story has room for these.
         # Lost messages come last. Otherwise "The votes haven't arrived yet" seems to be about a lost message.
         beat.reason = tight(sentences(*sorted(notes, key=lambda note: note in missing)))
     return beats
@@ -162,6 +167,7 @@ def _tell(step: NodeStep, beats: list[Beat], style: _Style) -> None:
     else:
         effects, cause = effects_of(step, tells_applying=style.tells_applying), first.cause or 0
         notes = [*effects, *(details_of(step, first.sender) if style.has_details else ())]
+        notes += pipelining_notes(step, first.sender) if style.tells_pipelining else ()
         is_copy = isinstance(step.timeline.event(cause), e.MessageDuplicated)
         is_late = step.at_us - step.timeline.event(cause).at_us > _LATE_US
         if conflict := noticed_conflict(step, first) or unnoticed_conflict(step, first.message):

@@ -98,6 +98,8 @@ def arrival_sentence(step: NodeStep, event: e.MessageReceived, *, is_copy: bool,
         return tr("{name} gets {entries} from {sender}.", name=name, entries=entry_names(stored), sender=sender)
     if isinstance(message, (*REQUESTS, m.ReadIndex)):
         return tr("{name} gets a message from {sender}.", name=name, sender=sender)
+    if isinstance(message, m.AppendEntriesReply) and not message.success:
+        return tr("{name} gets {sender}'s refusal.", name=name, sender=sender)
     return tr("{name} gets an answer from {sender}.", name=name, sender=sender)
 
 
@@ -214,6 +216,16 @@ def _voting(step: NodeStep, message: m.Message | None) -> Iterator[str]:
             yield tr("{name} refuses to vote: it is a learner.", name=name)
         elif not step.steps_down():
             yield tr("{name} refuses to vote for {candidate}.", name=name, candidate=refusal.candidate)
+
+
+def pipelining_notes(step: NodeStep, sender: str) -> Iterator[str]:
+    """Yield a sentence if the answer to a heartbeat lets a leader begin pipelining."""
+    old, new = step.before.progress.get(sender), step.after.progress.get(sender)
+    is_new = old and new and (old.state, new.state) == ("probe", "replicate") and old.match_index == new.match_index
+    if is_new and step.timeline.state(step.start).parameters.max_inflight > 1:
+        yield tr(
+            "{peer} has accepted the heartbeat. So {name} starts pipelining to {peer}.", name=step.name, peer=sender
+        )
 
 
 def _wrong_match(step: NodeStep) -> e.ProgressChanged | None:

@@ -48,7 +48,7 @@ def result_beats(step: NodeStep) -> Iterator[Beat]:
             else tr("It has only its own vote.")
         ]
         if len(late := uncounted_voters(step.timeline.state(step.last), name)) == 1 < len(yes):
-            notes = [tr("It has {count} votes. {name}'s vote hasn't arrived.", count=len(yes), name=late[0])]
+            notes = [tr("It has {count} votes, and doesn't wait for {name}'s.", count=len(yes), name=late[0])]
         if len(yes) < majority(len(voters)) and not new.config.outgoing:
             notes.append(
                 tr("But a majority needs {needed} of {total} votes.", needed=majority(len(voters)), total=len(voters))
