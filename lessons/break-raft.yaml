@@ -196,7 +196,7 @@ rules:
     also_breaks: [Election Safety, Log Matching, Linearizable Read]
     why: A leader commits an entry when a majority has confirmed it. But a crash deletes a copy that is only in memory. Then the nodes without the entry can be a majority.
     asides:
-      1: Without the rule, messages don't wait for the disk. But a node still waits for its disk before it leads, and before it counts its own entry.
+      1: Without the rule, votes don't wait for the disk. That does no harm in this run. Watch the entry that comes next.
       3: A node first stores an entry in its memory. Saving it on the disk takes longer, and only the disk survives a crash.
       7: n2's disk now has term 1. So after a crash, n2's next election will have term 2. Raft promises that its winner has `x=1`.
     mistake: n2 confirms `x=1` before saving it. So a crash can still delete this copy.
@@ -214,8 +214,8 @@ rules:
       2: A dashed node isn't in the list of any leader or candidate. Only n1 uses the new list so far.
       8: n1 and n3 lack this committed entry. n1's entry 1 is a different one.
       9: n1 counts votes with its own list, which has n1, n2 and n3. Neither n1 nor n3 has heard that n2 removed n3.
-      10: Now two leaders use two lists. n1 and n3 are a majority of n1's list. n2 and n4 are a majority of n2's list.
-      11: n1 adds an empty entry to finish its change from term 1. That is allowed. The problem is that n1 lacks n2's entry 1.
+      10: n2 is an old leader now, so its crown is grey. n1 and n3 are a majority of n1's list. n2 and n4 are a majority of n2's list.
+      11: n1 adds an empty entry (“–”) to finish its change from term 1. That is allowed. The problem is that n1 lacks n2's entry 1.
     remarks:
       5: We add this one command to the run, because n2 must now commit an entry first.
     on_limits: [commands=1, depth=6]
@@ -293,7 +293,7 @@ experiments:
       cut n3: "{crown} {majority} The next step cuts off n3, so that n3 misses the command."
       write n1: "{client} {set}"
       cut n1: "{commit} {dashed} The next step reconnects n3 and cuts off n1."
-      elect n3: With all rules on, n2 refuses, because n3's empty log is **behind** n2's log. (If both logs have entries, the log whose last entry has the lower term is behind. In a tie, the shorter log is behind.)
+      elect n3: With all rules on, n2 refuses, because n3's empty log is **behind** n2's log.
     asides:
       1: &election "{candidate} {higher_term}"
       4: &copies "{entry} {follower}"

@@ -17,18 +17,23 @@ from raftlab.scene.acts.director import Act, Flight
 from raftlab.scene.acts.elections import ROUND_TRIP_MS
 from raftlab.scene.acts.messages import look_of
 from raftlab.scene.picture import NO, YES, Check, is_beyond_commit
-from raftlab.view.quorum import uncounted_voters, voters_of
+from raftlab.view.quorum import lease_age_us, uncounted_voters, voters_of
 
 if TYPE_CHECKING:
     from collections.abc import Callable
 
     from raftlab.core.log import Log
-    from raftlab.core.model import Node
-    from raftlab.scene.picture import Cell, Picture
+    from raftlab.core.model import Cluster, Config, Node
+    from raftlab.scene.picture import Cell, Picture, Row
     from raftlab.scene.story import Beat
     from raftlab.trace import Timeline
 
 _LONGEST_LABEL: Final = 11
+_JOINT_LABELS: Final = {
+    (True, False): tr("old voter"),
+    (False, True): tr("new voter"),
+    (True, True): tr("old and new"),
+}
 
 
 def check_in(message: m.Message | None, node: str) -> Check | None:
@@ -135,6 +140,39 @@ def with_removed_nodes(act: Act, beat: Beat, timeline: Timeline) -> Act:
     return replace(act, start=labelled(act.start), end=labelled(act.end))
 
 
+def with_voter_roles(act: Act, beat: Beat, timeline: Timeline) -> Act:
+    """Label the old and the new voters during joint consensus. At other times, label the nodes that have no vote."""
+
+    def label(row: Row, config: Config | None) -> str:
+        if row.is_learner:
+            return tr("not a voter")
+        if config is None or not config.outgoing:
+            return ""
+        return _JOINT_LABELS.get((row.name in config.outgoing, row.name in config.voters), "")
+
+    def labelled(picture: Picture) -> Picture:
+        return replace(
+            picture, rows=tuple(replace(it, group=it.group or label(it, picture.config)) for it in picture.rows)
+        )
+
+    return replace(act, start=labelled(act.start), end=labelled(act.end))
+
+
+def with_leases(act: Act, beat: Beat, timeline: Timeline) -> Act:
+    """Label the leader of the lowest term with the rest of its read lease, on its own clock."""
+
+    def remark(node: Node, cluster: Cluster) -> str:
+        parameters = cluster.parameters
+        oldest = min(cluster.leaders(), key=lambda it: it.current_term, default=None)
+        is_whole = "lease-without-drift" in cluster.off
+        left_us = (parameters.election_timeout_min_us if is_whole else parameters.read_lease_us) - lease_age_us(
+            node, cluster
+        )
+        return tr("lease: {time} ms left", time=round(left_us / 1000)) if node is oldest and left_us > 0 else ""
+
+    return _with_remarks(act, timeline, remark)
+
+
 def with_snapshot_terms(act: Act, beat: Beat, timeline: Timeline) -> Act:
     """Label a snapshot with its term if another log has a different term at the snapshot's last index."""
 
@@ -154,24 +192,25 @@ def with_snapshot_terms(act: Act, beat: Beat, timeline: Timeline) -> Act:
 def with_unsaved_entries(act: Act, beat: Beat, timeline: Timeline) -> Act:
     """Label each node whose disk lacks the last entry."""
     text = tr("not on disk yet")
-    return _with_remarks(act, timeline, lambda node: text if node.durable_index < node.log.last_index else "")
+    return _with_remarks(act, timeline, lambda node, _: text if node.durable_index < node.log.last_index else "")
 
 
 def with_snapshot_ends(act: Act, beat: Beat, timeline: Timeline) -> Act:
     """Label each node whose snapshot goes further than the block of its deleted entries."""
 
-    def remark(node: Node) -> str:
+    def remark(node: Node, _: Cluster) -> str:
         end = node.snapshot.index if node.snapshot else 0
         return tr("{node}'s snapshot: 1–{index}", node=node.name, index=end) if end > node.log.snapshot_index else ""
 
     return _with_remarks(act, timeline, remark)
 
 
-def _with_remarks(act: Act, timeline: Timeline, remark: Callable[[Node], str]) -> Act:
+def _with_remarks(act: Act, timeline: Timeline, remark: Callable[[Node, Cluster], str]) -> Act:
     def labelled(picture: Picture) -> Picture:
-        nodes = timeline.state(picture.position).nodes
+        cluster = timeline.state(picture.position)
         return replace(
-            picture, rows=tuple(replace(it, remark=it.remark or remark(nodes[it.name])) for it in picture.rows)
+            picture,
+            rows=tuple(replace(it, remark=it.remark or remark(cluster.nodes[it.name], cluster)) for it in picture.rows),
         )
 
     return replace(act, start=labelled(act.start), end=labelled(act.end))

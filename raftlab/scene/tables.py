@@ -7,7 +7,6 @@ row must be clear without the heading, because a small screen has no room for he
 from __future__ import annotations
 
 from itertools import permutations
-from statistics import median_low
 from typing import TYPE_CHECKING, Final
 
 from msgspec import Struct
@@ -18,6 +17,7 @@ from raftlab.core.widths import cells
 from raftlab.language import listed, tr, tr_as
 from raftlab.scene.reach import config_of, groups, reached, runs, share_of
 from raftlab.scene.sheet import Box, Rows
+from raftlab.view.quorum import lease_age_us
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterator
@@ -164,9 +164,7 @@ def _clocks(table: Table, timeline: Timeline, position: int) -> Iterator[tuple[B
     """Yield the age of the first node's read lease, as each node's clock measures it."""
     cluster = timeline.state(position)
     leader = cluster.nodes[table.names[0]]
-    now_us = leader.clock(cluster.now_us)
-    confirmed = (now_us if it == leader.name else leader.acked.get(it, 0) for it in leader.config.voters)
-    age_us = now_us - median_low(confirmed)
+    age_us = lease_age_us(leader, cluster)
     full_us = cluster.parameters.election_timeout_min_us
     return _times(table, cluster, lambda node: age_us * node.clock_rate_ppm // leader.clock_rate_ppm, full_us)
 

@@ -28,12 +28,14 @@ from raftlab.scene.log_details import (
     with_conflict,
     with_failed_checks,
     with_late_votes,
+    with_leases,
     with_removed_nodes,
     with_request_numbers,
     with_short_commands,
     with_snapshot_ends,
     with_snapshot_terms,
     with_unsaved_entries,
+    with_voter_roles,
 )
 from raftlab.scene.picture import YES
 from raftlab.scene.reach import longer_logs, runs
@@ -69,7 +71,9 @@ AFTER_US: Final = 1_500_000
 """The clusters run this long after the last beat, because some goals must stay true for a while."""
 _DETAILS_FOR_TABLES: Final = (
     ("voters", with_removed_nodes),
+    ("voters", with_voter_roles),
     ("voters", with_conflict),
+    ("clocks", with_leases),
     ("hears", with_broken_links),
     ("sessions", with_request_numbers),
     ("disks", with_unsaved_entries),

@@ -5,6 +5,7 @@ The engine counts its own majorities. The code here only explains what a picture
 
 from __future__ import annotations
 
+from statistics import median_low
 from typing import TYPE_CHECKING
 
 from raftlab.core.model import CRASHED, LEADER, PAUSED, UNKNOWN, UP, Config
@@ -110,3 +111,9 @@ def _share(config: Config, new: int, old: int) -> str:
     if not outgoing:
         return tr("{new} of {voters}", new=new, voters=voters)
     return tr("{new} of {voters} new and {old} of {outgoing} old", new=new, voters=voters, old=old, outgoing=outgoing)
+
+
+def lease_age_us(leader: Node, cluster: Cluster) -> int:
+    """Return the age of the newest message that a majority has answered, on the leader's clock."""
+    now_us = leader.clock(cluster.now_us)
+    return now_us - median_low(now_us if it == leader.name else leader.acked.get(it, 0) for it in leader.config.voters)

@@ -180,7 +180,7 @@ def test_a_wrong_win_is_marked_before_the_empty_entry() -> None:
     sentences = [beat.sentence for beat in tell(timeline).beats]
 
     assert (
-        sentences[sentences.index("Here n2 makes a mistake. It should wait for more votes.") - 1]
+        sentences[sentences.index("Here n2 makes a mistake. It should get a majority of each list.") - 1]
         == "n2 becomes the leader of term 2."
     )
 

@@ -1027,14 +1027,14 @@ def test_the_heartbeat_to_the_follower_with_a_bug_checks_the_last_entry_of_the_l
 
 
 def test_the_late_answer_starts_while_its_entries_are_in_the_picture() -> None:
-    show = at("figure-8", 7)
+    show = at("figure-8", 9)
 
     assert show.play.session.state().nodes["n2"].log.last_index == 2
     assert [(it.flight.source, it.flight.target) for it in show.players[0].scene().flying] == [("n2", "n1")]
 
 
 def test_the_late_answer_is_in_the_picture_of_its_question() -> None:
-    assert [(it.flight.source, it.flight.target) for it in at("figure-8", 8).players[0].scene().flying] == [
+    assert [(it.flight.source, it.flight.target) for it in at("figure-8", 10).players[0].scene().flying] == [
         ("n2", "n1")
     ]
 
@@ -1058,7 +1058,7 @@ def test_a_table_shows_that_an_entry_is_only_in_memory() -> None:
 
 
 def test_the_last_question_about_figure_8_ends_with_the_replaced_entries() -> None:
-    rows = last_scenes("figure-8", 10)[0].after.rows
+    rows = last_scenes("figure-8", 8)[0].after.rows
 
     assert [[cell.term for cell in row.log] for row in rows] == [[1, 1, 3]] * 5
 

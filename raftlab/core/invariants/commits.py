@@ -146,8 +146,8 @@ class Commits:
             self._report(
                 "Own Term",
                 stored(
-                    "{name} leads term {term} and commits entry {index} of term {entry_term}. This commit is safe "
-                    "only if {name} also commits an entry of its own term",
+                    "{name} leads term {term} and commits entry {index} of term {entry_term}. Raft allows this "
+                    "only together with an entry of term {term}",
                     name=mirror.name,
                     term=mirror.term,
                     index=index,

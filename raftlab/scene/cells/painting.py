@@ -89,7 +89,9 @@ class Painting:
             if lit:
                 self.canvas.fill(x, top, width, bottom - top + 1, palette.lit)
             ink = palette.ink if lit else palette.muted
-            self.canvas.text(x, top, str(index).center(width).rstrip(), ink, style=BOLD if lit else 0)
+            title = tr("entry {index}", index=index)
+            title = title if place == 0 and cells(title) <= width else str(index)
+            self.canvas.text(x, top, title.center(width).rstrip(), ink, style=BOLD if lit else 0)
             if place == 0 and index > 1:
                 self.canvas.text(x - 1, top, "…", palette.muted)
 

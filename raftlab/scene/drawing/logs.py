@@ -87,6 +87,8 @@ def draw_group(layout: Layout, row: Row, y: float) -> list[Shape]:
     if not row.group or has_votes or has_deleted or layout.picture.is_cut(row):
         return []
     x, width = layout.places.line_x - layout.radius - 16, width_of(row.group, 32)
+    if row.role != "follower":  # In a narrow picture, the node would cover the label.
+        x = max(x, min(layout.x(row) + layout.reach(row) + 24 + width, layout.places.log_x - 12))
     return [
         Box(f"{row.name} group gap", 1, x - width - 12, y - 5, width + 20, 10, 0, layout.theme.ground),  # Hides dots.
         Text(f"{row.name} group", 1, x, y + 11, row.group, 32, layout.theme.muted, "end"),

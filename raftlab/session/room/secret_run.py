@@ -302,7 +302,9 @@ def _stop_note(command: AnyCommand, timeline: Timeline, start: int, stop: int) -
 def _for_players(act: Act, beat: Beat, timeline: Timeline) -> Act:
     """Return the act with its own bars, check and message."""
     end = replace(act.end, bars=beat.facts.get("bars") or act.end.bars, check=beat.facts.get("check"))
-    end = replace(end, lit=beat.facts.get("compared", end.lit))
+    # A highlight helps only if the caption picks one of several entries.
+    lit = beat.facts.get("compared", beat.facts.get("lit", 0)) if any(len(it.log) > 1 for it in end.rows) else 0
+    end = replace(end, lit=lit)
     flights = act.flights
     if not end.bars:  # A confirmation has its sender's name only so that it can land in a bar.
         flights = tuple(replace(it, kind="value", text=_CONFIRMS) if it.kind == "vote" else it for it in flights)
@@ -311,7 +313,7 @@ def _for_players(act: Act, beat: Beat, timeline: Timeline) -> Act:
     if beat.kind == "found" and [it.kind for it in flights] == ["entry"]:
         flights += tuple(_other_copies(timeline, beat, flights[0]))
     # The prediction about a check appears before the picture moves.
-    start = replace(act.start, check=end.check and replace(end.check, matches=None))
+    start = replace(act.start, lit=lit, check=end.check and replace(end.check, matches=None))
     start, end = (
         replace(it, bars=tuple(replace(bar, title=bar.title and _NEEDS) for bar in it.bars)) for it in (start, end)
     )
@@ -338,7 +340,7 @@ def _other_copies(timeline: Timeline, beat: Beat, flight: Flight) -> Iterator[Fl
         if isinstance(it, MessageSent) and it.fate == "deliver" and it.node == flight.source and it.to != flight.target:
             copy = look_of(it.message, flight.source, it.to).flight
             if (copy.kind, copy.text) == (flight.kind, flight.text):
-                yield replace(copy, stays=True, is_late=True, is_slow=True)
+                yield replace(copy, text=tr("for {node}", node=it.to), stays=True, is_late=True, is_slow=True)
 
 
 def _with_values(last: Beat, act: Act, beat: Beat, timeline: Timeline) -> Act:

@@ -24,10 +24,12 @@ if TYPE_CHECKING:
     from raftlab.trace import Timeline
 
 
-def broken_sentence(broken: e.InvariantBroken) -> str:
+def broken_sentence(broken: e.InvariantBroken, *, is_found: bool = False) -> str:
     """Return a sentence that names the broken invariant. Only some invariants are guarantees of Raft."""
     if broken.invariant in GUARANTEES:
         return tr("This run breaks the guarantee “{name}”.", name=shown(broken.invariant))
+    if is_found and broken.invariant != "Liveness":
+        return tr("This run fails raftlab's extra check “{name}”.", name=shown(broken.invariant))
     return tr("This run breaks {invariant}.", invariant=shown(broken.invariant))
 
 
@@ -55,7 +57,14 @@ def broken_beat(timeline: Timeline, position: int, broken: e.InvariantBroken) ->
     facts["lit"] = lit
     marked = Marks(clients=(tr("client"),) if "client_words" in facts else ())
     return Beat(
-        "broken", position, timeline.time_of(position), facts, 99, broken_sentence(broken), reason, marked=marked
+        "broken",
+        position,
+        timeline.time_of(position),
+        facts,
+        99,
+        broken_sentence(broken, is_found=True),
+        reason,
+        marked=marked,
     )
 
 

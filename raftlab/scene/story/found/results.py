@@ -120,7 +120,9 @@ def _commits_and_lists(step: NodeStep) -> Iterator[Beat]:
         yield step.beat(
             list_sentence(name, config),
             tr("Entry {index} contains this list.", index=stored.index),
-            tr("The old list is still valid, too.") if config.outgoing else tr("Now only this list is valid."),
+            tr("The old list is still valid, too.")
+            if config.outgoing
+            else tr("{name} now uses only this list.", name=name),
             kind="found.still",
         )
     if entries or (is_commit and not lists):
