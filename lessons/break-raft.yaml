@@ -211,7 +211,7 @@ rules:
     why: Here, n2 misses n1's change, and makes another change. n1 and n3 are a majority of n1's list. n2 and n4 are a majority of n2's list. These majorities share no node. With the rule, n2 would first have to commit an entry of term 2. n1 lacks such an entry, so it couldn't win.
     with_rule: n1 had committed nothing, so it refused its change. For n2, we added the command `x=1`. n2 committed it on 3 of 4 nodes before its change. n1 lacks this entry, so n1 can't win.
     asides:
-      2: A dashed node isn't in the list of any leader or candidate. Only n1 uses the new list so far.
+      2: A node without colour isn't in the list of any leader or candidate. Only n1 uses the new list so far.
       8: n1 and n3 lack this committed entry. n1's entry 1 is a different one.
       9: n1 counts votes with its own list, which has n1, n2 and n3. Neither n1 nor n3 has heard that n2 removed n3.
       10: n2 is an old leader now, so its crown is grey. n1 and n3 are a majority of n1's list. n2 and n4 are a majority of n2's list.
@@ -232,7 +232,7 @@ rules:
     title: Ask before an election
     sentence: With PreVote, a node starts an election only if a majority would vote for it.
     protects: Liveness
-    why: "A node that can't hear the leader starts elections. Its higher term makes the leader step down. With PreVote, this node keeps its term. These nodes lack a second rule that would help: ignore vote requests while you hear a leader."
+    why: "A node that can't hear the leader starts elections. Its higher term makes the leader step down. With PreVote, this node keeps its term. The nodes in this run also lack a second rule that would help: ignore vote requests while you hear a leader."
     with_rule: n3 first asks whether it could win. No answer arrives, because neither n1 nor n2 can reach n3. So n3 stays in term 1, and n1 stays the leader. n1 commits all 30 commands.
     failure: 12 commands find no leader. For 3 more, n2 steps down before it can answer.
     asides:
@@ -380,7 +380,7 @@ experiments:
       cut n1: "{client} {set} {term} {crown}"
       elect n2: &without-n1 "{majority} n2 and n3 can elect a leader without n1. Normally, a node starts an election when it hears no leader for some time."
       write n2: n1 doesn't know about this election. {old_leader} The next step changes `x` on n2, and n1 won't notice this.
-      read n1: "With all rules on, n1 first asks the others: “Do you still follow me?” n1 doesn't answer, because no node hears it. The client can then ask another node."
+      read n1: "With all rules on, n1 first asks the others: “Do you still follow me?” No node replies, because n1 is cut off. So the client gets no value, and must ask another node."
     asides:
       2: *election
       4: *copies

@@ -212,7 +212,7 @@ class AllRuns(SearchedRuns):
             yield from self._skipped()
             yield from self._needed_limits(self.reach) if self.reach else ()
         elif self.model.nodes.stuck:
-            yield tr("The answer is partial: the search skipped some steps. It has found nothing.")
+            yield tr("The answer is partial: the search skipped some steps. It has found nothing in the other steps.")
             yield from self._skipped()
             yield from self._needed_limits(self.reach) if self.reach else ()
         elif self.reach:
@@ -261,6 +261,8 @@ class AllRuns(SearchedRuns):
                     variant=variant,
                     needed=needed,
                 )
+                if others := [it for it in needed.split() if it not in self._pasteable(self.limits).split()]:
+                    yield tr("These limits differ from yours: `{limits}`.", limits=" ".join(others))
         if "read-at-once" in self.off and self.limits.commands < 2:
             yield tr("Even with `read-at-once`, a leader must commit an entry of its term before it answers a read.")
         if "truncate-without-conflict" in self.off and self.limits.commands < 2:

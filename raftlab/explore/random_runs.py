@@ -125,6 +125,10 @@ SETTINGS: Final = {
         ),
         (
             tr(
+                "After a heartbeat, a follower refuses to vote for 150 ms. The broken lease also lasts 150 ms, but on "
+                "the leader's clock. At half speed, that is 300 ms. So a new leader can win before the lease ends."
+            ),
+            tr(
                 "These runs use `read-mode: lease` and `clock-drift: 50%`. With these settings, correct Raft is safe "
                 "even if a clock runs at half speed. With the default drift of 1%, such a slow clock can make even "
                 "correct Raft fail."
@@ -170,7 +174,9 @@ class RandomRuns:
             return Result(False, False, None, None, self.progress(), limits, tuple(sentences))
         timeline, _ = self.play(found)
         if name == LIVENESS:
-            text = tr("A run breaks Liveness. At the end of this run, a client sends the commands `x=1` to `{last}`.")
+            text = tr(
+                "A run breaks Liveness. In the last third of this run, a client sends the commands `x=1` to `{last}`."
+            )
             sentences = [
                 text.format(last=[it.text for it in timeline if isinstance(it, ClientAsked)][-1]),
                 tr("With all rules on, the cluster confirms at least 90% of these commands."),

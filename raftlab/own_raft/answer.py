@@ -102,6 +102,7 @@ class Answer(Struct, frozen=True):
     facts: str = ""
     has_unrest: bool = False
     is_undecided: bool = False
+    start_us: int | None = None  # This is the time of the first line, if the lines have times.
 
     @property
     def file(self) -> str:
@@ -149,6 +150,7 @@ def check(*paths: Path | str) -> Answer:
         "" if broken else sentences(scope, facts(trace.events, logs, recording.has_clock)),
         unrest is not None,
         _false_claim(recording) is Claim.MAJORITIES,
+        recording.states[0].at_us if recording.has_clock else None,
     )
 
 
@@ -212,9 +214,9 @@ def _notes(recording: Recording, timer_hints: tuple[str, ...]) -> tuple[str, ...
         notes.append(
             tr(
                 "The nodes restart with no saved state, so raftlab assumes that this file contains {count} clusters. "
-                "The debugger shows only the cluster that begins at line {line}. If your test starts several "
-                "clusters, these restarts are normal. To run each subtest alone, use `raftlab check --test`. "
-                "If your test has only one cluster, its nodes have lost their saved state.",
+                "The debugger shows only the cluster that begins at line {line}. Have you used this file for several "
+                "runs? Then use a new file for each run. Does your test start several clusters? Then check each "
+                "subtest alone, with `raftlab check --test`. Otherwise your nodes have lost their saved state.",
                 count=recording.clusters,
                 line=recording.states[0].line,
             )

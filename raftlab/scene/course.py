@@ -162,8 +162,8 @@ class Course:
 
 def _origin(beat: Beat) -> Beat:
     """Return the beat that owns this beat's picture. An author's beat can reuse the picture of another beat."""
-    while beat.facts.get("of") is not None:
-        beat = beat.facts["of"]
+    while other := beat.facts.get("of"):
+        beat = other
     return beat
 
 

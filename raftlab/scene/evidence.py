@@ -67,7 +67,7 @@ def evidence(stage: Stage, broken: e.InvariantBroken, position: int) -> Picture:
             # Only a node that has a bar moves to the left, next to this bar.
             forward = "former" if role == "follower" else role
             role = forward if any(bar.node == row.name for bar in bars) else "follower"
-            label = tr("another candidate") if (forward, role) == ("candidate", "follower") else ""
+            label = tr("candidate") if (forward, role) == ("candidate", "follower") else ""
         term, is_compared = row.snapshot_term, bool(broken.snapshot_term) and row.snapshot == broken.index
         if is_compared and row.name == broken.node and position >= broken.proofs[-1][0]:
             term = broken.snapshot_term

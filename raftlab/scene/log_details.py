@@ -158,6 +158,11 @@ def with_voter_roles(act: Act, beat: Beat, timeline: Timeline) -> Act:
     return replace(act, start=labelled(act.start), end=labelled(act.end))
 
 
+def without_pale_nodes(act: Act, beat: Beat, timeline: Timeline) -> Act:
+    """Show all nodes in their full colours. A pale node can look broken."""
+    return replace(act, start=act.start.without_pale_nodes(), end=act.end.without_pale_nodes())
+
+
 def with_leases(act: Act, beat: Beat, timeline: Timeline) -> Act:
     """Label the leader of the lowest term with the rest of its read lease, on its own clock."""
 

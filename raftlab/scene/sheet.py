@@ -11,6 +11,7 @@ from raftlab.scene.acts.director import Act
 from raftlab.scene.picture import Picture
 from raftlab.scene.scene import Show
 from raftlab.scene.story.beat import Beat
+from raftlab.scene.story.facts import Facts
 
 if TYPE_CHECKING:
     from collections.abc import Sequence
@@ -52,7 +53,7 @@ class Sheet(Struct, frozen=True):
     moves: tuple[str, ...] = ()
 
 
-def _facts(sheet: Sheet) -> dict[str, str]:
+def _facts(sheet: Sheet) -> Facts:
     """Return the facts of a sheet's beat. A result of Paxos must not appear before the bar has counted the answers."""
     is_counting = sheet.act and sheet.act.end.has_ballots and any(it.kind == "vote" for it in sheet.act.flights)
     return {"lead_in": tr("The nodes answer.")} if is_counting else {}

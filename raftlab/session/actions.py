@@ -64,7 +64,7 @@ def _rate_ppm(text: str) -> int:
     return int(found[1]) * 10_000 + int((found[2] or "").ljust(4, "0"))
 
 
-_KEY: Final = tr("type the name of a value, such as “x”. {} gets the request")
+_KEY: Final = tr("type a name, such as “x”. {} gets the request")
 ACTIONS: Final = {
     "read": Action(
         tr("normal read"),

@@ -13,7 +13,7 @@ from msgspec.structs import replace
 
 from raftlab.core.errors import ScenarioError
 from raftlab.core.events import ClientAnswered, MessageSent, ReadAnswered, TimerFired
-from raftlab.core.messages import AppendEntries
+from raftlab.core.messages import AppendEntries, AppendEntriesReply
 from raftlab.core.model import CANDIDATE
 from raftlab.core.scenario import StoryLine
 from raftlab.documents.commands import word_of
@@ -36,6 +36,7 @@ from raftlab.scene.log_details import (
     with_snapshot_terms,
     with_unsaved_entries,
     with_voter_roles,
+    without_pale_nodes,
 )
 from raftlab.scene.picture import YES
 from raftlab.scene.reach import longer_logs, runs
@@ -73,6 +74,8 @@ _DETAILS_FOR_TABLES: Final = (
     ("voters", with_removed_nodes),
     ("voters", with_voter_roles),
     ("voters", with_conflict),
+    ("voters", without_pale_nodes),
+    ("keys", without_pale_nodes),
     ("clocks", with_leases),
     ("hears", with_broken_links),
     ("sessions", with_request_numbers),
@@ -253,6 +256,10 @@ class LessonShow:
             flight = look_of(waiting.message, str(waiting.node), waiting.to).flight
             if flight.kind == "vote":  # Without a majority bar, the sender's name would look like a second node.
                 flight = replace(flight, text=YES)
+                if isinstance(waiting.message, AppendEntriesReply):
+                    flight = replace(
+                        flight, kind="ask", text=tr("I have entry {index}", index=waiting.message.match_index)
+                    )
             show.waiting = (Flying(replace(flight, stays=True), STAYS_AT),)
             if self.play.lesson.shows_checks and (check := check_in(waiting.message, waiting.to)):
                 asked = with_failed_checks(check, timeline, lane.position)

@@ -40,7 +40,8 @@ def legend(browser: Browser, lesson: Lesson) -> Element:
         ),
         tr(
             "A **filled** entry is committed in the cluster. A follower learns about the commit later, and "
-            "then it applies the entry. An entry with a **dashed** border isn't committed yet."
+            "then it applies the entry. An entry with a **dashed** border isn't committed yet, "
+            "or we haven't seen its commit."
         ): (_FIRST, replace(_SECOND, state="waiting")),
         tr("A node with a **ring** but no crown is a candidate. It asks the other nodes for their votes."): (
             Row("n2", "candidate", term=2),

@@ -46,8 +46,8 @@ def test_own_term() -> None:
     assert broken(*old, commits("n1", 1)) == ["Own Term"]
     found = check(*old, commits("n1", 1))[0]
     assert (
-        found.text == "n1 leads term 2 and commits entry 1 of term 1. This commit is safe only "
-        "if n1 also commits an entry of its own term"
+        found.text == "n1 leads term 2 and commits entry 1 of term 1. Raft allows this only "
+        "together with an entry of term 2"
     )
     # With an entry of its own term, what stands before it is committed too.
     assert broken(*old, appends("n1", 2, 2), appends("n2", 2, 2), commits("n1", 2)) == []

@@ -68,8 +68,7 @@ def test_figure_8_replaces_an_entry_that_was_committed() -> None:
 
     assert run.leaders() == [("s2", 1), ("s1", 2), ("s5", 3), ("s1", 4), ("s5", 5)]
     assert found["Own Term"].text == (
-        "s1 leads term 4 and commits entry 2 of term 2. "
-        "This commit is safe only if s1 also commits an entry of its own term"
+        "s1 leads term 4 and commits entry 2 of term 2. Raft allows this only together with an entry of term 4"
     )
     assert found["Leader Completeness"].node == "s5"
     assert "`x=3` (term 3) as entry 2" in found["State Machine Safety"].text

@@ -458,7 +458,11 @@ def test_a_found_run_can_go_on_from_each_event() -> None:
             1,
             "n2's heartbeat tells n1: “Entry 1 is committed”. But the heartbeat doesn't say which command or term",
         ),
-        ("--off acknowledge-before-fsync", 1, "n2 confirms `x=1` without waiting for its disk.\n  Here n2 makes a"),
+        (
+            "--off acknowledge-before-fsync",
+            1,
+            "n2 confirms `x=1` without waiting for its disk. n1's message to n3 is lost.\n  Here",
+        ),
         pytest.param(
             "--off truncate-without-conflict --reach n1.commit>n1.last_index",
             0,

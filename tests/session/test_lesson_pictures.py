@@ -1057,10 +1057,21 @@ def test_a_table_shows_that_an_entry_is_only_in_memory() -> None:
     assert [row[2].text for row in show.tables()] == [f"entries on disk: {count} of 1" for count in (1, 0)]
 
 
-def test_the_last_question_about_figure_8_ends_with_the_replaced_entries() -> None:
+def test_the_hard_question_about_figure_8_ends_with_the_logs_that_its_answer_explains() -> None:
     rows = last_scenes("figure-8", 8)[0].after.rows
 
-    assert [[cell.term for cell in row.log] for row in rows] == [[1, 1, 3]] * 5
+    assert [(len(it.log), it.role == "leader") for it in rows[2:]] == [(4, False), (3, False), (3, True)]
+
+
+def test_joint_consensus_labels_the_voters_of_each_list() -> None:
+    labels = {it.name: it.group for it in at("joint-consensus", 3).players[0].scene().after.rows}
+
+    assert [labels[it] for it in ("n1", "n3", "n5")] == ["old voter", "old and new", "new voter"]
+
+
+@pytest.mark.parametrize(("step", "label"), [(6, "lease: 244 ms left"), (8, "lease: 36 ms left")])
+def test_a_leader_shows_the_rest_of_its_lease(step: int, label: str) -> None:
+    assert [it.remark for it in at("reads", step).players[0].scene().after.rows] == [label, "", ""]
 
 
 def test_the_label_of_a_request_names_the_only_leader() -> None:

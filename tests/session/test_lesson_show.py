@@ -468,7 +468,7 @@ def test_logs_that_already_conflict_do_not_wait_for_a_next_entry() -> None:
 
     show.solve()
 
-    assert show.players[0].show.beats[-1].reason == "n1 still has entries that n2 doesn't have."
+    assert show.players[0].show.beats[-1].reason == "n1 still has entries that n3 doesn't have."
 
 
 def test_after_the_verdict_the_table_still_shows_the_moment_of_the_picture() -> None:

@@ -114,7 +114,7 @@ def test_experiment_5_shows_the_mistake_and_both_copies_in_one_picture() -> None
         "n1 is in term 2 now, but stays the leader.",
         "One term gets two leaders.",
     ]
-    assert [(it.text, it.target) for it in show.act(6).flights] == [("x=1", "n1"), ("x=1", "n2")]
+    assert [(it.text, it.target) for it in show.act(6).flights] == [("x=1", "n1"), ("for n2", "n2")]
 
 
 @pytest.mark.parametrize(("keys", "look"), [("2", "right"), ("1", "wrong"), ("2n1", "right"), ("2n2", "wrong")])
@@ -134,7 +134,7 @@ def test_a_label_does_not_stick_out_of_the_highlighted_column() -> None:
     player = after_experiment("vote-without-comparing", "1").game.run.player
     player.finish()
     picture = player.scene().after
-    picture = replace(picture, rows=(*picture.rows[:2], Row("n3", remark="lacks x=1")))
+    picture = replace(picture, lit=1, rows=(*picture.rows[:2], Row("n3", remark="lacks x=1")))
     places = fitted(picture, is_narrow=False, is_still=False, is_tall=False, has_message=False)
 
     scene = replace(player.scene(), before=picture, after=picture)

@@ -51,14 +51,14 @@ def test_a_short_log_solves_the_vote_task_although_an_even_shorter_log_votes_for
     lesson, words = open_lesson("vote-rule")
     assert lesson.folder is not None
     structure = (lesson.folder / "lesson.yaml").read_text("utf-8")
-    usual = '{propose: "y=4"}\n      - {wait: 200ms}\n      - {crash: leader}\n'
-    only_on_n3 = (
-        '{wait: 300ms}\n      - {partition: [[n1], [n2], [n3]]}\n      - {propose: "y=4"}\n'
-        "      - {crash: n3}\n      - {restart: n3}\n"
+    usual = 'solution: [{propose: "y=4"}, {wait: 200ms}, {crash: n2},'
+    only_on_n2 = (
+        'solution: [{partition: [[n1], [n2], [n3]]}, {propose: "y=4"}, {crash: n2}, {restart: n2}, '
+        "{timer: {node: n2, after: 10ms}},"
     )
     assert usual in structure
 
-    changed = read_lesson(structure.replace(usual, only_on_n3), lesson.name, lesson.file)
+    changed = read_lesson(structure.replace(usual, only_on_n2), lesson.name, lesson.file)
 
     assert check_lesson(changed, words) == []
 

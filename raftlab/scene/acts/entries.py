@@ -123,7 +123,7 @@ def show_old_entry(director: Director, beat: Beat) -> Act:
     """Show an entry of an older term that is on a majority, but isn't committed (Figure 8)."""
     facts = beat.facts
     position = director.after(beat.position)
-    node, old = facts["node"], facts["old"]
+    node, old = facts["node"], facts["entry_term"]
     title = tr("the entry is too old")
     bars = tuple(
         replace(bar, blocked=facts["term"], title=title)

@@ -2,12 +2,13 @@
 
 from __future__ import annotations
 
-from typing import Any, Final
+from typing import Final
 
 from msgspec import Struct
 
 from raftlab.language import tr
 from raftlab.scene.marks import Marks
+from raftlab.scene.story.facts import Facts
 
 LETTERS: Final = "ABCDEFGHIJKLMNOPQRSTUVWXYZ"
 """These letters label the options of a question."""
@@ -29,8 +30,6 @@ class Beat(Struct):
             Kinds that aren't in `TEXTS`, such as "own" and "found", get their sentence from the code that creates them.
         position: The beat is about the event at this position.
         facts: These values fill the placeholders of the sentence. The picture uses them, too.
-            The code that creates a kind of beat decides its keys. Common keys are `node` (who acts), `term`, `index`
-            (of the entry), `voters` (who has said yes) and `start` (a position at which the beat's action begins).
         weight: The higher the weight, the more important the beat is.
         frames: A lecture's picture has these frames. Each pair is a label and the nodes in the frame.
         has_timers: If true, the picture shows the election timers.
@@ -39,7 +38,7 @@ class Beat(Struct):
     kind: str
     position: int
     at_us: int
-    facts: dict[str, Any]
+    facts: Facts
     weight: int = 0
     sentence: str = ""
     reason: str = ""

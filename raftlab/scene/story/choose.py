@@ -30,6 +30,7 @@ from raftlab.scene.reach import (
 from raftlab.scene.story.beat import Beat
 from raftlab.scene.story.elections import Elections
 from raftlab.scene.story.entries import Entries
+from raftlab.scene.story.facts import Facts
 from raftlab.scene.story.faults import NO_PART, Faults
 from raftlab.scene.story.found.beats import found_beats, is_found
 from raftlab.scene.story.lines import WRITTEN, add_lines, follow
@@ -154,7 +155,7 @@ def tell(
         rest = [_why_it_leads(cluster)]
     elif not teaches and timeline.header.is_simulation:
         rest = [_no_majority(cluster) or _why_logs_differ(cluster)]
-    facts = {"text": text, "because": "".join(rest), "is_summary": bool(teaches) and not cluster.off}
+    facts: Facts = {"text": text, "because": "".join(rest), "is_summary": bool(teaches) and not cluster.off}
     # The usual last sentence could hide that a guarantee is broken. So we replace it, unless it names rival leaders.
     if not _rivals(cluster) and (damage := damage_in(timeline, end)) is not None:
         facts = _damage_facts(timeline, found, damage, end)
@@ -186,7 +187,7 @@ def damage_in(timeline: Timeline, end: int) -> int | None:
     return max(first.values(), default=None)
 
 
-def _damage_facts(timeline: Timeline, found: list[Beat], damage: int, end: int) -> dict[str, Any]:
+def _damage_facts(timeline: Timeline, found: list[Beat], damage: int, end: int) -> Facts:
     """Return the facts of the last beat of a run that breaks a guarantee. They say what has happened."""
     broken = timeline.event(damage)
     assert isinstance(broken, e.InvariantBroken)
@@ -419,7 +420,7 @@ def _merge_unrest(found: list[Beat], actions: Sequence[int]) -> list[Beat]:
             or not beat.is_about("elect.", "down.", "entry.", "log.", "pre.")
         ]
         seconds = max(1, round((last.at_us - first.at_us) / 1e6))
-        facts = {**last.facts, "count": len(wins) - 2, "time": seconds}
+        facts: Facts = {**last.facts, "count": len(wins) - 2, "time": seconds}
         found.append(Beat("elect.many", last.position, last.at_us, facts))
     return sorted(found, key=lambda beat: beat.position)
 
@@ -469,12 +470,12 @@ def _lift_causes(found: list[Beat]) -> None:
             continue
         earlier = [it for it in reversed(found) if it.position < beat.position]
         node, nodes = beat.facts.get("node"), set(beat.facts.get("nodes", ()))
-        causes = [[it for it in earlier if it.kind == "fault" and it.facts["back"] and node in it.facts["who"]]]
+        causes = [[it for it in earlier if it.kind == "fault" and it.facts["back"] and node in it.facts["affected"]]]
         if beat.is_about("entry.wait", "entry.old", "log.", "read.", "snap.send", "conf."):
             causes.append([it for it in earlier if it.is_about("elect.win", "elect.many") and it.facts["node"] == node])
         if beat.is_about("log.", "snap.send"):
             faults = (it for it in earlier if it.kind == "fault")
-            causes.append([it for it in faults if it.facts["network"] or nodes & set(it.facts["who"])])
+            causes.append([it for it in faults if it.facts["network"] or nodes & set(it.facts["affected"])])
         if beat.is_about("read.no", "read.answer"):
             asked = [it for it in earlier if it.kind == "read.ask" and it.facts["key"] == beat.facts["key"]]
             # The client may have asked another node, which has forwarded the read.
@@ -617,7 +618,7 @@ def _written(beats: list[Beat], cluster: Cluster) -> list[Beat]:
     for beat, text in zip(lost, texts, strict=True):
         if texts.count(text) > 1 and not beat.sentence:  # Only the term shows that these are different elections.
             named = tr("{node} asks for votes in term {term}.", node=beat.facts["node"], term=beat.facts["term"])
-            beat.facts.update(text=named, without_term=text)
+            beat.facts |= {"text": named, "without_term": text}
     for beat in beats:
         if beat.kind == "entry.commit":
             beat.facts["is_told"] = beat.facts["index"] in told

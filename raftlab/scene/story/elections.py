@@ -211,7 +211,7 @@ class Elections:
         cluster = self.walk.cluster
         yes = [voter for voter, granted in cluster.nodes[name].votes.items() if granted]
         others, count = [it for it in yes if it != name], count_words(config_of(cluster, name), yes)
-        win = self.walk.note("elect.win", node=name, term=self._leads[name], count=count, voters=yes)
+        win = self.walk.note("elect.win", node=name, term=self._leads[name], share=count, voters=yes)
         if gone := [it for it in others if not runs(cluster, it) or cluster.is_cut(it, name)]:
             win.reason = tr("{voter} had voted before the failure, so this vote still counts.", voter=gone[0])
         elif others and not cluster.off:
@@ -222,7 +222,7 @@ class Elections:
                 nodes=list_or_count(others, 4),
                 node=name,
             )
-            win.reason = sentences(voted, tr("{count} votes are a majority.", count=count))
+            win.reason = sentences(voted, tr("{share} votes are a majority.", share=count))
 
     def end(self, event: e.Event) -> None:
         """Record that the node's election ends, for example because the node crashes or hears of a higher term."""
@@ -459,7 +459,7 @@ class Elections:
             text = _SPLIT[title].format(yes=yes, n=n, need=majority(n))
             split = self._note("elect.split", end + 1, first, text=text, candidates=counted, wait=cause or wait)
             if len(losers) == len(group):  # A "no" in the picture doesn't show which candidate gets it.
-                split.facts.update(refused=tuple(who), compares_logs=True)
+                split.facts |= {"refused": tuple(who), "compares_logs": True}
         else:
             self._lost(end + 1, max(group, key=lambda it: len(it.yes)), cause)
 
@@ -497,10 +497,10 @@ class Elections:
             yes = enough(election.config, election.yes)
             count = count_words(election.config, yes)
             if yes[1:]:
-                votes = self._note("elect.votes", election.won - 1, election, **subject(yes[1:]), count=count)
+                votes = self._note("elect.votes", election.won - 1, election, **subject(yes[1:]), share=count)
                 if election.node not in voters_of(election.config):
                     votes.reason = tr("{node} isn't a voter, so its own vote doesn't count.", node=election.node)
-            win = self._note("elect.win", election.won, election, count=count, voters=yes)
+            win = self._note("elect.win", election.won, election, share=count, voters=yes)
             if election.node not in voters_of(election.config):
                 win.reason = tr("{node} isn't a voter, so its own vote doesn't count.", node=election.node)
         elif not rivals and not no and election.position + 1 < len(self.walk.timeline):

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any, Final
+from typing import TYPE_CHECKING, Any, Final, cast
 
 from raftlab.core import events as e
 from raftlab.core import messages as m
@@ -21,6 +21,7 @@ from raftlab.scene.reach import (
     share_in_words,
     weakest,
 )
+from raftlab.scene.story.facts import Facts
 from raftlab.scene.story.words import entry_name, list_or_count, subject
 from raftlab.view.message_words import indices
 from raftlab.view.quorum import count_words, is_quorum, need_words, voters_of
@@ -120,7 +121,7 @@ class Entries:
         last = next((it for it in reversed(walk.beats) if not it.is_about("entry.old", "entry.copy")), None)
         if last is not None and last.kind == "entry.wait" and last.facts["node"] == name:
             last.facts["entries"].append(entry)
-            last.facts.update(_wait_words(name, last.facts["entries"], near, config, parameters))
+            last.facts.update(cast("Facts", _wait_words(name, last.facts["entries"], near, config, parameters)))
             last.position, last.at_us = walk.position, walk.now_us
         elif not walk.has("entry.wait", node=name, situation=walk.situation):
             others = [other for other in near if other != name]
@@ -264,11 +265,11 @@ class Entries:
             return  # An entry of an older term isn't committed "in the same way" (5.4.2).
         elif self._more is not None:
             count = self._more.facts["count"] + 1
-            self._more.facts.update(
-                count=count,
-                text=tr("The leader commits {count} more entries in the same way.", count=count),
-                index=entry.index,
-            )
+            self._more.facts |= {
+                "count": count,
+                "text": tr("The leader commits {count} more entries in the same way.", count=count),
+                "index": entry.index,
+            }
             self._more.position, self._more.at_us = walk.position, walk.now_us
         else:
             self._more = walk.note(
@@ -351,7 +352,7 @@ class Entries:
                 text = tr("{copies} voters have {what}. It is still not committed.")
             walk.note(
                 "entry.old", node=leader.name, index=index, copies=copies, voters=have, term=leader.current_term,
-                old=entry.term, because=because, text=text.format(what=entry_name(entry), copies=copies),
+                entry_term=entry.term, because=because, text=text.format(what=entry_name(entry), copies=copies),
             )  # fmt: skip
 
     def _can_be_replaced(self, entry: Entry, config: Config) -> bool:
@@ -497,4 +498,4 @@ def _add_node(beat: Beat, name: str, position: int) -> None:
     if name not in beat.facts["nodes"]:
         beat.facts["nodes"].append(name)
     beat.position = position
-    beat.facts.update(subject(beat.facts["nodes"]))
+    beat.facts["who"] = list_or_count(beat.facts["nodes"])

@@ -133,7 +133,14 @@ class Faults:
         back = not links and all(isinstance(event, _BACK) for event, _ in now)
         self.walk.actions.append(self._first)
         self.walk.note(
-            "fault", self._first, text=text, because=because, who=who, network=bool(links), back=back, last=self._last
+            "fault",
+            self._first,
+            text=text,
+            because=because,
+            affected=who,
+            network=bool(links),
+            back=back,
+            last=self._last,
         )
         self.walk.situation += 1
 
@@ -356,8 +363,8 @@ class Faults:
         else:
             return
         last = self.walk.beats[-1] if self.walk.beats else None
-        if last is None or last.at_us != event.at_us or last.facts.get("what") != what:
-            last = self.walk.note("link", what=what, links=[])
+        if last is None or last.at_us != event.at_us or last.facts.get("change") != what:
+            last = self.walk.note("link", change=what, links=[])
         last.facts["links"].append((event.source, event.target))
         last.facts["text"] = _on_links(last.facts["links"], *what)
 

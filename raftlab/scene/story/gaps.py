@@ -14,6 +14,7 @@ from raftlab.scene.colours import TERMS
 from raftlab.scene.marks import Marks
 from raftlab.scene.reach import config_of, has_majority, members, runs, sides
 from raftlab.scene.story.beat import Beat
+from raftlab.scene.story.facts import Facts
 from raftlab.scene.story.words import entry_name, is_person, list_or_count
 from raftlab.view.quorum import count_words, uncounted_voters, voters_of
 
@@ -131,7 +132,7 @@ def with_open_election(timeline: Timeline, beats: list[Beat], action: int, seen:
     sentence, reason = tr("Nobody wins term {term}.", term=term), sentences(*counts, why)
     if not counts or any(it.sentence.startswith(sentence) for it in seen):  # An author's beat has no facts.
         return beats
-    facts = {"term": term, "without_term": tr("Nobody wins this election.")}
+    facts: Facts = {"term": term, "without_term": tr("Nobody wins this election.")}
     lost = Beat("own", end, timeline.time_of(end), facts, sentence=sentence, reason=reason)
     return sorted([*beats, lost], key=lambda it: it.position)
 
@@ -398,13 +399,15 @@ def _why_it_wins(timeline: Timeline, beat: Beat, won: int) -> str:
     if not (older := sorted(it for it in behind if logs[it] < logs[node])):
         return ""
     text = tr("{node} has a newer log than {nodes}, and gets {count} votes. That is a majority.")
-    return text.format(node=node, count=beat.facts["count"], nodes=list_or_count(older))
+    return text.format(node=node, count=beat.facts["share"], nodes=list_or_count(older))
 
 
 def _left_waiting(timeline: Timeline, before: int, beat: Beat) -> str:
     """If a leader crashes or steps down in this beat, say what follows for the first person who waits."""
     cluster = timeline.state(beat.position)
-    gone = [it for it in beat.facts["who"] if not runs(cluster, it)] if beat.kind == "fault" else [beat.facts["node"]]
+    gone = (
+        [it for it in beat.facts["affected"] if not runs(cluster, it)] if beat.kind == "fault" else [beat.facts["node"]]
+    )
     for node in timeline.state(before).leaders():
         readers = [it.client for it in node.reads.values() if is_person(it.client)]
         if readers and node.name in gone and not (beat.kind == "fault" and cluster.nodes[node.name].reads):

@@ -2,11 +2,12 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any, TypeVar
+from typing import TYPE_CHECKING, Any, TypeVar, cast
 
 from raftlab.core import events as e
 from raftlab.core.model import LEADER
 from raftlab.scene.story.beat import Beat
+from raftlab.scene.story.facts import Facts
 from raftlab.scene.story.words import tight
 
 if TYPE_CHECKING:
@@ -53,4 +54,4 @@ class NodeStep:
     def beat(self, sentence: str, *notes: str, kind: str = "found", **facts: Any) -> Beat:
         """Return a beat about this step. Later, `found.beats` builds its reason from the `notes`."""
         facts = {"node": self.name, "start": self.start, "arrivals": [], "notes": list(notes), **facts}
-        return Beat(kind, self.last, self.at_us, facts, 99, tight(sentence))
+        return Beat(kind, self.last, self.at_us, cast("Facts", facts), 99, tight(sentence))

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from itertools import islice
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING, Any, cast
 
 from raftlab.core import events as e
 from raftlab.core import messages as m
@@ -12,6 +12,7 @@ from raftlab.core.model import LEADER, Config
 from raftlab.core.rulebook import RULES
 from raftlab.language import sentences, shown, tr, tr_count
 from raftlab.scene.reach import config_of, groups, has_stopped_leading, own_copy, runs, share_in_words
+from raftlab.scene.story.facts import Facts
 from raftlab.scene.story.words import (
     CHANGE_REFUSED,
     entry_name,
@@ -164,7 +165,8 @@ class Members:
             if self._half is None:
                 self._half = self._confirm(self._counted[1:], because)
             else:
-                self._half.facts.update(_confirming(self._counted[1:]), because=because, own=self._own)
+                self._half.facts.update(cast("Facts", _confirming(self._counted[1:])))
+                self._half.facts |= {"because": because, "own": self._own}
                 self._half.position, self._half.at_us = self.walk.position, self.walk.now_us
 
     def _leads_with(self, name: str, config: Config) -> bool:
@@ -575,7 +577,7 @@ class Others:
         snapshot_index = self.walk.cluster.nodes[str(event.node)].log.snapshot_index
         if isinstance(message, m.AppendEntries) and message.entries and message.entries[0].index <= snapshot_index:
             first = message.entries[0]
-            self.walk.once("log.again", node=event.node, what=entry_name(first), index=entry.index, old=first.index)
+            self.walk.once("log.again", node=event.node, what=entry_name(first), index=entry.index, first=first.index)
 
     def hold(self, event: e.MessageHeld) -> None:
         """Add a beat the first time that a node must save an entry before it can confirm it."""

@@ -5,12 +5,13 @@ from __future__ import annotations
 from bisect import bisect_left, bisect_right
 from collections import defaultdict
 from functools import partial
-from typing import TYPE_CHECKING, Any, Final
+from typing import TYPE_CHECKING, Any, Final, cast
 
 from raftlab.core import events as e
 from raftlab.core.log import UNKNOWN
 from raftlab.core.model import LEADER, Cluster, Config
 from raftlab.scene.story.beat import Beat
+from raftlab.scene.story.facts import Facts
 from raftlab.view.quorum import configuration, voters_of
 
 if TYPE_CHECKING:
@@ -140,7 +141,7 @@ class Walk:
     def note(self, kind: str, position: int | None = None, **facts: Any) -> Beat:
         """Add a beat about the current event, or about an earlier one."""
         at_us = self.now_us if position is None else self.timeline.time_of(position)
-        beat = Beat(kind, self.position if position is None else position, at_us, facts)
+        beat = Beat(kind, self.position if position is None else position, at_us, cast("Facts", facts))
         self.beats.append(beat)
         self._kinds[kind].append(beat)
         return beat

@@ -24,9 +24,9 @@ TEXTS: Final[dict[str, tuple[int, str, str]]] = {
         tr("{node} is a candidate, but it waits for its disk."),
         tr("It must save its new term and its own vote before it asks for votes."),
     ),
-    "elect.votes": (5, tr("{who} votes for {node}."), tr("With its own vote, {node} gets {count} votes.")),
+    "elect.votes": (5, tr("{who} votes for {node}."), tr("With its own vote, {node} gets {share} votes.")),
     "elect.no": (6, tr("{who} does not vote for {node}."), "{because}"),
-    "elect.win": (9, tr("{node} becomes the leader of term {term}."), tr("{count} votes are a majority.")),
+    "elect.win": (9, tr("{node} becomes the leader of term {term}."), tr("{share} votes are a majority.")),
     "elect.two": (8, tr("{who} ask for votes in the same term."), "{because}"),
     "elect.pair": (7, "{text}", tr("Each node votes only once in a term.")),
     "elect.split": (9, "{text}", "{wait}"),
@@ -92,7 +92,7 @@ TEXTS: Final[dict[str, tuple[int, str, str]]] = {
     "log.again": (
         10,
         tr("{node} stores {what} again, now as entry {index}."),
-        tr("That is a mistake: the node's snapshot already has this entry, at index {old}."),
+        tr("That is a mistake: the node's snapshot already has this entry, at index {first}."),
     ),
     "log.catchup": (
         7,

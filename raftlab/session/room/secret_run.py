@@ -41,6 +41,7 @@ from raftlab.scene.marks import Marks
 from raftlab.scene.picture import Picture, Row, shortened
 from raftlab.scene.scene import Show
 from raftlab.scene.story import Beat
+from raftlab.scene.story.facts import Facts
 from raftlab.scene.story.found.beats import step_beats
 from raftlab.scene.story.found.broken import broken_beat, missed_commands
 from raftlab.session.lane import Lane
@@ -424,7 +425,7 @@ def _refusals(timeline: Timeline, beat: Beat) -> Iterator[tuple[str, str]]:
 
 
 def _beat(lane: Lane, sentence: str, reason: str = "", client_waits_at: str = "") -> Beat:
-    facts = {"node": client_waits_at, "client_words": tr_as("client", "waits")} if client_waits_at else {}
+    facts: Facts = {"node": client_waits_at, "client_words": tr_as("client", "waits")} if client_waits_at else {}
     return Beat("own", lane.position, lane.now_us, facts, 0, sentence, reason)
 
 

@@ -19,6 +19,7 @@ from raftlab.own_raft.answer import Answer, Finding, ProofLine, check, join_node
 from raftlab.own_raft.results import RESULTS
 from raftlab.scene.scene import Scene
 from raftlab.session import Lane, open_traces
+from raftlab.session.clock import short_time
 from raftlab.web.elements import Child, Element, button, header, marked, menu, tag
 from raftlab.web.finding import command, headline
 from raftlab.web.page import Address, Browser, Page
@@ -127,14 +128,14 @@ class Check(Page):
         )
         other = tag("nav", chooser("label", tr("Open other files"), self.take_files))
         notes = (screen_text(it.replace(answer.file, Path(answer.file).name)) for it in answer.notes)
-        remarks = [tag("p.remarks", marked(it)) for it in notes] + errors
+        remarks = [tag("p.remarks", marked(it)) for it in notes]
         if first := answer.first:
             steps = tag("ol", (_step(answer, stepper, *it) for it in enumerate(first.steps, 1)))
-            story: Child = headline(first.text), tag("p.effect", first.rule.effect), remarks, steps
+            story: Child = headline(first.text), tag("p.effect", first.rule.effect), errors, steps
         else:
             more = tr("Many bugs appear only in some runs. Run your tests many times, and check each recording.")
-            story = headline(tr("raftlab finds no broken rule.")), tag("p.effect", more), remarks
-        finding = tag("section.finding", tag("div", story), _rule(first) if first else None)
+            story = headline(tr("raftlab finds no broken rule.")), tag("p.effect", more), remarks, errors
+        finding = tag("section.finding", tag("div", story), _rule(first, remarks) if first else None)
         top = header(chips(*map(_name, answer.files)), size, other)
         return tag("div.debug.check", top, tag("main", finding, stepper.view(_zoomed), id="run"))
 
@@ -196,7 +197,7 @@ class Check(Page):
                 "button.recording",
                 tag(
                     "span", re.sub(r"\.jsonl(\.gz)?$", "", _name(it.file)),
-                    names[_name(it.file)] > 1 and f" ({tr('{count:,} lines', count=it.lines)})",
+                    names[_name(it.file)] > 1 and f" ({_difference(it)})",
                 ), " ",
                 tag("b", shown(it.first.invariant)) if it.first else tag("span.muted", _unbroken_words(it)),
                 on_click=partial(self._choose, it),
@@ -207,6 +208,13 @@ class Check(Page):
         return tag(
             "h2", tr("Your code breaks a rule in {broken} of {count} recordings.", broken=broken, count=count)
         ), tag("div.scrolls", rows)
+
+
+def _difference(answer: Answer) -> str:
+    """Return words that help to distinguish recordings with the same name."""
+    if answer.start_us is None:
+        return tr("{count:,} lines", count=answer.lines)
+    return tr("recorded at {time} UTC", time=short_time(answer.start_us, "clock"))
 
 
 def _unbroken_words(answer: Answer) -> str:
@@ -235,13 +243,14 @@ def _step(answer: Answer, stepper: Stepper, number: int, step: ProofLine) -> Ele
     return tag("li", proof)
 
 
-def _rule(finding: Finding) -> Element:
+def _rule(finding: Finding, remarks: list[Element]) -> Element:
     rule = finding.rule
     return tag(
         "aside",
         tag("p.muted", tr("Broken rule: {invariant}", invariant=shown(finding.invariant))),
-        tag("h2", rule.sentence),
+        tag("h2", tr("It says: {sentence}", sentence=rule.sentence)),
         tag("b", rule.look_at),
         tag("p.muted", marked(rule.advice)),
         tag("p.muted", tr("Raft paper, section {section}", section=rule.section)),
+        remarks,
     )

@@ -120,7 +120,7 @@ def _told(steps: list[NodeStep], style: _Style) -> list[Beat]:
     for step in steps:
         _tell(step, beats, style)
     for beat in beats:
-        missing = beat.facts.get("missing", ())
+        missing = beat.facts.get("missing", [])
         # Without one of these notes, the story can be false. So keep them all, but say each note only once.
         notes = list(dict.fromkeys(beat.facts["notes"]))
         if style.tells_missed_leader and beat.facts.get("misses_leader"):

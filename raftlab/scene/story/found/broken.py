@@ -13,6 +13,7 @@ from raftlab.core.rulebook.rule import GUARANTEES
 from raftlab.language import sentences, shown, tr
 from raftlab.scene.marks import Marks
 from raftlab.scene.story.beat import Beat
+from raftlab.scene.story.facts import Facts
 from raftlab.scene.story.found.names import client_label, entry_content, names_key
 from raftlab.scene.story.words import entry_name, list_or_count
 
@@ -37,11 +38,11 @@ def broken_beat(timeline: Timeline, position: int, broken: e.InvariantBroken) ->
     """Return the beat that explains how an invariant broke. It names no revision, as the picture shows none."""
     found: list[tuple[Entry, str]] = []
     reason = tr("{sentence}.", sentence=shown(broken.text))
-    facts: dict[str, object] = {"node": broken.node}
+    facts: Facts = {"node": broken.node or ""}
     if broken.invariant == "Linearizable Read":
         reason = _old_answer(timeline, position)
         if read := _last_read(timeline, position):
-            facts = {"node": read.node, "client_words": client_label(read)}
+            facts = {"node": read.node or "", "client_words": client_label(read)}
     elif broken.invariant == "Election Safety":
         reason = _several_leaders(timeline.state(position), broken.node) or reason
     elif broken.invariant == "At Most Once":  # The checker's text names the client, but the story doesn't.

@@ -20,6 +20,7 @@ from raftlab.core.events import (
     BecameFollower,
     CommandGiven,
     Event,
+    InvariantBroken,
     MessageDropped,
     NodeCrashed,
     NodeObserved,
@@ -610,6 +611,8 @@ class Stepper:
         numbers = [at for it in self.findings()[:1] for at, step in enumerate(it.steps, 1) if step.event == self._asked]
         if numbers:  # The last event of the chain can differ from the step's text.
             remark = tr("Step {number} of the diagnosis is part of this chain of events:", number=numbers[0])
+        elif isinstance(timeline.event(max(causes)), InvariantBroken):
+            remark = tr("These events lead to the broken rule:")
         else:
             result = screen_text(self._now.words_at(max(causes)))
             remark = tr("The events below lead to this result: {quotation}", quotation=result)
@@ -832,6 +835,8 @@ def _notes(shown: Picture, group: str, without_lines: Sequence[str] = ()) -> Chi
         notes.append(screen_text(tr("In the picture, `{short}` means {node}.", short=short_name(name), node=name)))
     drawn = [row.name for row in shown.rows]
     notes.append(tr("A node's colour and number show its term. Only a leader has a crown."))
+    if any(it.state == "waiting" for row in shown.rows for it in row.log):
+        notes.append(tr("A filled entry is committed. For a dashed entry, raftlab has seen no commit."))
     at_the_left = [row for row in shown.rows if row.role != "follower"]
     if 0 < len(at_the_left) < len(shown.rows):
         notes.append(tr("A node to the left of the others leads, or asks for votes."))
