@@ -180,7 +180,7 @@ rules:
     protects: Leader Completeness
     also_breaks: [Linearizable Read]
     why: Here, n1 and n3 had `x=1` from term 1. But n2's last entry was from term 2, so n3 still voted for n2. With the rule, n1 doesn't commit `x=1` yet. It first needs an entry of term 3 on a majority. With such an entry, n3 would refuse to vote for n2. Then `x=1` would be safe. (In many real systems, a new leader creates an empty entry for this purpose. Here it doesn't.)
-    mistake: n1 commits `x=1` from term 1, although no node has an entry of term 3.
+    mistake: n1 commits `x=1` from term 1, although no majority has an entry of term 3.
     asides:
       0: This run is like Figure 8 of the Raft paper, with 3 nodes and no crashes. n1 acts as the paper's S1, and n2 as S5.
       11: In the paper, S5 stores its entry earlier, before S1 leads again. This order changes nothing, because no other node stores `x=2` before term 4.
@@ -196,7 +196,7 @@ rules:
     also_breaks: [Election Safety, Log Matching, Linearizable Read]
     why: A leader commits an entry when a majority has confirmed it. But a crash deletes a copy that is only in memory. Then the nodes without the entry can be a majority.
     asides:
-      1: Without the rule, votes don't wait for the disk. That does no harm in this run. Watch the entry that comes next.
+      1: Without the rule, n2's vote hasn't waited for its disk. That does no harm in this run. Watch the entry that comes next.
       3: A node first stores an entry in its memory. Saving it on the disk takes longer, and only the disk survives a crash.
       7: n2's disk now has term 1. So after a crash, n2's next election will have term 2. Raft promises that its winner has `x=1`.
     mistake: n2 confirms `x=1` before saving it. So a crash can still delete this copy.

@@ -80,7 +80,7 @@ TERMINAL = {
     "quorum": (lambda: lesson("quorum-math", 2), "2 enter !wait !wait !wait !wait =answer"),
     "badge": (lambda: lesson("joint-consensus", 4), "=start"),
     "task": (lambda: lesson("joint-consensus", 3), "h =hint"),
-    "board": (lambda: lesson("raft-and-paxos", 2), "=start"),
+    "board": (lambda: lesson("raft-and-paxos", 3), "=start"),
     "editor": (lambda: lesson("etcd-from-zero", 2), "=start"),
     "break": (lambda: RoomScreen(Room()), "=start down enter =rule escape g =game 1 =experiment"),
     "debug": (at_crash, "=start t =diagram b =break escape H =clients escape K =if"),

@@ -134,7 +134,7 @@ def with_other_stop(known: Evidence, main: Finding) -> Finding:
     stops = (it for node in nodes if node in known.ending.down and (it := known.history.last("down", node)))
     stop = max(stops, key=lambda it: it.at_us, default=None)
     kept = [it for it in main.steps if len(main.steps) < MOST_STEPS or it.event not in known.repeats]
-    if not (stop and known.ending.too_few) or len(kept) >= MOST_STEPS:
+    if not (stop and known.ending.cannot_commit) or len(kept) >= MOST_STEPS:
         return main
     values = {"stop": stop.node, **{f"stop.{key}": value for key, value in stop.values.items()}}
     step = known.step(fill(kinds()["majority-lost"].steps["stop"], values), stop, stop.at_us)

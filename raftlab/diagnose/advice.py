@@ -224,7 +224,7 @@ class Adviser:
         `missing` has the voters without log lines. `unused` has each added voter that has never answered, with its URL.
         `unreached` has the other voters without log lines to which connections fail.
         """
-        if self.ending.too_few and not self.history.shutdown:
+        if self.ending.cannot_commit and not self.history.shutdown:
             findings = self._with_starts(findings, missing)
         main = self._with_removals(self._with_late_stop(findings), unused)
         findings = (
@@ -248,7 +248,7 @@ class Adviser:
     def _with_late_stop(self, findings: tuple[Finding, ...]) -> Finding:
         """Return the main finding. If it is a crash that is over, first advise to start the nodes that are down."""
         main, down = findings[0], self._down_without_trouble(findings)
-        if main.kind != "killed" or self.ending.too_few or not down or {*main.nodes} & {*down}:
+        if main.kind != "killed" or self.ending.cannot_commit or not down or {*main.nodes} & {*down}:
             return main
         return _with_action(main, 0, Action(fill(_START, {"also_down": down}), starts=tuple(down)))
 

@@ -150,7 +150,7 @@ def _diagnosis(timeline: Timeline, name: str, history: ClusterHistory) -> Diagno
         return Diagnosis(
             False, findings[0].headline, findings, sentences(*remarks, cut), known.surely_missing(),
             ending=sentences(writes, ending) if is_verdict else sentences(ending, writes),
-            cannot_write=bool(known.ending.too_few or known.ending.unreplaced) or known.has_alarm(),
+            cannot_write=bool(known.ending.cannot_commit or known.ending.unreplaced) or known.has_alarm(),
             endangers_data=endangers_data,
             write_test=write_test, write_command=urls.in_text(WRITE_COMMAND), lacks_leader=known.lacks_leader(),
             is_over=is_over(known) and not (endangers_data or may_be_planned(findings)),

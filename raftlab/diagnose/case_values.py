@@ -44,7 +44,7 @@ def values_of(known: Evidence, case: Case) -> dict[str, Any]:
     # A node that stops while it reads its old entries knows only some voters. A working leader knows all of them.
     voters = sorted(known.voters) if known.ending.support.has_majority else case.voters
     running = [name for name in voters if not history.period("down", name, history.end_us)]
-    too_few = known.ending.too_few or (bool(voters) and not is_majority(running, voters))
+    cannot_commit = known.ending.cannot_commit or (bool(voters) and not is_majority(running, voters))
     has_name = case.node not in ("", known_id) and not case.node.startswith(UNNAMED)
     values = {
         **place_of(case), **case.values,
@@ -56,7 +56,7 @@ def values_of(known: Evidence, case: Case) -> dict[str, Any]:
         "not_back": "back" not in case.marks, **nodes_with_data(case, voters, running),
         "belongs": case.node not in history.gone() and not has_left(history, case.node),
         "has_log_files": not known.is_live, "cause_unknown": not _is_explained(known, case),
-        "too_few": too_few, "enough": not too_few, "several": len(voters) != 1,
+        "cannot_commit": cannot_commit, "enough": not cannot_commit, "several": len(voters) != 1,
         "can_be_down": bool(known.ending.down or known.missing or not voters),
         "still_searches": any("back" not in it.marks for it in history.all("search", case.node)[-1:]),
         "no_leader_yet": not history.first("new-leader") and bool(start and start.values.get("term") == 0),
@@ -66,7 +66,7 @@ def values_of(known: Evidence, case: Case) -> dict[str, Any]:
     values["is_other_port"] = values["raft_port"].isdigit() and not values["is_raft_port"]
     values |= next_to_add(case, known.timeline.header.peer_urls)
     rest = {*voters} - {case.node}
-    values["is_needed"] = bool(rest) and not too_few and not is_majority(running, rest)
+    values["is_needed"] = bool(rest) and not cannot_commit and not is_majority(running, rest)
     values["is_shut_out"] = known.ending.support.has_majority and known.is_shut_out(case)
     values["rest_is_down"] = {*values.get("rest", ())} <= {*known.ending.down}
     values["all_run"] = {*case.nodes}.isdisjoint({*known.ending.down, *history.gone()})
@@ -77,7 +77,7 @@ def values_of(known: Evidence, case: Case) -> dict[str, Any]:
     values["peer_confirms"] = _peer_confirms_its_cluster(history, case.first)
     values["never_a_leader"] = history.never_has_a_leader()
     values.setdefault("group", known.timeline.header.group)
-    values["no_other_way"] = not (too_few and values["can_recover"])
+    values["no_other_way"] = not (cannot_commit and values["can_recover"])
     values["region"] = values["group"] if "raft-rs" in known.timeline.header.source else ""
     values["no_group"] = not values["group"]
     _add_line_details(known, case, values)
@@ -89,7 +89,7 @@ def values_of(known: Evidence, case: Case) -> dict[str, Any]:
     values["not_fatal"] = "ends" not in case.marks
     values["one_try"] = case.values.get("tries") == 1
     values["elections"] = len(case.nodes) == 1 and case.values.get("tries", 0) > 1 and case.values["tries"]
-    values["has_recovered"] = _has_recovered(known, case) and not (too_few or values["still_searches"])
+    values["has_recovered"] = _has_recovered(known, case) and not (cannot_commit or values["still_searches"])
     noticed_us = (case.marks[it].at_us for it in ("new_leader", "broke") if it in case.marks)
     values["earliest"] = known.time(min((case.start_us, *noticed_us)))
     values["one_moment"] = values["time"] == values["end"]

@@ -87,6 +87,8 @@ def _detected(history: ClusterHistory) -> list[Case]:
                 continue
             case = Case(name, node, group, history)
             if all(CONDITIONS[condition](case) for condition in kind.when):
+                for addition in kind.add:
+                    CONDITIONS[addition](case)
                 found.append(case)
     return found
 

@@ -25,19 +25,19 @@ SENTENCES: Final = (
     ),
     tr("{?too_many_down}At the end of these files, nobody can write: {down} <down:is|are> down."),
     tr(
-        "{?too_few}{?searching}{?shutdown}The files end with a shutdown. "
+        "{?cannot_commit}{?searching}{?shutdown}The files end with a shutdown. "
         "Just before the shutdown, no leader has a majority, so nobody can write."
     ),
     tr(
-        "{?too_few}{?searching}At the end of these files, nobody can write: "
+        "{?cannot_commit}{?searching}At the end of these files, nobody can write: "
         "no leader has a majority of the {size} voters. "
         "{down} <down:is|are> down, and connections to <unreached:voter|voters> {unreached} fail."
     ),
     tr(
-        "{?too_few}{?searching}At the end of these files, nobody can write: no leader has a majority. "
+        "{?cannot_commit}{?searching}At the end of these files, nobody can write: no leader has a majority. "
         "{down} <down:is|are> down."
     ),
-    tr("{?too_few}{?searching}At the end of these files, nobody can write: no leader has a majority."),
+    tr("{?cannot_commit}{?searching}At the end of these files, nobody can write: no leader has a majority."),
     tr(
         "{?shutdown}The files end with a shutdown. Just before the shutdown, "
         "{searching} <searching:knows|know> no leader."
@@ -312,7 +312,7 @@ class Ending(Struct, frozen=True, kw_only=True):
         searching: These nodes run, but find no leader.
         asking: These nodes ask for votes in the last second. Perhaps they have only just begun.
         all_lost: If each node in the files runs and has lost its leader, this list has these nodes.
-        too_few: Without `down` and `searching`, the voters are no majority.
+        cannot_commit: Without `down` and `searching`, the voters are no majority.
         too_many_down: Without `down`, the voters are no majority.
         all_restored: All voters have started from a restored snapshot.
         support: This says which nodes follow the leader.
@@ -331,14 +331,14 @@ class Ending(Struct, frozen=True, kw_only=True):
     searching: list[str]
     asking: list[str]
     all_lost: list[str]
-    too_few: bool
+    cannot_commit: bool
     too_many_down: bool
     all_restored: bool
     support: Support
 
     @property
     def enough(self) -> bool:
-        return not self.too_few
+        return not self.cannot_commit
 
     @property
     def all_follow(self) -> bool:
@@ -418,7 +418,7 @@ def state_at_the_end(history: ClusterHistory) -> Ending:
         searching=searching,
         asking=[it.node for it in searches if history.end_us - it.end_us < SECOND],
         all_lost=nodes if all_lost and not (down or is_split) else [],
-        too_few=bool(voters) and not is_majority(up, voters),
+        cannot_commit=bool(voters) and not is_majority(up, voters),
         too_many_down=bool(voters) and not is_majority(voters.difference(down), voters),
         all_restored=bool(voters) and voters <= {*_restored(history)},
         support=_support(history, leader, voters, up) if leader and not is_split else Support(),

@@ -125,7 +125,7 @@ def _writes(known: Evidence, findings: Sequence[Finding]) -> str:
         return SEEMS_OVER
     if ending.shutdown and ending.leader and _seems_over(known):
         return tr("The trouble seems to have ended before the shutdown.")
-    if ending.too_few or ending.shutdown or ending.unreplaced:
+    if ending.cannot_commit or ending.shutdown or ending.unreplaced:
         return ""
     has_news = ending.leader or ending.doubtful_leader or _nodes_down(known, findings)
     can_run = known.missing or not {*known.history.files} <= {*ending.down}

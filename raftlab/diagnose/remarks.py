@@ -92,7 +92,7 @@ def time_without_leader(known: Evidence, findings: Sequence[Finding]) -> str:
         )
     main = findings[0]
     # The ending says that nobody can write, and the effect says since when.
-    is_said = known.ending.too_few and main.kind in _ABOUT_NO_LEADER and time in main.named_times
+    is_said = known.ending.cannot_commit and main.kind in _ABOUT_NO_LEADER and time in main.named_times
     # A lost majority has its own finding, which says how long nobody could write.
     losses = [it for it in findings if it.kind == "majority-lost" and it.leaderless_us]
     if gaps[0].to_us >= known.history.end_us:

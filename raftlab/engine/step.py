@@ -59,7 +59,7 @@ class Step:
         self.rules = rules
         self.chance = chance
         self.emit: Callable[[Event], int] = world.emit
-        # The most frequent rules call the next two directly, not through `send` and `set_timer`. That saves 3%.
+        # `send` and `set_timer` wrap the next two. Code that runs for each message skips this wrapper, to save time.
         self.send_to: Callable[[Step, str, Message, str], None] = world.send
         self.timer: Callable[[Step, str, int, str, bool], None] = world.set_timer
         self.fsync: Callable[[Step], None] = world.start_fsync

@@ -261,8 +261,6 @@ class AllRuns(SearchedRuns):
                     variant=variant,
                     needed=needed,
                 )
-                if others := [it for it in needed.split() if it not in self._pasteable(self.limits).split()]:
-                    yield tr("These limits differ from yours: `{limits}`.", limits=" ".join(others))
         if "read-at-once" in self.off and self.limits.commands < 2:
             yield tr("Even with `read-at-once`, a leader must commit an entry of its term before it answers a read.")
         if "truncate-without-conflict" in self.off and self.limits.commands < 2:

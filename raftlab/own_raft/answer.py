@@ -216,7 +216,8 @@ def _notes(recording: Recording, timer_hints: tuple[str, ...]) -> tuple[str, ...
                 "The nodes restart with no saved state, so raftlab assumes that this file contains {count} clusters. "
                 "The debugger shows only the cluster that begins at line {line}. Have you used this file for several "
                 "runs? Then use a new file for each run. Does your test start several clusters? Then check each "
-                "subtest alone, with `raftlab check --test`. Otherwise your nodes have lost their saved state.",
+                "subtest alone, with `raftlab check --test`. If neither is true, your nodes have lost their "
+                "saved state.",
                 count=recording.clusters,
                 line=recording.states[0].line,
             )

@@ -82,6 +82,10 @@ def evidence(stage: Stage, broken: e.InvariantBroken, position: int) -> Picture:
     if is_about_votes:
         return Picture(tuple(replace(row, log=(), snapshot=0, last="") for row in rows), tuple(bars))
     deleted = _just_deleted(stage, position, columns)
+    if deleted and _just_deleted(stage, position, (columns[-1] + 1,)):  # The picture has no room for all of them.
+        name, first = deleted[0]
+        label = tr("deleted from entry {index} on", index=first.index)
+        rows, deleted = [replace(it, group=label) if it.name == name else it for it in rows], ()
     return Picture(tuple(rows), tuple(bars), columns, lit, longest=stage.longest, deleted=deleted)
 
 

@@ -129,7 +129,7 @@ def words_of(event: Event) -> str:
     return describe(event).replace("`", "")
 
 
-def with_ends(cluster: Cluster, position: int, down: Sequence[tuple[Event, range]]) -> Cluster:
+def with_corrections(cluster: Cluster, position: int, down: Sequence[tuple[Event, range]]) -> Cluster:
     """Return the cluster, changed by the crashes and pauses that the diagnosis found (see `down_ranges`)."""
     for event, positions in down:
         node = cluster.nodes.get(event.node or "") if position in positions else None
@@ -152,7 +152,7 @@ def look(
         timeline,
         position,
         lane.now_us,
-        with_ends(cluster, position, down),
+        with_corrections(cluster, position, down),
         event,
         causes,
         term,

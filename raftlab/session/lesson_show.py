@@ -13,7 +13,7 @@ from msgspec.structs import replace
 
 from raftlab.core.errors import ScenarioError
 from raftlab.core.events import ClientAnswered, MessageSent, ReadAnswered, TimerFired
-from raftlab.core.messages import AppendEntries, AppendEntriesReply
+from raftlab.core.messages import AppendEntries
 from raftlab.core.model import CANDIDATE
 from raftlab.core.scenario import StoryLine
 from raftlab.documents.commands import word_of
@@ -256,10 +256,8 @@ class LessonShow:
             flight = look_of(waiting.message, str(waiting.node), waiting.to).flight
             if flight.kind == "vote":  # Without a majority bar, the sender's name would look like a second node.
                 flight = replace(flight, text=YES)
-                if isinstance(waiting.message, AppendEntriesReply):
-                    flight = replace(
-                        flight, kind="ask", text=tr("I have entry {index}", index=waiting.message.match_index)
-                    )
+                if (term := waiting.message.term) < timeline.state(len(timeline) - 1).nodes[waiting.to].current_term:
+                    flight = replace(flight, kind="ask", text=tr("yes (term {term})", term=term))
             show.waiting = (Flying(replace(flight, stays=True), STAYS_AT),)
             if self.play.lesson.shows_checks and (check := check_in(waiting.message, waiting.to)):
                 asked = with_failed_checks(check, timeline, lane.position)

@@ -32,7 +32,7 @@ def broken(past: Past, event: e.InvariantBroken) -> list[Reason]:
     """
     if event.proofs:
         return [
-            Reason(at, tr("proof: {text}", text=text.rstrip(".。")), True)
+            Reason(at, tr("at this point: {text}", text=text.rstrip(".。")), True)
             for at, text in event.proofs
             if at != event.cause
         ]

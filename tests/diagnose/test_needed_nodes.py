@@ -20,7 +20,7 @@ ORDER = r"(?:^|[.,}] ?|Then |and )(?:[Rr]estart|[Ss]top) "
 def test_each_action_that_stops_a_voter_says_so_or_has_its_own_warning(source: str) -> None:
     actions = {it.text: it for advice in system_of(source).advice.values() for it in advice}.values()
     stops = [it for it in actions if re.search(ORDER + r"(\{nodes?\}|the nodes? (one|at)|its node|them)", it.text)]
-    is_safe = re.compile(r"When all nodes are running|\{\?too_few\}|If the cluster has no leader")
+    is_safe = re.compile(r"When all nodes are running|\{\?cannot_commit\}|If the cluster has no leader")
 
     assert [it.text for it in stops if not (it.stops or it.risk or is_safe.search(it.text))] == []
 

@@ -50,7 +50,10 @@ def test_all_names_in_the_playbook_exist(source: str) -> None:
     for name, kind in kinds().items():
         earlier.add(name)
         assert set(kind.unless) <= earlier, name
-    assert {it for kind in kinds().values() for it in kind.when} == CONDITIONS.keys()
+    assert {it for kind in kinds().values() for it in (*kind.when, *kind.add)} == CONDITIONS.keys()
+    for kind in kinds().values():
+        assert {CONDITIONS[it].__annotations__["return"] for it in kind.when} <= {"bool"}
+        assert {CONDITIONS[it].__annotations__["return"] for it in kind.add} <= {"None"}
 
 
 @pytest.mark.parametrize(

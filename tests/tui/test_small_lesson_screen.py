@@ -117,12 +117,12 @@ async def test_each_column_above_a_snapshot_has_one_index() -> None:
 
 
 async def test_an_entry_that_its_text_fills_stays_dashed() -> None:
-    async with showing(lambda: screen_at("raft-and-paxos", 6), SMALL) as (app, _):
+    async with showing(lambda: screen_at("raft-and-paxos", 7), SMALL) as (app, _):
         assert "milk┆" in picture_on(app)
 
 
 async def test_paxos_has_a_proposer_and_no_candidate() -> None:
-    async with showing(lambda: screen_at("raft-and-paxos", 2), SMALL) as (app, _):
+    async with showing(lambda: screen_at("raft-and-paxos", 3), SMALL) as (app, _):
         assert "proposer" in words_on(app)
         assert "candidate" not in words_on(app)
 

@@ -25,7 +25,7 @@ async def test_after_a_wrong_line_enter_picks_another_line() -> None:
 
 
 async def test_in_a_list_of_some_nodes_3_means_n3() -> None:
-    screen = screen_at("raft-and-paxos", 4)
+    screen = screen_at("raft-and-paxos", 5)
     async with showing(lambda: screen) as (_, pilot):
         await pilot.press("p", "3")
 

@@ -157,7 +157,7 @@ def test_a_crashed_node_stays_on_its_side_of_the_cut():
 
 
 def test_a_screen_reader_hears_of_ballots_in_paxos():
-    learner = at("raft-and-paxos", Learner("raft-and-paxos").play.lesson.steps[1].id)
+    learner = at("raft-and-paxos", "promises")
     assert "It has accepted milk in ballot 2." in learner.view.text
     assert "Its term" not in learner.view.text
 

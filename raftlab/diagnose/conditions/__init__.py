@@ -1,7 +1,7 @@
-"""kinds.yaml lists these functions under `when:`. The diagnosis reports a case only if they all return True.
+"""kinds.yaml lists these functions under `when:` and `add:`. They run in the order of these lists.
 
-A function can also add facts to the case. If its docstring doesn't begin with "Check", it always returns True. "The
-node" is `case.node`, the node that has the trouble.
+A function under `when:` returns whether the case fits the kind. It can store the evidence that it finds in the case.
+A function under `add:` only adds details, and returns nothing. "The node" is `case.node`, which has the trouble.
 """
 
 from typing import Final

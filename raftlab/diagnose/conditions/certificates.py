@@ -9,13 +9,12 @@ from raftlab.diagnose.history import EVER, OLD_NEWS
 from raftlab.diagnose.signs import SECOND
 
 
-def find_jwt_error(case: Case) -> bool:
+def find_jwt_error(case: Case) -> None:
     """Add to the case the line that says what is wrong with `--auth-token`. The fatal error gives no reason."""
     case.mark("jwt", case.history.first("jwt-options", case.node, case.first.at_us - SECOND, case.first.at_us))
-    return True
 
 
-def add_rejected_connections(case: Case) -> bool:
+def add_rejected_connections(case: Case) -> None:
     """Add the log lines with the same certificate error that name only the node's host, and not the node."""
     history, first = case.history, case.first
     flags = history.last("flags", case.node, end_us=first.at_us)
@@ -41,10 +40,9 @@ def add_rejected_connections(case: Case) -> bool:
         case.first = case.marks["first"] = case.marks["worst"] = case.signs[0]
         case.last = case.marks["last"] = case.signs[-1]
         case.start_us = min(case.start_us, case.first.at_us)
-    return True
 
 
-def find_certificate_owner(case: Case) -> bool:
+def find_certificate_owner(case: Case) -> None:
     """Add to the case the node whose certificate is refused, if there is only one such node and one reason."""
     history, first = case.history, case.first
     span = first.at_us - SECOND, first.at_us + SECOND
@@ -53,7 +51,6 @@ def find_certificate_owner(case: Case) -> bool:
     reasons = {(name, it.values.get("address")) for name in names for it in history.all(name, first.node, *span)}
     if len(reasons) == len({it.node for it in refused}) == 1:
         case.mark("owner", refused[0])
-    return True
 
 
 def is_rejected_often(case: Case) -> bool:
@@ -65,14 +62,13 @@ def is_rejected_often(case: Case) -> bool:
     return len(case.signs) >= 3 or is_repeated or (len(same) >= 3 and "x509" in case.values.get("error", ""))
 
 
-def find_refusing_client(case: Case) -> bool:
+def find_refusing_client(case: Case) -> None:
     """Add to the case the log line in which a client refuses the node's certificate.
 
     This client can be etcd itself, which uses the same certificate to connect to its own port.
     """
     near = case.history.all("connection-rejected", case.first.node, case.start_us - OLD_NEWS, case.end_us + OLD_NEWS)
     case.mark("refusal", next((it for it in near if "refused" in it.values and "local" in case.values), None))
-    return True
 
 
 def adds_a_reason(case: Case) -> bool:

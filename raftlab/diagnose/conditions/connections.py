@@ -40,24 +40,22 @@ def should_answer(case: Case) -> bool:
     return case.start_us < history.end_us - SECOND // 2 or "EOF" not in case.values["error"]
 
 
-def find_other_id(case: Case) -> bool:
+def find_other_id(case: Case) -> None:
     """Record the first connection that failed because the process at the node's address has another ID."""
     if case.mark("mismatch", next((it for it in case.signs if "other_id" in it.values), None)):
         case.marks.pop("back", None)  # A later connection can reach the same wrong process.
-    return True
 
 
-def find_lost_connection(case: Case) -> bool:
+def find_lost_connection(case: Case) -> None:
     """If a connection was lost shortly before the first error, move the start of the case back to that loss."""
     history, first = case.history, case.marks["first"]
     for sign in history.all("disconnected", first.node, case.start_us - 10 * SECOND, case.start_us):
         again = history.all("connected", first.node, sign.at_us, first.at_us)
         if sign.peer == case.node and "broke" not in case.marks and all(it.peer != case.node for it in again):
             case.marks["broke"], case.start_us = sign, sign.at_us
-    return True
 
 
-def since_the_error(case: Case) -> bool:
+def since_the_error(case: Case) -> None:
     """Begin the case at the error that its step quotes.
 
     If the node has no log file, also record a leader that replaced it while a read was waiting for its timeout.
@@ -66,7 +64,6 @@ def since_the_error(case: Case) -> bool:
         case.start_us = case.marks["first"].at_us
         if case.values["was_open"] and "new_leader" not in case.marks and case.node not in case.history.files:
             case.mark_new_leader(case.node, _READ_TIMEOUT)
-    return True
 
 
 def _is_near_a_start(case: Case, sign: Sign) -> bool:
@@ -189,7 +186,7 @@ def peer_runs(case: Case) -> bool:
     return not history.period("down", node, after.at_us, after.at_us - at_us) and case.mark("runs", after)
 
 
-def find_new_listen_address(case: Case) -> bool:
+def find_new_listen_address(case: Case) -> None:
     """Add the node's listen address to the case, if other nodes try its old address or another port of this host."""
     settings = case.history.all("setting", case.node, end_us=case.marks["first"].at_us)
     addresses = [it.values["value"] for it in settings if it.values["flag"] == "listen-peer-urls"]
@@ -202,7 +199,6 @@ def find_new_listen_address(case: Case) -> bool:
         scheme = re.match(r"https?://", next((it for it in addresses if tried[1] in it), addresses[-1]))
         case.values["old_address"] = (scheme[0] if scheme else "") + tried[1]
     case.values["opens"] = "connected" in case.marks or _connects_from_new_address(case)
-    return True
 
 
 def _connects_from_new_address(case: Case) -> bool:
@@ -257,11 +253,10 @@ def reconnects_at_once(case: Case) -> bool:
     return not any(case.history.first("started", it, case.start_us, case.end_us) for it in case.nodes)
 
 
-def note_waiting_reads(case: Case) -> bool:
+def note_waiting_reads(case: Case) -> None:
     """Record whether at least 3 reads wait for ReadIndex. These reads are slow because of Raft, not the database."""
     waits = sum("waiting for ReadIndex" in it.values.get("text", "") for it in case.signs)  # not translated
     case.values["reads_wait"] = waits >= 3
-    return True
 
 
 def is_not_the_end(case: Case) -> bool:
@@ -293,8 +288,7 @@ def in_many_groups(case: Case) -> bool:
     return groups > 1
 
 
-def find_failed_snapshot(case: Case) -> bool:
+def find_failed_snapshot(case: Case) -> None:
     """Mark the first snapshot that doesn't reach the node during this case."""
     signs = case.history.all("snapshot-fails", "", case.start_us - OLD_NEWS, case.end_us + OLD_NEWS)
     case.mark("snapshot", next((it for it in signs if it.peer == case.node), None))
-    return True

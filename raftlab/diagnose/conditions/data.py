@@ -96,7 +96,7 @@ def several_lead_alone(case: Case) -> bool:
     return True
 
 
-def find_both_files(case: Case) -> bool:
+def find_both_files(case: Case) -> None:
     """Record the log files of two processes with the same ID, and the fatal error of the second process."""
     history, file = case.history, case.history.file_of(case.first)
     errors = history.all("second-process-stops", case.node, case.start_us)
@@ -107,7 +107,6 @@ def find_both_files(case: Case) -> bool:
     if PurePath(file).name != PurePath(other).name:
         file, other = PurePath(file).name, PurePath(other).name
     case.values |= {"file": file, "other_file": other}
-    return True
 
 
 def ids_are_swapped(case: Case) -> bool:
@@ -167,7 +166,7 @@ def _worked_before(case: Case, panic: Sign) -> bool:
     return bool(start and case.history.first("follows", panic.node, start.at_us, panic.at_us - SECOND))
 
 
-def note_a_single_file(case: Case) -> bool:
+def note_a_single_file(case: Case) -> None:
     """Show the copied ID instead of a node's name if there is only one log file.
 
     With one file, raftlab gives the copied ID the name of the wrong process.
@@ -175,10 +174,9 @@ def note_a_single_file(case: Case) -> bool:
     if case.history.files == [case.values["owner"]]:
         for start in case.history.all("started", end_us=case.start_us)[-1:]:
             case.values |= {"single": True, "owner": start.values.get("id", start.node)}
-    return True
 
 
-def name_all_who_stop(case: Case) -> bool:
+def name_all_who_stop(case: Case) -> None:
     """Add to the case the nodes that a start with `--force-new-cluster` has removed."""
     for sign in case.signs[1:]:
         # If the flag stays set, a later start also removes the nodes that were added in between.
@@ -210,7 +208,6 @@ def name_all_who_stop(case: Case) -> bool:
         case.mark("old_side", leads)
     case.values["no_later_start"] = not case.history.first("started", case.node, case.last.at_us + OLD_NEWS)
     case.values["no_side_chosen"] = "old_side" not in case.marks
-    return True
 
 
 def _refusals_of_old_data(case: Case) -> list[Sign]:
@@ -256,13 +253,12 @@ def log_is_empty(case: Case) -> bool:
     return case.values.get("has") == "0" or bool(wiped and wiped.values.get("term") == 0)
 
 
-def find_new_directory(case: Case) -> bool:
+def find_new_directory(case: Case) -> None:
     """Record whether a changed `--data-dir` or `--wal-dir` explains the missing data. The old data can still exist."""
     for change in changes_before(case.history, case.start_us, case.first.at_us):
         is_this_start = change.sign.node == case.node and change.sign.at_us >= case.first.at_us - 60 * SECOND
         if is_this_start and change.values.get("flag") in ("data-dir", "wal-dir"):
             case.values["directory_flag"] = change.values["flag"]
-    return True
 
 
 def was_restored(case: Case) -> bool:
@@ -272,7 +268,7 @@ def was_restored(case: Case) -> bool:
     return bool(start and start.values.get("restored")) and case.mark("start", start)
 
 
-def find_later_repair(case: Case) -> bool:
+def find_later_repair(case: Case) -> None:
     """Record that the trouble is over if the node later restarts, and then follows or leads another node."""
     history = case.history
     start = history.first("started", case.node, case.end_us)
@@ -286,10 +282,9 @@ def find_later_repair(case: Case) -> bool:
         case.values["partner"] = back.peer if back.node == case.node else back.node
         later = (it for it in reversed(starts) if it.node in case.values["also_restored"])
         case.mark("restored_too", next(later, None))
-    return True
 
 
-def find_unused_id(case: Case) -> bool:
+def find_unused_id(case: Case) -> None:
     """Record the new ID of a node that was added to the cluster, but fails before it logs this ID.
 
     This could be better, because it compares no addresses: the only new voter can be another machine.
@@ -304,7 +299,6 @@ def find_unused_id(case: Case) -> bool:
         case.values["unused_id"] = added.pop()
     elif len(new) == 1 and new.isdisjoint([*history.files, *(it.peer for it in history.all("connected"))]):
         case.values["unused_id"] = new.pop()
-    return True
 
 
 def starts_empty_after_add(case: Case) -> bool:
@@ -328,12 +322,11 @@ def starts_empty_after_add(case: Case) -> bool:
     return False
 
 
-def find_refused_add(case: Case) -> bool:
+def find_refused_add(case: Case) -> None:
     """Add to the case the last `member add` that etcd refused in the 10 minutes before the trouble."""
     for sign in case.history.all("member-change-refused", "", case.start_us - 600 * SECOND, case.start_us):
         if "add" in sign.values:
             case.mark("refusal", sign)
-    return True
 
 
 def both_were_restored(case: Case) -> bool:
@@ -393,26 +386,24 @@ def count_both_sides(case: Case) -> bool:
     return not any(case.others == [it.peer] for it in own)
 
 
-def find_start_with_defaults(case: Case) -> bool:
+def find_start_with_defaults(case: Case) -> None:
     """Add to the case a process that starts without `--data-dir` while the node is down, and then leads alone."""
     history = case.history
     if down := history.period("down", case.node, case.first.at_us):
         alone = {it.node for it in history.lone_leaders() if history.first("stranger", it.node)}
         starts = history.all("default-directory", "", down.at_us, case.first.at_us)
         case.mark("defaults", next((it for it in starts if it.node in alone), None))
-    return True
 
 
-def compare_tokens(case: Case) -> bool:
+def compare_tokens(case: Case) -> None:
     """Record the cluster tokens of the two nodes in the first error, if these tokens differ."""
     other = case.first.peer if case.first.node == case.node else case.first.node
     token, other_token = map(case.history.cluster_tokens.get, (case.node, other))
     if token and other_token and token != other_token:
         case.values |= {"token": token, "other_token": other_token, "token_peer": other}
-    return True
 
 
-def find_start_alone(case: Case) -> bool:
+def find_start_alone(case: Case) -> None:
     """Add to the case the node's last start without data after which it leads as the only voter."""
     history, node = case.history, case.node
     for start in history.all("started", node, case.start_us - OLD_NEWS, case.end_us):
@@ -429,7 +420,6 @@ def find_start_alone(case: Case) -> bool:
             case.values["new_cluster"] = refusal.values.get("own_cluster") if refusal else ""
             is_changed = case.values["new_cluster"] != case.values.get("own_cluster")
             case.values["is_second_cause"] = is_changed and start.at_us > case.start_us
-    return True
 
 
 def some_were_restored(case: Case) -> bool:
@@ -473,18 +463,16 @@ def is_the_writer(case: Case) -> bool:
     return all(it.node == case.node for it in case.signs)
 
 
-def since_the_restart(case: Case) -> bool:
+def since_the_restart(case: Case) -> None:
     """Move the start of the case back to the node's restart, because etcd reports failed connections late."""
     case.start_us = case.marks.get("start", case.first).at_us
-    return True
 
 
-def note_a_promotion(case: Case) -> bool:
+def note_a_promotion(case: Case) -> None:
     """Record whether the learner later becomes a voter."""
     later = case.history.all("voters", "", case.end_us) if case.marks["first"].peer else []
     case.mark("promoted", next((it for it in later if case.node in it.values.get("voters", ())), None))
     case.values["still_learner"] = "promoted" not in case.marks
-    return True
 
 
 def was_added_again(case: Case) -> bool:
@@ -620,7 +608,7 @@ def _address_correction(case: Case, url: str) -> Sign | None:
     return None if any(it.peer == case.node for it in failures) else updates[-1]
 
 
-def alarm_stays(case: Case) -> bool:
+def alarm_stays(case: Case) -> None:
     """Extend the case until somebody removes the alarm, or to the end of the files."""
     # The first line often doesn't say whose database is full, but a line right after it does.
     early = (it for it in case.signs if it.at_us - case.first.at_us < SECOND)
@@ -633,7 +621,6 @@ def alarm_stays(case: Case) -> bool:
             case.mark("restart", case.history.last("started", start_us=case.start_us))
             case.mark("defragmented", case.history.last("defragmented", start_us=case.start_us))
     case.end_us = case.marks["back"].at_us if "back" in case.marks else case.history.end_us
-    return True
 
 
 def no_data_was_replaced(case: Case) -> bool:

@@ -93,7 +93,7 @@ def _election_timeout(case: Case, sign: Sign) -> tuple[Sign | None, int]:
     return last, (logged_duration(last.values["value"] + "ms") if last else 0) or 0
 
 
-def find_long_timeout(case: Case) -> bool:
+def find_long_timeout(case: Case) -> None:
     """Mark a follower's election timeout, if it is at least 5 s and explains why the election is late or missing."""
     if election := case.marks.get("election"):
         setting, timeout_us = _election_timeout(case, election)
@@ -109,7 +109,6 @@ def find_long_timeout(case: Case) -> bool:
             case.values |= {"timeout_us": timeout_us, "all_wait": True}
     elif "back" in case.marks:
         _find_ignored_requests(case)
-    return True
 
 
 def _find_ignored_requests(case: Case) -> None:
@@ -177,7 +176,7 @@ def _has_just_reconnected(case: Case, search: Sign) -> bool:
     return sign.node in {it.peer for it in made} - {it.peer for it in lost}
 
 
-def note_earlier_trouble(case: Case) -> bool:
+def note_earlier_trouble(case: Case) -> None:
     """Record that the leader could not reach the node, or that the node restarted or was slow before it asked."""
     history, sign = case.history, case.first
     failed = history.all("unreachable", sign.node, sign.at_us - 10 * SECOND, sign.at_us)
@@ -189,7 +188,6 @@ def note_earlier_trouble(case: Case) -> bool:
         case.mark("slow", next((it for it in slow if it.start_us < min(asks.at_us, it.at_us - SECOND)), None))
     if request := case.marks.get("slow"):
         case.values["request_us"] = request.at_us - request.start_us
-    return True
 
 
 def arrive_one_by_one(case: Case) -> bool:
@@ -417,14 +415,13 @@ def _is_asleep(case: Case, leader: str, last: Sign) -> bool:
     )
 
 
-def name_all_who_search(case: Case) -> bool:
+def name_all_who_search(case: Case) -> None:
     """Add to the case all nodes that look for a leader at the same time."""
     case.nodes = sorted({it.node for it in case.history.all("search", "", case.start_us, case.end_us)})
     _note_that_nobody_leads(case)
-    return True
 
 
-def note_who_is_missing(case: Case) -> bool:
+def note_who_is_missing(case: Case) -> None:
     """Record a voter whose log file stops before the case, and whether the other voters can have a leader."""
     history = case.history
     case.values["others_can_lead"] = not history.too_few_follow(case.first)
@@ -435,7 +432,6 @@ def note_who_is_missing(case: Case) -> bool:
     case.values["none_is_new"] = not _note_the_new_voter(case)
     silent = case.values.get("old") or case.values.get("silent") or [""]
     case.values |= {"silent_node": silent[0], "silent_unknown": not silent[0]}
-    return True
 
 
 def _note_the_new_voter(case: Case) -> bool:
@@ -510,7 +506,7 @@ def refusal_matters(case: Case) -> bool:
     return all(it.node != case.node for it in (leader, new) if it) and (len(case.others) > 1 or not new)
 
 
-def note_the_higher_term(case: Case) -> bool:
+def note_the_higher_term(case: Case) -> None:
     """Record the nodes that move to the node's higher term before they refuse. PreVote would prevent this."""
     history, term, new = case.history, case.values.get("term"), case.marks.get("new_leader")
     signs = history.all("higher-term", "", case.start_us - MOMENT, case.end_us)
@@ -519,7 +515,6 @@ def note_the_higher_term(case: Case) -> bool:
         case.marks["raised"], case.values["moved"] = signs[0], sorted({it.node for it in signs})
         if new and len(case.values["moved"]) + 1 >= case.majority and new.values.get("term") == (term or 0) + 1:
             case.values["leaderless_us"] = new.at_us - signs[-1].at_us
-    return True
 
 
 def no_leader_follows(case: Case) -> bool:
@@ -549,13 +544,12 @@ def was_not_planned(case: Case) -> bool:
     return bool(case.node) and not is_gone and not is_handover(history, new)
 
 
-def find_lasting_slowness(case: Case) -> bool:
+def find_lasting_slowness(case: Case) -> None:
     """Mark the node's last slow request, if only this node is slow at the end, long after the election."""
     history = case.history
     slow = history.all("slow-requests", start_us=history.end_us - OLD_NEWS)
     if {it.node for it in slow} == {case.node} and case.end_us + 2 * OLD_NEWS < history.end_us:
         case.mark("still_slow", slow[-1])
-    return True
 
 
 def timers_stand_still(case: Case) -> bool:

@@ -32,7 +32,7 @@ def delay_matters(case: Case) -> bool:
     return goes_on or not is_small or "new_leader" in case.marks
 
 
-def find_earlier_delay(case: Case) -> bool:
+def find_earlier_delay(case: Case) -> None:
     """Record the first of the late heartbeats that lead up to a slow write. etcd logs a write only if it takes 1 s."""
     next_us = case.start_us
     for late in reversed(case.history.all("heartbeat-late", case.node, end_us=case.start_us)):
@@ -40,7 +40,6 @@ def find_earlier_delay(case: Case) -> bool:
             break
         next_us = late.at_us
         case.mark("late", late if late.at_us < case.start_us - MOMENT else None)
-    return True
 
 
 def old_leader_sleeps(case: Case) -> bool:
@@ -96,7 +95,7 @@ def misses_a_step_down(case: Case) -> bool:
     return not case.history.first("election", case.node, leader.at_us, case.first.at_us - MOMENT)
 
 
-def note_if_all_sleep(case: Case) -> bool:
+def note_if_all_sleep(case: Case) -> None:
     """Record which followers log nothing during a long pause of the leader. They may be paused too."""
     history, period = case.history, (case.start_us + MOMENT, case.end_us - SECOND)
     new = case.marks.get("new_leader")
@@ -105,7 +104,6 @@ def note_if_all_sleep(case: Case) -> bool:
         present -= {it for it in present if history.first("line", it, *period)}
         case.values["quiet"] = sorted(it for it in present if not history.period("down", it, case.end_us))
         case.values["all_paused"] = case.values["quiet"] and sorted([case.node, *case.values["quiet"]])
-    return True
 
 
 def peer_sleeps(case: Case) -> bool:
@@ -171,7 +169,7 @@ def _writer_is_cut_off(case: Case) -> bool:
     return len(case.others) == 1 and (not leader or leader.node not in case.others)
 
 
-def until_resumed(case: Case) -> bool:
+def until_resumed(case: Case) -> None:
     """Extend the case until the simulated pause or cut ends, or to the end of the run."""
     history = case.history
     if case.node:
@@ -189,7 +187,6 @@ def until_resumed(case: Case) -> bool:
         case.values["until_leader_us"] = new.at_us - case.start_us
     if crash := case.marks.get("crash"):  # The pause doesn't explain an election after the crash.
         case.marks = {name: it for name, it in case.marks.items() if it.position <= crash.position}
-    return True
 
 
 def _sides_or_links(links: set[tuple[str, str]]) -> dict[str, str]:
@@ -336,21 +333,19 @@ def _last_fatal_error(case: Case, node: str) -> Sign | None:
     return next((it for it in reversed(lines) if it.values.get("fatal")), None)
 
 
-def until_restarted(case: Case) -> bool:
+def until_restarted(case: Case) -> None:
     """Extend the case to the node's next start. Go prints this error without a time, so the exact end is unknown."""
     case.end_us = case.marks["back"].at_us if "back" in case.marks else case.history.end_us
     case.mark_new_leader(case.node)
-    return True
 
 
-def count_failed_starts(case: Case) -> bool:
+def count_failed_starts(case: Case) -> None:
     """Record how many starts failed at the same address, if more than one did, and whether the node was down."""
     failed = (it for it in case.signs if it.values.get("address") == case.values.get("address"))
     times_us = [it.at_us for it in failed if it.values.get("fatal")]
     repeats = sum(later - earlier > MOMENT for earlier, later in pairwise(times_us))
     case.values["was_down"] = bool(case.history.period("down", case.node, case.start_us - SECOND))
     case.values["starts"] = repeats and repeats + 1
-    return True
 
 
 def by_signal(case: Case) -> bool:
@@ -358,13 +353,12 @@ def by_signal(case: Case) -> bool:
     return bool(case.values["how"] == "signal")
 
 
-def note_a_transfer(case: Case) -> bool:
+def note_a_transfer(case: Case) -> None:
     """Record that a leader tries to transfer its leadership when it shuts down, and record a success."""
     history = case.history
     if case.mark("handover", history.first("handover", case.node, case.start_us, case.start_us + SECOND)):
         new = history.first("new-leader", "", case.start_us, case.end_us)
         case.mark("next_leader", new if new and is_handover(history, new) else None)
-    return True
 
 
 def without_a_word(case: Case) -> bool:
@@ -379,10 +373,9 @@ def done_by_raftlab(case: Case) -> bool:
     return case.history.simulated or case.first.position in case.history.commanded
 
 
-def note_the_directory(case: Case) -> bool:
+def note_the_directory(case: Case) -> None:
     """Record the node's earlier data directory if the error names another, and whether the path has a wrong file."""
     known = (case.history.last(name, case.node, end_us=case.first.at_us) for name in ("flags", "place"))
     old = next((it.values["directory"] for it in known if it), "")
     case.values["old_directory"] = "" if case.values.get("directory", old) == old else old
     case.values["wrong_type"] = bool(re.search("(is|not) a directory", case.values["text"]))  # not translated
-    return True

@@ -79,6 +79,7 @@ class Kind(Struct, frozen=True, forbid_unknown_fields=True):
     each: str = ""
     least: int = 1
     when: tuple[str, ...] = ()
+    add: tuple[str, ...] = ()
     unless: tuple[str, ...] = ()
 
 

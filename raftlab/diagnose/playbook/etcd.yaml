@@ -254,24 +254,24 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: &undo-directory "If {node}'s data is still in the old place, undo the change of `--{directory_flag}`. Start {node}, and skip the next steps."
     - text: "{?!directory_flag}Check {node}'s `--data-dir` and its mount. If you find its newest data, start {node} with this data, and skip the next steps."
     - &repair
-      - text: "{?too_few}The cluster has another problem: data is missing on {misplaced}. Look for the old data directory, with its folder `member/wal`. If you find it, correct `--data-dir` or the mount, and start {misplaced}."
+      - text: "{?cannot_commit}The cluster has another problem: data is missing on {misplaced}. Look for the old data directory, with its folder `member/wal`. If you find it, correct `--data-dir` or the mount, and start {misplaced}."
         reason: "With this data, the cluster can have a majority again. This step deletes nothing."
-      - text: "{?too_few}Without {to_repair}, the cluster has no majority. So repair {to_repair} first. That advice is under “Also found”."
-      - text: &start-others "{?too_few}The cluster needs a majority. If {to_start} <to_start:is|are> down and <to_start:has|have> good data, start <to_start:it|them>."
+      - text: "{?cannot_commit}Without {to_repair}, the cluster has no majority. So repair {to_repair} first. That advice is under “Also found”."
+      - text: &start-others "{?cannot_commit}The cluster needs a majority. If {to_start} <to_start:is|are> down and <to_start:has|have> good data, start <to_start:it|them>."
         starts: [to_start]
         reason: &needs-majority "Without a majority, you can't remove or add a node. A node has good data if nobody has changed its data directory, and etcd reports no damaged file."
-      - text: "{?too_few}{?voters_unknown}The cluster needs a majority. Start each node that is down and has good data."
+      - text: "{?cannot_commit}{?voters_unknown}The cluster needs a majority. Start each node that is down and has good data."
         starts: [voters]
         reason: *needs-majority
-      - text: "{?too_few}The cluster needs a majority, but {hanging} didn't answer. Check that its machine and its process are running."
+      - text: "{?cannot_commit}The cluster needs a majority, but {hanging} didn't answer. Check that its machine and its process are running."
         command: ps -eo pid,stat,comm
         reason: "`T` in the column `STAT` means that a process is paused. To continue it, run `kill -CONT` with its process ID."
-      - text: "{?too_few}{?can_recover}If the cluster has a majority again, remove {node}. Add it again with an empty directory."
+      - text: "{?cannot_commit}{?can_recover}If the cluster has a majority again, remove {node}. Add it again with an empty directory."
         wipes: true
         command: *add-again
         reason: *start-again
       - &one-survivor
-        text: "{?too_few}{?can_recover}If there is still no majority and only {survivor} has good data, stop all nodes. Then copy {survivor}'s data directory to a safe place. Start {survivor} with `--force-new-cluster`."
+        text: "{?cannot_commit}{?can_recover}If there is still no majority and only {survivor} has good data, stop all nodes. Then copy {survivor}'s data directory to a safe place. Start {survivor} with `--force-new-cluster`."
         wipes: true
         is_fallback: true
         command: &force |-
@@ -280,16 +280,16 @@ advice:  # A list inside a list is a group of actions that several kinds share.
         reason: &after-force "After this start, remove the flag."
         risk: &after-force-risk "Risk: the cluster keeps only this node's data. You lose all changes that this node doesn't have."
       - <<: *one-survivor
-        text: "{?too_few}{?!can_recover}If only {survivor} has good data, stop all nodes. Then copy {survivor}'s data directory to a safe place. Start {survivor} with `--force-new-cluster`."
+        text: "{?cannot_commit}{?!can_recover}If only {survivor} has good data, stop all nodes. Then copy {survivor}'s data directory to a safe place. Start {survivor} with `--force-new-cluster`."
         is_fallback: false
       - <<: *one-survivor
-        text: "{?too_few}{?can_recover}If too few nodes have good data, stop all nodes. Then copy the data directories of {survivors} to a safe place. Choose the node with the newest good data. Start only this node, and add `--force-new-cluster`."
+        text: "{?cannot_commit}{?can_recover}If too few nodes have good data, stop all nodes. Then copy the data directories of {survivors} to a safe place. Choose the node with the newest good data. Start only this node, and add `--force-new-cluster`."
         reason: &newest "To choose, first start each node briefly without this flag, and find its log line with `newRaft`. The highest `commit` shows the newest data. After the forced start, remove the flag."
       - <<: *one-survivor
         reason: *newest
-        text: "{?too_few}{?!can_recover}If too few nodes have good data, stop all nodes. Then copy the data directories of {survivors} to a safe place. Choose the node with the newest good data. Start only this node, and add `--force-new-cluster`."
+        text: "{?cannot_commit}{?!can_recover}If too few nodes have good data, stop all nodes. Then copy the data directories of {survivors} to a safe place. Choose the node with the newest good data. Start only this node, and add `--force-new-cluster`."
         is_fallback: false
-      - text: "{?too_few}{?several}{?has_survivor}If you used `--force-new-cluster`, add the other nodes again, one by one."
+      - text: "{?cannot_commit}{?several}{?has_survivor}If you used `--force-new-cluster`, add the other nodes again, one by one."
         wipes: true
         command: &add-one etcdctl member add NAME --peer-urls=PEER_URL
         reason: &start-one "Start the added node with an empty directory and `--initial-cluster-state=existing`. Set `--initial-cluster` to the value that `etcdctl member add` printed. If etcd answers `unhealthy cluster`, wait 10 s and repeat the command. Wait until the node runs before you add the next one."
@@ -301,7 +301,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
         reason: *from-copy
         risk: *from-copy-risk
       - <<: *from-backup
-        text: "{?no_survivor}{?too_few}{?can_recover}If too few nodes have good data, restore the cluster from a backup."
+        text: "{?no_survivor}{?cannot_commit}{?can_recover}If too few nodes have good data, restore the cluster from a backup."
         is_fallback: true
       - text: "{?enough}{?not_needed}If {also_down} <also_down:is|are> still down, start <also_down:it|them> with <also_down:its|their> old data."
         starts: [also_down]
@@ -647,12 +647,12 @@ advice:  # A list inside a list is a group of actions that several kinds share.
   other-address:
     - text: "{?corrected}Check that all nodes are healthy. The cluster already has the address {address} for {node}."
       command: etcdctl endpoint health --cluster
-    - text: "{?not_corrected}{?too_few}{?can_be_down}The cluster needs a majority. Start each node that is down."
+    - text: "{?not_corrected}{?cannot_commit}{?can_be_down}The cluster needs a majority. Start each node that is down."
       starts: [voters]
     - text: "{?not_corrected}If {node} should have the address {address}, store this address in the cluster."
       command: "etcdctl member update {id} --peer-urls={url}"
       reason: This command needs a majority. Don't delete any data.
-    - text: "{?not_corrected}{?too_few}If this command fails because there is no majority, restart {node} at {tried}. Repeat the command. Then restart {node} at {address}."
+    - text: "{?not_corrected}{?cannot_commit}If this command fails because there is no majority, restart {node} at {tried}. Repeat the command. Then restart {node} at {address}."
       is_fallback: true
     - text: "{?not_corrected}If {address} is a mistake, restart {node} at {tried}."
       stops: [node]
@@ -697,14 +697,14 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       command: "etcdctl member add {name} --peer-urls={peer_url}"
       reason: Start the node with the settings that this command prints, such as `--initial-cluster`. etcd can refuse the command while a voter is down or has just started.
   peer-url-mismatch:
-    - text: "{?too_few}Correct the address in {node}'s `--initial-cluster`: this flag must list {stored_url}. Then start {node}."
+    - text: "{?cannot_commit}Correct the address in {node}'s `--initial-cluster`: this flag must list {stored_url}. Then start {node}."
       reason: "If this is the address of {node} itself, also use it in `--initial-advertise-peer-urls` and `--listen-peer-urls`. Without a majority, you can't change the stored address."
     - &copy-urls
       text: "{?enough}List the nodes with the command below. Copy their names and peer URLs to `--initial-cluster` and `--initial-advertise-peer-urls`."
       command: etcdctl member list -w table
       reason: "A line without a name is a node that was added, but has never started. Such a line can be meant for {node}. Run `etcdctl member add` only if no line is meant for {node}."
     - <<: *copy-urls
-      text: "{?too_few}If {node} still can't start, list the nodes with the command below. Copy their names and peer URLs to `--initial-cluster` and `--initial-advertise-peer-urls`. Without a majority, the command can fail."
+      text: "{?cannot_commit}If {node} still can't start, list the nodes with the command below. Copy their names and peer URLs to `--initial-cluster` and `--initial-advertise-peer-urls`. Without a majority, the command can fail."
   already-running:
     - {text: "{?back}{node} has started at {back.time}. Find out which program blocked it before, so that this doesn't happen again."}
     - {text: "{?not_back}Find the other process that blocks {node} on its machine.", command: ss -ltnp; lslocks; pgrep -a etcd, reason: Don't stop this process yet. Perhaps it is an etcd node that the cluster needs.}
@@ -828,10 +828,10 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       stops: [node]
     - text: "{?new_address}{?!other_port}If you didn't want to change {node}'s address, undo the change of its `--listen-peer-urls`. Then restart {node}."
       stops: [node]
-    - text: "{?too_few}{?new_address}The cluster needs a leader. Start the nodes that are down. Each node must listen at the peer URL that the cluster has stored for it."
+    - text: "{?cannot_commit}{?new_address}The cluster needs a leader. Start the nodes that are down. Each node must listen at the peer URL that the cluster has stored for it."
       starts: [voters]
     - &keep-address  # Without a majority, this is no alternative: it needs the steps above.
-      text: "{?too_few}{?new_address}If {node} must keep listening at {new_address}, give the cluster {node}'s new peer URL."
+      text: "{?cannot_commit}{?new_address}If {node} must keep listening at {new_address}, give the cluster {node}'s new peer URL."
       command: etcdctl member update {id} --peer-urls=URL
       reason: This command needs a majority. Also put this URL into the node's `--initial-advertise-peer-urls`.
     - {<<: *keep-address, text: "{?enough}{?new_address}If {node} must keep listening at {new_address}, give the cluster {node}'s new peer URL.", is_fallback: true}

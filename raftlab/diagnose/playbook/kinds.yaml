@@ -8,6 +8,7 @@
 #           With `win`, a new case begins whenever the node becomes the leader.
 # least:    A case needs at least this many signs.
 # when:     These functions from the package `conditions` must all return True.
+# add:      Then these functions from the same package add details to the case.
 # unless:   A sign starts no case if a case of one of these kinds has the same time and comes earlier in this file.
 #           `node` stands for any case about the same node, and `any` for any case at all.
 # together: This is the headline for several nodes. Cases with the same `together` text become one finding.
@@ -30,7 +31,7 @@
 
 # -- lost data ---------------------------------------------------------------------------------------------------
 second-process:
-  when: [find_both_files]
+  add: [find_both_files]
   headline: "Two processes seem to use {node}'s ID at the same time."
   effect: "{file} shows a start at {time}, but {other_file} shows that {node} was already running. A normal restart can look the same if the machine's clock was set back."
   steps:
@@ -64,7 +65,8 @@ old-id:
 wrong-id:
   until: works-again
   about: peer
-  when: [has_another_id, find_unused_id, note_a_single_file]
+  when: [has_another_id]
+  add: [find_unused_id, note_a_single_file]
   unless: [swapped, old-id]
   headline:
     - "{?single}{first} had the ID {owner}, but another node expected {node} at the same address."
@@ -117,7 +119,8 @@ unexpected-commit:
 empty-disk:
   until: works-again
   sign: entries-missing
-  when: [log_is_empty, find_new_directory]
+  when: [log_is_empty]
+  add: [find_new_directory]
   unless: [swapped, wrong-id, unexpected-commit]
   headline:
     - &new-directory "{node} could not start: after a change of `--{directory_flag}`, it didn't find its log."
@@ -203,7 +206,7 @@ inconsistent-data:
 already-bootstrapped:
   until: works-again
   unless: [node]
-  when: [find_new_directory]
+  add: [find_new_directory]
   headline: [*new-directory, "{node} could not start: it didn't find its Raft log on disk (the WAL)."]
   together: "{nodes} could not start: they didn't find their Raft logs on disk (the WAL)."
   effect: *start-fails
@@ -213,7 +216,7 @@ already-bootstrapped:
 corrupt-alarm:
   until: unknown
   about: cluster
-  when: [alarm_stays]
+  add: [alarm_stays]
   headline: "The nodes had different data (CORRUPT)."
   effect: "etcd finds the difference at {time}, and turns on an alarm."
   steps:
@@ -224,7 +227,7 @@ corrupt-alarm:
     back: &disarmed "Somebody removes the alarm."
 no-space:
   about: cluster
-  when: [alarm_stays]
+  add: [alarm_stays]
   headline: ["{?defragmented}The database became full (NOSPACE). The NOSPACE alarm stayed on after a defragmentation.", "The database was full (NOSPACE)."]
   effect: ["Nobody could write from {time} to {back.time}.", "etcd refuses writes from {time} on."]
   steps:
@@ -267,7 +270,8 @@ restore-mistake:
   unless: [restored-differently]
   sign: other-cluster
   about: odd-one
-  when: [was_restored, find_later_repair]
+  when: [was_restored]
+  add: [find_later_repair]
   headline:
     - "{?unsure}{node} was restored from a snapshot. The other nodes ignored it. They were not restored, or they were restored with different settings."
     - "{?also_restored}At first, only {node} was restored from a snapshot. So the other nodes ignored {node}."
@@ -311,7 +315,8 @@ cluster-id-mismatch:
   until: works-again
   sign: other-cluster
   about: odd-one
-  when: [count_both_sides, find_start_with_defaults, find_start_alone, compare_tokens]
+  when: [count_both_sides]
+  add: [find_start_with_defaults, find_start_alone, compare_tokens]
   unless: [empty-majority, restored-differently, restore-mistake, new-instead-of-join]
   headline:
     - "After {node} stopped, etcd started with the name `{defaults}` and without `--data-dir`. This process formed its own cluster."
@@ -335,7 +340,7 @@ stranger:
   steps: &line-steps {first: *logs-or-stops, last: *again-or-stops}
 forced-new-cluster:
   until: works-again
-  when: [name_all_who_stop]
+  add: [name_all_who_stop]
   headline:
     - "{node} was started with `--force-new-cluster`, but {rival} still led the old cluster."
     - "{node} was started with `--force-new-cluster`, and formed a cluster without the other nodes."
@@ -345,7 +350,7 @@ forced-new-cluster:
 certificate-expired:
   until: works-again
   about: peer
-  when: [add_rejected_connections]
+  add: [add_rejected_connections]
   headline: ["{node}'s certificate expired on {date} at {expiry} UTC.", "{node}'s certificate expired on {date}."]
   together: "{nodes} had certificates that expired on {date}."
   effect: &refuse
@@ -363,7 +368,7 @@ certificate-expired:
 certificate-early:
   until: works-again
   about: peer
-  when: [add_rejected_connections]
+  add: [add_rejected_connections]
   headline: "{node}'s certificate was not yet valid (start date: {date})."
   together: "{nodes} had certificates that were not yet valid (start date: {date})."
   effect: *refuse
@@ -391,7 +396,8 @@ trusts-nobody:
   symptom: true
   sign: tls-rejected
   about: odd-one
-  when: [is_the_writer, since_the_restart]
+  when: [is_the_writer]
+  add: [since_the_restart]
   headline: "{node} refused the certificates of {others}."
   together: "{nodes} refused the certificates of other nodes: `{error}`."
   effect: "The files show this at {first.time}. Perhaps the cause is {node}'s own CA file or its clock."
@@ -408,7 +414,7 @@ tls-rejected:
 key-usage:
   about: cluster
   each: address
-  when: [find_certificate_owner]
+  add: [find_certificate_owner]
   headline: ["{owner}'s certificate didn't allow client authentication.", "The certificate from {sender} didn't allow client authentication."]
   effect: *refuse
   steps:
@@ -517,7 +523,7 @@ dns:
   steps: *error-steps
 wrong-flags:
   until: works-again
-  when: [find_unused_id, find_jwt_error]
+  add: [find_unused_id, find_jwt_error]
   each: error
   headline: "{node} could not start because of a setting: `{error}`."
   together: "{nodes} could not start because of a setting: `{error}`."
@@ -528,7 +534,7 @@ wrong-flags:
     jwt: "{node} can't use its `--auth-token`: `{jwt.error}`."
 certificate-files:
   until: works-again
-  when: [find_unused_id]
+  add: [find_unused_id]
   headline: "{node} could not load a certificate or its key: `{error}`."
   together: "{nodes} could not load a certificate or its key: `{error}`."
   effect: *start-fails
@@ -547,7 +553,7 @@ proxy-directory:
   steps: *fatal-steps
 not-added:
   until: works-again
-  when: [find_refused_add]
+  add: [find_refused_add]
   headline:
     - "{?refusal}etcd refused to add a node. {node} was started anyway, and could not join."
     - "{node} could not join: nobody had added it as a new node with `etcdctl member add`."
@@ -560,7 +566,7 @@ not-added:
     back: *works
 peer-url-mismatch:
   until: works-again
-  when: [find_unused_id]
+  add: [find_unused_id]
   headline:
     - "{?unequal}{node} could not join: its `--initial-cluster` listed the wrong number of nodes."
     - "{node} could not join: its `--initial-cluster` didn't list {stored_url}. The cluster had stored this address."
@@ -570,7 +576,7 @@ peer-url-mismatch:
   effect: *start-fails
   steps: *fatal-steps
 already-running:
-  when: [count_failed_starts]
+  add: [count_failed_starts]
   headline:
     - "{node} failed to start at least {starts} times: another process was using {address}."
     - "An attempt to start {node} failed: another process was using {address}."
@@ -589,7 +595,7 @@ already-running:
     last: *again
 version-skew:
   until: works-again
-  when: [find_unused_id]
+  add: [find_unused_id]
   headline: "{node}'s version of etcd was not compatible with the cluster."
   together: "{nodes} reported a conflict between versions of etcd."
   steps: {<<: *line-steps, stop: *stops}
@@ -618,14 +624,14 @@ memory-fault:
   effect: *start-fails
   steps: *fatal-steps
 no-access:
-  when: [note_the_directory]
+  add: [note_the_directory]
   until: works-again
   headline: "{node} could not use its data directory."
   together: "{nodes} could not use their data directories."
   effect: *start-fails
   steps: *fatal-steps
 aborted:
-  when: [until_restarted]
+  add: [until_restarted]
   headline: "{node} was ended by the signal {signal}."
   effect: "This happens at {time} or later."
   steps: {first: *logs, new_leader: *leads, back: *restarts}
@@ -782,7 +788,7 @@ needed-voter-removed:
     gave_up: "{gave_up} can't reach a majority, and steps down."
     back: "{back} restarts."
 slow-disk:
-  when: [find_earlier_delay]
+  add: [find_earlier_delay]
   headline: ["{node}'s disk was slow, so {new_leader} replaced it as the leader.", "{node}'s disk was slow."]
   effect:
     - "{node} already sent a heartbeat too late at {late.time}. From {time} on, at least {count} writes to disk were slow. One of them took {took}.{?last}"
@@ -819,14 +825,15 @@ defragmentation:
   steps: {first: "{node} starts the defragmentation.", back: "{node} is done."}
 pause:
   each: sign
-  when: [until_resumed]
+  add: [until_resumed]
   headline: ["{node} was paused, so {new_leader} replaced it as the leader.", "{node} was paused."]
   effect: ["The pause lasted from {time} to {crash.time}.", "The pause lasted from {time} to {back.time}.", "The pause begins at {time}, and lasts until the trace ends."]
   steps: {first: "{node} is paused.", back: "{node} continues.", crash: "{node} crashes.", <<: *takeover}
 paused:
   sign: heartbeat-late
   each: sign
-  when: [logs_nothing_while_late, note_if_all_sleep]
+  when: [logs_nothing_while_late]
+  add: [note_if_all_sleep]
   unless: [node, paused]
   headline:
     - "{?unsure}{node} was probably paused for about {took}, so {new_leader} replaced it as the leader."
@@ -853,7 +860,8 @@ paused-leader:
 updated-address:
   sign: unreachable
   about: peer
-  when: [should_answer, address_was_updated, find_failed_snapshot]
+  when: [should_answer, address_was_updated]
+  add: [find_failed_snapshot]
   unless: [node]
   headline: "Somebody changed the address of {node} to {new_url}. {others} could not reach this address."
   effect:
@@ -871,7 +879,8 @@ not-listening:
   symptom: true
   sign: unreachable
   about: peer
-  when: [should_answer, peer_runs, find_new_listen_address]
+  when: [should_answer, peer_runs]
+  add: [find_new_listen_address]
   unless: [node]
   headline: ["{node} listened at {new_address}, but other nodes looked for it at {old_address}.", "{node} was running, but its address refused connections."]
   together: ["{?new_address}{?!other_port}{nodes} changed their `--listen-peer-urls`, but other nodes looked for them at the earlier addresses.", "{nodes} were running, but their addresses refused connections."]
@@ -890,7 +899,8 @@ crashed:
 killed:
   sign: down
   each: sign
-  when: [without_a_word, find_long_timeout]
+  when: [without_a_word]
+  add: [find_long_timeout]
   unless: [node, empty-majority, all-ended, crashed]
   headline:
     - "Leader {node} ended suddenly, and restarted. {ignoring} ignored its vote requests, because <ignoring:this node's|their> election timeout was at least {timeout}."
@@ -929,7 +939,8 @@ leaders-killed:  # chains.py makes this kind from several cases of `killed`.
 stopped:
   sign: down
   each: sign
-  when: [by_signal, note_a_transfer]
+  when: [by_signal]
+  add: [note_a_transfer]
   unless: [node]
   headline:
     - "{?handover}{?back}Leader {node} was stopped with a signal, and then restarted."
@@ -1013,7 +1024,8 @@ late-answers:
   symptom: true
   sign: search
   each: sign
-  when: [answers_come_late, name_all_who_search]
+  when: [answers_come_late]
+  add: [name_all_who_search]
   unless: [any, late-answers]
   headline: "{late_nodes} asked for votes, but answers came too late, when a new term had already begun."
   effect: &no-leader
@@ -1038,7 +1050,8 @@ returning-node:
   sign: higher-term
   about: peer
   each: sign
-  when: [term_has_no_leader, writer_leads, note_earlier_trouble]
+  when: [term_has_no_leader, writer_leads]
+  add: [note_earlier_trouble]
   unless: [slow-disk, paused, paused-leader, paused-follower, majority-lost, late-answers]
   headline:
     - "{?away}{?gave_up}Leader {node} lost contact with the majority. Later, {node} returned and made the new leader step down."
@@ -1058,7 +1071,7 @@ returning-node:
 cut:
   about: cluster
   each: time
-  when: [until_resumed]
+  add: [until_resumed]
   headline: ["The network was cut between {near} and {far}.", "The network blocked messages in the direction of each arrow: {links}."]
   effect:
     - "This lasted from {time} to {back.time}. {new_leader} became the leader {until_leader} after the network failed."
@@ -1139,7 +1152,8 @@ new-voter-missing:
   until: works-again
   sign: search
   each: sign
-  when: [few_answer, needs_the_new_voter, name_all_who_search]
+  when: [few_answer, needs_the_new_voter]
+  add: [name_all_who_search]
   unless: [node, cut, pause]
   headline:
     - "{?signalled}{?stopped_first}{also} <also:was|were> stopped with a signal. Then somebody added a new node, but it didn't answer. So leader {node} lost its majority."
@@ -1159,7 +1173,8 @@ all-cut-off:
   symptom: true
   sign: search
   each: sign
-  when: [few_answer, all_are_alone, name_all_who_search]
+  when: [few_answer, all_are_alone]
+  add: [name_all_who_search]
   unless: [node, all-cut-off, majority-lost, all-ended, cut, pause]
   headline: "The {size} nodes got no answers from each other, although their processes were running."
   effect: *no-leader
@@ -1168,7 +1183,8 @@ no-majority:
   symptom: true
   sign: search
   each: sign
-  when: [keeps_asking, few_answer, some_hear_nothing, is_after_the_first_start, name_all_who_search, note_who_is_missing]
+  when: [keeps_asking, few_answer, some_hear_nothing, is_after_the_first_start]
+  add: [name_all_who_search, note_who_is_missing]
   unless: [node, no-majority, majority-lost, all-ended, cut, pause, rare-heartbeats]
   headline:
     - "{?gave_up}Leader {node} lost its majority: {silent} didn't answer."
@@ -1182,7 +1198,8 @@ log-behind:
   sign: refused-log
   about: peer
   least: 2
-  when: [refusal_matters, is_after_the_first_start, note_the_higher_term]
+  when: [refusal_matters, is_after_the_first_start]
+  add: [note_the_higher_term]
   unless: [any]
   headline:
     - "{node} forced {moved} to move to term {term}. But {node} could not win the election: its log was behind."
@@ -1224,7 +1241,7 @@ snapshot-fails:
   steps: {first: ["{first} can't send the snapshot to {first.peer}: `{error}`.", "{first} gets this error: `{error}`.", *logs], last: *again}
 learner-not-ready:
   about: peer
-  when: [note_a_promotion]
+  add: [note_a_promotion]
   headline: ["Somebody tried to promote learner {node} before it had caught up with the leader.", "etcd refused a request about a learner."]
   effect: "etcd refused the request at {time}. This does no harm to the cluster."
   steps: *error-steps
@@ -1280,7 +1297,8 @@ unreachable:
   symptom: true
   about: peer
   each: win
-  when: [should_answer, find_lost_connection, find_other_id, since_the_error]
+  when: [should_answer]
+  add: [find_lost_connection, find_other_id, since_the_error]
   unless: [node]
   headline: ["{?other_id}{others} found a process with another ID at {node}'s address.", "{others} could not reach leader {node}. Then {new_leader} became the leader.", "{others} could not reach {node}."]
   effect:
@@ -1356,7 +1374,7 @@ client-expired:  # A port scan doesn't cause this error, so one log line is enou
   about: cluster
   each: address
   unless: &tls-causes [certificate-reload, tls-internal, certificate-expired, certificate-early, trusts-nobody, tls-rejected, key-usage, certificate-revoked, name-not-allowed, plain-http, expects-tls]
-  when: [find_refusing_client]
+  add: [find_refusing_client]
   headline:
     - "{?refusal}A certificate expired on {date}. It is probably in {first}'s own `--cert-file`."
     - "The client certificate from {sender} expired on {date}."
@@ -1397,7 +1415,8 @@ many-elections:
   symptom: true
   sign: search
   each: sign
-  when: [keeps_asking, is_after_the_first_start, name_all_who_search]
+  when: [keeps_asking, is_after_the_first_start]
+  add: [name_all_who_search]
   unless: [any, many-elections]
   headline:
     - "{?never_a_leader}The cluster never had a leader: {nodes} started several elections without success."
@@ -1420,7 +1439,8 @@ leader-lost:
   sign: new-leader
   about: peer
   each: sign
-  when: [was_not_planned, is_after_the_first_start, find_lasting_slowness]
+  when: [was_not_planned, is_after_the_first_start]
+  add: [find_lasting_slowness]
   unless: [any]
   headline: ["{?gave_up}{node} lost its majority and stepped down.", "{?still_slow}{node} lost its role as the leader, and its requests stayed slow or timed out.", "{node} lost its role as the leader. raftlab can't tell why."]
   effect: ["{node} stepped down at {gave_up.time}. {first} won an election at {first.time}.", "{first} won an election at {time}."]
@@ -1446,7 +1466,7 @@ slow-requests:
   minor: true
   least: 3
   unless: [any]
-  when: [note_waiting_reads]
+  add: [note_waiting_reads]
   headline: ["{?reads_wait}{node} answered slowly.", "{node} answered slowly: it logged at least {count} slow requests."]
   together: "{nodes} answered slowly."
   effect: ["{?reads_wait}From {time} to {end}, requests are slow. Read requests wait until a majority confirms the leader.", "This lasts from {time} to {end}. raftlab can't tell why."]

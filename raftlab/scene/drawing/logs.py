@@ -63,6 +63,8 @@ def draw_remark(layout: Layout, row: Row, y: float) -> list[Shape]:
     if is_lit and all(size_to_fit(it, 30, inside) >= 24 for it in two_lines(row.remark)):
         room = inside  # A short remark must not stick out of the highlighted column.
     if row.role == "follower" and any(size_to_fit(it, 30, room) < 20 for it in two_lines(row.remark)):
+        if row.name in layout.picture.refused or layout.picture.arrows() or layout.picture.is_cut(row):
+            return []  # A vote or a broken link needs the room at the left.
         room = min(220, layout.places.line_x - layout.radius - 32)  # A long log leaves room only at the left.
         x = layout.places.line_x - layout.radius - 16 - room
     lines = [row.remark] if size_to_fit(row.remark, 36, room) >= 30 else two_lines(row.remark)

@@ -65,9 +65,12 @@ def draw_time_left(layout: Layout, row: Row, y: float) -> list[Shape]:
 
 
 def draw_beside(layout: Layout, row: Row, key: str, text: str, colour: str) -> list[Shape]:
-    """Write a text at the right of a leader or candidate. The lowest row has it below the dots, to avoid arrows."""
+    """Write a text beside a node. The lowest row has it below the dots, to avoid arrows."""
     if not text:
         return []
+    if row.role == "follower":  # A follower's log is directly at its right.
+        x = layout.x(row) - layout.reach(row) - 20
+        return [Text(f"{row.name} {key}", 1, x, layout.y[row.name] + 12, text, 34, colour, "end", bold=True)]
     x = layout.x(row) + layout.reach(row) + 26
     y = layout.y[row.name] + (54 if row.name == layout.picture.rows[-1].name else -28)
     size = size_to_fit(text, 36, layout.places.log_x - 20 - x, bold=True)

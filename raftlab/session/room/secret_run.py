@@ -142,7 +142,7 @@ class SecretRun:
                 break
         if ending and not (self.broken or is_paused):
             beats[ending.after + 1 :] = [replace(beats[-1], sentence=ending.sentence, reason=ending.why)]
-        if experiment and self.shows_damage:  # The first problem keeps its picture, so the numbers continue.
+        if experiment and self.shows_damage:  # The player has already seen the first problem, so keep its beat.
             beats.insert(-len(experiment.damage_notes), _problem_beat(timeline, *_problems(timeline, 0, _CHECKED)[0]))
         for beat in beats:  # The reason says what the receivers do, so it must not appear before the messages arrive.
             beat.facts["reason_waits"] = bool(beat.facts.get("arrivals"))
@@ -248,7 +248,7 @@ def _on_its_way(timeline: Timeline, beat: Beat) -> Iterator[Beat]:
         sentence=tr("The message also asks: “Is your entry {index} from term {term}, like mine?”").format(
             index=check.index, term=check.term
         ),
-        reason=tr("A term has only one leader. So the same entry number and term mean the same command."),
+        reason=tr("With all rules on, the same entry number and term always mean the same command."),
     )
 
 

@@ -219,6 +219,8 @@ class Logs:
                 )
             self._found.add(rule, text, *proofs, deletes, needs=needs, index=index)
         if index <= old.commit:
+            while old.previous.line and old.previous.commit >= index:
+                old = old.previous  # The proof shows the line of the commit.
             has = Proof(old, "commit", stored("{node} has committed entry {index}.", node=node, index=index))
             self._found.add(
                 "Commit Is Final",
@@ -284,6 +286,8 @@ class Logs:
         if first is None or entry is None or entry.index <= state.log.snapshot_index:
             return
         if _lacks(state.log, entry):
+            while (earlier := _committed_log(first).entry(entry.index - 1)) and _lacks(state.log, earlier):
+                entry = earlier  # The reader looks for the first difference.
             values = {"node": state.node, "term": state.term, "index": entry.index}
             if entry.index > state.log.last_index:
                 text = stored("{node} leads term {term}, but doesn't have the committed entry {index}.", **values)

@@ -148,22 +148,7 @@ def _tell(step: NodeStep, beats: list[Beat], style: _Style) -> None:
     """Add the beats of a step to `beats`. If the step receives a message from the last beat, extend that beat."""
     first = step.events[0]
     if not isinstance(first, e.MessageReceived):
-        words = action_words(step, has_timers=style.has_timers)
-        if words:
-            sends, leaders = range(step.start, step.last + 1), step.timeline.state(step.start).leaders()
-            if step.all(e.ClientAsked):
-                words = (words[0], *old_leader(step.before, leaders), *words[1:])
-            misses_leader = any(it.name in step.loses_messages_to() for it in leaders)
-            beats.append(
-                step.beat(*words, missing=list(missing_messages(step)), sends=sends, misses_leader=misses_leader)
-            )
-            if results := [
-                *step.all(e.BecameLeader),
-                *(it for it in step.all(e.CommitAdvanced) if it.rule == "advance_commit"),
-            ]:
-                beats[-1].position = step.start + step.events.index(results[0]) - 1  # The next beat shows the result.
-            if any(it.reads for it in step.all(e.ClientAsked)):
-                beats[-1].facts["client_words"] = tr_as("client", "asks")
+        beats += _action_beats(step, style)
     else:
         effects, cause = effects_of(step, tells_applying=style.tells_applying), first.cause or 0
         notes = [*effects, *(details_of(step, first.sender) if style.has_details else ())]
@@ -212,3 +197,20 @@ def _tell(step: NodeStep, beats: list[Beat], style: _Style) -> None:
     sent = step.all(e.MessageSent) if beats and beats[-1].kind == "elect.win" and step.all(e.BecameLeader) else []
     if sent and all(is_heartbeat(it.message) and it.fate != "deliver" for it in sent):
         beats[-1].facts["missing"] = [tr("Its heartbeats are lost.")]
+
+
+def _action_beats(step: NodeStep, style: _Style) -> list[Beat]:
+    """Return the beat of a step that no message has caused, if there is something to say."""
+    if not (words := action_words(step, has_timers=style.has_timers)):
+        return []
+    sends, leaders = range(step.start, step.last + 1), step.timeline.state(step.start).leaders()
+    if step.all(e.ClientAsked):
+        words = (words[0], *old_leader(step.before, leaders), *words[1:])
+    misses_leader = any(it.name in step.loses_messages_to() for it in leaders)
+    beat = step.beat(*words, missing=list(missing_messages(step)), sends=sends, misses_leader=misses_leader)
+    commits = [it for it in step.all(e.CommitAdvanced) if it.rule == "advance_commit"]
+    if results := [*step.all(e.BecameLeader), *commits]:
+        beat.position = step.start + step.events.index(results[0]) - 1  # The next beat shows the result.
+    if any(it.reads for it in step.all(e.ClientAsked)):
+        beat.facts["client_words"] = tr_as("client", "asks")
+    return [beat]

@@ -115,7 +115,7 @@ def effects_of(step: NodeStep, *, tells_applying: bool = True) -> Iterator[str]:
     if step.all(e.BecameLeader) and old.role is not LEADER:
         return  # The win has its own beat.
     message = getattr(step.events[0], "message", None)
-    if steps_down := step.steps_down():
+    if step.steps_down():
         is_request = isinstance(message, REQUESTS)  # The story has already named the term of a request's sender.
         text = tr("{name} steps down.") if is_request else tr("{name} sees term {term} and steps down.")
         yield text.format(name=name, term=new.current_term)
@@ -131,6 +131,39 @@ def effects_of(step: NodeStep, *, tells_applying: bool = True) -> Iterator[str]:
     if old.role is CANDIDATE and isinstance(message, m.RequestVoteReply) and new.current_term > old.current_term:
         yield tr("{name} is now a follower in term {term}.", name=name, term=new.current_term)
     yield from _voting(step, message)
+    yield from _check_results(step, message)
+    if old.role is LEADER and new.current_term == old.current_term:
+        for empty in [it for it in step.new_entries() if it.kind == "noop"]:
+            yield tr("{name} stores an empty entry {index}.", name=name, index=empty.index)
+        if wrong := _wrong_match(step):
+            text = tr("{name} now believes that its log equals {peer}'s log up to entry {index}. That is wrong.")
+            yield text.format(name=name, peer=wrong.peer, index=wrong.match_index)
+        return
+    if deleted := deleted_entries(step):
+        yield tr("{name} deletes {entries}.", name=name, entries=entry_names(deleted))
+    for entry in step.new_entries():
+        what = entry_name(entry)
+        yield (
+            tr("{name} stores {what} as entry {index}.", name=name, what=what, index=entry.index)
+            if entry.kind == "normal"
+            else tr("{name} stores {what}.", name=name, what=what)
+        )
+    yield from _wrong_confirmations(step, message)
+    if step.all(e.SnapshotInstalled):
+        yield tr("{name} installs the leader's snapshot, because the leader has deleted old entries.", name=name)
+    elif tells_applying and step.all(e.CommitAdvanced):
+        yield tr(
+            "{name} applies {entries}.",
+            name=name,
+            entries=entry_names(new.log.between(old.last_applied + 1, new.last_applied)),
+        )
+    if step.all(e.NodeRestarted) and new.config != old.config:
+        yield tr("{name} uses an old list of voters again: {voters}.", name=name, voters=voter_names(new.config))
+
+
+def _check_results(step: NodeStep, message: m.Message | None) -> Iterator[str]:
+    """Yield sentences if the node refuses a leader's message, or answers the heartbeat for a read."""
+    name, old, new, steps_down = step.name, step.before, step.after, step.steps_down()
     if _is_read_check(step) and not step.all(e.AppendRefused):
         yield tr("{leader} checks that it still leads.", leader=new.leader)
         yield tr("{name} accepts {leader} as the leader.", name=name, leader=new.leader)
@@ -153,22 +186,11 @@ def effects_of(step: NodeStep, *, tells_applying: bool = True) -> Iterator[str]:
             yield text.format(name=name, leader=refused.leader, index=refused.prev_log_index)
         else:
             yield tr("{name} refuses {leader}'s message: {name} has a higher term.", name=name, leader=refused.leader)
-    if old.role is LEADER and new.current_term == old.current_term:
-        for empty in [it for it in step.new_entries() if it.kind == "noop"]:
-            yield tr("{name} stores an empty entry {index}.", name=name, index=empty.index)
-        if wrong := _wrong_match(step):
-            text = tr("{name} now believes that its log equals {peer}'s log up to entry {index}. That is wrong.")
-            yield text.format(name=name, peer=wrong.peer, index=wrong.match_index)
-        return
-    if deleted := deleted_entries(step):
-        yield tr("{name} deletes {entries}.", name=name, entries=entry_names(deleted))
-    for entry in step.new_entries():
-        what = entry_name(entry)
-        yield (
-            tr("{name} stores {what} as entry {index}.", name=name, what=what, index=entry.index)
-            if entry.kind == "normal"
-            else tr("{name} stores {what}.", name=name, what=what)
-        )
+
+
+def _wrong_confirmations(step: NodeStep, message: m.Message | None) -> Iterator[str]:
+    """Yield a sentence if the node confirms an entry that it hasn't compared, or hasn't saved."""
+    name, new = step.name, step.after
     for answer in [it.message for it in step.all(e.MessageSent) if isinstance(it.message, m.AppendEntriesReply)]:
         sent_index = message.prev_log_index + len(message.entries) if isinstance(message, m.AppendEntries) else None
         if answer.success and sent_index is not None and answer.match_index > max(sent_index, new.commit_index):
@@ -181,16 +203,6 @@ def effects_of(step: NodeStep, *, tells_applying: bool = True) -> Iterator[str]:
             yield text.format(name=name, index=answer.match_index, leader=leader.name)
         elif answer.success and (unsaved := new.log.between(new.durable_index + 1, answer.match_index)):
             yield tr("{name} confirms {entries} without waiting for its disk.", name=name, entries=entry_names(unsaved))
-    if step.all(e.SnapshotInstalled):
-        yield tr("{name} installs the leader's snapshot, because the leader has deleted old entries.", name=name)
-    elif tells_applying and step.all(e.CommitAdvanced):
-        yield tr(
-            "{name} applies {entries}.",
-            name=name,
-            entries=entry_names(new.log.between(old.last_applied + 1, new.last_applied)),
-        )
-    if step.all(e.NodeRestarted) and new.config != old.config:
-        yield tr("{name} uses an old list of voters again: {voters}.", name=name, voters=voter_names(new.config))
 
 
 def _voting(step: NodeStep, message: m.Message | None) -> Iterator[str]:

@@ -47,7 +47,7 @@ from raftlab.scene.scene import Scene
 from raftlab.session import Lane, Opened
 from raftlab.session.breakpoints import Breakpoint, Breakpoints
 from raftlab.session.clock import position_at, row_time, short_time
-from raftlab.session.debug_view import FILTERS, View, line_of, lines_around, look, with_ends
+from raftlab.session.debug_view import FILTERS, View, line_of, lines_around, look, with_corrections
 from raftlab.session.event_index import EventIndex
 from raftlab.session.hit_search import HitSearch
 from raftlab.session.text_search import TextSearch
@@ -467,7 +467,12 @@ class Stepper:
             self._why_down(),
             _snapshot_note(self._scene.after),
             picture,
-            _notes(self._scene.after, self._group, self.without_lines),
+            _notes(
+                self._scene.after,
+                self._group,
+                self.without_lines,
+                is_recording=self.lane.timeline.header.source == OWN_RAFT,
+            ),
         )
         moment = tag("div.card", content, data_reveal=self._reveals or None)
         if above:
@@ -690,7 +695,7 @@ class Stepper:
 
     def _nodes(self) -> Child:
         now, previous = self._now, self.lane.position - 1
-        before = self._with_missing(with_ends(self.lane.timeline.state(previous), previous, self.down))
+        before = self._with_missing(with_corrections(self.lane.timeline.state(previous), previous, self.down))
         header = self.lane.timeline.header
         nodes = dict(sorted(without_guesses(now.cluster, header).nodes.items()))
         if not nodes:
@@ -824,7 +829,7 @@ def _shown_group(timeline: Timeline) -> str:
     return next((it["chosen"] for it in others if it), "")
 
 
-def _notes(shown: Picture, group: str, without_lines: Sequence[str] = ()) -> Child:
+def _notes(shown: Picture, group: str, without_lines: Sequence[str] = (), *, is_recording: bool = False) -> Child:
     """Return a note that explains the names and the colours of the nodes, and the rare marks that the picture has."""
     notes = []
     if group:
@@ -835,8 +840,8 @@ def _notes(shown: Picture, group: str, without_lines: Sequence[str] = ()) -> Chi
         notes.append(screen_text(tr("In the picture, `{short}` means {node}.", short=short_name(name), node=name)))
     drawn = [row.name for row in shown.rows]
     notes.append(tr("A node's colour and number show its term. Only a leader has a crown."))
-    if any(it.state == "waiting" for row in shown.rows for it in row.log):
-        notes.append(tr("A filled entry is committed. For a dashed entry, raftlab has seen no commit."))
+    if is_recording and any(row.log for row in shown.rows):
+        notes.append(tr("A node's entries are filled up to its own commit index. Later entries are dashed."))
     at_the_left = [row for row in shown.rows if row.role != "follower"]
     if 0 < len(at_the_left) < len(shown.rows):
         notes.append(tr("A node to the left of the others leads, or asks for votes."))
