@@ -158,7 +158,7 @@ rules:
     sentence: A follower marks an entry as committed only after comparing it with the leader's log.
     protects: State Machine Safety
     also_breaks: [Linearizable Read]
-    why: The leader sends only the index of its last committed entry. A follower can have a different entry at this index. So the follower must compare the logs first.
+    why: The leader sends only the index of its last committed entry. A follower can have a different entry at this index. So in the Raft paper, the follower compares the logs first. (etcd's heartbeats use another solution. They have only an index that this follower has confirmed.)
     asides:
       7: A heartbeat is a message without entries. n2 sends one, although n1 still needs `x=2`. Raft allows this. We have changed the leader a little, so that it can happen here.
     with_rule: The heartbeat doesn't show that n1 has the same entry 1 as n2. So n1 doesn't commit its own `x=1`, and applies nothing wrong.
@@ -208,7 +208,7 @@ rules:
     sentence: A new leader commits an entry of its term before it adds or removes a voter.
     protects: Leader Completeness
     also_breaks: [Election Safety, Log Matching, Linearizable Read]
-    why: Here, n2 misses n1's change, and makes another change. n1 and n3 are a majority of n1's list. n2 and n4 are a majority of n2's list. These majorities share no node. With the rule, n2 would first have to commit an entry of term 2. n1 lacks such an entry, so it couldn't win.
+    why: Here, n2 misses n1's change, and makes another change. n1 and n3 are a majority of n1's list. n2 and n4 are a majority of n2's list. These majorities share no node. With the rule, n2 would first have to commit an entry of term 2. Without n1, that needs n3. Then n3 would refuse to vote for n1.
     with_rule: n1 had committed nothing, so it refused its change. For n2, we added the command `x=1`. n2 committed it on 3 of 4 nodes before its change. n1 lacks this entry, so n1 can't win.
     asides:
       2: A node without colour isn't in the list of any leader or candidate. Only n1 uses the new list so far.

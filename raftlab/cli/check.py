@@ -163,9 +163,14 @@ def command(
         _print(students or by_test(runs), pages)
     if interrupted:
         sys.exit(INTERRUPTED)
-    if test_command and not any(it.answer or it.error for it in runs):
+    _exit(runs, has_run_tests=bool(test_command), has_wrong_history=any(wrong.values()))
+
+
+def _exit(runs: list[Run], *, has_run_tests: bool, has_wrong_history: bool) -> None:
+    """Exit with the code for the worst result. If all is well, return."""
+    if has_run_tests and not any(it.answer or it.error for it in runs):
         raise RaftlabError(FAILED_UNRECORDED if runs and all(it.failed for it in runs) else NOTHING_RECORDED)
-    if any(it.first or it.failed for it in runs) or any(wrong.values()):
+    if any(it.first or it.failed for it in runs) or has_wrong_history:
         sys.exit(1)
     if any(it.error for it in runs):
         sys.exit(MISTAKE)

@@ -51,9 +51,15 @@ def _broken_rules(runs: list[Run]) -> list[str]:
     """Return a text for each rule that breaks first in some run. Different first rules can mean different bugs."""
     texts, total = [], len(runs)
     for rule in dict.fromkeys(it.first.invariant for it in sorted(runs, key=Run.rank) if it.first):
-        count = sum(any(it.invariant == rule for it in run.answer.broken) for run in runs if run.answer)
+        count = sum(it.first.invariant == rule for it in runs if it.first)
+        also_later = count < sum(any(it.invariant == rule for it in run.answer.broken) for run in runs if run.answer)
+        text = (
+            tr("{rule} broken first in {count} of {total} runs")
+            if also_later
+            else tr("{rule} broken in {count} of {total} runs")
+        )
         texts.append(
-            tr("{rule} broken in {count} of {total} runs", rule=shown(rule), count=count, total=total)
+            text.format(rule=shown(rule), count=count, total=total)
             if total > 1
             else tr("{rule} broken", rule=shown(rule))
         )

@@ -312,7 +312,8 @@ def _matters_more(other: Case, case: Case) -> bool:
         return "back" in case.marks
     if case.kind in ("restored", "all-ended") and other.kind in ("not-listening", "other-address", "other-addresses"):
         return other.start_us > case.start_us and "back" not in other.marks
-    if "back" not in case.marks and "took" not in case.values:
+    was_only_slow = "took" in case.values  # etcd logs how long an operation took, after this operation has ended.
+    if "back" not in case.marks and not was_only_slow:
         return False
     if _lasts(other) and (case.kind in _RESTARTS or ("ends" in case.marks and "ends" in other.marks)):
         return True

@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING, Final
 from msgspec.structs import asdict
 
 from raftlab.core.errors import QueryError, RaftlabError
-from raftlab.core.model import LEADER
+from raftlab.core.model import LEADER, Cluster
 from raftlab.core.rulebook.rule import GUARANTEES
 from raftlab.explore.cluster import ClusterModel
 from raftlab.explore.defaults import AIMS, TRUE_RULES, default_limits, needs_clocks
@@ -22,7 +22,7 @@ from raftlab.explore.search import Search
 from raftlab.language import listed, shown, tr
 from raftlab.language import sentences as joined
 from raftlab.trace.query import Query
-from raftlab.trace.scope import field_hint
+from raftlab.trace.scope import NodeView, field_hint
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
@@ -185,6 +185,7 @@ class AllRuns(SearchedRuns):
         if self.reach is not None:
             assert self.reach.holds(timeline.state(len(timeline) - 1)), "the simulation doesn't reach the condition"
             sentences = [tr("A run reaches `{name}`.", name=name), shortest]
+            sentences[1:1] = _last_values(self.reach, timeline.state(len(timeline) - 1))
             nodes = timeline.state(len(timeline) - 1).nodes.values()
             terms = [node.current_term for node in nodes if node.role is LEADER]
             if len(set(terms)) == len(terms) > 1 and not self.off:
@@ -373,6 +374,13 @@ class AllRuns(SearchedRuns):
             if getattr(limits, name) and name not in used:
                 limit = f"{name}={getattr(limits, name)}"
                 yield tr("No run uses `{limit}`, because the other limits are too small.", limit=limit)
+
+
+def _last_values(reach: Query, cluster: Cluster) -> Iterator[str]:
+    """Yield a sentence for each number that a condition uses, with its value on each node."""
+    for field in sorted(reach.fields & {"term", "commit", "applied", "last_index", "last_term", "snapshot_index"}):
+        values = (f"`{it.name}.{field}={getattr(NodeView(it, cluster), field)}`" for it in cluster.nodes.values())
+        yield tr("At the end: {values}.", values=", ".join(values))
 
 
 def _highest_need(fields: str, reach: Query) -> tuple[int, str]:

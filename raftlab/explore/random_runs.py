@@ -128,6 +128,7 @@ SETTINGS: Final = {
                 "After a heartbeat, a follower refuses to vote for 150 ms. The broken lease also lasts 150 ms, but on "
                 "the leader's clock. At half speed, that is 300 ms. So a new leader can win before the lease ends."
             ),
+            tr("The old answer is wrong, because a client already knew newer data before this read began."),
             tr(
                 "These runs use `read-mode: lease` and `clock-drift: 50%`. With these settings, correct Raft is safe "
                 "even if a clock runs at half speed. With the default drift of 1%, such a slow clock can make even "

@@ -85,7 +85,8 @@ def evidence(stage: Stage, broken: e.InvariantBroken, position: int) -> Picture:
     if deleted and _just_deleted(stage, position, (columns[-1] + 1,)):  # The picture has no room for all of them.
         name, first = deleted[0]
         label = tr("deleted from entry {index} on", index=first.index)
-        rows, deleted = [replace(it, group=label) if it.name == name else it for it in rows], ()
+        rows = [replace(it, group=label) if it.name == name else it for it in rows]
+        deleted = tuple(it for it in deleted if it[1].index == lit)
     return Picture(tuple(rows), tuple(bars), columns, lit, longest=stage.longest, deleted=deleted)
 
 

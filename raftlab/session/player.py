@@ -342,6 +342,33 @@ class Player:
     def _begin(self, beat: int, *, by_key: bool) -> None:
         self.beat, self.at_ms, self._moves, self._by_key, self._presses = beat, 0.0, True, by_key, 0
 
+    def _explain_effects(self, command: AnyCommand | None, position: int) -> None:
+        """Add explanations to the beats that follow a command. The user has given it after the event at `position`."""
+        lane, is_lecture = self.lane, self.show.is_lecture
+        if any(client.workload for client in lane.state().clients.values()):
+            own = [it.text for _, it in self.actions if isinstance(it, Propose)]
+            name_other_client(lane.timeline, self.show.beats, own, self._seen())
+        if isinstance(command, Propose) and command.client == "you" and lane.state().clients:
+            name_own_entry(self.show.beats, command.text)
+        if is_lecture:
+            self.show.explain_filled_copies()
+            explain_gaps(lane.timeline, self.show.beats)
+        else:
+            name_skipped_elections(lane.timeline, self.show.beats, position)
+        explain_surprises(lane.timeline, self.show.beats, position, self._seen())
+        if is_lecture:
+            first = self.show.beats[0]
+            if isinstance(command, Propose) and command.client != "you" and first.is_about("entry."):
+                first.reason = sentences(first.reason, tr("{person} is a new buyer.", person=command.client))
+            name_buyers(self.show.beats)
+        last = self.show.beats[-1]
+        is_safe = lane.timeline.postings("CommitAdvanced") and not lane.timeline.postings("InvariantBroken")
+        if is_lecture and is_safe and not last.reason and not waits_for_new_entry(lane.state()):
+            number = len(self.show.beats) - 1
+            end = self.show.act(number).end
+            caught_up = who_caught_up(self.show.shown_before(number), end)
+            last.reason = sentences(caught_up, nothing_missing(end.columns[0] - 1))
+
     def act(self, command: AnyCommand | None, most_events: int = 0) -> None:
         """Give a command at the current beat, and play what follows. The command None only lets time pass.
 
@@ -383,29 +410,7 @@ class Player:
             self.show.simplify_commits()
         if has_commit_news:
             self.show.add_detail(with_commit_news)
-        if any(client.workload for client in lane.state().clients.values()):
-            own = [it.text for _, it in self.actions if isinstance(it, Propose)]
-            name_other_client(lane.timeline, self.show.beats, own, self._seen())
-        if isinstance(command, Propose) and command.client == "you" and lane.state().clients:
-            name_own_entry(self.show.beats, command.text)
-        if is_lecture:
-            self.show.explain_filled_copies()
-            explain_gaps(lane.timeline, self.show.beats)
-        else:
-            name_skipped_elections(lane.timeline, self.show.beats, position)
-        explain_surprises(lane.timeline, self.show.beats, position, self._seen())
-        if is_lecture:
-            first = self.show.beats[0]
-            if isinstance(command, Propose) and command.client != "you" and first.is_about("entry."):
-                first.reason = sentences(first.reason, tr("{person} is a new buyer.", person=command.client))
-            name_buyers(self.show.beats)
-        last = self.show.beats[-1]
-        is_safe = lane.timeline.postings("CommitAdvanced") and not lane.timeline.postings("InvariantBroken")
-        if is_lecture and is_safe and not last.reason and not waits_for_new_entry(lane.state()):
-            number = len(self.show.beats) - 1
-            end = self.show.act(number).end
-            caught_up = who_caught_up(self.show.shown_before(number), end)
-            last.reason = sentences(caught_up, nothing_missing(end.columns[0] - 1))
+        self._explain_effects(command, position)
         for beat, down in self._open_questions():
             if down == _down(self.show, self.show.beats[0]):
                 if isinstance(command, Crash):  # The normal reason would reveal the answer.

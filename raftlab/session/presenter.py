@@ -748,18 +748,29 @@ class Presenter:
         is_secret = show.is_lecture and any(it.question for it in show.beats[self.player.beat :])
         return replace(view, is_modified=not is_secret)
 
+    def _list_view(self) -> View:
+        found = self._listed()
+        first = self._chosen // PLACES * PLACES
+        shown = found[first : first + PLACES]
+        pictures = tuple(part.begin().show.best_scene() for part in shown)
+        titles = tuple(tr("Extra: {title}", title=it.title) if it.is_extra else it.title for it in shown)
+        return View(
+            titles=titles, pictures=pictures, first=first, total=len(found), chosen=self._chosen, typed=self._typed
+        )
+
+    def _help_view(self, scene: Scene) -> View:
+        rule = (("o", tr("rule off")),) if self.part.without is not None else ()
+        rule = (("o", tr("rule on")),) if self._with_rule else rule
+        keys = tuple(it for it in KEYS if it[0] != "u" or self.player.lane.can_fork)
+        if not self.player.can_act:
+            return View(scene, keys=(*rule, *self._watching_keys()), message=_ONLY_WATCH)
+        return View(scene, keys=(self._node_hint(), *keys, *rule, *self._watching_keys()), message=_HELP)
+
     def _view(self) -> View:
         if self._black:
             return View(black=True)
         if self._listing:
-            found = self._listed()
-            first = self._chosen // PLACES * PLACES
-            shown = found[first : first + PLACES]
-            pictures = tuple(part.begin().show.best_scene() for part in shown)
-            titles = tuple(tr("Extra: {title}", title=it.title) if it.is_extra else it.title for it in shown)
-            return View(
-                titles=titles, pictures=pictures, first=first, total=len(found), chosen=self._chosen, typed=self._typed
-            )
+            return self._list_view()
         if self.slide:
             return self._title_slide()
         if self.shows_rules:
@@ -782,12 +793,12 @@ class Presenter:
         if self._node is not None:
             return View(scene, node=self._node, keys=self._node_keys(self._node), message=self._message)
         if self._helping:
-            rule = (("o", tr("rule off")),) if self.part.without is not None else ()
-            rule = (("o", tr("rule on")),) if self._with_rule else rule
-            keys = tuple(it for it in KEYS if it[0] != "u" or self.player.lane.can_fork)
-            if not self.player.can_act:
-                return View(scene, keys=(*rule, *self._watching_keys()), message=_ONLY_WATCH)
-            return View(scene, keys=(self._node_hint(), *keys, *rule, *self._watching_keys()), message=_HELP)
+            return self._help_view(scene)
+        return self._story_view(scene)
+
+    def _story_view(self, scene: Scene) -> View:
+        """Return the view of a scene that no menu covers."""
+        keys: tuple[Key, ...]
         if self._is_back:
             sentence = tr("We undo your change, and return to the story.")
             scene = replace(scene, sentence=sentence, reason=scene.sentence)

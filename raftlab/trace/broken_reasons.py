@@ -31,11 +31,7 @@ def broken(past: Past, event: e.InvariantBroken) -> list[Reason]:
     Use the checker's proof. Without a proof, use the nodes that the checker's sentence names.
     """
     if event.proofs:
-        return [
-            Reason(at, tr("at this point: {text}", text=text.rstrip(".。")), True)
-            for at, text in event.proofs
-            if at != event.cause
-        ]
+        return [Reason(at, tr("at this point: {text}", text=text.rstrip(".。")), True) for at, text in event.proofs]
     named = [name for name in past.timeline.header.nodes if re.search(rf"(?<!\w){re.escape(name)}(?!\w)", event.text)]
     terms = [int(number) for number in re.findall(r"\bterm (\d+)", event.text)]
     indices = [int(number) for number in re.findall(r"\bentry (\d+)", event.text)]

@@ -37,6 +37,8 @@ def reasons(timeline: Timeline, position: int) -> list[Reason]:
     past = Past(timeline, position)
     if isinstance(event, e.TimerFired) and event.timer in _ROUND_AND_ROUND:
         return [*_leads(past, event), *(quorum_lost(past, event) if event.timer == "quorum" else ())]
+    if isinstance(event, e.InvariantBroken) and event.proofs:  # The proof is complete, so other causes would distract.
+        return _MORE[e.InvariantBroken](past, event)
     cause = _cause(timeline, event)
     found = [] if cause is None else [Reason(cause, ends=_tried_again(timeline, event))]
     more = _MORE.get(type(event))

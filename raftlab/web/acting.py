@@ -273,6 +273,10 @@ def _field(field: Field) -> Child:
 def _writing(writing: Writing, cluster: Cluster) -> Child:
     named = {it.name for it in cluster.leaders()[:1]} - {writing.node}  # The first button already names this node.
     others = {name: tr("to {name}", name=name) for name in present(cluster) if name not in named}
+    top = max((it.current_term for it in cluster.leaders()), default=0)
+    others |= {
+        it.name: tr("to the old leader {name}", name=it.name) for it in cluster.leaders() if it.current_term < top
+    }
     targets = {None: to_the_leader(cluster)} | others
     nodes = (switch(label, it == writing.node, partial(setattr, writing, "node", it)) for it, label in targets.items())
     field = _input(writing, tr("Your command"), tr("Send"), lambda text: writing.then(Propose(text, writing.node)))

@@ -100,7 +100,7 @@ def test_only_the_broken_rule_in_its_full_limits_breaks_a_guarantee(variant: str
             "Here n1 makes a mistake. It should not commit entry 1.",
         ),
         ("commit-on-rejection", "State Machine Safety", "their logs differ at entry 1. n1 applies `x=1`."),
-        ("quorum-of-the-union", "Leader Completeness", "Its list of voters is: n1, n2, n3 (old) and n1 (new)."),
+        ("quorum-of-the-union", "Leader Completeness", "Its list of voters is: old (n1, n2, n3) and new (n1)."),
     ],
 )
 def test_the_story_of_a_found_run_tells_what_decides(variant: str, guarantee: str, sentence: str) -> None:

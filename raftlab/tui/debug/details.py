@@ -16,7 +16,7 @@ from raftlab.core.origin import OWN_RAFT
 from raftlab.core.widths import padded
 from raftlab.diagnose.answer import id_warning
 from raftlab.diagnose.rendering import labelled, next_step, numbered
-from raftlab.language import sentences, tr, tr_as
+from raftlab.language import sentences, shown, tr, tr_as
 from raftlab.scene.cells import BOLD
 from raftlab.session.clock import full_time, row_time
 from raftlab.session.debug_view import line_of, words_of
@@ -99,6 +99,9 @@ def why(view: View) -> list[Line]:
     lines = [
         _event(view.timeline, place, words, is_here=place == view.position) for place, words in view.causes.items()
     ]
+    if isinstance(view.event, InvariantBroken) and view.event.proofs:
+        steps = (tr("Event {position:,}: {text}", position=at, text=shown(text)) for at, text in view.event.proofs)
+        return [(Said(it.replace("`", "")),) for it in steps]
     if len(lines) == 1 and not isinstance(view.timeline.event(view.position), CommandGiven):
         lines += [(), *_muted(tr("The trace names no earlier event as the cause of this event."))]
     effects = view.effects

@@ -335,7 +335,15 @@ class Logs:
                 commit=commit,
                 last_index=log.last_index,
             )
-            self._found.add("Commit Within Log", text, _commit_index(old), _commit_index(state))
+            now = _commit_index(state)
+            if log.last_index < old.log.last_index:
+                words = stored(
+                    "The commit index of {node} is {commit}. In the same change, the end of its log moves back from "
+                    "index {old} to {new}.",
+                    node=node, commit=commit, old=old.log.last_index, new=log.last_index,
+                )  # fmt: skip
+                now = Proof(state, "commit", words)
+            self._found.add("Commit Within Log", text, _commit_index(old), now)
             commit = log.last_index
         # A new leader may have learned this commit index as a follower. Check only what it commits as the leader.
         if (

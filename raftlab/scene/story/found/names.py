@@ -53,7 +53,7 @@ def committed_before(step: NodeStep) -> set[Entry]:
 def voter_names(config: Config) -> str:
     """Return the names of the voters as one text. For a joint configuration, name both lists."""
     new = ", ".join(config.voters)
-    return tr("{old} (old) and {new} (new)", old=", ".join(config.outgoing), new=new) if config.outgoing else new
+    return tr("old ({old}) and new ({new})", old=", ".join(config.outgoing), new=new) if config.outgoing else new
 
 
 def entry_names(entries: Iterable[Entry]) -> str:

@@ -38,7 +38,7 @@ from raftlab.diagnose.finding import UNSEEN_PAUSES, Finding, ProofStep
 from raftlab.diagnose.periods import Period
 from raftlab.diagnose.playbook import kinds
 from raftlab.importers.etcd.raft_lines import voters_last_entry
-from raftlab.language import listed, sentences, tr
+from raftlab.language import listed, sentences, shown, tr
 from raftlab.scene.colours import term_line
 from raftlab.scene.moment import Moments
 from raftlab.scene.picture import UNTOLD, Picture, Row, short_name, snapshot_text
@@ -561,7 +561,10 @@ class Stepper:
     ) -> Element:
         """Return an event's row. A `step` of the diagnosis replaces the event's own sentence and time."""
         words: Child = marked(screen_text(step.text)) if step else screen_text(self._now.words_at(position))
-        if not step and (quoted := self._quoted(position)):
+        asked = self._explained.event
+        if note and isinstance(asked, InvariantBroken) and (proof := dict(asked.proofs).get(position)):
+            words, note = marked(screen_text(shown(proof))), ""  # The event's own sentence can be about another change.
+        elif not step and (quoted := self._quoted(position)):
             words = screen_text(quoted[0]), " ", tag("samp", screen_text(quoted[1]))
         timeline, is_here = self.lane.timeline, position == self._marked
         event, unit = timeline.event(position), timeline.header.unit
