@@ -586,7 +586,7 @@ def test_a_found_run_can_go_on_from_each_event() -> None:
         ("--reach len(leaders)>=2", 0, "different terms"),
         ("--off read-at-once", 1, "a node answers a read with old data."),
         ("--limit terms=1 --limit commands=0 --limit reads=1 --reach n1.last_index==1", 0, "stores an empty entry 1"),
-        ("--off quorum-of-the-union", 1, "Entry 2 contains this list. Now only this list is valid."),
+        ("--off quorum-of-the-union", 1, "Entry 2 contains this list. n1 now uses only this list."),
         ("--limit terms=1 --limit commands=0 --reach n1.last_index==1", 0, "an empty entry only if"),
         ("--off vote-twice --property state-machine-safety --limit commands=2", 1, "Only n3 has `x=2` as entry 1."),
         ("--off vote-twice --property log-matching", 0, "search without `--property`"),
