@@ -24,6 +24,7 @@
 3. Run: raftlab check -n 20 -- pytest
 
 If a command is a dict or an object, record a short text such as "x=7". It fits into the pictures.
+If your tests simulate time, pass a function that returns seconds: `Record(self.raftlab, clock=lambda: sim.now)`.
 With a snapshot, add `first` (the index of log[0]) and `before` (the term of the entry before it).
 When the test crashes a node, add `down=True` from then on, and call `self.record()`.
 The recorder writes to the file that the environment variable RAFTLAB names. Without RAFTLAB, it is off.
@@ -37,6 +38,7 @@ import threading
 import time
 
 FILE = open(os.environ["RAFTLAB"], "ab", buffering=0) if os.environ.get("RAFTLAB") else None  # noqa: SIM115
+START = time.time()  # A simulated clock counts from this moment.
 NUMBERS = itertools.count(1)  # They show that no line is missing.
 ADDRESS = re.compile(r" at 0x[0-9a-fA-F]+")  # The same command has a different address on each node.
 
@@ -44,7 +46,8 @@ ADDRESS = re.compile(r" at 0x[0-9a-fA-F]+")  # The same command has a different 
 class Record:
     """The recorder of one node. Make a new one at each restart."""
 
-    def __init__(self, state):
+    def __init__(self, state, clock=None):
+        self.clock = time.time if clock is None else lambda: START + clock()
         self.state, self.boot, self.lock = state, time.time_ns(), threading.RLock()
         self.line, self.log, self.disk = {"first": 1}, [], None
         self()
@@ -64,7 +67,7 @@ class Record:
         entries = [(index, term, ADDRESS.sub("", str(command))[:60]) for index, (term, command) in new]
         role = getattr(line["role"], "name", line["role"])  # An Enum has a name.
         names = {"node": _name(line["node"]), "vote": _name(line.get("vote")), "role": role}
-        start = {"t": time.time(), "n": next(NUMBERS), "boot": self.boot}
+        start = {"t": self.clock(), "n": next(NUMBERS), "boot": self.boot}
         unsaved = line["unsaved"] if self.disk else None  # Before the first `saved()`, the disk is unknown.
         FILE.write(json.dumps({**start, **line, **names, "unsaved": unsaved, "log": entries}).encode() + b"\n")
         self.line, self.log = line, log

@@ -54,7 +54,7 @@ def _broken_rules(runs: list[Run]) -> list[str]:
         count = sum(it.first.invariant == rule for it in runs if it.first)
         also_later = count < sum(any(it.invariant == rule for it in run.answer.broken) for run in runs if run.answer)
         text = (
-            tr("{rule} broken first in {count} of {total} runs")
+            tr("{rule} broken in {count} of {total} runs (and in more runs after another rule)")
             if also_later
             else tr("{rule} broken in {count} of {total} runs")
         )

@@ -130,7 +130,10 @@ class Adviser:
         note = "" if self.plain_clients else tr("If your client URLs begin with `https://`, add your TLS flags.")
         first = next((it for it in actions if "etcdctl" in it.command), None)
         named = next((it for it in actions if "etcdctl" in it.text + it.command + it.reason), None)
-        return tuple(replace(it, note=sentences(self.old_etcd * (it is named), note * (it is first))) for it in actions)
+        return tuple(
+            replace(it, note=sentences(self.old_etcd if it is named else "", note if it is first else ""))
+            for it in actions
+        )
 
     def _other_repairs(self, to_start: list[str]) -> dict[str, Any]:
         """Return the values that separate the nodes which need a repair from the nodes which only need a start."""

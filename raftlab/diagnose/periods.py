@@ -59,7 +59,11 @@ class Period(Struct):
 
 
 def periods(history: ClusterHistory, findings: Sequence[Finding], end_us: int) -> list[Period]:
-    """Return all periods of a trace that ends at `end_us`."""
+    """Return all periods of a trace that ends at `end_us`.
+
+    At first, each period in `leads` is as long as possible. Then several passes shorten it, and each pass works on what
+    the previous one has left. A removed part becomes "unsure" if the node may still have led.
+    """
     leads = _leads(history, findings, end_us)
     unsure, stops_us = [], []
     if leads and (since_us := _followed_since(history, leads[0])) < leads[0].from_us:
@@ -78,23 +82,11 @@ def periods(history: ClusterHistory, findings: Sequence[Finding], end_us: int) -
     for lead, stop_us in stops_us:  # The stop of a follower doesn't show that its leader stopped.
         unsure.append(replace(lead, kind="unsure", from_us=stop_us))
         lead.to_us = stop_us
-    for lead in leads:
-        down = history.first("down", lead.node, lead.from_us)
-        if down and "unseen" in down.values and lead.to_us >= _end_of_process(history, down, findings).at_us:
-            # The files don't show how long this node stayed the leader after its last log line.
-            line = history.last("line", lead.node, lead.from_us, min(lead.to_us, down.at_us - 1))
-            if line and line.at_us < lead.to_us - SECOND:
-                unsure.append(Period("unsure", lead.node, line.at_us, lead.to_us, lead.term))
-                lead.to_us = line.at_us
+    unsure += _cut_at_unseen_stops(history, findings, leads)
     pauses = list(_pauses(history, findings))
-    for lead, later in zip_longest(leads, leads[1:]):
-        for silence, is_alone in _silences(history, pauses, lead):
-            unsure.append(silence)
-            to_us = min(silence.to_us, later.from_us) if later else silence.to_us
-            if is_alone and silence.from_us < to_us:
-                gaps.append(Period("gap", "", silence.from_us, to_us))
-            if silence.to_us == lead.to_us:
-                lead.to_us = silence.from_us
+    silences, silent_gaps = _cut_at_silences(history, pauses, leads)
+    unsure += silences
+    gaps += silent_gaps
     for pause in _measured_pauses(findings):
         gaps = _with_stall(history, pause, leads, gaps)
     for lead in leads:
@@ -115,6 +107,36 @@ def periods(history: ClusterHistory, findings: Sequence[Finding], end_us: int) -
         *_lost(history.signs),
         *_lost_without_a_line(history),
     ]
+
+
+def _cut_at_silences(
+    history: ClusterHistory, pauses: list[Period], leads: list[Period]
+) -> tuple[list[Period], list[Period]]:
+    """Remove a final silence from each leader's period. Return all silences, and the gaps that they cause."""
+    unsure, gaps = [], []
+    for lead, later in zip_longest(leads, leads[1:]):
+        for silence, is_alone in _silences(history, pauses, lead):
+            unsure.append(silence)
+            to_us = min(silence.to_us, later.from_us) if later else silence.to_us
+            if is_alone and silence.from_us < to_us:
+                gaps.append(Period("gap", "", silence.from_us, to_us))
+            if silence.to_us == lead.to_us:
+                lead.to_us = silence.from_us
+    return unsure, gaps
+
+
+def _cut_at_unseen_stops(history: ClusterHistory, findings: Sequence[Finding], leads: list[Period]) -> list[Period]:
+    """If a leader stops without a log line, end its period at its last line. Return the removed parts."""
+    unsure = []
+    for lead in leads:
+        down = history.first("down", lead.node, lead.from_us)
+        if down and "unseen" in down.values and lead.to_us >= _end_of_process(history, down, findings).at_us:
+            # The files don't show how long this node stayed the leader after its last log line.
+            line = history.last("line", lead.node, lead.from_us, min(lead.to_us, down.at_us - 1))
+            if line and line.at_us < lead.to_us - SECOND:
+                unsure.append(Period("unsure", lead.node, line.at_us, lead.to_us, lead.term))
+                lead.to_us = line.at_us
+    return unsure
 
 
 def lifetimes(history: ClusterHistory, timeline: Timeline) -> tuple[dict[str, int], list[Period]]:

@@ -158,7 +158,7 @@ class Presenter:
 
     @property
     def part(self) -> Part:
-        """Return the current scene."""
+        """Return the current part of the lecture."""
         return self.parts[self.at]
 
     @property

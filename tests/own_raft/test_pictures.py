@@ -1,9 +1,12 @@
 """What the debugger shows of a recording."""
 
+import json
 import re
+import runpy
 
 import pytest
 
+from raftlab.content import data_path
 from raftlab.core.errors import TraceError
 from raftlab.core.model import CRASHED
 from raftlab.diagnose.answer import history_of
@@ -244,3 +247,26 @@ def test_a_leader_without_a_committed_entry_is_shown_losing_it(tmp_path):
     )
     proofs = timeline.event(timeline.postings("InvariantBroken")[-1]).proofs
     assert "b loses its copy of entry 1." in dict(proofs).values()
+
+
+def test_the_causes_of_a_broken_rule_are_only_its_proof(tmp_path):
+    timeline = opened(tmp_path, {"log": LOG[:5]}, {"log": [[3, 2, "y"]], "last": 3, "term": 2, "commit": 4})
+    position = next(at for at in timeline.postings("InvariantBroken") if "Within" in timeline.event(at).invariant)
+    proofs = timeline.event(position).proofs
+
+    assert [it.position for it in explain(timeline, position)] == [*(at for at, _ in proofs), position]
+    assert "moves back from index 5 to 3" in proofs[-1][1]
+
+
+def test_the_python_recorder_takes_a_simulated_clock(tmp_path, monkeypatch):
+    monkeypatch.setenv("RAFTLAB", str(file := tmp_path / "run.jsonl"))
+    recorder = runpy.run_path(str(data_path("assets", "recorders", "raftlab_recorder.py")))
+    state = {"node": "a", "term": 0, "role": "follower", "log": []}
+
+    with recorder["FILE"]:
+        record = recorder["Record"](lambda: state, clock=lambda: 7 * state["term"])
+        state["term"] = 1
+        record()
+
+    first, second = (json.loads(it)["t"] for it in file.read_text().splitlines())
+    assert second - first == pytest.approx(7)

@@ -83,7 +83,7 @@ class Elections:
         self._all: list[Election] = []
         self._running: dict[str, Election] = {}
         # For each node, `_tries` has the position and the term of each election that it starts.
-        self._tries: dict[str, list[tuple[int, int]]] = defaultdict(list)
+        self._starts: dict[str, list[tuple[int, int]]] = defaultdict(list)
         self._votes: dict[tuple[str, int], list[e.MessageSent]] = defaultdict(list)  # by candidate and term
         self._leads: dict[str, int] = {
             name: node.current_term for name, node in walk.cluster.nodes.items() if node.role is LEADER
@@ -306,23 +306,23 @@ class Elections:
         for election in self._all:
             if not election.is_pre_vote and not election.is_held:
                 terms[election.term].append(election)
-                self._tries[election.node].append((election.position, election.term))
-        tries: dict[str, Beat] = {}
+                self._starts[election.node].append((election.position, election.term))
+        last_beats: dict[str, Beat] = {}  # This has the beat of each node's last lost election since the last win.
         behind: set[str] = set()  # Since the last win, voters have refused these nodes because of their logs.
-        split = 0
+        split_term = 0  # This is the term of the last split vote, or 0.
         for election in self._all:
             if election.is_pre_vote:
-                self._pre_vote(election, tries)
-                split = 0  # With PreVote, the first timeout doesn't always start the next election.
+                self._pre_vote(election, last_beats)
+                split_term = 0  # With PreVote, the first timeout doesn't always start the next election.
                 continue
             if election.is_held:
-                last = tries.get(election.node)
+                last = last_beats.get(election.node)
                 if last is None or last.kind != "elect.held":
-                    tries[election.node] = self._note("elect.held", election.position, election)
+                    last_beats[election.node] = self._note("elect.held", election.position, election)
                 continue
             group = [it for it in terms[election.term] if self._is_rival(it, election)]
             rivals = [it for it in group if it is not election]
-            last = tries.get(election.node)
+            last = last_beats.get(election.node)
             if last is not None and last.kind == "elect.held":
                 last = None  # The earlier requests never left the node, so the beat must not say "again".
             if any(it.reason == "log" for it in election.no):
@@ -331,27 +331,27 @@ class Elections:
                     last = None  # A beat that says "again" would hide why the node loses.
                 behind.add(election.node)
             if election.won:
-                tries, behind = {}, set()
+                last_beats, behind = {}, set()
             if last is not None and not election.won and not rivals and self._nothing_done(last, election):
-                tries[election.node] = self._again(last, election)
+                last_beats[election.node] = self._again(last, election)
             elif rivals and not any(it.won for it in group):
                 if election is group[0]:
                     self._split(group)
-                    split = election.term if terms[election.term][-1] is group[-1] else 0
+                    split_term = election.term if terms[election.term][-1] is group[-1] else 0
             else:
-                is_first = split and election.term == split + 1 and election is terms[election.term][0]
+                is_first = split_term and election.term == split_term + 1 and election is terms[election.term][0]
                 if is_first and election.cause != _BY_HAND:
                     election.cause = (
                         tr("Its random timer ran out first, so it starts term {term}.", term=election.term)
-                        if self._is_random(terms[split][0], election)
+                        if self._is_random(terms[split_term][0], election)
                         else tr("Its timer ran out first, so it starts term {term}.", term=election.term)
                     )
-                    if (failed := _failed_terms(terms, split)) > 2:  # The story tells only the first failures.
+                    if (failed := _failed_terms(terms, split_term)) > 2:  # The story tells only the first failures.
                         text = tr("{count} terms in a row had no winner. Term {term} begins.")
                         election.cause = text.format(count=failed, term=election.term)
-                tries[election.node] = self._alone(election, rivals)
+                last_beats[election.node] = self._alone(election, rivals)
                 if election.won:
-                    del tries[election.node]  # The winner's next election won't count as a repetition.
+                    del last_beats[election.node]  # The winner's next election won't count as a repetition.
 
     def _is_random(self, *elections: Election) -> bool:
         """Return whether only chance decides whose timeout ends first, at the start of each of these elections."""
@@ -394,7 +394,7 @@ class Elections:
     def _again(self, last: Beat, election: Election) -> Beat:
         """Return the "asks again" beat for a repeated election without a winner. Reuse `last` if it is such a beat."""
         if last.kind != "elect.again":
-            last = self._note("elect.again", election.position, election, tries=self._tries[election.node])
+            last = self._note("elect.again", election.position, election, tries=self._starts[election.node])
         last.facts["term"] = election.term
         last.position, last.at_us = election.position, election.at_us
         return last

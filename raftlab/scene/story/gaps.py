@@ -15,7 +15,7 @@ from raftlab.scene.marks import Marks
 from raftlab.scene.reach import config_of, has_majority, members, runs, sides
 from raftlab.scene.story.beat import Beat
 from raftlab.scene.story.facts import Facts
-from raftlab.scene.story.words import entry_name, is_person, list_or_count
+from raftlab.scene.story.words import as_sentence, entry_name, is_person, list_or_count
 from raftlab.view.quorum import count_words, uncounted_voters, voters_of
 
 if TYPE_CHECKING:
@@ -222,7 +222,7 @@ def explain_late_votes(timeline: Timeline, beats: list[Beat]) -> None:
                 "{late} have voted for {node}, too. These votes haven't arrived, but {node} doesn't need them.",
                 len(late), late=listed(late), node=name,
             )  # fmt: skip
-            win.reason = sentences(win.reason, text)
+            win.reason = sentences(win.reason, as_sentence(text))
 
 
 def explain_results(timeline: Timeline, beats: list[Beat]) -> None:

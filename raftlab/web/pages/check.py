@@ -91,7 +91,9 @@ class Check(Page):
                         path=_name(path),
                     )
                 )
-        self._answers = sorted(join_nodes(answers), key=lambda it: (not it.broken, -len(it.notes), it.lines))
+        self._answers = sorted(
+            join_nodes(answers), key=lambda it: (not it.broken, not (it.broken or it.notes), _name(it.file))
+        )
         if self._answers:
             self._choose(self._answers[0])
 
