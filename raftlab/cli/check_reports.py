@@ -52,14 +52,14 @@ def _broken_rules(runs: list[Run]) -> list[str]:
     texts, total = [], len(runs)
     for rule in dict.fromkeys(it.first.invariant for it in sorted(runs, key=Run.rank) if it.first):
         count = sum(it.first.invariant == rule for it in runs if it.first)
-        also_later = count < sum(any(it.invariant == rule for it in run.answer.broken) for run in runs if run.answer)
+        later = sum(any(it.invariant == rule for it in run.answer.broken[1:]) for run in runs if run.answer)
         text = (
-            tr("{rule} broken in {count} of {total} runs (and in more runs after another rule)")
-            if also_later
+            tr("{rule} broken in {count} of {total} runs (and after another rule in {later} more)")
+            if later
             else tr("{rule} broken in {count} of {total} runs")
         )
         texts.append(
-            text.format(rule=shown(rule), count=count, total=total)
+            text.format(rule=shown(rule), count=count, later=later, total=total)
             if total > 1
             else tr("{rule} broken", rule=shown(rule))
         )

@@ -83,6 +83,7 @@ def _detected(history: ClusterHistory) -> list[Case]:
             causes = []  # Always report a cluster that never has a leader, even if a fault explains it.
         about = zip(_subjects(kind, signs, history), signs, strict=True)
         for node, group in _groups(kind, _unexplained(kind, about, causes), history):
+            # If a kind lists itself under `unless`, its previous case can explain this one.
             if len(group) < kind.least or (found and name in kind.unless and _repeats(found[-1], name, group[0])):
                 continue
             case = Case(name, node, group, history)
@@ -196,7 +197,9 @@ def _is_part_of(main: Case, case: Case, stops: int) -> bool:
         running = {it for it in case.values.get("silent", ()) if not case.history.period("down", it, case.start_us)}
         if "gave_up" in case.marks and running == {main.node}:  # Each node that is down has its own finding.
             return True
-    if not {*(main.nodes or [main.values.get("owner", "")]), *main.values.get("new", ())} >= set(case.nodes):
+    troubled = main.nodes or [main.values.get("owner", "")]  # The "owner" of a cluster's alarm has raised this alarm.
+    new_voters = main.values.get("new", ())
+    if not {*troubled, *new_voters} >= set(case.nodes):
         return False
     if case.node in main.values.get("also", ()):  # This node's trouble is a second cause.
         return False

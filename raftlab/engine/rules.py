@@ -3,6 +3,9 @@
 Rules call each other through this table (`step.rules.grant_vote(...)`). So a broken variant can replace one rule and
 leave all others as they are. core.rulebook explains the most important rules. The other functions in the table are
 helpers.
+
+To save time, `replication` skips some calls for the most frequent messages, such as `hear_leader` and `follow_commit`.
+So before you write a variant of a rule, read the code that calls this rule.
 """
 
 from __future__ import annotations

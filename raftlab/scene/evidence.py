@@ -12,6 +12,7 @@ from raftlab.core import events as e
 from raftlab.core.log import UNKNOWN
 from raftlab.core.model import CANDIDATE
 from raftlab.language import tr
+from raftlab.scene.marks import Marks
 from raftlab.scene.picture import EMPTY_LOG, UNTOLD, Bar, Picture
 from raftlab.scene.reach import share_of
 
@@ -60,6 +61,9 @@ def evidence(stage: Stage, broken: e.InvariantBroken, position: int) -> Picture:
     if broken.invariant in ("Monotonic Commit", "Commit Within Log"):
         lit = max(timeline.state(at).nodes[node].commit_index for at, _ in broken.proofs)
     columns, rows = stage.columns(cluster, lit), []
+    compared = tuple(str(timeline.event(at).node) for at, _ in broken.proofs if broken.invariant == "Vote Up To Date")
+    if ends := [cluster.nodes[it].log.last_index or 0 for it in compared if it in cluster.nodes]:
+        columns = stage.columns(cluster, max(1, max(ends) - 1))
     for row in stage.rows(cluster, position, columns):
         role = "candidate" if row.status == "up" and cluster.nodes[row.name].role is CANDIDATE else row.role
         label = ""
@@ -75,10 +79,11 @@ def evidence(stage: Stage, broken: e.InvariantBroken, position: int) -> Picture:
             replace(row, role=role, group=label, snapshot_term=term, shows_snapshot_term=is_compared and term > 0)
         )
     bars = bars or list(_one_vote(timeline, broken, position))
-    if broken.invariant == "Vote Up To Date":
-        # A voter compares only the last entries of the logs, so we hide all other entries.
-        ends = (replace(row, log=(), snapshot=0, last=_end(cluster.nodes[row.name])) for row in rows)
-        return Picture(tuple(ends), tuple(bars), only_ends=True)
+    if compared and all(it in columns for it in ends):
+        return Picture(tuple(rows), (), columns, longest=stage.longest, marked=Marks(compared=compared))
+    if compared:  # The two last entries don't fit into one picture, so say only where each log ends.
+        rows = [replace(row, log=(), snapshot=0, last=_end(cluster.nodes[row.name])) for row in rows]
+        return Picture(tuple(rows), tuple(bars), only_ends=True, marked=Marks(compared=compared))
     if is_about_votes:
         return Picture(tuple(replace(row, log=(), snapshot=0, last="") for row in rows), tuple(bars))
     deleted = _just_deleted(stage, position, columns)

@@ -240,9 +240,7 @@ class LessonShow:
         two = "" if self.play.lesson.hides_terms else _two_leaders(lane.state())
         line = StoryLine(at_us=at_us, say=two or status(lane.state()), why=reason)
         if not (reason or self.play.lesson.has_simple_commits) and _has_only_given_logs(lane):
-            line = replace(
-                line, why=tr("This run begins with these logs. An entry stays dashed until a leader commits it.")
-            )
+            line = replace(line, why=tr("All boxes start dashed here: the picture doesn't show commits of the past."))
         if waiting := self._waiting_message(lane):
             say = tr("{sender}'s message is on its way to {node}.", sender=waiting.node, node=waiting.to)
             line = replace(line, say=say, why=reason or _check_and_entry(waiting))

@@ -141,7 +141,8 @@ class Elections:
                     state,
                     "vote",
                     stored(
-                        "The log of {node} ends with entry {last_index} from term {last_term}. Term {last_term} is "
+                        "{node} votes for {vote}. But its own log ends with entry {last_index} from term {last_term}. "
+                        "Term {last_term} is "
                         "higher than term {their_term}, so the log of {vote} is behind.",
                         their_term=theirs.last_term,
                         vote=vote,
@@ -151,8 +152,10 @@ class Elections:
                     )
                     if mine.last_term > theirs.last_term
                     else stored(
-                        "The log of {node} ends with entry {last_index} from term {last_term}. If the last terms are "
+                        "{node} votes for {vote}. But its own log ends with entry {last_index} from term {last_term}. "
+                        "If the last terms are "
                         "equal, the shorter log is behind.",
+                        vote=vote,
                         node=state.node,
                         last_index=mine.last_index,
                         last_term=mine.last_term,

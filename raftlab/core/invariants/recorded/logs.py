@@ -469,6 +469,8 @@ def _lacking(state: State, entry: Entry) -> Proof:
     if index <= last:
         term = state.log.term_at(index)
         text = stored("{node} has a different entry {index}, from term {term}.", node=node, index=index, term=term)
+        if (own := state.log.entry(index)) and own in (storing := _storing(state, own)).added:
+            return Proof(storing, "log", text)
     elif last:
         text = stored(
             "The log of {node} ends at index {last}, so {node} doesn't have entry {index}.",

@@ -114,7 +114,7 @@ class RunView:
         self._short = new_ids | self._short
         self.stepper.findings = lambda: sorted(found.findings, key=lambda it: it is not self._findings.chosen)
         self.stepper.id_owner = history.id_owner
-        self.stepper.down = down_ranges(history, timeline, found.findings)
+        self.stepper.corrections = down_ranges(history, timeline, found.findings)
         times = periods(history, found.findings, timeline.end_us)
         is_unsure = not history.simulated and (self.lacks_files or ending.no_leader)
         gaps_us = [it.from_us for it in times if it.kind == "gap"]

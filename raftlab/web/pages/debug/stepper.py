@@ -118,7 +118,7 @@ class Stepper:
         self._shows_context = False
         self._typed = {"find": "", "break": ""}
         # Log files can miss a crash or a start. Each of these events corrects the state at its range of positions.
-        self.down: list[tuple[Event, range]] = []
+        self.corrections: list[tuple[Event, range]] = []
         self.id_owner: Callable[[str, int], str] = lambda node, at_us: ""
         self.ends: list[Period] = []  # These periods give the label of a node that is down.
         self.findings: Callable[[], list[Finding]] = list
@@ -168,7 +168,9 @@ class Stepper:
         self._reveals = self._reveals + 1 if scrolls else 0
         for step in (it for finding in self.findings()[:1] for it in finding.steps if it.event == position):
             event, proof = self.lane.timeline.event(position), self.lane.timeline.event(self.proofs[step])
-            ended = {it.node for it, where in self.down if isinstance(it, NodeCrashed) and where.start == position}
+            ended = {
+                it.node for it, where in self.corrections if isinstance(it, NodeCrashed) and where.start == position
+            }
             # This log line is only evidence that another node has stopped. The step's text says so.
             # A step also explains a quoted line, unless the step only repeats this line.
             message = self._quote.partition(" (")[0]
@@ -199,7 +201,7 @@ class Stepper:
         self._step_line = None
         self._marked = position  # The lists highlight this event. It differs if the card shows a step's text.
         self._found_line: Child = None
-        self._now = look(self.lane, self._event_index, self._workbench, self.down, level=self._level)
+        self._now = look(self.lane, self._event_index, self._workbench, self.corrections, level=self._level)
         self._now = replace(self._now, cluster=self._with_missing(self._with_whole_line(self._now.cluster)))
         title, self._quote = self._quoted(position, reads_line=True) or (self._now.sentence, "")
         scene = self.moments.scene(position, screen_text(title), self._when(), self._now.cluster)
@@ -237,7 +239,7 @@ class Stepper:
         if row.is_removed and (finding := next(forced, None)) and self._now.now_us >= finding.from_us:
             # The old cluster can still list this node.
             row = replace(row, is_removed=False, remark=tr("not in {node}'s cluster", node=finding.nodes[0]), last="")
-        corrections = (it for it, where in self.down if self.lane.position in where and it.node == row.name)
+        corrections = (it for it, where in self.corrections if self.lane.position in where and it.node == row.name)
         if row.status == "up" and any(isinstance(it, NodeObserved) for it in corrections):
             return replace(row, remark=tr("a new process can't start"), last="")
         if row.status == "up" and (owner := self.id_owner(row.name, self._now.now_us)):
@@ -279,7 +281,7 @@ class Stepper:
         if "A tick missed to fire" in event.text:  # not translated
             return tr("{node} skips a clock tick, because it is starting or busy.", node=event.node), event.text
         level, _, text = event.text.partition(": ")
-        runs = (it.node for it, where in self.down if position in where and isinstance(it, NodeObserved))
+        runs = (it.node for it, where in self.corrections if position in where and isinstance(it, NodeObserved))
         if level == "fatal" and event.node in runs:
             return tr("A second process of {node} stops with an error.", node=event.node), text
         if level in _LEVELS:
@@ -698,7 +700,7 @@ class Stepper:
 
     def _nodes(self) -> Child:
         now, previous = self._now, self.lane.position - 1
-        before = self._with_missing(with_corrections(self.lane.timeline.state(previous), previous, self.down))
+        before = self._with_missing(with_corrections(self.lane.timeline.state(previous), previous, self.corrections))
         header = self.lane.timeline.header
         nodes = dict(sorted(without_guesses(now.cluster, header).nodes.items()))
         if not nodes:
