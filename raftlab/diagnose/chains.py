@@ -288,6 +288,7 @@ def _is_over(case: Case) -> bool:
 def _matters_more(other: Case, case: Case) -> bool:
     """Return whether `other` must come before `case` in the diagnosis.
 
+    Normally, `case` keeps its place in the list. Each test here is an exception, and the first one that fits decides.
     For example, `case` can be only a part of `other`, or a restart that is over.
     """
     if other.kind == "many-elections" and other.history.never_has_a_leader():

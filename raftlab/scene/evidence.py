@@ -35,24 +35,12 @@ def evidence(stage: Stage, broken: e.InvariantBroken, position: int) -> Picture:
     """Return the picture for an event that proves or reports a broken rule."""
     timeline = stage.timeline
     cluster, node = timeline.state(position), str(timeline.event(position).node)
-    term, voters = cluster.nodes[node].current_term, timeline.header.nodes
+    voters = timeline.header.nodes
     bars: list[Bar] = []
     leader = cluster.nodes.get(str(broken.node))
     is_about_votes = broken.invariant in ("Vote Once", "Step Down", "Election Quorum", "Election Safety")
     if is_about_votes:
-        votes = _votes(timeline, position, term)
-        mine = [candidate for candidate, yes in votes.items() if node in yes]
-        twice = node if len(mine) > 1 else ""
-        leaders = [it.name for it in cluster.leaders() if it.current_term == term and it.name in votes]
-        for name in mine if broken.invariant == "Vote Once" else dict.fromkeys((*leaders, *mine)):
-            yes = tuple(votes[name])
-            label = _old_vote(timeline, broken, position) if name == broken.node else ""
-            if broken.invariant == "Election Quorum" and name not in leaders and not label:
-                bars.append(given_votes(name, voters, yes, term))
-            else:
-                bars.append(
-                    Bar(name, voters, yes, term, label or share_of(len(yes), len(voters), "votes"), twice=twice)
-                )
+        bars = _vote_bars(timeline, broken, position)
     elif broken.invariant == "Quorum Commit" and leader and (entry := leader.log.entry(broken.index)):
         have = tuple(it.name for it in cluster.nodes.values() if it.log.term_at(entry.index) == entry.term)
         label = share_of(len(have), len(voters), "have", index=entry.index)
@@ -66,18 +54,12 @@ def evidence(stage: Stage, broken: e.InvariantBroken, position: int) -> Picture:
         columns = stage.columns(cluster, max(1, max(ends) - 1))
     for row in stage.rows(cluster, position, columns):
         role = "candidate" if row.status == "up" and cluster.nodes[row.name].role is CANDIDATE else row.role
-        label = ""
-        if bars and role in ("follower", "candidate"):
-            # Only a node that has a bar moves to the left, next to this bar.
-            forward = "former" if role == "follower" else role
-            role = forward if any(bar.node == row.name for bar in bars) else "follower"
-            label = tr("candidate") if (forward, role) == ("candidate", "follower") else ""
+        if role == "follower" and any(bar.node == row.name for bar in bars):
+            role = "former"  # A former candidate is drawn next to the bar with its votes.
         term, is_compared = row.snapshot_term, bool(broken.snapshot_term) and row.snapshot == broken.index
         if is_compared and row.name == broken.node and position >= broken.proofs[-1][0]:
             term = broken.snapshot_term
-        rows.append(
-            replace(row, role=role, group=label, snapshot_term=term, shows_snapshot_term=is_compared and term > 0)
-        )
+        rows.append(replace(row, role=role, snapshot_term=term, shows_snapshot_term=is_compared and term > 0))
     bars = bars or list(_one_vote(timeline, broken, position))
     if compared and all(it in columns for it in ends):
         return Picture(tuple(rows), (), columns, longest=stage.longest, marked=Marks(compared=compared))
@@ -93,6 +75,24 @@ def evidence(stage: Stage, broken: e.InvariantBroken, position: int) -> Picture:
         rows = [replace(it, group=label) if it.name == name else it for it in rows]
         deleted = tuple(it for it in deleted if it[1].index == lit)
     return Picture(tuple(rows), tuple(bars), columns, lit, longest=stage.longest, deleted=deleted)
+
+
+def _vote_bars(timeline: Timeline, broken: e.InvariantBroken, position: int) -> list[Bar]:
+    """Return a bar for each candidate that matters for a broken rule about votes."""
+    cluster, node = timeline.state(position), str(timeline.event(position).node)
+    term, voters, bars = cluster.nodes[node].current_term, timeline.header.nodes, []
+    votes = _votes(timeline, position, term)
+    mine = [candidate for candidate, yes in votes.items() if node in yes]
+    twice = node if len(mine) > 1 else ""
+    leaders = [it.name for it in cluster.leaders() if it.current_term == term and it.name in votes]
+    for name in mine if broken.invariant == "Vote Once" else dict.fromkeys((*leaders, *mine)):
+        yes = tuple(votes[name])
+        label = _old_vote(timeline, broken, position) if name == broken.node else ""
+        if broken.invariant == "Election Quorum" and name not in leaders and not label:
+            bars.append(given_votes(name, voters, yes, term))
+        else:
+            bars.append(Bar(name, voters, yes, term, label or share_of(len(yes), len(voters), "votes"), twice=twice))
+    return bars
 
 
 def _just_deleted(stage: Stage, position: int, columns: tuple[int, ...]) -> tuple[tuple[str, Cell], ...]:

@@ -122,7 +122,8 @@ class Presenter:
 
     Several layers can lie over the scene at the same time. `_view` shows only the top one, and closing it uncovers the
     next. From the top, they are: the black screen (`_black`), the list of scenes (`_listing`), a title `slide`, the
-    list of rules (`shows_rules`), the choice of a `_cut`, a chosen `_node`, and the help (`_helping`).
+    list of rules (`shows_rules`), the choice of a `_cut`, and a chosen `_node`.
+    The help (`_helping`) only lists keys, and the next key closes it.
     """
 
     def __init__(

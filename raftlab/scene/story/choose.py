@@ -77,7 +77,7 @@ _BY_ITSELF: Final = (
     "client.ask",
 )
 """These kinds of beats also occur in a normal run without any faults."""
-_CAUSES: Final = {
+_NEEDED_BEATS: Final = {
     "elect.split": "elect.two", "elect.pair": "elect.two", "elect.no": "elect.start", "elect.votes": "elect.start",
     "entry.yes": "entry.send", "entry.send": "entry.yes", "entry.copy": "entry.old",
 }  # fmt: skip
@@ -496,7 +496,7 @@ def _best(found: list[Beat], most: int) -> list[Beat]:
     """Return the `most` beats with the highest weights, in their original order. Drop beats that lack their cause."""
 
     def makes_sense(beat: Beat, among: list[Beat]) -> bool:
-        cause = _CAUSES.get(beat.kind)
+        cause = _NEEDED_BEATS.get(beat.kind)
         if beat.kind == "elect.two":  # Two rival candidates are interesting only together with the result.
             return "is_written" in beat.facts or any(
                 it.is_about("elect.split", "elect.lost") and it.facts["term"] == beat.facts["term"] for it in among

@@ -245,7 +245,7 @@ class Logs:
                         stored("{node} leads term {term}, and has entry {index} from term {entry_term}.", **values),
                     )
                 text = stored(
-                    "{node} leads term {term}. Since line {line}, it has entry {index} from term {entry_term}.",
+                    "{node} leads term {term}. It has entry {index} from term {entry_term} (see line {line}).",
                     line=earlier.line,
                     **values,
                 )
