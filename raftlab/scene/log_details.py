@@ -170,9 +170,8 @@ def with_leases(act: Act, beat: Beat, timeline: Timeline) -> Act:
         parameters = cluster.parameters
         oldest = min(cluster.leaders(), key=lambda it: it.current_term, default=None)
         is_whole = "lease-without-drift" in cluster.off
-        left_us = (parameters.election_timeout_min_us if is_whole else parameters.read_lease_us) - lease_age_us(
-            node, cluster
-        )
+        lease_us = parameters.election_timeout_min_us if is_whole else parameters.read_lease_us
+        left_us = lease_us - lease_age_us(node, cluster)
         return tr("lease: {time} ms left", time=round(left_us / 1000)) if node is oldest and left_us > 0 else ""
 
     return _with_remarks(act, timeline, remark)

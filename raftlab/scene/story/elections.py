@@ -82,7 +82,7 @@ class Elections:
         self.walk = walk
         self._all: list[Election] = []
         self._running: dict[str, Election] = {}
-        # For each node, `_tries` has the position and the term of each election that it starts.
+        # For each node, `_starts` has the position and the term of each election that it starts.
         self._starts: dict[str, list[tuple[int, int]]] = defaultdict(list)
         self._votes: dict[tuple[str, int], list[e.MessageSent]] = defaultdict(list)  # by candidate and term
         self._leads: dict[str, int] = {

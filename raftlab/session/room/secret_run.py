@@ -144,10 +144,8 @@ class SecretRun:
             beats[ending.after + 1 :] = [replace(beats[-1], sentence=ending.sentence, reason=ending.why)]
         if experiment and self.shows_damage:  # The player has already seen the first problem, so keep its beat.
             first = _problem_beat(timeline, *_problems(timeline, 0, _CHECKED)[0])
-            start_of_damage = len(beats) - len(
-                experiment.damage_notes
-            )  # break-raft.yaml has a note for each later beat.
-            beats.insert(start_of_damage, first)
+            # break-raft.yaml has one note for each beat after the first problem.
+            beats.insert(len(beats) - len(experiment.damage_notes), first)
         for beat in beats:  # The reason says what the receivers do, so it must not appear before the messages arrive.
             beat.facts["reason_waits"] = bool(beat.facts.get("arrivals"))
         show = Show(timeline, beats=beats)

@@ -96,12 +96,12 @@ def why(view: View) -> list[Line]:
     """Return lines with the causes of the current event, the oldest first, and with its first effects."""
     if view.position < 0:
         return _muted(tr("Nothing has happened yet. → goes to the first event."))
-    lines = [
-        _event(view.timeline, place, words, is_here=place == view.position) for place, words in view.causes.items()
-    ]
     if isinstance(view.event, InvariantBroken) and view.event.proofs:
         steps = (tr("Event {position:,}: {text}", position=at, text=shown(text)) for at, text in view.event.proofs)
         return [(Said(it.replace("`", "")),) for it in steps]
+    lines = [
+        _event(view.timeline, place, words, is_here=place == view.position) for place, words in view.causes.items()
+    ]
     if len(lines) == 1 and not isinstance(view.timeline.event(view.position), CommandGiven):
         lines += [(), *_muted(tr("The trace names no earlier event as the cause of this event."))]
     effects = view.effects

@@ -142,8 +142,7 @@ class Elections:
                     "vote",
                     stored(
                         "{node} votes for {vote}. But its own log ends with entry {last_index} from term {last_term}. "
-                        "Term {last_term} is "
-                        "higher than term {their_term}, so the log of {vote} is behind.",
+                        "Term {last_term} is higher than term {their_term}, so the log of {vote} is behind.",
                         their_term=theirs.last_term,
                         vote=vote,
                         node=state.node,
@@ -153,8 +152,7 @@ class Elections:
                     if mine.last_term > theirs.last_term
                     else stored(
                         "{node} votes for {vote}. But its own log ends with entry {last_index} from term {last_term}. "
-                        "If the last terms are "
-                        "equal, the shorter log is behind.",
+                        "If the last terms are equal, the shorter log is behind.",
                         vote=vote,
                         node=state.node,
                         last_index=mine.last_index,

@@ -166,7 +166,7 @@ class Logs:
         if (new := state.log.entry(index)) and new.term != entry.term:
             text = stored("{node} replaces this entry with an entry from term {term}.", node=node, term=new.term)
             deletes = Proof(state, "log", text)
-        stores = _storing(old, entry)
+        stores = old.since(entry)
         has = Proof(
             stores,
             "log" if entry in stores.added else "last",
@@ -238,7 +238,7 @@ class Logs:
         for it in states:
             if (it.node, it.term) == (leader.node, leader.term) and it.log.term_at(entry.index) == entry.term:
                 values = {"node": it.node, "term": it.term, "index": entry.index, "entry_term": entry.term}
-                if (earlier := _storing(it, entry)) is it:
+                if (earlier := it.since(entry)) is it:
                     return Proof(
                         it,
                         "log",
@@ -469,7 +469,7 @@ def _lacking(state: State, entry: Entry) -> Proof:
     if index <= last:
         term = state.log.term_at(index)
         text = stored("{node} has a different entry {index}, from term {term}.", node=node, index=index, term=term)
-        if (own := state.log.entry(index)) and own in (storing := _storing(state, own)).added:
+        if (own := state.log.entry(index)) and own in (storing := state.since(own)).added:
             return Proof(storing, "log", text)
     elif last:
         text = stored(
@@ -491,13 +491,6 @@ def _stores_after(state: State, entry: Entry, before: int | None) -> Proof:
         before=before,
     )
     return Proof(state, "log", text)
-
-
-def _storing(state: State, entry: Entry) -> State:
-    """Return the state in which the node has stored an entry of its log."""
-    while entry not in state.added and state.previous.line and state.previous.log.entry(entry.index) == entry:
-        state = state.previous
-    return state
 
 
 def _commits(state: State, entry: Entry) -> Proof:
