@@ -2,7 +2,7 @@
 
 1. `signs` picks the events that matter, called signs. The files in `playbook` say what a system's warnings mean.
 2. `history` works out which nodes were leaders, were down or had no leader, and when.
-3. `chains` looks for each kind of trouble in `playbook/kinds.yaml`. An effect of other trouble gets no
+3. `cases` looks for each kind of trouble in `playbook/kinds.yaml`. An effect of other trouble gets no
    report of its own.
 4. `outcome` says how each case of trouble ended, and `advice` chooses what to do.
 5. `ending` finds the cluster's state at the end of the files. `evidence` keeps these results together.

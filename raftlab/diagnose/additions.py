@@ -15,7 +15,7 @@ from raftlab.diagnose.evidence import Evidence
 from raftlab.diagnose.filling import fill, node_words
 from raftlab.diagnose.finding import Finding, ProofStep
 from raftlab.diagnose.history import MOMENT, OLD_NEWS
-from raftlab.diagnose.playbook import Action, kinds
+from raftlab.diagnose.playbook import Action, kinds, kinds_with
 from raftlab.diagnose.signs import SECOND
 from raftlab.language import sentences, tr
 
@@ -28,7 +28,6 @@ _OTHERS_DOWN: Final = (
 )
 _CLEANUP_FLAGS: Final = ("snapshot-count", "auto-compaction-retention", "auto-compaction-mode")
 """A valid value of such a flag can fill the memory or the disk, but it explains no other fatal error."""
-_ONLY_AT_A_START: Final = ("wrong-flags", "already-running")
 _COMMAND_SIGNS: Final = ("voters", "removed", "address-updated")
 
 
@@ -146,7 +145,9 @@ def with_other_stop(known: Evidence, main: Finding) -> Finding:
 def with_other_failed_starts(known: Evidence, main: Finding) -> Finding:
     """If nobody can write, also name the other voters that fail to start in the headline."""
     cases = (it for it in known.outcomes if it.node in known.voters and it.node in known.ending.down)
-    failed = [it for it in cases if stays_down(it) and ("attempt" in it.marks or it.kind in _ONLY_AT_A_START)]
+    failed = [
+        it for it in cases if stays_down(it) and ("attempt" in it.marks or it.kind in kinds_with("only-at-a-start"))
+    ]
     also_fails = any(it.kind == main.kind and it.node in main.nodes for it in failed)
     if not (known.ending.too_many_down and (also_fails or {*main.nodes} & {*known.ending.down})):
         return main

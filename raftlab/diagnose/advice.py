@@ -18,27 +18,20 @@ from raftlab.diagnose.filling import fill, node_words
 from raftlab.diagnose.finding import Finding
 from raftlab.diagnose.history import MOMENT, UNNAMED, ClusterHistory, is_majority
 from raftlab.diagnose.outcome import CaseOutcome, State, comeback
-from raftlab.diagnose.playbook import Action, Advice, System, kinds
-from raftlab.diagnose.signs import SECOND, Sign
+from raftlab.diagnose.playbook import Action, Advice, System, kinds, kinds_with
+from raftlab.diagnose.signs import MINUTE, Sign
 from raftlab.language import listed, sentences, tr
 
 _DATA_IS_GONE: Final = ("wiped", "already-bootstrapped", "entries-missing", "files-gone")
 _DATA_IS_DAMAGED: Final = ("damaged-files", "inconsistent-data", "memory-fault", "unknown-peer-removal")
 _NO_FAILED_STARTS: Final = ("down", "started", "leads")
 """Trouble that begins with one of these events is about a stop or a restore. New flags are normal in both cases."""
-_NEED_NO_FLAG: Final = ("rolling-restart", "forced-new-cluster", "plain-http", "other-address", "other-addresses")
-"""These kinds of trouble already have an explanation, so the advice doesn't suspect a new flag."""
-_NEED_ONLY_A_START: Final = ("majority-lost", "stopped", "killed", "heartbeat-late", "overloaded", "unreachable")
-"""After these kinds of trouble, a node can start with its old data."""
-_STOP_AGAIN: Final = ("disk-error", "file-limit", "no-memory")
-REFUSALS: Final = ("certificate-expired", "certificate-early", "trusts-nobody", "tls-rejected", "own-certificate")
-"""These kinds of trouble can cost the majority, and then no other finding reports this loss."""
 _TLS_FLAG: Final = re.compile("cert-|ca-file|key-file")
 """It is safe to undo a change of such a flag. Another flag, such as `--force-new-cluster`, can destroy data."""
 _ADDS: Final = "member add"  # not translated
 _SAVES: Final = "snapshot save"  # not translated
 _NEW_CLUSTER: Final = re.compile("--force-new-cluster|snapshot restore")
-_RIGHT_AFTER: Final = 60 * SECOND
+_RIGHT_AFTER: Final = MINUTE
 _NO_ENDPOINTS: Final = re.compile(r"\betcdctl(?: (?!--endpoints)[^\s;&|>]+)+(?= [&|>]|;|$)", re.MULTILINE)
 """Matches a whole `etcdctl` command without `--endpoints`."""
 _START: Final = tr(
@@ -195,7 +188,7 @@ class Adviser:
         nodes = finding.nodes or (() if kind.symptom else self.history.files)
         own = [it for it in changes if it.is_new_flag and it.sign.node in nodes]
         recent = [it for it in own if self._has_just_started(it.sign, main_us)]
-        if recent and kind.sign not in _NO_FAILED_STARTS and finding.kind not in _NEED_NO_FLAG:
+        if recent and kind.sign not in _NO_FAILED_STARTS and finding.kind not in kinds_with("explained"):
             return recent[:3]
         # A membership change worked if the last added node has answered, or has replaced the node with the trouble.
         answered = {*self.history.files, *(it.peer for it in self.history.all("connected"))}
@@ -241,7 +234,11 @@ class Adviser:
 
     def _with_earlier_error(self, main: Finding, others: tuple[Finding, ...]) -> Finding:
         """If another error has stopped the same node earlier, advise to repair it first."""
-        found = (it for it in others if it.kind in _STOP_AGAIN and it.nodes == main.nodes and it.from_us < main.from_us)
+        found = (
+            it
+            for it in others
+            if it.kind in kinds_with("stops-again") and it.nodes == main.nodes and it.from_us < main.from_us
+        )
         if not (earlier := next(found, None)) or not {*main.nodes} <= {*self.ending.down}:
             return main
         text = tr("Follow the advice for this other finding: “{headline}”", headline=earlier.headline)
@@ -349,7 +346,10 @@ class Adviser:
     def _enough_to_start(self, findings: tuple[Finding, ...], missing: list[str]) -> list[str]:
         """Return the nodes that only need a start, if they give a majority without the nodes that have trouble."""
         history = self.history
-        harmless = (*_NEED_ONLY_A_START, "no-majority")  # A node that finds no majority only waits for the others.
+        harmless = (
+            *kinds_with("needs-only-a-start"),
+            "no-majority",
+        )  # A node that finds no majority only waits for the others.
         troubled = {node for it in findings if it.kind not in harmless for node in it.nodes}
         troubled |= _still_without_data(history, _DATA_IS_GONE + _DATA_IS_DAMAGED)
         good = self.voters.difference(troubled, missing)
@@ -374,7 +374,7 @@ class Adviser:
         """Return the stopped `nodes` whose start gives a majority without the `troubled` nodes, or {}."""
         down = set(self.ending.down)
         troubled = {node for it in findings if it.kind not in ("majority-lost", "stopped") for node in it.nodes}
-        refused = {node for it in findings if it.kind in REFUSALS for node in it.nodes}
+        refused = {node for it in findings if it.kind in kinds_with("refused-node") for node in it.nodes}
         nodes = _stopped_by_signal(self.history, (down & self.voters) - troubled)
         running_then = self.voters.difference(down, troubled, missing).union(nodes)
         helps = nodes and troubled and troubled <= down | refused and is_majority(running_then, self.voters)
@@ -382,7 +382,7 @@ class Adviser:
 
     def _down_without_trouble(self, findings: Iterable[Finding | Case]) -> list[str]:
         """Return the voters that are down, and that can start with their old data."""
-        troubled = {node for it in findings if it.kind not in _NEED_ONLY_A_START for node in it.nodes}
+        troubled = {node for it in findings if it.kind not in kinds_with("needs-only-a-start") for node in it.nodes}
         stops = (self.history.last("down", node) for node in sorted(self.voters - troubled))
         return [it.node for it in stops if it and "back" not in it.marks]
 

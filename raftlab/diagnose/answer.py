@@ -18,9 +18,8 @@ from raftlab.diagnose.additions import (
 )
 from raftlab.diagnose.advice import filled
 from raftlab.diagnose.case import Case
-from raftlab.diagnose.case_values import MIXED_IDS
 from raftlab.diagnose.case_words import MOST_STEPS, joined_finding
-from raftlab.diagnose.chains import find_cases
+from raftlab.diagnose.cases import find_cases
 from raftlab.diagnose.client_urls import ClientUrls
 from raftlab.diagnose.ending_words import (
     SEEMS_OVER,
@@ -39,7 +38,7 @@ from raftlab.diagnose.finding import Diagnosis, Finding, ProofStep
 from raftlab.diagnose.history import UNNAMED, ClusterHistory
 from raftlab.diagnose.no_findings import without_findings
 from raftlab.diagnose.outcome import State, outcome_of
-from raftlab.diagnose.playbook import Action, kinds, system_of
+from raftlab.diagnose.playbook import Action, kinds, kinds_with, system_of
 from raftlab.diagnose.remarks import (
     address_remarks,
     file_remarks,
@@ -65,7 +64,7 @@ def id_warning(findings: Sequence[Finding]) -> str:
     text = tr(
         "Log lines name nodes by their IDs. So a message or a vote can appear here under the name of the wrong node."
     )
-    return next((sentences(it.headline, text) for it in findings if it.kind in MIXED_IDS), "")
+    return next((sentences(it.headline, text) for it in findings if it.kind in kinds_with("mixes-ids")), "")
 
 
 def history_of(timeline: Timeline, broken: Sequence[Broken] = ()) -> ClusterHistory:

@@ -7,6 +7,7 @@ from math import inf
 from typing import TYPE_CHECKING, Any, Final
 
 from raftlab.diagnose.history import EVER, MOMENT
+from raftlab.diagnose.playbook import kinds
 from raftlab.diagnose.signs import SECOND
 from raftlab.view.quorum import majority
 
@@ -53,6 +54,11 @@ class Case:
         if sign:
             self.marks[name] = sign
         return sign is not None
+
+    @property
+    def is_minor(self) -> bool:
+        """Return whether the kind is minor, and the case hasn't cost the cluster its leader."""
+        return kinds()[self.kind].minor and "new_leader" not in self.marks
 
     @property
     def majority(self) -> float:

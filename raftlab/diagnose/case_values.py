@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import re
-from typing import TYPE_CHECKING, Any, Final
+from typing import TYPE_CHECKING, Any
 
 from raftlab.core.model import UNKNOWN, is_etcd_id
 from raftlab.diagnose.advice import next_to_add, nodes_with_data, place_of, raft_address
@@ -14,14 +14,12 @@ from raftlab.diagnose.evidence import UNTIMED, Evidence, has_whole_seconds
 from raftlab.diagnose.filling import node_words
 from raftlab.diagnose.history import OLD_NEWS, UNNAMED, ClusterHistory, is_majority
 from raftlab.diagnose.outcome import later_restore
+from raftlab.diagnose.playbook import kinds_with
 from raftlab.diagnose.signs import SECOND, Sign
 from raftlab.language import tr, tr_count
 
 if TYPE_CHECKING:
     pass
-
-MIXED_IDS: Final = ("second-process", "swapped", "wrong-id")
-"""In these kinds of trouble, a process has the ID of another node. So messages can reach the wrong process."""
 
 
 def _peer_confirms_its_cluster(history: ClusterHistory, sign: Sign) -> bool:
@@ -149,6 +147,6 @@ def _has_recovered(known: Evidence, case: Case) -> bool:
 
 def _is_explained(known: Evidence, case: Case) -> bool:
     """Return whether a cut link or a wrong ID can explain why the node didn't hear the leader."""
-    mixed = (it for it in known.outcomes if it.kind in MIXED_IDS and case.node in it.nodes)
+    mixed = (it for it in known.outcomes if it.kind in kinds_with("mixes-ids") and case.node in it.nodes)
     is_mixed = any(it.start_us <= case.end_us and case.start_us <= it.end_us for it in mixed)
     return is_mixed or bool(known.history.first("cut", end_us=case.end_us))

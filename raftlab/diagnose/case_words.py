@@ -6,14 +6,14 @@ from typing import TYPE_CHECKING, Any, Final
 
 from msgspec.structs import replace
 
-from raftlab.diagnose.advice import REFUSALS, for_all_nodes
+from raftlab.diagnose.advice import for_all_nodes
 from raftlab.diagnose.case import Case
 from raftlab.diagnose.case_values import values_of
 from raftlab.diagnose.evidence import Evidence
 from raftlab.diagnose.filling import fill, shown_keys
 from raftlab.diagnose.finding import Finding, ProofStep
 from raftlab.diagnose.outcome import State, later_start
-from raftlab.diagnose.playbook import Action, kinds
+from raftlab.diagnose.playbook import Action, kinds, kinds_with
 from raftlab.diagnose.signs import SECOND, Sign
 from raftlab.language import sentences, tr
 
@@ -236,7 +236,7 @@ def _when_shown(known: Evidence, times_us: list[int], *, repeats: bool) -> str:
 
 def loss_of_majority(known: Evidence, kind: str, from_us: int, to_us: int) -> Sign | None:
     """Return the event in which the leader loses its majority during trouble with certificates, or None."""
-    searches = known.history.all("search", "", from_us, to_us) if kind in REFUSALS else ()
+    searches = known.history.all("search", "", from_us, to_us) if kind in kinds_with("refused-node") else ()
     losses = (it for it in searches if "gave_up" in it.marks and known.history.too_few_follow(it))
     return next((it.marks["gave_up"] for it in losses), None)
 

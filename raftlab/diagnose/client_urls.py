@@ -11,30 +11,12 @@ from msgspec.structs import replace
 from raftlab.diagnose.advice import CLIENT_URL, EACH_NODE, RUNNING_NODE
 from raftlab.diagnose.filling import fill
 from raftlab.diagnose.finding import Finding
+from raftlab.diagnose.playbook import kinds_with
 from raftlab.language import tr
 
 _HARMLESS: Final = re.compile(r"https?://(?!0\.0\.0\.0)[\w.-]+:\d+", re.ASCII)
 """Users copy commands into a shell. So a URL from a log file must contain no special characters."""
 _LOOPBACK: Final = re.compile(r"//(localhost:|127\.)")
-_DATA_CAN_DIFFER: Final = frozenset({
-    "second-process", "swapped", "wrong-id", "empty-majority", "inconsistent-data", "corrupt-alarm", "each-alone",
-    "restored-differently", "restore-mistake", "several-clusters", "forced-new-cluster", "different-snapshots",
-    "not-restored", "restored-too-few", "term-won-twice", "two-leaders", "broken-rule", "cluster-id-mismatch",
-    "stranger", "new-instead-of-join", "majority-removed", "removal-unseen", "restored", "revision-back",
-})  # fmt: skip
-"""After these kinds of trouble, only the user can tell which node has the right data."""
-_SPARES_THE_NODE: Final = (
-    "no-space",
-    "killed",
-    "all-ended",
-    "late-answers",
-    "stopped",
-    "leaders-killed",
-    "rolling-restart",
-    "new-voter-missing",
-    "majority-lost",
-)
-"""After these kinds of trouble, a node that works with the majority again can answer our commands."""
 
 
 class ClientUrls:
@@ -53,12 +35,12 @@ class ClientUrls:
         if not all(map(_LOOPBACK.search, firsts.values())):  # Then a loopback URL works only on the node's own machine.
             urls = {node: it for node, it in urls.items() if not _LOOPBACK.search(it)}
         self._urls, self._replacements = urls, dict[str, str]()
-        if any(it.kind in _DATA_CAN_DIFFER for it in findings):
+        if any(it.kind in kinds_with("data-can-differ") for it in findings):
             return
         if len(urls) == len(nodes) > 1:
             self._replacements[EACH_NODE] = fill(tr("The command has the client URLs of {nodes}."), {"nodes": [*urls]})
             self._replacements["EACH_NODE"] = ",".join(urls.values())
-        troubled = {node for it in findings if it.kind not in _SPARES_THE_NODE for node in it.nodes}
+        troubled = {node for it in findings if it.kind not in kinds_with("spares-the-node") for node in it.nodes}
         if node := next((it for it in running if it in urls and it not in troubled), None):
             note = tr("`{url}` is {node}'s client URL in the log files.")
             self._replacements[RUNNING_NODE] = fill(note, {"url": urls[node], "node": node})

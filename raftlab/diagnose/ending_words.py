@@ -6,7 +6,6 @@ from typing import TYPE_CHECKING, Final
 
 from raftlab.core.model import original_name
 from raftlab.diagnose.advice import RUNNING_NODE
-from raftlab.diagnose.case_values import MIXED_IDS
 from raftlab.diagnose.ending import (
     ALL_RESTORED,
     COPY_COUNTS,
@@ -23,10 +22,11 @@ from raftlab.diagnose.ending import (
     leader_changes_in_shutdown,
     stopped_by_removal,
 )
-from raftlab.diagnose.evidence import FORCED_OUT, Evidence
+from raftlab.diagnose.evidence import Evidence
 from raftlab.diagnose.filling import fill
 from raftlab.diagnose.finding import Finding
 from raftlab.diagnose.history import OLD_NEWS
+from raftlab.diagnose.playbook import kinds_with
 from raftlab.diagnose.signs import SECOND
 from raftlab.language import sentences, tr
 
@@ -46,8 +46,6 @@ _WRITES_ALONE: Final = tr(
 )
 NO_SPARE_NODE: Final = tr("If one more node fails, nobody can write.")
 SEEMS_OVER: Final = tr("The trouble seems to be over.")
-_REFUSED_CLIENTS: Final = ("access-denied", "request-too-large", "request-failed", "client-expired")
-"""With these kinds of trouble, our test of writes can succeed while the clients' requests fail."""
 
 
 def may_be_planned(findings: Sequence[Finding]) -> bool:
@@ -135,7 +133,7 @@ def _writes(known: Evidence, findings: Sequence[Finding]) -> str:
 def _nodes_down(known: Evidence, findings: Sequence[Finding]) -> list[str]:
     """Return the nodes that the ending calls "down". Leave out the nodes that have never joined."""
     history, down = known.history, known.ending.down
-    if known.ending.enough and any(it.kind in FORCED_OUT for it in findings):
+    if known.ending.enough and any(it.kind in kinds_with("forces-out") for it in findings):
         down = sorted({*down, *stopped_by_removal(history), *down_when_forced_out(history)})
     lists = (it.values for it in history.all("voters"))
     listed = {original_name(node) for it in lists for node in (*it["voters"], *it.get("learners", ()))}
@@ -162,8 +160,8 @@ def _stuck(known: Evidence) -> list[str]:
 
 def can_test_writes(known: Evidence) -> bool:
     """Return whether one test write reaches the right cluster, and shows that the clients' writes work."""
-    is_refused = any(it.kind in _REFUSED_CLIENTS for it in known.outcomes)
-    if any(it.kind in MIXED_IDS and not known.has_ended(it) for it in known.outcomes):
+    is_refused = any(it.kind in kinds_with("refuses-clients") for it in known.outcomes)
+    if any(it.kind in kinds_with("mixes-ids") and not known.has_ended(it) for it in known.outcomes):
         return False  # If two processes confirm entries with one ID, a write can crash one of them.
     return known.history.is_etcd and not (is_refused or _stuck(known) or _restored_alone(known))
 

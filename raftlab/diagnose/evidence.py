@@ -17,7 +17,7 @@ from raftlab.diagnose.ending import state_at_the_end, stopped_by_removal
 from raftlab.diagnose.finding import Finding, ProofStep
 from raftlab.diagnose.history import UNNAMED, ClusterHistory, is_majority
 from raftlab.diagnose.outcome import CaseOutcome, State
-from raftlab.diagnose.playbook import System, kinds
+from raftlab.diagnose.playbook import System, kinds, kinds_with
 from raftlab.diagnose.signs import SECOND, Sign
 from raftlab.language import tr
 from raftlab.view.clock_words import span
@@ -28,12 +28,8 @@ if TYPE_CHECKING:
     from raftlab.trace import Timeline
 
 _OLD_ETCD: Final = tr("This etcd is older than 3.4, so first run `export ETCDCTL_API=3`.")
-SERIES: Final = ("leaders-killed", "leaders-lost")
 UNTIMED: Final = re.compile("for flag -|flag provided")
 """etcd reads its flags before it writes time stamps. Such an error gets the time of the line before it."""
-FORCED_OUT: Final = ("forced-new-cluster", "majority-removed", "removal-unseen")
-"""After a planned removal, it is normal that a node is down. After these kinds of trouble, it is news."""
-_ALARMS: Final = ("no-space", "corrupt-alarm")
 _OLD_RAFT_STAMP: Final = re.compile(r"\d{4}-\d\d-\d\d \d\d:\d\d:\d\d\.\d{6}")
 """Since etcd 3.4, the lines of the Raft library have other time stamps."""
 
@@ -93,7 +89,7 @@ class Evidence:
 
     def has_alarm(self) -> bool:
         """Return whether an alarm of etcd stops all writes at the end of the files."""
-        lasts = {it.kind: it for it in self.outcomes if it.kind in _ALARMS}
+        lasts = {it.kind: it for it in self.outcomes if it.kind in kinds_with("alarm")}
         return any("back" not in it.marks and not self.outcomes[it].works_again for it in lasts.values())
 
     def lacks_old_data(self) -> bool:
@@ -105,7 +101,7 @@ class Evidence:
     def lacks_old_majority(self, findings: Sequence[Finding]) -> bool:
         """Return whether a majority of the old voters was forced out of the cluster, and is still down."""
         stopped = set(stopped_by_removal(self.history))
-        starts_us = [it.from_us for it in findings if it.kind in FORCED_OUT]
+        starts_us = [it.from_us for it in findings if it.kind in kinds_with("forces-out")]
         old = (self.history.voters(node, at_us - 1) for node in stopped for at_us in starts_us)
         return any(is_majority(stopped, voters) for voters in old)
 
@@ -123,7 +119,10 @@ class Evidence:
         if case.kind == "restored" and self.ending.all_restored and self.ending.all_follow:
             # This restore is the repair of an earlier, incomplete restore.
             return any(it.kind == "restore-mistake" and "restored_too" in it.marks for it in self.outcomes)
-        if case.kind in SERIES and self.history.end_us - case.last.at_us < case.last.at_us - case.first.at_us:
+        if (
+            case.kind in kinds_with("series")
+            and self.history.end_us - case.last.at_us < case.last.at_us - case.first.at_us
+        ):
             return False  # The files end too soon to show that the series has stopped.
         if case.kind == "unreachable" and case.node in self.history.gone():
             return True

@@ -2,14 +2,9 @@
 
 from __future__ import annotations
 
-from typing import Final
-
 from msgspec import Struct
 
 from raftlab.diagnose.playbook import Action
-
-UNSEEN_PAUSES: Final = ("paused-follower", "paused-voter", "paused-together")
-"""In these kinds of findings, no event shows when the pause begins."""
 
 
 class ProofStep(Struct, frozen=True):

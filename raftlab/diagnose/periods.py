@@ -23,14 +23,14 @@ from raftlab.core.events import (
     VoteCounted,
 )
 from raftlab.diagnose.changes import added_nodes
-from raftlab.diagnose.finding import UNSEEN_PAUSES, Finding, ProofStep
+from raftlab.diagnose.finding import Finding, ProofStep
 from raftlab.diagnose.history import EVER, LOCK_WARNING, MOMENT, ClusterHistory, is_majority
+from raftlab.diagnose.playbook import kinds_with
 from raftlab.diagnose.signs import SECOND, Sign
 from raftlab.trace import Timeline
 
 _NOT_A_LEADER: Final = ("follower", "follows", "lost-majority", "election", "ended", "started", "restarted", "removed")
 _LOSES_ITS_LEADER: Final = ("lost-leader", "leaderless", "election", "follower", "follows")
-_FAILED_ELECTIONS: Final = ("no-majority", "votes-refused", "log-behind")
 _STOPS: Final = ("down", "removed")
 _START_TAKES: Final = 3 * SECOND
 
@@ -196,7 +196,7 @@ def without_untimed_crashes(times: Sequence[Period]) -> list[Period]:
 def _first_gap(history: ClusterHistory, findings: Sequence[Finding], leads: list[Period]) -> Iterator[Period]:
     """Yield the time before the first known leader, if a finding says that elections fail in this time."""
     to_us = leads[0].from_us if leads else history.end_us
-    from_us = min((it.from_us for it in findings if it.kind in _FAILED_ELECTIONS), default=to_us)
+    from_us = min((it.from_us for it in findings if it.kind in kinds_with("failed-elections")), default=to_us)
     if from_us < to_us and not history.simulated:
         yield Period("gap", "", from_us, to_us)
 
@@ -314,7 +314,7 @@ def _pauses(history: ClusterHistory, findings: Sequence[Finding]) -> Iterator[Pe
         wakes = history.first("line", pause.node, max(pause.from_us + MOMENT, pause.to_us - SECOND), pause.to_us)
         yield replace(pause, to_us=wakes.at_us) if wakes else pause
     for it in findings:
-        for node in it.nodes if it.kind in UNSEEN_PAUSES else ():
+        for node in it.nodes if it.kind in kinds_with("unseen-pause") else ():
             # The files don't show when such a pause begins. So draw only the silence inside the finding.
             lines_us = (line.at_us for line in history.all("line", node, it.from_us, it.to_us))
             silence = max(pairwise((it.from_us, *lines_us, it.to_us)), key=lambda pair: pair[1] - pair[0])

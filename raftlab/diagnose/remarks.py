@@ -10,11 +10,12 @@ from raftlab.core.model import is_etcd_id
 from raftlab.diagnose.case import is_handover
 from raftlab.diagnose.changes import has_returned
 from raftlab.diagnose.ending import SAME_TERM, leaders_of_one_term
-from raftlab.diagnose.evidence import SERIES, Evidence
+from raftlab.diagnose.evidence import Evidence
 from raftlab.diagnose.filling import fill
 from raftlab.diagnose.finding import Finding
 from raftlab.diagnose.history import is_majority
 from raftlab.diagnose.periods import Period, has_known_start, periods
+from raftlab.diagnose.playbook import kinds_with
 from raftlab.diagnose.signs import SECOND, Sign
 from raftlab.language import sentences, tr
 from raftlab.view.clock_words import clock_sentences
@@ -23,14 +24,6 @@ if TYPE_CHECKING:
     from collections.abc import Sequence
 
 
-_ABOUT_REMOVALS: Final = (
-    "forced-new-cluster",
-    "old-id",
-    "removed-still-running",
-    "majority-removed",
-    "removal-unseen",
-    "needed-voter-removed",
-)
 _ABOUT_NO_LEADER: Final = ("new-voter-missing", "no-majority")
 """The effect of these kinds says since when there is no leader."""
 _TIME_ZONE: Final = re.compile(r"[+-](?!00:?00)\d\d:?\d\d$")
@@ -55,7 +48,7 @@ def time_without_leader(known: Evidence, findings: Sequence[Finding]) -> str:
         return ""
     times = periods(known.history, findings, known.timeline.end_us)
     gaps = [it for it in times if it.kind == "gap" and it.to_us - it.from_us >= SECOND]
-    is_series = len(gaps) > 1 or findings[0].kind in SERIES
+    is_series = len(gaps) > 1 or findings[0].kind in kinds_with("series")
     if is_series and not any(it.is_stall for it in gaps):  # Short gaps count, too, but transfers don't.
         planned_us = {it.at_us for it in known.history.all("new-leader") if is_handover(known.history, it)}
         gaps = [it for it in times if it.kind == "gap" and (it in gaps or it.to_us not in planned_us)]
@@ -121,7 +114,7 @@ def side_facts(known: Evidence, findings: Sequence[Finding]) -> str:
     history = known.history
     if history.simulated:
         return ""
-    is_said = any(it.kind in _ABOUT_REMOVALS for it in findings)
+    is_said = any(it.kind in kinds_with("removal") for it in findings)
     removed = set() if is_said else {it for it in history.gone() if not has_returned(history, it)}
     removal = fill(tr("{nodes} <nodes:was|were> removed from the cluster."), {"nodes": sorted(removed)})
     named = {*history.files, *(node for it in findings for node in it.nodes)}

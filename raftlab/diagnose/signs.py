@@ -22,6 +22,7 @@ if TYPE_CHECKING:
     from raftlab.trace import Timeline
 
 SECOND: Final = 1_000_000
+MINUTE: Final = 60 * SECOND
 _LONGEST_NOTE: Final = 1500
 
 Meaning = tuple[str, dict[str, Any]]

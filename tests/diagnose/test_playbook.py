@@ -363,7 +363,7 @@ def test_some_code_or_pattern_sets_each_value_that_a_sentence_depends_on() -> No
     code = "".join(it.read_text("utf-8") for part in ("diagnose", "importers") for it in (package / part).rglob("*.py"))
     playbook = "".join(it.read_text("utf-8") for it in (package / "diagnose/playbook").glob("*.yaml"))
     known = {*re.findall(r'(\w+?)(?:_us)?["=>}]', code), *re.findall(r"\?P<(\w+)>", playbook)}
-    known |= {"wakes_reads", "also_wakes_reads"}  # `chains` builds these names from two parts.
+    known |= {"wakes_reads", "also_wakes_reads"}  # `cases.merging` builds these names from two parts.
     used = {part for name in re.findall(r"\{\?!?([a-z_.]+)\}", playbook) for part in name.split(".")}
 
     assert used - known == set()

@@ -8,7 +8,7 @@ from typing import Final
 from raftlab.diagnose.case import Case
 from raftlab.diagnose.ending import state_at_the_end
 from raftlab.diagnose.history import EVER, MOMENT, OLD_NEWS
-from raftlab.diagnose.signs import SECOND, Sign
+from raftlab.diagnose.signs import MINUTE, SECOND, Sign
 
 _READ_TIMEOUT: Final = 5 * SECOND
 """etcd logs a timeout after it has got no data for this time."""
@@ -29,7 +29,7 @@ def should_answer(case: Case) -> bool:
     case.values["tls"] = bool(re.search("tls: |x509: ", case.values["error"]))
     broke = history.all("connection-broke", "", case.start_us - 10 * SECOND, case.start_us)
     if case.node not in history.files:  # The next error about a lost connection can come much later.
-        since_us = case.start_us - 60 * SECOND
+        since_us = case.start_us - MINUTE
         contacts = (it.at_us for it in history.all("connected", "", since_us, case.start_us) if it.peer == case.node)
         broke = [*history.all("connection-broke", "", max([since_us, *contacts]), case.start_us), *broke]
     if broken := next((it for it in broke if it.peer == case.node), None):
@@ -274,7 +274,7 @@ def until_finished(case: Case) -> bool:
 def in_many_groups(case: Case) -> bool:
     """Check that the notes name at least 2 Raft groups. Also add the elections of the group that the trace shows."""
     groups = len({it.values["group"] for it in case.signs})
-    period = case.start_us - 60 * SECOND, case.end_us + 60 * SECOND
+    period = case.start_us - MINUTE, case.end_us + MINUTE
     own = [it for name in ("voted", "leads", "follows") for it in case.history.all(name, case.node, *period)]
     own = sorted((it for it in own if it.values.get("term") != 1), key=lambda it: it.position)
     if own:

@@ -10,7 +10,7 @@ from raftlab.diagnose.case import Case
 from raftlab.diagnose.changes import changes_before
 from raftlab.diagnose.ending import old_side_leader, rival_of, state_at_the_end
 from raftlab.diagnose.history import EVER, OLD_NEWS, is_majority
-from raftlab.diagnose.signs import SECOND, Sign
+from raftlab.diagnose.signs import MINUTE, SECOND, Sign
 
 
 def empty_nodes_elect(case: Case) -> bool:
@@ -62,7 +62,7 @@ def term_is_won_again(case: Case) -> bool:
         return False
     case.marks |= {"old": old, "new": new}
     case.values["has_data"] = start.values.get("term") == term
-    broke = history.first("connection-broke", node, max(old.at_us, start.at_us - 60 * SECOND), start.at_us)
+    broke = history.first("connection-broke", node, max(old.at_us, start.at_us - MINUTE), start.at_us)
     case.start_us, case.end_us = (broke or start).at_us, new.at_us
     votes_again = start.values.get("term") == 0 and history.first("voted", node, start.at_us, new.at_us)
     return bool(votes_again or (case.values["has_data"] and new.peer != old.peer))
@@ -247,7 +247,7 @@ def worked_since_its_start(case: Case) -> bool:
 
 def log_is_empty(case: Case) -> bool:
     """Check that the node's log is empty, or that the node started without data in the last minute."""
-    wiped = case.history.last("started", case.node, case.start_us - 60 * SECOND, case.first.at_us)
+    wiped = case.history.last("started", case.node, case.start_us - MINUTE, case.first.at_us)
     case.start_us = case.marks.get("stop", case.first).at_us
     case.mark("as_new", case.history.first("already-bootstrapped", case.node, case.start_us, case.first.at_us))
     return case.values.get("has") == "0" or bool(wiped and wiped.values.get("term") == 0)
@@ -256,7 +256,7 @@ def log_is_empty(case: Case) -> bool:
 def find_new_directory(case: Case) -> None:
     """Record whether a changed `--data-dir` or `--wal-dir` explains the missing data. The old data can still exist."""
     for change in changes_before(case.history, case.start_us, case.first.at_us):
-        is_this_start = change.sign.node == case.node and change.sign.at_us >= case.first.at_us - 60 * SECOND
+        is_this_start = change.sign.node == case.node and change.sign.at_us >= case.first.at_us - MINUTE
         if is_this_start and change.values.get("flag") in ("data-dir", "wal-dir"):
             case.values["directory_flag"] = change.values["flag"]
 
@@ -435,7 +435,7 @@ def some_were_restored(case: Case) -> bool:
 def revisions_differ(case: Case) -> bool:
     """Check that the restored nodes got databases with different revisions."""
     starts = {it.node: it.at_us for it in case.signs}
-    opened = (case.history.first("database-opened", node, at_us, at_us + 60 * SECOND) for node, at_us in starts.items())
+    opened = (case.history.first("database-opened", node, at_us, at_us + MINUTE) for node, at_us in starts.items())
     found = {int(it.values["revision"]): it for it in opened if it}
     return len(found) > 1 and case.mark("older", found[min(found)]) and case.mark("newer", found[max(found)])
 

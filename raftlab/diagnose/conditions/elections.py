@@ -14,6 +14,7 @@ from raftlab.diagnose.case import Case, election_before, is_handover
 from raftlab.diagnose.ending import unreplaced_leader
 from raftlab.diagnose.history import EVER, MOMENT, OLD_NEWS, is_majority
 from raftlab.diagnose.signs import SECOND, Sign
+from raftlab.view.quorum import majority
 
 _LONG_TIMEOUT: Final = 5 * SECOND
 _ROLES: Final = ("leads", "follows", "follower", "election", "lost-majority", "started", "restarted")
@@ -312,7 +313,7 @@ def needs_the_new_voter(case: Case) -> bool:
     case.values["new_address"] = next((it[1] for it in addresses if it), "")
     case.values["no_address"] = not case.values["new_address"]
     case.values["also"] = [name for name in silent if name in old]
-    case.values |= {"reached": len(set(case.voters).difference(silent)), "needed": len(case.voters) // 2 + 1}
+    case.values |= {"reached": len(set(case.voters).difference(silent)), "needed": majority(len(case.voters))}
     downs = [history.period("down", name, case.start_us) for name in case.values["also"]]
     case.values["signalled"] = all(it and it.values["how"] == "signal" for it in downs)
     case.values["stopped_first"] = all(it and it.at_us < added.at_us for it in downs)

@@ -11,6 +11,7 @@ from raftlab.core.model import original_name
 from raftlab.diagnose.case import Case, is_handover
 from raftlab.diagnose.history import EVER, LOCK_WARNING, MOMENT, OLD_NEWS
 from raftlab.diagnose.signs import SECOND, Sign
+from raftlab.view.quorum import majority
 
 
 def logs_nothing_while_late(case: Case) -> bool:
@@ -239,7 +240,7 @@ def too_few_run(case: Case) -> bool:
     if start := _start_with_other_voters(case, needed.end_us):
         needed = replace(needed, end_us=start.at_us, marks={"back": start})
     later = [it for it in history.all("down", "", case.start_us, needed.end_us) if it.node in case.voters]
-    case.values["needed"] = len(case.voters) // 2 + 1
+    case.values["needed"] = majority(len(case.voters))
     errors = [it for name in case.voters if (it := _last_fatal_error(case, name))]
     case.values["failed"] = [it.node for it in errors]
     case.marks = {"first": case.first}

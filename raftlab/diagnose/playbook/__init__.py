@@ -20,6 +20,33 @@ _FILES: Final = {
 }  # fmt: skip
 """If the name of a log format contains the key, the value names the YAML file for this system."""
 
+Trait = Literal[
+    # What is wrong
+    "alarm",  # etcd has raised an alarm.
+    "bad-certificate",  # Other nodes refuse the node's certificate.
+    "failed-elections",  # Nodes start elections, and nobody wins.
+    "mixes-ids",  # A process has the ID of another node, so messages can reach the wrong process.
+    "no-answer",  # The files show only that a node doesn't answer.
+    "only-at-a-start",  # This error can happen only while a node starts.
+    "pause",  # The node's process doesn't run for a while.
+    "removal",  # The finding already says that somebody has removed a node.
+    "restart",  # Somebody stops or kills the node.
+    "series",  # Several leaders have the same trouble, one after another.
+    "unseen-pause",  # No event shows when the pause begins.
+    # What this means for the cluster
+    "data-can-differ",  # Only the user can tell which node has the right data.
+    "forces-out",  # Nodes lose their place without a planned removal. So it is news if they are down.
+    "refused-node",  # The cluster can lose its majority by refusing this node, and no other finding reports this loss.
+    "refuses-clients",  # Our test of writes can succeed while the clients' requests fail.
+    "still-answers",  # The node still answers the other nodes.
+    "stops-writes",  # No client can write.
+    # What this means for the advice
+    "explained",  # The cause is known, so the advice doesn't suspect a new flag.
+    "needs-only-a-start",  # The node can start with its old data.
+    "spares-the-node",  # If the node works with the majority again, it can answer our commands.
+    "stops-again",  # Without a repair, the node will stop again after its next start.
+]
+
 
 class Action(Struct, frozen=True, forbid_unknown_fields=True):
     """An action is one thing that the user should do. `reason` says why.
@@ -81,6 +108,9 @@ class Kind(Struct, frozen=True, forbid_unknown_fields=True):
     when: tuple[str, ...] = ()
     add: tuple[str, ...] = ()
     unless: tuple[str, ...] = ()
+    traits: tuple[Trait, ...] = ()
+    includes: str = ""
+    merges_into: str = ""
 
 
 class System(Struct, frozen=True, forbid_unknown_fields=True):
@@ -96,6 +126,12 @@ class System(Struct, frozen=True, forbid_unknown_fields=True):
 def kinds() -> dict[str, Kind]:
     """Return all kinds of trouble. Causes come before their effects."""
     return msgspec.convert(_read("kinds"), dict[str, Kind])
+
+
+@cache
+def kinds_with(trait: Trait) -> frozenset[str]:
+    """Return the names of the kinds that have this trait."""
+    return frozenset(name for name, kind in kinds().items() if trait in kind.traits)
 
 
 @cache

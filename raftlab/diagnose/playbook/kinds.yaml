@@ -12,6 +12,9 @@
 # unless:   A sign starts no case if a case of one of these kinds has the same time and comes earlier in this file.
 #           `node` stands for any case about the same node, and `any` for any case at all.
 # together: This is the headline for several nodes. Cases with the same `together` text become one finding.
+# traits:   Some parts of the diagnosis treat a group of kinds in the same way. `Trait` in __init__.py lists these groups.
+# includes: If this kind is the main finding, a case of the included kind about the same nodes gets no finding.
+# merges_into: Several such cases in a row become one case of the named kind (cases/merging.py).
 # symptom:  This kind names no cause, so the first advice is to check a recent change (changes.py).
 # minor:    Unless the leader changes, such a case comes last, and explains no serious trouble of other nodes.
 # until:    This trouble goes on until somebody repairs it. `works-again`: it has ended when its nodes restart and work with
@@ -31,6 +34,7 @@
 
 # -- lost data ---------------------------------------------------------------------------------------------------
 second-process:
+  traits: [mixes-ids, data-can-differ]
   add: [find_both_files]
   headline: "Two processes seem to use {node}'s ID at the same time."
   effect: "{file} shows a start at {time}, but {other_file} shows that {node} was already running. A normal restart can look the same if the machine's clock was set back."
@@ -38,6 +42,7 @@ second-process:
     first: "A process starts with {node}'s ID."
     error: "This process stops with this error: `{error.error}`."
 swapped:
+  traits: [mixes-ids, data-can-differ]
   until: works-again
   sign: wrong-id
   about: cluster
@@ -50,6 +55,7 @@ swapped:
     panic: "The process at {stops_at}'s address stops."
     stop: [&begins "{?stop.is_signal}{stop} gets a signal, and starts to shut down.", "{?stop.seen}{stop} stops."]
 old-id:
+  traits: [removal]
   until: works-again
   sign: removed-still-running
   when: [starts_after_removal, was_added_again]
@@ -63,6 +69,7 @@ old-id:
     refused: "The cluster refuses {node}, and {node} stops itself."
     stop: [*begins, "{?stop.seen}{node} stops."]
 wrong-id:
+  traits: [mixes-ids, data-can-differ]
   until: works-again
   about: peer
   when: [has_another_id]
@@ -90,6 +97,7 @@ wrong-id:
     gave_up: "{gave_up} steps down, because no majority answers."
     start: "The process at {node}'s address starts."
 empty-majority:
+  traits: [data-can-differ]
   until: unknown
   sign: wiped
   about: cluster
@@ -145,6 +153,7 @@ empty-disk:
       - "{?added_again}Somebody has removed {node} and added it again. Now {node} starts without the error."
       - "{node} starts, this time without the error."
 old-data:
+  includes: restored
   until: works-again
   sign: entries-missing
   unless: [node]
@@ -197,6 +206,7 @@ damaged-files:
       - "{node} stops with this error: `{text}`."
     attempt: "{?stop.seen}{node} tries to restart."
 inconsistent-data:
+  traits: [data-can-differ]
   until: unknown
   unless: [node]
   headline: "{node} stopped, because its stored data failed a check: `{error}`."
@@ -214,6 +224,7 @@ already-bootstrapped:
     <<: *fatal-steps
     first: *starts-as-new
 corrupt-alarm:
+  traits: [stops-writes, data-can-differ, alarm]
   until: unknown
   about: cluster
   add: [alarm_stays]
@@ -226,6 +237,7 @@ corrupt-alarm:
     last: ["{?last.refuses}{last} refuses a request, because the alarm is on.", "{last} logs this message: `{last.text}`."]
     back: &disarmed "Somebody removes the alarm."
 no-space:
+  traits: [stops-writes, spares-the-node, alarm]
   about: cluster
   add: [alarm_stays]
   headline: ["{?defragmented}The database became full (NOSPACE). The NOSPACE alarm stayed on after a defragmentation.", "The database was full (NOSPACE)."]
@@ -238,6 +250,7 @@ no-space:
     defragmented: "{defragmented} finishes a defragmentation. This doesn't remove the alarm."
     last: ["{?removed}The alarm is on again.", "{last} refuses writes, because the alarm is on."]
 disk-error:
+  traits: [stops-again]
   headline: ["{?full}{node}'s disk was full.", "Leader {node} could not write to its disk, and {new_leader} replaced it.", "{node} could not write to its disk."]
   together: "{nodes} could not write to their disks."
   effect: &can-be-fatal
@@ -248,6 +261,8 @@ disk-error:
 
 # -- identity ----------------------------------------------------------------------------------------------------
 each-alone:
+  traits: [data-can-differ]
+  includes: restored
   until: works-again
   sign: leads
   about: cluster
@@ -258,6 +273,8 @@ each-alone:
   effect: "From {time} on, several leaders could accept requests. Each cluster had its own data."
   steps: {first: "{first} is the only voter in its cluster, and elects itself.", other: "{other} is also the only voter in its cluster, and elects itself."}
 restored-differently:
+  traits: [data-can-differ]
+  includes: restored
   until: works-again
   sign: other-cluster
   about: cluster
@@ -266,6 +283,8 @@ restored-differently:
   effect: "From {time} on, they could not form one cluster. The restores used different values for `--initial-cluster` or `--initial-cluster-token`."
   steps: {first: "{first} talks to a node with a different cluster ID. That node ignores {first}.", last: "The files show this problem at least {times}."}
 restore-mistake:
+  traits: [data-can-differ]
+  includes: restored
   until: works-again
   unless: [restored-differently]
   sign: other-cluster
@@ -293,6 +312,7 @@ restore-mistake:
     stop: *stops
     last: "The files show different cluster IDs at least {times}."
 several-clusters:  # answer.py makes this kind from the traces of several clusters.
+  traits: [data-can-differ]
   headline: "These files are from {count} different clusters."
   effect: "The cluster IDs are {clusters}. Each cluster has its own data."
   steps:
@@ -300,6 +320,7 @@ several-clusters:  # answer.py makes this kind from the traces of several cluste
     follows: "{peer} is the leader of cluster {cluster}."
     started: "{node} starts in cluster {cluster}."
 new-instead-of-join:
+  traits: [data-can-differ]
   until: works-again
   sign: other-cluster
   when: [starts_empty_after_add]
@@ -312,6 +333,7 @@ new-instead-of-join:
     gave_up: "{gave_up} steps down, because no majority answers."
     first: "{peer} ignores {node}."
 cluster-id-mismatch:
+  traits: [data-can-differ]
   until: works-again
   sign: other-cluster
   about: odd-one
@@ -332,6 +354,7 @@ cluster-id-mismatch:
     - "From {time} until at least {end}, the cluster IDs are different."
   steps: {<<: *mismatch-steps, defaults: "A node with the name `{defaults}` starts with the default data directory.", start: *restarts}
 stranger:
+  traits: [data-can-differ]
   until: works-again
   unless: [empty-majority, restored-differently, restore-mistake, new-instead-of-join, cluster-id-mismatch]
   headline: "{node} and another node had different cluster IDs."
@@ -339,6 +362,7 @@ stranger:
   effect: *mismatch
   steps: &line-steps {first: *logs-or-stops, last: *again-or-stops}
 forced-new-cluster:
+  traits: [explained, data-can-differ, forces-out, removal]
   until: works-again
   add: [name_all_who_stop]
   headline:
@@ -348,6 +372,8 @@ forced-new-cluster:
   effect: ["{?rival}From {time} on, two clusters could accept writes. Each cluster had its own data.", "From {time} on, {node} was in its own, separate cluster. {gone} stopped because of this.", "From {time} on, {node} was in its own, separate cluster."]
   steps: {first: "{node} starts with `--force-new-cluster`, and removes all other nodes from its cluster.", told: ["{told} gets the message that it was removed, and stops. The same happens to {also_told}.", "{told} gets the message that it was removed, and stops."], rival: "{rival} is still running. The files don't show that it has stepped down.", stop: *stops, elected: "{elected} is the only voter in its cluster, and elects itself."}
 certificate-expired:
+  traits: [refused-node, still-answers, bad-certificate]
+  includes: no-majority
   until: works-again
   about: peer
   add: [add_rejected_connections]
@@ -366,6 +392,7 @@ certificate-expired:
     stop: *stops
     last: "The files show this problem at least {times}."
 certificate-early:
+  traits: [refused-node, still-answers, bad-certificate]
   until: works-again
   about: peer
   add: [add_rejected_connections]
@@ -387,11 +414,15 @@ tls-internal:
   effect: *refuse
   steps: {first: "{first} connects to {node}, and gets `{error}`.", last: "The files show this problem at least {times}."}
 plain-http:
+  traits: [explained, still-answers]
+  includes: trusts-nobody
   until: works-again
   about: peer
   headline: "{node} used plain HTTP, but {others} expected TLS."
   steps: {first: "{first} connects to {node} with TLS, and gets an answer without TLS.", start: *restarts, stop: *stops}
 trusts-nobody:
+  traits: [refused-node]
+  includes: no-majority
   until: works-again
   symptom: true
   sign: tls-rejected
@@ -403,6 +434,7 @@ trusts-nobody:
   effect: "The files show this at {first.time}. Perhaps the cause is {node}'s own CA file or its clock."
   steps: *tls-steps
 tls-rejected:
+  traits: [refused-node, still-answers, bad-certificate]
   until: works-again
   about: odd-one
   each: error
@@ -432,6 +464,8 @@ name-not-allowed:
   effect: *refuse
   steps: {<<: *line-steps, stop: *stops}
 own-certificate:
+  traits: [refused-node]
+  includes: no-majority
   until: works-again
   symptom: true
   unless: [certificate-expired, certificate-early, trusts-nobody, tls-rejected, key-usage, certificate-revoked, name-not-allowed]
@@ -452,6 +486,7 @@ expects-tls:
     first: "{first} can't connect to {node}: `{error}`."
     stop: *stops
 removed-still-running:
+  traits: [removal]
   until: works-again
   when: [starts_after_removal]
   unless: [old-id, forced-new-cluster]
@@ -463,6 +498,7 @@ removed-still-running:
     first: "{node} learns that it was removed."
     stop: *stops
 majority-removed:
+  traits: [data-can-differ, forces-out, removal]
   until: works-again
   sign: removed-still-running
   about: cluster
@@ -472,6 +508,7 @@ majority-removed:
   effect: "The files show this at {time}. Another node was probably started with `--force-new-cluster`, because a normal removal affects only one node."
   steps: {first: "{first} learns that it was removed, and stops.", last: "{last} also learns that it was removed, and stops."}
 removal-unseen:
+  traits: [data-can-differ, forces-out, removal]
   until: works-again
   sign: removed-still-running
   when: [no_file_shows_the_removal]
@@ -481,6 +518,8 @@ removal-unseen:
   effect: "The files show this at {time}. Perhaps somebody removed {node} on purpose, or started another node with `--force-new-cluster`."
   steps: {first: "{first} learns that it was removed, and stops."}
 other-address:
+  traits: [explained]
+  merges_into: other-addresses
   until: works-again
   sign: unreachable
   about: peer
@@ -495,7 +534,8 @@ other-address:
     corrected: "The cluster stores the new address of {node}."
     flags: "{node} starts with the address {address}."
     stop: *stops
-other-addresses:  # chains.py makes this kind from several cases of `other-address`.
+other-addresses:  # Other kinds become this kind: see their `merges_into`.
+  traits: [explained]
   until: works-again
   headline: "{nodes} started with addresses that the cluster didn't know."
   effect: "To reach a node, the other nodes use the address that the cluster has stored. They don't use the address in the node's flags."
@@ -522,6 +562,7 @@ dns:
   together: "{nodes} could not look up `{host}` in DNS."
   steps: *error-steps
 wrong-flags:
+  traits: [only-at-a-start]
   until: works-again
   add: [find_unused_id, find_jwt_error]
   each: error
@@ -576,6 +617,7 @@ peer-url-mismatch:
   effect: *start-fails
   steps: *fatal-steps
 already-running:
+  traits: [only-at-a-start]
   add: [count_failed_starts]
   headline:
     - "{node} failed to start at least {starts} times: another process was using {address}."
@@ -605,6 +647,7 @@ unknown-peer-removal:
   effect: *start-fails
   steps: *fatal-steps
 file-limit:
+  traits: [stops-again]
   until: works-again
   headline:
     - "{?ran_out}Leader {node} ran out of open files, and {new_leader} replaced it."
@@ -614,6 +657,7 @@ file-limit:
   effect: *can-be-fatal
   steps: {<<: *line-steps, first: ["{?first.fatal}{first} stops with this message: `{text}`.", *logs], new_leader: *leads}
 no-memory:
+  traits: [stops-again]
   headline: "{node} could not get enough memory."
   together: "{nodes} could not get enough memory."
   effect: *can-be-fatal
@@ -664,6 +708,7 @@ rare-heartbeats:
   effect: ["The rare heartbeats made followers ask for votes at least {rounds} times. The first time was at {asks.time}.", "This election begins at {asks.time}."]
   steps: {asks: "{asks} asks for votes.", first: "{node} starts with a heartbeat interval of {setting}.", timeout: "{timeout} starts with an election timeout of {timeout.value} ms.", new_leader: *leads, leads: "{node} becomes the leader.", stop: *stops}
 term-won-twice:
+  traits: [data-can-differ]
   until: unknown
   sign: started
   each: sign
@@ -684,6 +729,7 @@ wiped:
   headline: "{node} lost its data: it restarted with an empty log."
   steps: {first: "{node} starts without its data.", stop: *stops}
 different-snapshots:
+  traits: [data-can-differ]
   until: unknown
   sign: started
   about: cluster
@@ -694,6 +740,7 @@ different-snapshots:
     older: "{older} starts with revision {older.revision}."
     newer: "{newer} starts with revision {newer.revision}."
 not-restored:
+  traits: [data-can-differ]
   until: unknown
   sign: started
   about: cluster
@@ -705,6 +752,7 @@ not-restored:
     first: "{first} starts with the data of the snapshot."
     meets: "{meets} follows {meets.peer}."
 restored-too-few:
+  traits: [data-can-differ]
   until: works-again
   sign: started
   about: cluster
@@ -713,6 +761,7 @@ restored-too-few:
   effect: "The first start with restored data is at {time}. The restored cluster has {size} voters."
   steps: {first: "{first} starts with the data of the snapshot.", asks: "{asks} asks for votes."}
 restored:
+  traits: [data-can-differ]
   unless: [different-snapshots, not-restored, restored-too-few]
   sign: started
   about: cluster
@@ -723,12 +772,14 @@ restored:
 
 # -- broken rules ------------------------------------------------------------------------------------------------
 broken-rule:
+  traits: [data-can-differ]
   about: cluster
   each: rule
   when: [no_data_was_replaced]
   headline: "A rule of Raft is broken: {rule}."
   steps: {first: "{text}."}
 two-leaders:
+  traits: [data-can-differ]
   sign: leads
   about: cluster
   each: term
@@ -740,6 +791,7 @@ two-leaders:
 
 # -- processes ---------------------------------------------------------------------------------------------------
 all-ended:
+  traits: [spares-the-node]
   sign: down
   each: sign
   when: [all_end_together]
@@ -757,6 +809,7 @@ all-ended:
     back: "{node} restarts. Its log file shows no shutdown before this start."
     leader_again: "{leader_again} leads term {leader_again.term}."
 majority-lost:
+  traits: [needs-only-a-start, stops-writes, spares-the-node]
   sign: down
   each: sign
   when: [too_few_run]
@@ -777,6 +830,7 @@ majority-lost:
     back: "{back} restarts."
     last_node: ["{?last_node.unseen}{last_node} stopped at this time or earlier.", "{?last_node.is_signal}{last_node} gets a signal, and starts to shut down.", "{?last_node.is_crash}{last_node.witness} loses contact with {last_node}, which has probably crashed.", "{?last_node.is_crash}{last_node} crashes.", "{last_node} stops."]
 needed-voter-removed:
+  traits: [stops-writes, removal]
   sign: removed
   when: [removal_costs_the_majority]
   unless: [majority-lost]
@@ -788,6 +842,8 @@ needed-voter-removed:
     gave_up: "{gave_up} can't reach a majority, and steps down."
     back: "{back} restarts."
 slow-disk:
+  merges_into: slow-disks
+  includes: overloaded
   add: [find_earlier_delay]
   headline: ["{node}'s disk was slow, so {new_leader} replaced it as the leader.", "{node}'s disk was slow."]
   effect:
@@ -804,7 +860,7 @@ slow-disk:
     step_down: "{?!late}{node} sees a higher term and steps down."  # A finding has only 4 steps, and `late` matters more.
     late: "{node} sends a heartbeat too late."
     last: "Another slow write ends."
-slow-disks:  # chains.py makes this kind from several cases of `slow-disk`.
+slow-disks:  # Other kinds become this kind: see their `merges_into`.
   headline: "The disks of {nodes} became slow at the same time."
   effect: "The disks were slow from {time} to {end}. The slowest write took {took}."
   steps:
@@ -830,6 +886,7 @@ pause:
   effect: ["The pause lasted from {time} to {crash.time}.", "The pause lasted from {time} to {back.time}.", "The pause begins at {time}, and lasts until the trace ends."]
   steps: {first: "{node} is paused.", back: "{node} continues.", crash: "{node} crashes.", <<: *takeover}
 paused:
+  traits: [pause]
   sign: heartbeat-late
   each: sign
   when: [logs_nothing_while_late]
@@ -849,6 +906,7 @@ paused:
     <<: *takeover
     election: ["{?elections}From this time on, {election} asks for votes at least {tries}, and gets no answer from {silent}.", *starts-election]
 paused-leader:
+  traits: [pause]
   sign: new-leader
   about: peer
   each: sign
@@ -897,6 +955,8 @@ crashed:
   effect: ["{node} was down from {time} to {back.time}.", "{node} is down from {time} until the trace ends."]
   steps: {first: "{node} crashes.", new_leader: *leads, back: *restarts}
 killed:
+  traits: [needs-only-a-start, restart, spares-the-node]
+  merges_into: leaders-killed
   sign: down
   each: sign
   when: [without_a_word]
@@ -926,7 +986,8 @@ killed:
     new_leader: *leads
     election: "{election} hears nothing from a leader, and starts an election."
     back: *restarts
-leaders-killed:  # chains.py makes this kind from several cases of `killed`.
+leaders-killed:  # Other kinds become this kind: see their `merges_into`.
+  traits: [spares-the-node, series]
   headline: "At least {count} times in a row, the leader ended suddenly."
   effect:
     - "{?all_run}This happened to {nodes}, from {time} to {last.time}, probably for the same reason. Each time, the node restarted later."
@@ -937,6 +998,8 @@ leaders-killed:  # chains.py makes this kind from several cases of `killed`.
     last: "The process of leader {last} ends (case {count} of {count})."
     third: "The process of leader {third} ends (case 3 of {count})."
 stopped:
+  traits: [needs-only-a-start, restart, spares-the-node]
+  merges_into: rolling-restart
   sign: down
   each: sign
   when: [by_signal]
@@ -958,7 +1021,8 @@ stopped:
     new_leader: *leads
     next_leader: "{next_leader} leads term {next_leader.term}."
     back: *restarts
-rolling-restart:  # chains.py makes this kind from several cases of `stopped`.
+rolling-restart:  # Other kinds become this kind: see their `merges_into`.
+  traits: [explained, restart, spares-the-node]
   headline:
     - "{nodes} were restarted. {changed} changed to etcd {version}, but {unchanged} did not."
     - "{nodes} were restarted, one at a time. {changed} changed to etcd {version}."
@@ -984,6 +1048,8 @@ broken-link:
     - "The files show this at {time}. {witness} logs no failed connection at that time."
   steps: {first: *no-connection, other: "{other} can't reach {other.peer} either.", back: "{back} is connected to {node} again."}
 paused-follower:
+  traits: [pause, unseen-pause]
+  merges_into: paused-together
   sign: unreachable
   about: peer
   when: [should_answer, peer_sleeps]
@@ -997,6 +1063,8 @@ paused-follower:
       - "{wakes} writes to its log file again. This is its first sign of life since {before_wakes.time}. A voter that is only cut off would have asked for votes. So {wakes} was probably paused."
       - "{wakes} writes to its log file again."
 paused-voter:
+  traits: [pause, unseen-pause]
+  merges_into: paused-together
   sign: refused-lease
   each: sign
   when: [misses_a_step_down]
@@ -1006,7 +1074,8 @@ paused-voter:
   steps:
     first: "{node} reads several vote requests from {peer} at the same time. It still thinks that {peer} is the leader, and it has started no election. A voter that is only cut off would have asked for votes. So {node} was probably paused."
     asks: "{asks} finds no majority."
-paused-together:  # chains.py makes this kind from several pauses that end together.
+paused-together:  # Other kinds become this kind: see their `merges_into`.
+  traits: [unseen-pause]
   headline: "{nodes} were probably paused at the same time."
   effect: "The first pause begins at {time} or earlier, and the last pause ends at {end}."
   steps:
@@ -1021,6 +1090,7 @@ paused-together:  # chains.py makes this kind from several pauses that end toget
     alone: ["{?alone_led}{alone} steps down, because no majority answers.", "{alone} finds no majority."]
     first: "{?error}{first} gets no answer from {peer}."
 late-answers:
+  traits: [spares-the-node]
   symptom: true
   sign: search
   each: sign
@@ -1047,6 +1117,7 @@ late-answers:
     back: &follows ["{?leads_itself}{node} is now the leader.", "{node} has a leader again: {back.peer}."]
     last_try: "{node} still has no leader, and asks for votes again."
 returning-node:
+  traits: [still-answers]
   sign: higher-term
   about: peer
   each: sign
@@ -1092,6 +1163,7 @@ stuck-followers:
     last: "{last} ignores one more request from {node}."
     back: "{back} leads."
 one-way-network:
+  includes: unreachable
   symptom: true
   sign: refused-lease
   about: peer
@@ -1149,6 +1221,8 @@ cut-off:
     new_leader: *leads
     last_try: &asks-again "{node} still has no leader, and asks for votes again."
 new-voter-missing:
+  traits: [stops-writes, spares-the-node]
+  includes: unreachable
   until: works-again
   sign: search
   each: sign
@@ -1180,6 +1254,7 @@ all-cut-off:
   effect: *no-leader
   steps: *search-steps
 no-majority:
+  traits: [stops-writes, failed-elections]
   symptom: true
   sign: search
   each: sign
@@ -1195,6 +1270,7 @@ no-majority:
   effect: *no-leader
   steps: {gave_up: *gives-up, ended: ["{?ended.is_crash}{?ended.seen}{ended.witness} loses contact with {ended}. Probably {ended}'s process has ended suddenly.", "{ended} goes down."], first_try: *asks, failed: *connection-fails, late: "{node} gets no answer from {late_nodes}.", back: *follows, new_leader: *leads, last_try: *asks-again}
 log-behind:
+  traits: [failed-elections]
   sign: refused-log
   about: peer
   least: 2
@@ -1218,6 +1294,7 @@ log-behind:
     last: "{last} refuses to vote for {node}, for the same reason."
     new_leader: *leads
 votes-refused:
+  traits: [failed-elections]
   symptom: true
   sign: search
   each: sign
@@ -1294,6 +1371,8 @@ all-time-out:
   headline: "{node}'s connections to {others} failed at the same moment. Perhaps {node} itself was paused."
   steps: {first: "{node} gets no answer from {peer}. In the seconds before this, {node} started no election. A voter that is only cut off would have asked for votes. So perhaps {node} was paused."}
 unreachable:
+  traits: [needs-only-a-start, no-answer]
+  merges_into: leaders-lost
   symptom: true
   about: peer
   each: win
@@ -1318,6 +1397,7 @@ never-joined:
 
 # -- load, and effects whose cause is not in the files -----------------------------------------------------------
 overloaded:
+  traits: [needs-only-a-start]
   minor: true
   sign: heartbeat-late
   least: 5
@@ -1327,6 +1407,7 @@ overloaded:
   effect: "The files show late heartbeats from {first.time} to {end}."  # etcd logs each delay once for each follower, so a count would mislead.
   steps: &late-steps {worst: ["{node} sends a heartbeat with a delay of {took}.", *logs], first: "{node} sends the first late heartbeat.", new_leader: *leads}
 heartbeat-late:
+  traits: [needs-only-a-start]
   minor: true
   when: [delay_matters]
   unless: [any]
@@ -1338,6 +1419,7 @@ send-buffer-full:
   headline: "{node} dropped messages, because it could not send them to {peer} fast enough."
   steps: *line-steps
 access-denied:
+  traits: [refuses-clients]
   symptom: true
   about: cluster
   least: 3
@@ -1345,6 +1427,7 @@ access-denied:
   effect: "The first failed login is at {time}, for the user `{user}`."
   steps: &refusals {first: ["{first} refuses a request: `{error}`.", *logs], last: ["{last} refuses another request: `{last.error}`.", *again]}
 request-failed:
+  traits: [refuses-clients]
   symptom: true
   about: cluster
   each: error
@@ -1358,6 +1441,7 @@ cleanup-fails:
   headline: "A compaction or a defragmentation failed on {node}."
   steps: *line-steps
 request-too-large:
+  traits: [refuses-clients]
   symptom: true
   headline: "A client sent a request that was too large."
   steps: *error-steps
@@ -1365,12 +1449,14 @@ too-many-requests:
   headline: "etcd refused requests, because too many entries were waiting to be applied."
   steps: *error-steps
 revision-back:
+  traits: [data-can-differ]
   headline: "A client asked for a revision that etcd didn't have yet. This can happen after a restore."
   steps: *error-steps
 snapshot-slow:
   headline: "{node} needed a long time to send a copy of its database."
   steps: *line-steps
 client-expired:  # A port scan doesn't cause this error, so one log line is enough.
+  traits: [refuses-clients]
   about: cluster
   each: address
   unless: &tls-causes [certificate-reload, tls-internal, certificate-expired, certificate-early, trusts-nobody, tls-rejected, key-usage, certificate-revoked, name-not-allowed, plain-http, expects-tls]
@@ -1381,12 +1467,13 @@ client-expired:  # A port scan doesn't cause this error, so one log line is enou
   effect: *refuse
   steps: {first: "{first} refuses the certificate: `certificate has expired`.", refusal: "A client refuses {refusal}'s certificate. This client can be etcd itself: it connects to its own port with the certificate in `--cert-file`.", last: "The files show this problem at least {times}."}
 connection-rejected:
+  merges_into: connections-rejected
   symptom: true
   when: [is_rejected_often, adds_a_reason]
   unless: *tls-causes
   headline: "TLS connections from {sender} to {node} failed: `{error}`."
   steps: *error-steps
-connections-rejected:  # chains.py makes this kind from several cases of `connection-rejected`.
+connections-rejected:  # Other kinds become this kind: see their `merges_into`.
   symptom: true
   each: address
   headline: "TLS connections from {sender} to {nodes} failed: `{error}`."
@@ -1395,6 +1482,8 @@ connections-rejected:  # chains.py makes this kind from several cases of `connec
     second: "{second} gets the same error."
     last: "{last} refuses another connection from {last.address}."
 connection-broke:
+  traits: [no-answer]
+  merges_into: leaders-lost
   symptom: true
   about: peer
   each: win
@@ -1402,7 +1491,8 @@ connection-broke:
   unless: [any]
   headline: ["{others} lost the connection to leader {node}. Then {new_leader} became the leader.", "{others} suddenly lost the connection to {node}."]
   steps: {first: "{first}'s connection to {node} breaks.", new_leader: *leads}
-leaders-lost:  # chains.py makes this kind from several cases of `unreachable` and `connection-broke`.
+leaders-lost:  # Other kinds become this kind: see their `merges_into`.
+  traits: [series]
   symptom: true
   headline: "At least {count} times in a row, the connection to the leader broke, and another node took over."
   effect: "This happened to the leaders {nodes}. raftlab can't tell whether their processes ended, or the network failed."
