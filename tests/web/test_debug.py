@@ -31,9 +31,9 @@ from raftlab.trace import Timeline
 from raftlab.web.elements import abbreviated, tag
 from raftlab.web.finding import Findings, _advice, command
 from raftlab.web.page import Browser
-from raftlab.web.pages.debug import files, run, stepper
+from raftlab.web.pages.debug import files, log_lines, picture_notes, run
 from raftlab.web.pages.debug.run import RunView
-from raftlab.web.pages.debug.stepper import Stepper, _message_note
+from raftlab.web.pages.debug.stepper import Stepper
 from raftlab.web.pages.debug.time_scale import TimeScale
 from tests.diagnose.test_other_systems import RABBIT, STEP_DOWN, of_lines
 from tests.diagnose.test_short_outages import HUNG, write_logs
@@ -1360,7 +1360,7 @@ def test_the_page_explains_a_short_id_and_the_number_of_votes():
 
 def test_a_note_explains_the_stripes_that_replace_the_bar_of_a_snapshot():
     def note(columns):
-        return stepper._snapshot_note(Mock(rows=[Mock(snapshot=42, log=())], columns=columns)).text
+        return picture_notes.snapshot_note(Mock(rows=[Mock(snapshot=42, log=())], columns=columns)).text
 
     assert "1–42 is a snapshot" in note((41, 42, 43))
     assert "stripes at the left" not in note((41, 42, 43))
@@ -1579,8 +1579,8 @@ def test_the_picture_names_the_nodes_that_it_leaves_out(tmp_path):
 
 
 def test_the_note_explains_the_crown_of_an_old_leader():
-    assert "A grey crown" not in stepper._notes(Picture((Row("n1", "leader"),)), "").text
-    assert "A grey crown" in stepper._notes(Picture((Row("n1", "old"),)), "").text
+    assert "A grey crown" not in picture_notes.picture_notes(Picture((Row("n1", "leader"),)), "").text
+    assert "A grey crown" in picture_notes.picture_notes(Picture((Row("n1", "old"),)), "").text
 
 
 def test_a_failed_start_comes_after_the_stop_of_the_old_process():
@@ -1930,8 +1930,8 @@ def test_without_times_only_the_diagnosis_has_numbered_steps(tmp_path):
 
 
 def test_the_name_of_a_stream_gets_no_note_about_messages():
-    assert not _message_note('lost TCP streaming connection {"stream-reader-type":"stream MsgApp v2"}')
-    assert _message_note("n1 received a MsgApp message with higher term")
+    assert not log_lines.message_note('lost TCP streaming connection {"stream-reader-type":"stream MsgApp v2"}')
+    assert log_lines.message_note("n1 received a MsgApp message with higher term")
 
 
 def test_the_cursor_is_at_the_time_of_the_step_of_a_pause(tmp_path):
@@ -1952,7 +1952,7 @@ def test_the_card_quotes_how_late_a_heartbeat_is():
         ',"to":"a43babaa1a1d5eef","heartbeat-interval":"100ms","expected-duration":"200ms","exceeded-duration":"4.81s"}'
     )
 
-    assert '"4.81s"' in stepper._from_deciding_field(line, "A heartbeat is 4.8 s late.")[:120]
+    assert '"4.81s"' in log_lines._from_deciding_field(line, "A heartbeat is 4.8 s late.")[:120]
 
 
 def test_the_table_of_nodes_says_how_old_the_values_from_log_files_are(tmp_path):

@@ -101,6 +101,11 @@ def _place_note(directory: str, url: str) -> str:
     return text.format(directory=directory, url=url)
 
 
+def is_about_a_directory(text: str) -> bool:
+    """Return whether a note comes from `_place_note`."""
+    return text.startswith(_place_note("", "").removesuffix("`"))
+
+
 def process_ended(builder: Builder, member: Member, fact: Fact) -> str | None:
     """Emit the end of a process that has shut down."""
     builder.crash(member)

@@ -13,7 +13,7 @@ from raftlab.content import data_path
 from raftlab.language import tr, tr_as
 from raftlab.scene.colours import DARK, LIGHT
 from raftlab.scene.drawing.frames import Frame
-from raftlab.scene.hall import Hall, View, scene_corner
+from raftlab.scene.lecture_screens import Hall, View, scene_corner
 from raftlab.scene.places import HEIGHT, WIDTH
 from raftlab.scene.shapes import Text
 from raftlab.scene.story.beat import LETTERS

@@ -41,7 +41,8 @@ from raftlab.web.acting import Acting, switch
 from raftlab.web.elements import Child, abbreviated, button, marked, tag
 from raftlab.web.finding import Findings
 from raftlab.web.page import Browser
-from raftlab.web.pages.debug.stepper import Stepper, table
+from raftlab.web.pages.debug.node_table import table
+from raftlab.web.pages.debug.stepper import Stepper
 from raftlab.web.pages.debug.time_scale import TimeScale
 
 _MOST_COMMANDS: Final = 40

@@ -7,7 +7,6 @@ from collections.abc import Callable, Mapping, Sequence
 from functools import partial
 from itertools import chain, groupby
 from math import inf
-from textwrap import shorten
 from typing import Final
 
 from msgspec.structs import replace
@@ -16,8 +15,6 @@ from raftlab.core.etcd_flags import FORCED_START
 from raftlab.core.events import (
     ALARM,
     TURN,
-    BecameCandidate,
-    BecameFollower,
     CommandGiven,
     Event,
     InvariantBroken,
@@ -25,23 +22,21 @@ from raftlab.core.events import (
     NodeCrashed,
     NodeObserved,
     SourceNoted,
-    TermAdvanced,
     VoteCounted,
-    VoteRefused,
 )
-from raftlab.core.model import UNKNOWN, Cluster, Status, is_etcd_id, original_name
+from raftlab.core.model import Cluster, Status, is_etcd_id, original_name
 from raftlab.core.origin import OWN_RAFT
 from raftlab.core.screen_text import screen_text
 from raftlab.diagnose.answer import id_warning
 from raftlab.diagnose.evidence import UNTIMED, has_whole_seconds
-from raftlab.diagnose.finding import UNSEEN_PAUSES, Finding, ProofStep
+from raftlab.diagnose.finding import Finding, ProofStep
 from raftlab.diagnose.periods import Period
-from raftlab.diagnose.playbook import kinds
-from raftlab.importers.etcd.raft_lines import voters_last_entry
-from raftlab.language import listed, sentences, shown, tr
+from raftlab.diagnose.playbook import kinds, kinds_with
+from raftlab.importers.etcd.roles import is_about_a_directory
+from raftlab.language import sentences, shown, tr
 from raftlab.scene.colours import term_line
 from raftlab.scene.moment import Moments
-from raftlab.scene.picture import UNTOLD, Picture, Row, short_name, snapshot_text
+from raftlab.scene.picture import UNTOLD, Row, short_name
 from raftlab.scene.reach import members
 from raftlab.scene.scene import Scene
 from raftlab.session import Lane, Opened
@@ -50,29 +45,28 @@ from raftlab.session.clock import position_at, row_time, short_time
 from raftlab.session.debug_view import FILTERS, View, line_of, lines_around, look, with_corrections
 from raftlab.session.event_index import EventIndex
 from raftlab.session.hit_search import HitSearch
+from raftlab.session.log_state import with_nodes, with_voters, with_whole_line
 from raftlab.session.text_search import TextSearch
 from raftlab.session.time_of_day import typed_time_us
 from raftlab.session.workbench import Workbench
-from raftlab.trace import Timeline
-from raftlab.view.node_words import log_words, node_facts, unknown_fields, without_guesses
-from raftlab.view.quorum import majority
 from raftlab.web.elements import Child, Element, button, highlighted, marked, tag
 from raftlab.web.page import Browser
+from raftlab.web.pages.debug.log_lines import (
+    LONGEST_LINE,
+    card_words,
+    id_note,
+    message_note,
+    quoted,
+    shown_group,
+    without_stack,
+)
+from raftlab.web.pages.debug.node_table import node_table
+from raftlab.web.pages.debug.picture_notes import picture_notes, snapshot_note
 from raftlab.web.pages.debug.time_scale import TWO_COLUMNS_PX
 from raftlab.web.stage import Stage, caption
 
 _ROWS: Final = 40
 """The event list is divided into blocks of this many rows. It shows three blocks around the current event."""
-_LONGEST_LINE: Final = 4000
-_CARD_CHARACTERS: Final = 160
-_TWO_LINES: Final = 110
-"""On a laptop, the card shows only this many characters of a log line."""
-_END_OF_ERROR: Final = 30
-_SHORT_VALUE: Final = 30
-_JSON_TEXT: Final = re.compile(r'"((?:\\.|[^"\\])*)"?(:"(?:\\.|[^"\\])*"?)?')
-"""This matches a text in JSON, or a key and its text."""
-_PLAIN_ERROR: Final = re.compile(r" [A-Z] \| (.*?) (error: )(.*)")
-"""This matches a message and its error in a line of etcd that isn't JSON."""
 _NAMED_LINES: Final = 5
 _LINES_AROUND: Final = 5
 _WENT_ON: Final = {
@@ -81,14 +75,6 @@ _WENT_ON: Final = {
 }
 _ENDS: Final = tr("This error stops {node}, so the picture shows that {node} is down.")
 _NOT_RUNNING: Final = tr("The picture shows a node as down while its process starts or ends.")
-_LEVELS: Final = {
-    "warning": tr("{node} logs a warning."),
-    "error": tr("{node} logs an error."),
-    "fatal": tr("{node} stops with an error."),
-}
-_MESSAGE_NAMES: Final = {"MsgVote": "RequestVote", "MsgPreVote": "PreVote", "MsgApp": "AppendEntries"}
-_OTHER_GROUP: Final = re.compile(r"in another group \((?P<group>.+?); raftlab shows (?P<chosen>.+?)\): (?P<text>.*)")
-_LOST_PEER: Final = re.compile(r"peer became inactive.*?peer-id: ([^\s,)]+).*")
 _TIME: Final = re.compile(r"\d\d?:\d\d(:[\d.]+)?|[\d.]+m?s")
 _Causes = tuple[str, Mapping[int, str], dict[int, ProofStep]]
 """This tuple has a remark, the words for each event, and the steps of the diagnosis that replace some words."""
@@ -147,7 +133,7 @@ class Stepper:
         self.nodes = tuple(dict.fromkeys((*lane.timeline.header.nodes, *overview.nodes)))
         self._workbench.move_to(lane.timeline, self.nodes)
         self.moments = Moments(lane.timeline, [it.position for it in overview.marks if it.kind == "partition"])
-        self._group = _shown_group(lane.timeline)
+        self._group = shown_group(lane.timeline)
         self.seek(lane.position)
 
     def seek(self, position: int) -> None:
@@ -176,7 +162,7 @@ class Stepper:
             message = self._quote.partition(" (")[0]
             is_unclear = ended - {event.node} or (message and f"`{message[:30]}" not in step.text)
             # No event shows a pause of a real node. Only the step says why its event is a sign of one.
-            is_sign = self.findings()[0].kind in UNSEEN_PAUSES
+            is_sign = self.findings()[0].kind in kinds_with("unseen-pause")
             if event.node != proof.node or event.at_us < proof.at_us:
                 self._is_named_by_step, self.now_us = True, step.at_us
             # The picture can show a later event, such as the node's own vote. But all panels cite the step's line.
@@ -202,7 +188,8 @@ class Stepper:
         self._marked = position  # The lists highlight this event. It differs if the card shows a step's text.
         self._found_line: Child = None
         self._now = look(self.lane, self._event_index, self._workbench, self.corrections, level=self._level)
-        self._now = replace(self._now, cluster=self._with_missing(self._with_whole_line(self._now.cluster)))
+        cluster = with_whole_line(self._now.cluster, timeline, position, can_read_lines=self._has_lines)
+        self._now = replace(self._now, cluster=self._with_missing(cluster))
         title, self._quote = self._quoted(position, reads_line=True) or (self._now.sentence, "")
         scene = self.moments.scene(position, screen_text(title), self._when(), self._now.cluster)
         # No node is pale, because the sentence can be about any node. A pale node also looks crashed.
@@ -222,7 +209,7 @@ class Stepper:
         when = self._in_seconds_if_needed(short_time(self._now.now_us, unit), position)
         origin = self.lane.timeline.origin(position) if self._has_lines and ":" in when else None
         line = line_of(origin.file, origin.line, is_trusted=True) if origin else ""
-        if line and not UNTIMED.search(line) and not re.search(r"\d:\d\d|\d{9}|^\s*\{", line[:_LONGEST_LINE]):
+        if line and not UNTIMED.search(line) and not re.search(r"\d:\d\d|\d{9}|^\s*\{", line[:LONGEST_LINE]):
             # A panic gets the previous line's time.
             when = tr("about {time} (this line has no time)", time=when)
         return tr("{when} · event {position:,}", when=when, position=position)
@@ -259,86 +246,19 @@ class Stepper:
         last = max(ends, key=lambda it: (it.from_us, it.is_error), default=None)
         return row.status == "crashed" and not row.never_ran and last is not None and last.kind != "crashed"
 
-    def _quoted(self, position: int, *, reads_line: bool = False) -> tuple[str, str] | None:
-        """Return a plain title and the node's own words, if the event only repeats a line of a log file.
-
-        A note without a level, such as "warning", can also be raftlab's own sentence. Only the line shows which it is.
-        """
-        event, origin = self.lane.timeline.event(position), self.lane.timeline.origin(position)
-        if not (isinstance(event, SourceNoted) and event.node and origin and self._has_lines):
-            return None
-        if other := _OTHER_GROUP.match(event.text):
-            title = tr(
-                "{node} logs a message about another Raft group: {group}.", node=event.node, group=other["group"]
-            )
-            return title, other["text"]
-        if lost := _LOST_PEER.search(event.text):
-            peer = next((it.name for it in self._now.cluster.nodes.values() if it.id == lost[1]), lost[1])
-            return tr("{node} loses its connection to {peer}.", node=event.node, peer=peer), lost[0]
-        if refused := re.search(r"peer (\S+) failed to find local node", event.text):
-            text = tr("{peer} refuses {node}'s connection: it is starting or stopping, or doesn't know {node}.")
-            return text.format(node=event.node, peer=refused[1]), event.text
-        if "A tick missed to fire" in event.text:  # not translated
-            return tr("{node} skips a clock tick, because it is starting or busy.", node=event.node), event.text
-        level, _, text = event.text.partition(": ")
-        runs = (it.node for it, where in self.corrections if position in where and isinstance(it, NodeObserved))
-        if level == "fatal" and event.node in runs:
-            return tr("A second process of {node} stops with an error.", node=event.node), text
-        if level in _LEVELS:
-            return _LEVELS[level].format(node=event.node), text
-        start = event.text[:10]
-        is_raw = reads_line and start in self._now.words_at(position)  # Some notes have a sentence of their own.
-        if is_raw and start[:1].isalpha() and start in line_of(origin.file, origin.line, is_trusted=True):
-            words = shorten(re.split(r" \(|; ", event.text)[0], 60, placeholder=" …")
-            return tr("{node} logs a message: {words}.", node=event.node, words=words), event.text
-        return None
-
-    def _with_whole_line(self, cluster: Cluster) -> Cluster:
-        """Return the cluster, and add the last entry, the new role or the crash that the current log line shows."""
-        timeline, here = self.lane.timeline, self.lane.position
-        event, origin = timeline.event(here), timeline.origin(here)
-        # The trace leaves out a follower's last entry, because the leader can add entries that no line shows.
-        if isinstance(event, VoteRefused) and event.node in cluster.nodes and origin and self._has_lines:
-            found = voters_last_entry(line_of(origin.file, origin.line, is_trusted=True))
-            if found and cluster.nodes[event.node].log.last_index is UNKNOWN:
-                cluster = cluster.copy()
-                term, index = found
-                NodeObserved(0, event.node, None, None, last_index=index, last_term=term).evolve(cluster)
-        moment = (event.node, event.at_us) if isinstance(event, SourceNoted) else None
-        is_new_term = isinstance(event, TermAdvanced)
-        for position in range(here + 1, min(here + 10, len(timeline))):
-            event = timeline.event(position)
-            # Go prints a panic a second time, in a line without a time.
-            is_end = isinstance(event, SourceNoted | NodeCrashed) and (event.node, event.at_us) == moment
-            if not self.place(here) or not (is_end or self.place(position) == self.place(here)):
-                break
-            if isinstance(event, NodeObserved) and event.last_index is not UNKNOWN and event.node in cluster.nodes:
-                cluster = cluster.copy()
-                end = NodeObserved(0, event.node, None, None, last_index=event.last_index, last_term=event.last_term)
-                end.evolve(cluster)
-            elif isinstance(event, NodeCrashed) or (
-                is_new_term and isinstance(event, BecameCandidate | BecameFollower)
-            ):
-                cluster = cluster.copy()
-                event.evolve(cluster)
-        return cluster
-
     def _with_missing(self, cluster: Cluster) -> Cluster:
-        """Return the cluster, and add the voters that have no log lines so far. They count for the majority, too."""
-        configs = [it.config for it in cluster.nodes.values() if it.config is not UNKNOWN]
+        """Return the cluster, and add the nodes that the picture needs before their first known state."""
         # A node such as "n1+" starts later. Until then, the picture keeps "n1" in its place.
-        later = (it for it in self.nodes if original_name(it) not in members(cluster))
+        later = [it for it in self.nodes if self._has_lines and original_name(it) not in members(cluster)]
         if self._has_two_clusters():  # Each cluster has its own IDs for the same nodes.
-            later = (it for it in later if not is_etcd_id(it))
-        for name in (*self.missing, *(later if self._has_lines else ())):
-            if name not in cluster.nodes and any(name in it.voters for it in configs):
-                cluster = cluster.copy()
-                NodeObserved(0, name, None, None).evolve(cluster)
-        # A node logs its settings before its state.
+            later = [it for it in later if not is_etcd_id(it)]
+        cluster = with_voters(cluster, (*self.missing, *later))
         if not cluster.nodes and (event := self._now.event) and event.node:
-            cluster = cluster.copy()
-            NodeObserved(0, event.node, None, None).evolve(cluster)
+            return with_nodes(cluster, [event.node])  # A node logs its settings before its state.
         return cluster
+
+    def _quoted(self, position: int, *, reads_line: bool = False) -> tuple[str, str] | None:
+        return quoted(self._now, position, reads_line=reads_line) if self._has_lines else None
 
     def _step(self, way: int) -> None:
         self._reveals += 1
@@ -361,7 +281,7 @@ class Stepper:
                 event.at_us, event.node, event.cause, event.rule, unknown=event.unknown
             )
         if isinstance(event, SourceNoted):  # The diagnosis needs such a note, but nothing happened at that time.
-            return event.text.startswith("raftlab found that")  # not translated
+            return is_about_a_directory(event.text)
         return isinstance(event, MessageDropped) and (event.reason == "unseen" or self._is_inferred(position))
 
     def _is_inferred(self, position: int) -> bool:
@@ -467,9 +387,9 @@ class Stepper:
             tag("div.moment", words, steps),
             quote,
             self._why_down(),
-            _snapshot_note(self._scene.after),
+            snapshot_note(self._scene.after),
             picture,
-            _notes(
+            picture_notes(
                 self._scene.after,
                 self._group,
                 self.without_lines,
@@ -522,7 +442,7 @@ class Stepper:
             return self._line(position), switch
         lines = (
             tag(
-                "p.raw", tag("b", self._place(origin.file, number)), " ", screen_text(_without_stack(text)),
+                "p.raw", tag("b", self._place(origin.file, number)), " ", screen_text(without_stack(text)),
                 data_centre=number == origin.line and str(position),
             )
             for number, text in around.items()
@@ -536,21 +456,13 @@ class Stepper:
         return self._raw(origin.file, origin.line, element, step)
 
     def _raw(self, file: str, line: int, element: str = "p.raw", step: str = "") -> Child:
-        text = screen_text(line_of(file, line, is_trusted=self._has_lines)[:_LONGEST_LINE])
-        # The card has room for only 4 lines. So it leaves out the fields before the message of a line in JSON.
-        if element.startswith("blockquote"):
-            text = _without_stack(text)
-        start = text.find('"msg":') if element.startswith("blockquote") else 0
-        words = f"… {_from_deciding_field(text[start:], step)}" if start > 0 else text
-        if start < 0 and len(text) > _TWO_LINES and (parts := _PLAIN_ERROR.search(text)):
-            words = f"… {_with_end_of_error(parts[1], parts[2], parts[3])}"
+        text = screen_text(line_of(file, line, is_trusted=self._has_lines)[:LONGEST_LINE])
+        is_card = element.startswith("blockquote")
+        text = without_stack(text) if is_card else text
+        words = card_words(text, step) if is_card else text
         raw = tag(element, tag("b", self._place(file, line)), " ", words, tabindex=0)
-        nodes = self._now.cluster.nodes.values() if self._quote and element.startswith("blockquote") else ()
-        named = (it for it in nodes if it.id != it.name and it.id in re.findall(r"[0-9a-f]{8,}", words))
-        ids = sentences(*(tr("`{id}` is {node}'s ID.", id=it.id, node=it.name) for it in named))
-        if ids and len(words) > _CARD_CHARACTERS:  # The card can hide the end of the line.
-            ids = tr("In the whole line: {quotation}", quotation=ids)
-        return self._with_hits(raw), bool(ids) and tag("p.muted", marked(screen_text(ids))), _message_note(text)
+        ids = id_note(words, self._now.cluster) if is_card and self._quote else None
+        return self._with_hits(raw), ids, message_note(text)
 
     def _row(
         self,
@@ -699,46 +611,10 @@ class Stepper:
         )  # fmt: skip
 
     def _nodes(self) -> Child:
-        now, previous = self._now, self.lane.position - 1
-        before = self._with_missing(with_corrections(self.lane.timeline.state(previous), previous, self.corrections))
-        header = self.lane.timeline.header
-        nodes = dict(sorted(without_guesses(now.cluster, header).nodes.items()))
-        if not nodes:
-            return tag("p.muted", tr("There is no node yet."))
-        facts = {name: node_facts(it, now.now_us, now.cluster) for name, it in nodes.items()}
-        old = {name: node_facts(it, now.now_us, before) for name, it in without_guesses(before, header).nodes.items()}
-
-        def cell(name: str, field: str) -> Child:
-            value, was = facts[name].get(field, ""), old.get(name, {}).get(field, "")
-            is_unknown = field in unknown_fields(nodes[name])
-            words = tag("span.muted", tr("unknown")) if is_unknown else value or "–"
-            # If nothing replaces an old value, such as the role of a node that is down, it would look current.
-            if value == was or not (value or is_unknown):
-                return words
-            return (tag("del", was), " → " if was else "", tag("ins", words))
-
-        fullest_first = sorted(facts.values(), key=len, reverse=True)
-        fields = dict.fromkeys(field for it in fullest_first for field in it)
-        rows = [[field, *(cell(name, field) for name in nodes)] for field in fields if field != "id"]
-        # A process with a copy of another node's data has another ID than the cluster expects.
-        label = tr("ID in the member list") if header.source == "etcd-log" else "id"
-        # Side by side, the long IDs would not fit.
-        ids = "id" in fields and table([["", label], *([name, tag("code", cell(name, "id"))] for name in nodes)])
-        if any(len(it.log) for it in nodes.values()):
-            rows.append(
-                [tr("log, newest first"), *([tag("p", line) for line in log_words(it)] for it in nodes.values())]
-            )
-        when: Child = tr("The table shows this moment: {when}", when=self._when())
-        if self._has_lines or self.lane.timeline.origin(0):
-            when = tr("The table shows the last known values at this moment: {when}", when=self._when())
-            if any(it.log.last_index is not UNKNOWN for it in nodes.values()) and header.source != OWN_RAFT:
-                note = tr(
-                    "While a node has a leader, it can store entries without a log line. "
-                    "So its last entry is often unknown."
-                )
-                when = when, tag("br"), note
-            rows.insert(0, [tr("last event"), *map(self._last_event, nodes)])
-        return tag("p.muted", when), tag("div.scrolls", table([["", *nodes], *rows]), ids, tabindex=0)
+        timeline, previous = self.lane.timeline, self.lane.position - 1
+        before = self._with_missing(with_corrections(timeline.state(previous), previous, self.corrections))
+        is_from_files = self._has_lines or timeline.origin(0)
+        return node_table(self._now, before, self._when(), self._last_event if is_from_files else None)
 
     def _last_event(self, node: str) -> str:
         """Return the time of a node's last event up to the current one, or its number if the trace has no times."""
@@ -793,126 +669,3 @@ def _finding_at(findings: Sequence[Finding], at_us: int) -> Finding | None:
     # If several findings are about the same nodes, only the newest one can explain a warning.
     newest = (it for it in begun if not any(new.nodes == it.nodes and new.from_us > it.from_us for new in begun))
     return next((it for it in newest if at_us <= it.to_us + 10_000), None)
-
-
-def _snapshot_note(shown: Picture) -> Child:
-    """Return a note that explains the bar of a snapshot and the stripes for older entries, if the picture has them."""
-    if not shown.columns:
-        return None
-    first, notes = shown.columns[0], []
-    if bars := [row.snapshot for row in shown.rows if row.snapshot >= first]:
-        text = tr("The bar `{entries}` is a snapshot. It replaces the old log entries with these numbers.")
-        notes.append(text.format(entries=snapshot_text(bars[0])))
-    if first > 1 and any(row.snapshot < first and (row.log or row.snapshot) for row in shown.rows):
-        text = tr(
-            "Thin stripes at the left of a log mark everything before index {index}. "
-            "This can be older entries or a snapshot."
-        )
-        notes.append(text.format(index=first))
-    if any(row.has_newer for row in shown.rows):
-        notes.append(
-            tr("A log with thin stripes at the right has more entries after index {index}.", index=shown.columns[-1])
-        )
-    return bool(notes) and tag("p.muted.snapshot-note", marked(sentences(*notes)))
-
-
-def _message_note(line: str) -> Child:
-    """Return a note that explains a recording's empty `log`, or gives Raft's name for a message in a log line."""
-    if '"boot": ' in line and '"log": []' in line and '"last": 0' not in line:
-        return tag("p.muted", marked(tr("`log` lists only the changed entries. `last` says where the log ends.")))
-    found = re.search(rf"(?<!stream )\b({'|'.join(_MESSAGE_NAMES)})(?:Resp)?\b", line)
-    if not found:
-        return None
-    text = tr("In log files, `{word}` means {name}, and `{word}Resp` means the answer.")
-    return tag("p.muted", marked(text.format(word=found[1], name=_MESSAGE_NAMES[found[1]])))
-
-
-def _shown_group(timeline: Timeline) -> str:
-    """Return the name of the Raft group that the trace shows. Return "" if no note is about another group."""
-    notes = map(timeline.event, timeline.postings("SourceNoted"))
-    others = (_OTHER_GROUP.match(it.text) for it in notes if isinstance(it, SourceNoted))
-    return next((it["chosen"] for it in others if it), "")
-
-
-def _notes(shown: Picture, group: str, without_lines: Sequence[str] = (), *, is_recording: bool = False) -> Child:
-    """Return a note that explains the names and the colours of the nodes, and the rare marks that the picture has."""
-    notes = []
-    if group:
-        notes.append(tr("The picture shows only one Raft group: {group}.", group=screen_text(group)))
-    # The diagnosis explains the short form of an ID, and a label explains a name such as "n1+".
-    names = (row.name for row in shown.rows if not is_etcd_id(row.name) and not row.name.endswith("+"))
-    if name := next((it for it in names if short_name(it) != it), ""):
-        notes.append(screen_text(tr("In the picture, `{short}` means {node}.", short=short_name(name), node=name)))
-    drawn = [row.name for row in shown.rows]
-    notes.append(tr("A node's colour and number show its term. Only a leader has a crown."))
-    if is_recording and any(row.log for row in shown.rows):
-        notes.append(tr("A node's entries are filled up to its own commit index. Later entries are dashed."))
-    at_the_left = [row for row in shown.rows if row.role != "follower"]
-    if 0 < len(at_the_left) < len(shown.rows):
-        notes.append(tr("A node to the left of the others leads, or asks for votes."))
-    if any(row.role == "old" for row in shown.rows):
-        notes.append(tr("A grey crown and a grey ring mark an old leader. Another node has won a higher term."))
-    if absent := [it for it in without_lines if it not in drawn]:
-        text = tr("The picture leaves out the nodes without log lines: {nodes}.", nodes=listed(absent))
-        notes.append(screen_text(text))
-    if any(row.term is None for row in shown.rows):
-        notes.append(tr("`?` means that raftlab doesn't know the node's term."))
-    if any(row.status == "crashed" and not (row.is_stopped or row.never_ran) for row in shown.rows):
-        notes.append(tr("A red cross marks a node that is down. It stays until the node's next start has succeeded."))
-    if any(row.is_stopped for row in shown.rows):
-        notes.append(tr("A grey square marks a node that has stopped, or that is still starting."))
-    candidates = {row.name for row in shown.rows if row.role == "candidate"}
-    groups = {bar.voters for bar in shown.bars if bar.node in candidates}  # Joint consensus has two groups.
-    if len(groups) == 1 and (size := len(groups.pop())) > 1:
-        notes.append(tr("A candidate needs {needed} of the {size} possible votes.", needed=majority(size), size=size))
-    if any(row.is_pre_candidate for row in shown.rows):
-        ring = tr("A dashed ring marks a pre-candidate. This node asks the others whether it could win an election.")
-        notes.append(ring)
-    return tag("p.muted.snapshot-note", marked(sentences(*notes)))
-
-
-def table(rows: Sequence[Sequence[Child]]) -> Element:
-    """Return a table. Its first row and its first column are headings."""
-    body = (tag("tr", tag("th", name, scope="row"), (tag("td", it) for it in cells)) for name, *cells in rows[1:])
-    return tag("table", tag("tr", (tag("th", it, scope="col") for it in rows[0])), body)
-
-
-def _without_stack(line: str) -> str:
-    """Return a log line without its stack trace, which would leave no room for anything else."""
-    return line[:_LONGEST_LINE].partition(',"stacktrace":')[0]
-
-
-def _from_deciding_field(line: str, step: str) -> str:
-    """Shorten a line of JSON that begins with its message, if the card has no room for the deciding field.
-
-    This field is a flag that the step names, the error, a delay, a timeout or an address.
-    The fields before it are left out.
-    If the step compares two cluster IDs, these IDs also replace the message.
-    """
-    message, *fields = _JSON_TEXT.finditer(line)
-    ids = [it for it in fields if it[1].endswith("cluster-id") and it[2] and it[2].strip(':"') in step]
-    if len(ids) == 2:
-        return f"{ids[0][0]}, … {line[ids[1].start() :]}"
-    names = [*re.findall(r"`--([\w-]+)", step), "error", "updated-remote-peer-urls", "exceeded-duration"]
-    if re.search(r"(?a)\d m?s\b", step):  # The election timeout is the next field.
-        names.append("heartbeat-interval")
-    if re.search(r"\w:\d{4,5}", step):
-        names.append("initial-advertise-peer-urls")
-    field = next((it for name in names for it in fields if it[1].lstrip("-").partition("=")[0] == name), None)
-    if field and field[1] == "error" and field[2] and field.end() > _TWO_LINES:
-        return _with_end_of_error(f"{message[0]},", '"error":"', field[2].removeprefix(':"'))
-    if field is None or field is fields[0] or field.end() + _SHORT_VALUE * (not field[2]) <= _CARD_CHARACTERS:
-        return line
-    start, is_cut, _ = message[0].partition("; ")
-    return f"{start}{'' if is_cut else ','} … {line[field.start() :]}"
-
-
-def _with_end_of_error(message: str, label: str, error: str) -> str:
-    """Return a message, or its start, and the end of its error, in two lines. An error names its cause last."""
-    if len(message) + min(len(error), _END_OF_ERROR) + len(f" … {label}") > _TWO_LINES:
-        message = shorten(message, _TWO_LINES // 2 - 10, placeholder="")
-    start = f"{message} … {label}"
-    room = _TWO_LINES - len(start)
-    if len(error) > room and error.startswith("failed to find database"):  # not translated
-        return start + shorten(error, room, placeholder=" …")  # Its end only says that a file doesn't exist.
-    return start + (error if len(error) <= room else f"… {error[2 - room :].split(' ', 1)[-1]}")

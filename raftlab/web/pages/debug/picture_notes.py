@@ -1,0 +1,72 @@
+"""Write the notes that explain the marks in the debug page's picture."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+
+from raftlab.core.model import is_etcd_id
+from raftlab.core.screen_text import screen_text
+from raftlab.language import listed, sentences, tr
+from raftlab.scene.picture import Picture, short_name, snapshot_text
+from raftlab.view.quorum import majority
+from raftlab.web.elements import Child, marked, tag
+
+
+def snapshot_note(shown: Picture) -> Child:
+    """Return a note that explains the bar of a snapshot and the stripes for older entries, if the picture has them."""
+    if not shown.columns:
+        return None
+    first, notes = shown.columns[0], []
+    if bars := [row.snapshot for row in shown.rows if row.snapshot >= first]:
+        text = tr("The bar `{entries}` is a snapshot. It replaces the old log entries with these numbers.")
+        notes.append(text.format(entries=snapshot_text(bars[0])))
+    if first > 1 and any(row.snapshot < first and (row.log or row.snapshot) for row in shown.rows):
+        text = tr(
+            "Thin stripes at the left of a log mark everything before index {index}. "
+            "This can be older entries or a snapshot."
+        )
+        notes.append(text.format(index=first))
+    if any(row.has_newer for row in shown.rows):
+        notes.append(
+            tr("A log with thin stripes at the right has more entries after index {index}.", index=shown.columns[-1])
+        )
+    return bool(notes) and tag("p.muted.snapshot-note", marked(sentences(*notes)))
+
+
+def picture_notes(
+    shown: Picture, group: str, without_lines: Sequence[str] = (), *, is_recording: bool = False
+) -> Child:
+    """Return a note that explains the names and the colours of the nodes, and the rare marks that the picture has."""
+    notes = []
+    if group:
+        notes.append(tr("The picture shows only one Raft group: {group}.", group=screen_text(group)))
+    # The diagnosis explains the short form of an ID, and a label explains a name such as "n1+".
+    names = (row.name for row in shown.rows if not is_etcd_id(row.name) and not row.name.endswith("+"))
+    if name := next((it for it in names if short_name(it) != it), ""):
+        notes.append(screen_text(tr("In the picture, `{short}` means {node}.", short=short_name(name), node=name)))
+    drawn = [row.name for row in shown.rows]
+    notes.append(tr("A node's colour and number show its term. Only a leader has a crown."))
+    if is_recording and any(row.log for row in shown.rows):
+        notes.append(tr("A node's entries are filled up to its own commit index. Later entries are dashed."))
+    at_the_left = [row for row in shown.rows if row.role != "follower"]
+    if 0 < len(at_the_left) < len(shown.rows):
+        notes.append(tr("A node to the left of the others leads, or asks for votes."))
+    if any(row.role == "old" for row in shown.rows):
+        notes.append(tr("A grey crown and a grey ring mark an old leader. Another node has won a higher term."))
+    if absent := [it for it in without_lines if it not in drawn]:
+        text = tr("The picture leaves out the nodes without log lines: {nodes}.", nodes=listed(absent))
+        notes.append(screen_text(text))
+    if any(row.term is None for row in shown.rows):
+        notes.append(tr("`?` means that raftlab doesn't know the node's term."))
+    if any(row.status == "crashed" and not (row.is_stopped or row.never_ran) for row in shown.rows):
+        notes.append(tr("A red cross marks a node that is down. It stays until the node's next start has succeeded."))
+    if any(row.is_stopped for row in shown.rows):
+        notes.append(tr("A grey square marks a node that has stopped, or that is still starting."))
+    candidates = {row.name for row in shown.rows if row.role == "candidate"}
+    groups = {bar.voters for bar in shown.bars if bar.node in candidates}  # Joint consensus has two groups.
+    if len(groups) == 1 and (size := len(groups.pop())) > 1:
+        notes.append(tr("A candidate needs {needed} of the {size} possible votes.", needed=majority(size), size=size))
+    if any(row.is_pre_candidate for row in shown.rows):
+        ring = tr("A dashed ring marks a pre-candidate. This node asks the others whether it could win an election.")
+        notes.append(ring)
+    return tag("p.muted.snapshot-note", marked(sentences(*notes)))
