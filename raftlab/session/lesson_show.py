@@ -9,6 +9,7 @@ from __future__ import annotations
 from functools import lru_cache
 from typing import TYPE_CHECKING, Final, NamedTuple
 
+from msgspec import Struct
 from msgspec.structs import replace
 
 from raftlab.core.errors import ScenarioError
@@ -94,15 +95,32 @@ class _Turn(NamedTuple):
     beat: int
 
 
+class _Playlist(Struct):
+    """The beats of one animation. `now` is playing, and `coming` follows. After the last beat, `now` is None.
+
+    With `is_ahead`, the beats come from copies that have run ahead of the lesson's clusters. If the learner's try fails
+    there, the playlist ends before the failure. `held_back` then has the remaining beats. Otherwise it is None.
+    """
+
+    is_ahead: bool = False
+    now: _Turn | None = None
+    coming: list[_Turn] = []
+    held_back: list[_Turn] | None = None
+
+
 class LessonShow:
     """Controls the picture beside a lesson's text. It has a player for each cluster, and animates the board.
 
-    `missed` has an error message for each run that lacks the step's beats. `stands_still` means that
-    the animation stops before the try fails, so that the learner can still act.
+    `missed` has an error message for each run that lacks the step's beats.
 
-    The picture works in one of two ways. Usually the clusters have already run, and the picture shows what happened
-    (`_tell`). In a task, the learner can act during the animation. So the picture shows copies that run ahead of the
-    clusters (`_follow`), and `_is_ahead` is true.
+    `_playlist` has the beats to play. Three methods make a new one:
+
+    - `rest` makes an empty playlist. The picture is still.
+    - `_tell` shows the past. The clusters have already run, and the playlist says what happened.
+    - `_follow` shows the future of a task. The learner can interrupt it, so it comes from copies of the clusters.
+      The real clusters catch up after each beat.
+
+    `paused` only stops the clock of the animation, whatever the playlist is.
     """
 
     def __init__(self, play: LessonPlay) -> None:
@@ -111,11 +129,7 @@ class LessonShow:
         self.board: BoardShow | None = None
         self.missed: list[str] = []
         self.paused = False
-        self.stands_still = False
-        self._queue: list[_Turn] = []
-        self._later: list[_Turn] = []  # These beats wait while the picture pauses before a failure.
-        self._now: _Turn | None = None  # This beat is playing. The beats in `_queue` come next.
-        self._is_ahead = False
+        self._playlist = _Playlist()
         self._has_explained_ring = False
         self._from: list[int] = []  # The animation of each cluster begins after this position.
         self._since_us = 0
@@ -125,12 +139,17 @@ class LessonShow:
     @property
     def telling(self) -> bool:
         """Return whether the animation is still playing. The screen shows the verdict only after the animation."""
-        return self._now is not None or self.board_tells
+        return self._playlist.now is not None or self.board_tells
 
     @property
     def learners_turn(self) -> bool:
         """Return whether the picture has shown the result of the last action, and the task needs another action."""
-        return self._is_ahead and not self.telling and self.play.verdict is None
+        return self._playlist.is_ahead and not self.telling and self.play.verdict is None
+
+    @property
+    def stands_still(self) -> bool:
+        """Return whether the animation stops before the try fails, so that the learner can still act."""
+        return self._playlist.held_back is not None
 
     @property
     def board_tells(self) -> bool:
@@ -140,7 +159,7 @@ class LessonShow:
     @property
     def front(self) -> int:
         """Return the number of the cluster whose beat is playing. If no beat plays, use the cluster in focus."""
-        return self.play.session.focus if self._now is None else self._now.cluster
+        return self.play.session.focus if self._playlist.now is None else self._playlist.now.cluster
 
     def tables(self, *, headings: bool = False) -> Rows:
         """Return the rows of the step's tables. With several clusters, each row begins with its cluster's title."""
@@ -159,10 +178,10 @@ class LessonShow:
         # The clusters can be ahead of the last beat (see `AFTER_US`). One of two clusters can also run on without a
         # beat, while the other one finishes. Then its timers must stop with the clock of its picture.
         has_timers = any(it.kind == "timers" for it in tables)
-        if self._now is not None or self._is_ahead or (has_timers and len(self.players) > 1):
+        if self._playlist.now is not None or self._playlist.is_ahead or (has_timers and len(self.players) > 1):
             timeline = player.show.timeline
             position = _position_on_screen(player, self._first_positions()[cluster], has_timers=has_timers)
-            position = position if self._is_ahead else min(position, lane.position)
+            position = position if self._playlist.is_ahead else min(position, lane.position)
         wanted = (tables, timeline, position, headings)
         # The screen calls this method for every frame, so cache the rows.
         if cluster not in self._tables or self._tables[cluster][0] != wanted:
@@ -211,8 +230,7 @@ class LessonShow:
 
     def rest(self, reason: str = "") -> None:
         """Stop the animation, and show the step's clusters as they are now. `reason` is the caption's second line."""
-        self.paused = self.stands_still = self._is_ahead = False
-        self._queue, self._now = [], None
+        self.paused, self._playlist = False, _Playlist()
         self.players = [self._still(lane, reason) for lane in self.play.session.lanes]
         self._from = [lane.position for lane in self.play.session.lanes]
         self._since_us = self.play.session.now_us
@@ -326,18 +344,19 @@ class LessonShow:
 
     def hold(self) -> None:
         """Pause while the learner chooses an action. The clusters run only up to the current beat."""
+        playlist = self._playlist
         self.paused = True
         # A command can't interrupt a node's step. So go on to the beat that shows the end of this step.
-        while self._is_ahead and self._now and self._queue:
-            if not self.players[self.front].show.is_inside_step(self._now.beat):
+        while playlist.is_ahead and playlist.now and playlist.coming:
+            if not self.players[self.front].show.is_inside_step(playlist.now.beat):
                 break
             self._next()
-        if self._is_ahead and self._now is not None:
+        if playlist.is_ahead and playlist.now is not None:
             self._catch_up()
             self._from = [lane.position for lane in self.play.session.lanes]
             # The learner's command will act on the state after this beat, so the picture must show that state.
             player = self.players[self.front]
-            player.at_ms = max(player.at_ms, float(player.show.result_ms(self._now.beat)))
+            player.at_ms = max(player.at_ms, float(player.show.result_ms(playlist.now.beat)))
 
     def resume(self) -> None:
         """Let the animation go on after `hold`."""
@@ -345,9 +364,9 @@ class LessonShow:
 
     def _shown_us(self) -> int:
         """Return the time of the last event that the picture shows."""
-        assert self._now is not None
+        assert self._playlist.now is not None
         show = self.players[self.front].show
-        return max(self._now.at_us, show.timeline.time_of(show.last_of(self._now.beat)))
+        return max(self._playlist.now.at_us, show.timeline.time_of(show.last_of(self._playlist.now.beat)))
 
     def do(self, command: AnyCommand) -> None:
         """Give a command to the cluster in focus, and show the result.
@@ -362,8 +381,8 @@ class LessonShow:
 
     def wait(self) -> None:
         """Let time pass without an action, and animate what happens."""
-        if self.stands_still and self._later:
-            self._queue, self.stands_still, self.paused = self._later, False, False
+        if beats := self._playlist.held_back:
+            self.paused, self._playlist = False, _Playlist(is_ahead=True, coming=beats)
             self._next()
             return
         self._follow()
@@ -377,7 +396,6 @@ class LessonShow:
         """Animate the new events, and the board's states after state number `seen`."""
         self._tell_board(seen)
         lanes = self.play.session.lanes
-        self._is_ahead = False
         self._begin(
             [
                 self._part(lane, first) if lane.position > first else None
@@ -415,7 +433,6 @@ class LessonShow:
             self.watch()  # The learner can't act again, so the clusters need not wait for the picture.
             return
         now_us = self.play.session.now_us
-        self._is_ahead = True
         shows, aheads = [], []
         for lane, first in zip(self.play.session.lanes, self._first_positions(), strict=True):
             ahead = Lane.forked(lane.timeline, lane.position, lane.title)
@@ -428,7 +445,7 @@ class LessonShow:
         if is_solved and any(it.kind == "disks" for it in self.play.step.tables):
             self.watch()  # The picture must stop while the disks still write. The next beat would come too late.
         else:
-            self._begin(shows, lost_us)
+            self._begin(shows, is_ahead=True, lost_us=lost_us)
 
     def _outcome(self, aheads: Sequence[Lane]) -> tuple[bool, int | None]:
         """Return whether this try succeeds if the learner does nothing more, and the time of its failure or None."""
@@ -440,10 +457,10 @@ class LessonShow:
         }
         return outcome(step, clusters, news, self.play.session.now_us)
 
-    def _begin(self, shows: Sequence[Show | None], lost_us: int | None = None) -> None:
+    def _begin(self, shows: Sequence[Show | None], *, is_ahead: bool = False, lost_us: int | None = None) -> None:
         """Start to play the beats. Stop before the try fails at `lost_us`, so that the learner has time to act."""
         lanes = self.play.session.lanes
-        self._queue, self._now = [], None
+        self._playlist = playlist = _Playlist(is_ahead)
         for number, (lane, show) in enumerate(zip(lanes, shows, strict=True)):
             if show is None:
                 continue
@@ -459,12 +476,10 @@ class LessonShow:
                 show.simplify_commits()
             self._add_detail(show)
             self.players[number] = Player(lane, show)
-            self._queue += [_Turn(show.beats[place].at_us, number, place) for place in self._worth_telling(show)]
-        self._queue.sort()
-        in_time = [beat for beat in self._queue if lost_us is None or beat.at_us < lost_us]
-        self.stands_still = lost_us is not None and bool(in_time)
-        if self.stands_still:
-            self._queue, self._later = in_time, self._queue[len(in_time) :]
+            playlist.coming += [_Turn(show.beats[place].at_us, number, place) for place in self._worth_telling(show)]
+        playlist.coming.sort()
+        if lost_us is not None and (in_time := sum(it.at_us < lost_us for it in playlist.coming)):
+            playlist.coming, playlist.held_back = playlist.coming[:in_time], playlist.coming[in_time:]
         self.paused = False
         self._next()
 
@@ -479,30 +494,31 @@ class LessonShow:
         has_result = False
         for place, beat in enumerate(show.beats):
             is_lost = beat.is_about("elect.") and (beat.facts.get("node"), beat.facts.get("term")) not in won
-            if not (is_brief and has_result and is_lost) and not (self._is_ahead and beat.kind == "stays"):
+            if not (is_brief and has_result and is_lost) and not (self._playlist.is_ahead and beat.kind == "stays"):
                 yield place
             has_result |= beat.is_about("elect.lost", "elect.split", "entry.wait", "entry.commit")
 
     def _next(self) -> None:
         """Begin the next beat, or end the animation."""
-        if self._now is not None and self._is_ahead:
+        playlist = self._playlist
+        if playlist.now is not None and playlist.is_ahead:
             self._catch_up()
-        if self._is_ahead and self._now is not None and self.play.verdict is not None:
+        if playlist.is_ahead and playlist.now is not None and self.play.verdict is not None:
             # The verdict is already known. Show the beats up to now, and drop the later beats.
-            self._queue = [beat for beat in self._queue if beat.at_us <= self.play.session.now_us]
-        if not self._queue:
+            playlist.coming = [beat for beat in playlist.coming if beat.at_us <= self.play.session.now_us]
+        if not playlist.coming:
             self._end()
             return
-        self._now = self._queue.pop(0)
+        playlist.now = playlist.coming.pop(0)
         player = self.players[self.front]
-        player.go(self._now.beat)
+        player.go(playlist.now.beat)
         player.begin()
         self._has_explained_ring |= player.show.beats[player.beat].reason == RING
-        if self._queue and (other := self._queue[0]).cluster != self.front:
+        if playlist.coming and (other := playlist.coming[0]).cluster != self.front:
             # An author's beat for a moment belongs to both clusters. Show it in both, so that their clocks agree.
             beat, twin = player.show.beats[player.beat], self.players[other.cluster].show.beats[other.beat]
             if beat.kind == twin.kind == "own" and beat.sentence == twin.sentence:
-                self.players[other.cluster].go(self._queue.pop(0).beat)
+                self.players[other.cluster].go(playlist.coming.pop(0).beat)
 
     def _catch_up(self) -> None:
         """Run the lesson's clusters up to the current beat. So far, only their copies have run that far."""
@@ -512,20 +528,21 @@ class LessonShow:
 
     def _end(self) -> None:
         """End the animation. If the try has no verdict yet, the clusters can run a little longer (see `AFTER_US`)."""
-        if self._is_ahead and self._now is not None and self.play.verdict is None and not self.stands_still:
+        playlist = self._playlist
+        if playlist.is_ahead and playlist.now is not None and self.play.verdict is None and not self.stands_still:
             self.play.let_pass(AFTER_US)
             if self.play.verdict is None:
                 self._show_new_terms()
-        if self._now is not None and self.play.verdict is not None:
+        if playlist.now is not None and self.play.verdict is not None:
             for player in self.players:
                 player.show.show_all_nodes(player.beat)  # The verdict can be about any node.
                 player.finish()  # The line above can make the beat longer.
-        if self._is_ahead and self._now is not None and self.play.verdict is not None:
+        if playlist.is_ahead and playlist.now is not None and self.play.verdict is not None:
             # The verdict may mention a commit that no beat has shown. So the last picture must show the newest commit.
             still = self._still(self.play.session.lanes[self.front])
             if _last_committed(still) > _last_committed(self.players[self.front]):
                 self.players[self.front] = still
-        self._now = None
+        playlist.now = None
         self._from = [lane.position for lane in self.play.session.lanes]
 
     def _show_new_terms(self) -> None:
@@ -558,16 +575,17 @@ class LessonShow:
 
     def tick(self, elapsed_ms: float) -> None:
         """Move the current beat forward by `elapsed_ms`. At its end, begin the next beat."""
+        playlist = self._playlist
         if self.moving and self.board is not None and self.board.telling:
             self.board.tick(elapsed_ms)
             return
-        if not self.moving or self._now is None:
+        if not self.moving or playlist.now is None:
             return
-        player, place = self.players[self.front], self._now.beat
+        player, place = self.players[self.front], playlist.now.beat
         player.at_ms += elapsed_ms
         # After the last beat, the verdict appears at once. But if newer terms will replace the picture, people need
         # time to read the beat.
-        has_more = self._queue or (self._is_ahead and player.show.terms[place] < player.show.terms[-1])
+        has_more = playlist.coming or (playlist.is_ahead and player.show.terms[place] < player.show.terms[-1])
         end_ms = player.show.duration_ms(place, with_reason=True) if has_more else player.show.result_ms(place)
         if player.at_ms >= end_ms:
             self._next()
@@ -576,8 +594,8 @@ class LessonShow:
         """Skip to the end of the current beat's movement. If the movement is over, go to the next beat."""
         if self.board is not None and self.board.telling:
             self.board.skip()
-        elif self._now is not None:
-            player, place = self.players[self.front], self._now.beat
+        elif self._playlist.now is not None:
+            player, place = self.players[self.front], self._playlist.now.beat
             if player.at_ms < player.show.result_ms(place):
                 player.at_ms = float(player.show.result_ms(place))
             else:
@@ -587,8 +605,8 @@ class LessonShow:
         """Skip all remaining beats, and show the result."""
         if self.board is not None:
             self.board.finish()
-        while self._now is not None:
-            self.players[self.front].go(self._now.beat)
+        while self._playlist.now is not None:
+            self.players[self.front].go(self._playlist.now.beat)
             self._next()
 
 

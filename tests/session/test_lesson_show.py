@@ -90,8 +90,8 @@ def test_the_learner_acts_at_the_moment_that_is_shown() -> None:
         show.skip()
     show.hold()
 
-    assert show._now is not None
-    assert show.play.session.now_us >= show._now[0]
+    assert show._playlist.now is not None
+    assert show.play.session.now_us >= show._playlist.now[0]
     assert not show.moving
 
 
@@ -155,16 +155,16 @@ def test_a_beat_of_a_lesson_is_timed_from_the_start_of_its_step() -> None:
 def test_the_tutor_speaks_as_soon_as_the_last_beat_shows_its_result() -> None:
     show = LessonShow(play(at="leader"))
     show.watch()
-    while show._queue:
-        before = len(show._queue)
-        _, number, place = show._now or (0, 0, 0)
+    while show._playlist.coming:
+        before = len(show._playlist.coming)
+        _, number, place = show._playlist.now or (0, 0, 0)
         duration_ms = show.players[number].show.duration_ms(place, with_reason=True)
         show.tick(duration_ms - 1)
-        assert len(show._queue) == before
+        assert len(show._playlist.coming) == before
         show.tick(1)
-        assert len(show._queue) == before - 1
+        assert len(show._playlist.coming) == before - 1
 
-    _, number, place = show._now or (0, 0, 0)
+    _, number, place = show._playlist.now or (0, 0, 0)
     show.tick(show.players[number].show.result_ms(place) - 1)
     assert show.telling
     show.tick(1)
@@ -174,14 +174,14 @@ def test_the_tutor_speaks_as_soon_as_the_last_beat_shows_its_result() -> None:
 def test_skipping_shows_the_result_first_and_then_the_next_beat() -> None:
     show = LessonShow(play(at="leader"))
     show.watch()
-    first = show._now
+    first = show._playlist.now
     assert first is not None
     player = show.players[first[1]]
 
     show.skip()
-    assert (show._now, player.at_ms) == (first, player.show.result_ms(first[2]))
+    assert (show._playlist.now, player.at_ms) == (first, player.show.result_ms(first[2]))
     show.skip()
-    assert show._now != first
+    assert show._playlist.now != first
 
 
 def test_the_story_of_a_solution_ends_with_a_solved_step() -> None:
@@ -202,9 +202,9 @@ def test_two_clusters_tell_their_stories_in_the_order_of_time() -> None:
 
     told = []
     while show.telling:
-        assert show._now is not None
-        told.append(show._now[:2])
-        assert show.front == show._now[1]
+        assert show._playlist.now is not None
+        told.append(show._playlist.now[:2])
+        assert show.front == show._playlist.now[1]
         show.skip()
 
     assert [at_us for at_us, _ in told] == sorted(at_us for at_us, _ in told)

@@ -17,7 +17,7 @@ from raftlab.scene.colours import DARK
 from raftlab.scene.drawing.arrows import draw_refusal
 from raftlab.scene.drawing.frames import Drawing
 from raftlab.scene.drawing.logs import draw_deleted
-from raftlab.scene.hall import Hall, View
+from raftlab.scene.lecture_screens import Hall, View
 from raftlab.scene.picture import YES, Stage
 from raftlab.scene.scene import Show
 from raftlab.scene.shapes import Box, Path, Text

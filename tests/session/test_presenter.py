@@ -12,7 +12,7 @@ from raftlab.content import data_path
 from raftlab.core.commands import Crash, Heal, Partition, Pause, Propose, Restart, Resume
 from raftlab.core.events import CommandGiven
 from raftlab.scene.colours import DARK
-from raftlab.scene.hall import Hall, View
+from raftlab.scene.lecture_screens import Hall, View
 from raftlab.scene.scene import Scene
 from raftlab.session import open_scenario, parts
 from raftlab.session.parts import lecture_parts, recorded, scenario_part, sequel_of, trace_part
