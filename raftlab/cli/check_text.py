@@ -14,6 +14,7 @@ from raftlab.cli.output import role_word, say, say_styled, styled
 from raftlab.core.screen_text import screen_text
 from raftlab.core.widths import cells, padded, wrap
 from raftlab.language import sentences, shown, tr, tr_as
+from raftlab.view.quorum import majority
 
 if TYPE_CHECKING:
     from raftlab.own_raft.answer import Answer, Finding, ProofLine
@@ -80,7 +81,7 @@ def offer_debugger(answer: Answer) -> None:
 
 def _print_votes(finding: Finding, size: int) -> None:
     """Draw the votes of two candidates as bars. One node has voted twice, and its second vote is red."""
-    voter, need, width = finding.steps[-1].node, size // 2 + 1, 8 if size <= 3 else 6
+    voter, need, width = finding.steps[-1].node, majority(size), 8 if size <= 3 else 6
     empty = [styled(f"{it[0]}{it[1] * (width - 2)}{it[2]}", dim=True) for it in ("┌─┐", "│ │", "└─┘")]
     say_styled(" " * (need * (width + 1) - 2) + styled(tr("majority"), dim=True))
     for is_second, (candidate, voters) in enumerate(finding.votes.items()):

@@ -48,7 +48,7 @@ class Stop(Struct, frozen=True):
     shown: int
 
 
-class Course:
+class ActOrder:
     """Finds the `Stop` of each beat.
 
     A teacher's action can interrupt the animation of a commit. With `is_lecture`, the rest of this animation leaves

@@ -15,6 +15,7 @@ from raftlab.language import tr
 from raftlab.scene.marks import Marks
 from raftlab.scene.picture import EMPTY_LOG, UNTOLD, Bar, Picture
 from raftlab.scene.reach import share_of
+from raftlab.view.quorum import majority
 
 if TYPE_CHECKING:
     from raftlab.core.model import Node
@@ -112,7 +113,7 @@ def double_vote_bars(timeline: Timeline, position: int, term: int) -> tuple[Bar,
     A bar ends at the majority, because later votes have decided nothing.
     """
     voters = timeline.header.nodes
-    votes = {candidate: [*yes][: len(voters) // 2 + 1] for candidate, yes in _votes(timeline, position, term).items()}
+    votes = {candidate: [*yes][: majority(len(voters))] for candidate, yes in _votes(timeline, position, term).items()}
     return tuple(
         Bar(candidate, voters, tuple(yes), term, tr("{node} has voted twice", node=twice), twice=twice)
         for candidate, yes in votes.items()

@@ -15,10 +15,10 @@ from msgspec.structs import replace
 from raftlab.core.model import CANDIDATE
 from raftlab.core.widths import words_to_read
 from raftlab.language import listed, sentences, tr, tr_count
+from raftlab.scene.act_order import ARRIVED_US, ActOrder
 from raftlab.scene.acts.choosing import act_for
 from raftlab.scene.acts.director import Act, Director, Flight, landed
 from raftlab.scene.acts.elections import SOON_US
-from raftlab.scene.course import ARRIVED_US, Course
 from raftlab.scene.lecture_details import (
     after_timeout,
     entries_on_their_way,
@@ -112,7 +112,7 @@ class Scene(Struct, frozen=True):
 class Show:
     """Plays the beats of a run, or of a part of a run. It returns the scene for any time in a beat."""
 
-    _course: Course | None = None  # This is None for log files, because they don't show every state.
+    _order: ActOrder | None = None  # This is None for log files, because they don't show every state.
     waiting: tuple[Flying, ...] = ()  # These messages are in every scene, and don't move.
     is_lecture = False  # A lecture's pictures have more details.
     _details: tuple[Callable[[Act, Beat, Timeline], Act], ...] = ()
@@ -155,7 +155,7 @@ class Show:
         self._sales = sales_in(timeline) if is_lecture else []
         self._groups = voter_groups(timeline) if is_lecture and not hidden else {}
         if timeline.header.is_simulation:
-            self._course = Course(self._director, self.beats, start, is_lecture=is_lecture)
+            self._order = ActOrder(self._director, self.beats, start, is_lecture=is_lecture)
         self._acts: dict[int, Act] = {}
         self._landings: dict[int, list[tuple[int, Picture]]] = {}
         self.terms = tuple(self._term(beat) for beat in self.beats)
@@ -270,8 +270,8 @@ class Show:
         # The later beats have new numbers now, so their stored pictures no longer fit.
         self._acts = {at: act for at, act in self._acts.items() if at <= number}
         self._landings.clear()
-        if self._course is not None:
-            self._course.forget_after(number)
+        if self._order is not None:
+            self._order.forget_after(number)
 
     def _term(self, beat: Beat) -> int:
         nodes = self.timeline.state(beat.position).nodes.values()
@@ -318,8 +318,8 @@ class Show:
 
     def _whole_act(self, number: int) -> Act:
         """Return the pictures and messages of a beat, before `act` removes the hidden details."""
-        act = act_for(self._director, self.beats[number]) if self._course is None else self._course.stop(number).act
-        if self.is_lecture and self._course is not None:
+        act = act_for(self._director, self.beats[number]) if self._order is None else self._order.stop(number).act
+        if self.is_lecture and self._order is not None:
             act = Act(
                 self._detailed(act.start, number, number), self._detailed(act.end, number, number + 1), act.flights
             )
@@ -431,13 +431,13 @@ class Show:
 
     def first_of(self, number: int) -> int:
         """Return the position of the state in a beat's first picture."""
-        act = act_for(self._director, self.beats[number]) if self._course is None else self._course.stop(number).act
+        act = act_for(self._director, self.beats[number]) if self._order is None else self._order.stop(number).act
         return act.start.position
 
     def last_of(self, number: int) -> int:
         """Return the position of the last event that a beat shows. This includes the arrival of its messages."""
-        if self._course is not None:
-            return self._course.stop(number).last
+        if self._order is not None:
+            return self._order.stop(number).last
         beat, timeline = self.beats[number], self.timeline
         last = self._director.after(max(beat.position, beat.facts.get("last", 0)))
         if not self.act(number).flights:
@@ -450,11 +450,11 @@ class Show:
 
     def is_inside_step(self, number: int) -> bool:
         """Return whether a beat shows only the first part of a node's step, such as the last vote without the win."""
-        return self._course is not None and self._course.stop(number).shown < self.last_of(number)
+        return self._order is not None and self._order.stop(number).shown < self.last_of(number)
 
     def clock_us(self, number: int) -> int:
         """Return the time of the state that a beat shows at its end."""
-        return self.beats[number].at_us if self._course is None else self.timeline.time_of(self.last_of(number))
+        return self.beats[number].at_us if self._order is None else self.timeline.time_of(self.last_of(number))
 
     def moment(self, number: int) -> tuple[Timeline, int] | None:
         """Return a beat's timeline and the position of its last event.

@@ -18,7 +18,7 @@ from raftlab.core.commands import Crash, Heal, Partition, Pause, Propose, Restar
 from raftlab.core.errors import CommandError
 from raftlab.core.model import CRASHED, LEADER, PAUSED, UP
 from raftlab.language import listed, sentences, tr, tr_as
-from raftlab.scene.hall import PLACES, Key, View
+from raftlab.scene.lecture_screens import PLACES, Key, View
 from raftlab.scene.reach import has_majority, longer_logs, sides
 from raftlab.scene.scene import OLD_ENTRY
 from raftlab.scene.story.after_action import waits_for_new_entry

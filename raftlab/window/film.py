@@ -16,7 +16,7 @@ from typing import IO, TYPE_CHECKING, Final
 from raftlab.core.errors import RaftlabError
 from raftlab.files import refuse_unmarked, whole_file
 from raftlab.language import tr
-from raftlab.scene.hall import Hall, View
+from raftlab.scene.lecture_screens import Hall, View
 from raftlab.scene.slide_drawing import SlideDrawing
 from raftlab.window.paint import Painter
 

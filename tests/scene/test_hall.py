@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from raftlab.scene.colours import DARK
-from raftlab.scene.hall import Hall, View
+from raftlab.scene.lecture_screens import Hall, View
 from raftlab.scene.measure import width_of
 
 

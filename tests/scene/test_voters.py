@@ -8,7 +8,7 @@ from msgspec.structs import replace
 from raftlab.core.events import CatchUpRound
 from raftlab.core.model import Config
 from raftlab.scene.colours import DARK
-from raftlab.scene.hall import Hall, View
+from raftlab.scene.lecture_screens import Hall, View
 from raftlab.scene.scene import Show
 from raftlab.session.lesson_show import LessonShow
 from raftlab.view.describe import describe

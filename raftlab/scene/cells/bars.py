@@ -12,6 +12,7 @@ from raftlab.scene.cells.palette import hue
 from raftlab.scene.cells.places import MARGIN
 from raftlab.scene.picture import short_name
 from raftlab.scene.reach import share_of
+from raftlab.view.quorum import majority
 
 if TYPE_CHECKING:
     from raftlab.scene.cells.canvas import Canvas
@@ -81,7 +82,7 @@ class Bars:
         canvas, high, count, term = self.canvas, self.places.high, len(bar.voters), hue(bar.term)
         palette, blocked = self.palette, bool(bar.blocked) and not bar.is_open
         room = self.places.bar - 1
-        need, step = count // 2 + 1, room / count if count > 5 else room // max(2, count)
+        need, step = majority(count), room / count if count > 5 else room // max(2, count)
         edges = [MARGIN + round(place * step) + (2 if place >= need else 0) for place in range(count + 1)]
         for place, (x, end) in enumerate(pairwise(edges)):
             width = end - x - 1 - (2 if place == need - 1 and count > need - 1 else 0)

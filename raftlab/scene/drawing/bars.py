@@ -14,6 +14,7 @@ from raftlab.scene.drawing.parts import draw_ballot, draw_label, inner_edges
 from raftlab.scene.measure import size_to_fit, width_of
 from raftlab.scene.reach import share_of
 from raftlab.scene.shapes import DASHED, DOTTED, Box, Circle, Path, Shape, Text, faded, moved
+from raftlab.view.quorum import majority
 
 if TYPE_CHECKING:
     from raftlab.scene.picture import Bar, Client
@@ -69,7 +70,7 @@ def _bar(layout: Layout, bar: Bar, number: int, y: float, height: float, title: 
     """
     theme, count = layout.theme, len(bar.voters)
     places = replace(layout.places, bar_width=layout.places.bar_width - beside)
-    need, gap, line_gap = count // 2 + 1, 6, 22.4
+    need, gap, line_gap = majority(count), 6, 22.4
     title = tr("majority") if bar.is_open and title else title
     label = share_of(len(bar.counted), count, "nodes") if bar.is_open and bar.blocked else bar.label
     width = (places.bar_width - line_gap - (count - 2) * gap) / count if count > 1 else 120.0

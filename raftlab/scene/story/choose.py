@@ -1,4 +1,4 @@
-"""Choose the beats that matter most, and write their sentences."""
+"""Make the story of a run: find all beats, keep the important ones, and write their sentences."""
 
 from __future__ import annotations
 
@@ -12,31 +12,24 @@ from raftlab.core import events as e
 from raftlab.core.commands import SetTimer
 from raftlab.core.log import UNKNOWN
 from raftlab.core.origin import LIVE_ETCD, OWN_RAFT, RANDOM_RUN
-from raftlab.language import sentences, shown, tr, tr_count
+from raftlab.language import sentences, shown, tr
 from raftlab.scene.evidence import first_proven
 from raftlab.scene.reach import (
-    config_of,
-    conflicting_logs,
     has_majority,
-    is_voter,
-    longer_logs,
-    loses_all,
-    members,
-    reached,
     runs,
-    sides,
-    weakest,
 )
 from raftlab.scene.story.beat import Beat
 from raftlab.scene.story.elections import Elections
 from raftlab.scene.story.entries import Entries
 from raftlab.scene.story.facts import Facts
-from raftlab.scene.story.faults import NO_PART, Faults
+from raftlab.scene.story.faults import Faults
 from raftlab.scene.story.found.beats import found_beats, is_found
 from raftlab.scene.story.lines import WRITTEN, add_lines, follow
 from raftlab.scene.story.mistakes import add_timing_mistake
 from raftlab.scene.story.others import Clients, Members, Others
+from raftlab.scene.story.status import no_majority, rival_leaders, status, why_it_leads, why_logs_differ
 from raftlab.scene.story.walk import Commits, Walk
+from raftlab.scene.story.weights import heaviest, lift_causes, weigh
 from raftlab.scene.story.words import (
     ABOUT,
     NOT_RECORDED,
@@ -45,43 +38,20 @@ from raftlab.scene.story.words import (
     SEVERAL,
     TEXTS,
     as_sentence,
-    entry_name,
     first_sentence_and_rest,
-    list_or_count,
     tight,
 )
-from raftlab.view.quorum import configuration, is_quorum, majority, voters_of
+from raftlab.view.quorum import majority
 
 if TYPE_CHECKING:
     from collections.abc import Sequence
 
-    from raftlab.core.model import Cluster, Node
+    from raftlab.core.model import Cluster
     from raftlab.core.scenario import StoryLine
     from raftlab.trace import Timeline
 
 MOST: Final = 14
 """A story normally has at most this many beats, plus a last beat that describes the final state."""
-ENOUGH: Final = 6
-"""A story leaves out all beats whose weight is lower than this."""
-
-_SETUP: Final = {"elect.win": 8, "entry.send": 6, "entry.yes": 6, "entry.commit": 7}
-"""Before the first fault or other special event, a story shows only these kinds of beats, with these weights."""
-_BY_ITSELF: Final = (
-    "elect.",
-    "entry.send",
-    "entry.yes",
-    "entry.commit",
-    "entry.more",
-    "pre.",
-    "disk.wait",
-    "client.ask",
-)
-"""These kinds of beats also occur in a normal run without any faults."""
-_NEEDED_BEATS: Final = {
-    "elect.split": "elect.two", "elect.pair": "elect.two", "elect.no": "elect.start", "elect.votes": "elect.start",
-    "entry.yes": "entry.send", "entry.send": "entry.yes", "entry.copy": "entry.old",
-}  # fmt: skip
-"""Some kinds of beats need another beat. For example, a story keeps "elect.no" only if it keeps "elect.start"."""
 
 
 _BY_RULES: Final = ("elect.win", "elect.pair", "elect.split", "elect.lost", "entry.", "conf.", "read.", "log.drop")
@@ -143,8 +113,8 @@ def tell(
         return Story(beats, walk.commits)
     about = ABOUT.get(topic, ())
     first = timeline.event(start) if 0 < start < len(timeline) else None
-    _weigh(found, about, has_setup=not (isinstance(first, e.CommandGiven) and isinstance(first.command, SetTimer)))
-    _lift_causes(found)
+    weigh(found, about, has_setup=not (isinstance(first, e.CommandGiven) and isinstance(first.command, SetTimer)))
+    lift_causes(found)
     if has_short_commits:
         found = [it for it in found if not it.is_about("entry.send", "entry.yes")]
     # `teaches` becomes the sentence and the reason of the last beat.
@@ -152,17 +122,17 @@ def tell(
     text, *rest = first_sentence_and_rest(teaches) if teaches and not cluster.off else [status(cluster)]
     text = text if text.endswith((".", "。")) else tr("{sentence}.", sentence=text)
     if timeline.header.source == LIVE_ETCD:
-        rest = [_why_it_leads(cluster)]
+        rest = [why_it_leads(cluster)]
     elif not teaches and timeline.header.is_simulation:
-        rest = [_no_majority(cluster) or _why_logs_differ(cluster)]
+        rest = [no_majority(cluster) or why_logs_differ(cluster)]
     facts: Facts = {"text": text, "because": "".join(rest), "is_summary": bool(teaches) and not cluster.off}
     # The usual last sentence could hide that a guarantee is broken. So we replace it, unless it names rival leaders.
-    if not _rivals(cluster) and (damage := damage_in(timeline, end)) is not None:
+    if not rival_leaders(cluster) and (damage := damage_in(timeline, end)) is not None:
         facts = _damage_facts(timeline, found, damage, end)
     found.append(Beat("stays", end, timeline.time_of(end), facts, 99))
     if lines:
         found = add_lines(found, lines, timeline)
-    beats = _best(found, max(most + 1, sum(it.weight >= WRITTEN for it in found)))
+    beats = heaviest(found, max(most + 1, sum(it.weight >= WRITTEN for it in found)))
     if timeline.header.source == LIVE_ETCD:
         return Story(_explain_terms(_written(_whole_elections(found, beats), cluster), timeline), walk.commits)
     if is_complete:
@@ -200,65 +170,6 @@ def _damage_facts(timeline: Timeline, found: list[Beat], damage: int, end: int) 
         first, *rest = first_sentence_and_rest(what)
         return {"text": first, "because": sentences(*rest, verdict)}
     return {"text": verdict, "because": tr("This is what went wrong: {sentence}", sentence=what)}
-
-
-def _no_majority(cluster: Cluster) -> str:
-    """If no part of the network has a majority of running voters, return a text that says so, or else ""."""
-    if cluster.off or has_majority(cluster):
-        return ""
-    if len(sides(cluster)) < 2:
-        running = [it for it in cluster.nodes if runs(cluster, it)]
-        is_stuck = (
-            len(running) < len(cluster.nodes)
-            and not cluster.leader()
-            and not is_quorum(configuration(cluster), running)
-        )
-        return tr("Too few nodes can vote, so nobody can win an election.") if is_stuck else ""
-    if all(is_voter(cluster, node) for node in cluster.nodes.values()):
-        return NO_PART
-    return tr("No part of the network has enough running voters for a majority.")
-
-
-def _why_logs_differ(cluster: Cluster) -> str:
-    """If some followers keep entries that their leader doesn't have, return a text that says why.
-
-    Otherwise return "".
-    """
-    leader, longer = cluster.leader(), longer_logs(cluster)
-    if leader is not None and (others := conflicting_logs(cluster)):
-        names = [name for name in cluster.nodes if name in (*others, *longer)]
-        return tr_count(
-            "{nodes} still has entries that {leader} doesn't have.",
-            "{nodes} still have entries that {leader} doesn't have.",
-            len(names), leader=leader.name, nodes=list_or_count(names),
-        )  # fmt: skip
-    if leader is None or not longer:
-        return ""
-    extra = (entry_name(it) for name in longer for it in cluster.nodes[name].log if it.index > leader.log.last_index)
-    text = tr("{leader}'s next entry will replace {entries} on {nodes}.")
-    names = [*dict.fromkeys(extra)]
-    entries = names[0] if len(names) == 1 else tr("the extra entries")
-    return text.format(leader=leader.name, entries=entries, nodes=list_or_count(longer))
-
-
-def _why_it_leads(cluster: Cluster) -> str:
-    """Return a text that explains why the leader can or can't lead. Return "" if there is no simple explanation."""
-    leader = cluster.leader()
-    if leader is None:
-        return tr("To become the leader, a node needs a majority: more than half of the votes.")
-    count, total, group = weakest(config_of(cluster, leader.name), reached(cluster, leader.name))
-    if group or total < 2 or not runs(cluster, leader.name):
-        return ""
-    if count < majority(total):
-        text = tr("{leader} reaches only {count} of {total} voters, including itself. A leader needs more than half.")
-    else:
-        text = tr("{leader} can lead: it reaches {count} of {total} voters, including itself. That is more than half.")
-    text = text.format(leader=leader.name, count=count, total=total)
-    return (
-        text
-        if count < total
-        else sentences(text, tr("A log is a list of changes. The leader copies it to the other nodes."))
-    )
 
 
 def _whole_elections(found: list[Beat], kept: list[Beat]) -> list[Beat]:
@@ -423,189 +334,6 @@ def _merge_unrest(found: list[Beat], actions: Sequence[int]) -> list[Beat]:
         facts: Facts = {**last.facts, "count": len(wins) - 2, "time": seconds}
         found.append(Beat("elect.many", last.position, last.at_us, facts))
     return sorted(found, key=lambda beat: beat.position)
-
-
-def _weigh(found: list[Beat], about: tuple[str, ...], *, has_setup: bool) -> None:
-    """Give each beat a weight. The weight depends on the beat's kind and on the topic. Each repetition lowers it.
-
-    With `has_setup`, the first election is only an introduction and gets few beats.
-    Pass False if a user started the election.
-    """
-    action = next((beat.position for beat in found if not beat.is_about(*_BY_ITSELF)), None)
-    contested = any(
-        beat.is_about("elect.split", "elect.lost", "elect.no") and action is not None and beat.position < action
-        for beat in found
-    )
-    seen: dict[str, int] = defaultdict(int)
-    for beat in found:
-        kind = beat.kind
-        lasting = kind in ("elect.win", "fault")
-        repeated = min(2, seen[kind]) if lasting else min(4, 2 * seen[kind])
-        beat.weight = TEXTS[kind][0] + 3 * beat.is_about(*about) - repeated
-        seen[kind] += kind != "conf.new"  # Every change of the voters is important, even a repeated one.
-        if kind == "fault":
-            # After a fault or a repair, an election no longer counts as a repetition.
-            for other in seen:
-                if not other.startswith(("fault", "entry", "read", "log")):
-                    seen[other] = 0
-                elif other != "fault":
-                    seen[other] = min(1, seen[other])
-            if beat.facts["back"]:
-                beat.weight = max(ENOUGH, beat.weight - 4)  # The results of a restart matter more than the restart.
-        if beat.facts.get("was_committed"):
-            beat.weight = WRITTEN - 1  # A story must never leave out the loss of a committed entry.
-        if (kind == "entry.more" and beat.facts["count"] < 2) or (
-            beat.is_about("elect.start", "elect.again", "pre.") and beat.facts["is_alone"]
-        ):
-            beat.weight = 0
-        if has_setup and action is not None and beat.position < action and not contested:
-            beat.weight = _SETUP.get(kind, 0)
-            seen[kind] = 0
-
-
-def _lift_causes(found: list[Beat]) -> None:
-    """Raise the weight of each cause to the weight of its important effect, so that the story keeps the cause."""
-    for beat in found:
-        if beat.weight < ENOUGH:
-            continue
-        earlier = [it for it in reversed(found) if it.position < beat.position]
-        node, nodes = beat.facts.get("node"), set(beat.facts.get("nodes", ()))
-        causes = [[it for it in earlier if it.kind == "fault" and it.facts["back"] and node in it.facts["affected"]]]
-        if beat.is_about("entry.wait", "entry.old", "log.", "read.", "snap.send", "conf."):
-            causes.append([it for it in earlier if it.is_about("elect.win", "elect.many") and it.facts["node"] == node])
-        if beat.is_about("log.", "snap.send"):
-            faults = (it for it in earlier if it.kind == "fault")
-            causes.append([it for it in faults if it.facts["network"] or nodes & set(it.facts["affected"])])
-        if beat.is_about("read.no", "read.answer"):
-            asked = [it for it in earlier if it.kind == "read.ask" and it.facts["key"] == beat.facts["key"]]
-            # The client may have asked another node, which has forwarded the read.
-            causes.append([it for it in asked if it.facts["node"] == node] or asked)
-        if beat.kind == "broken":  # For example, an old answer makes sense only after the commit that it misses.
-            causes.append([it for it in earlier if it.kind == "entry.can" and node not in (None, it.facts["node"])])
-        if beat.kind == "elect.again":  # Otherwise a leader loses its crown in this beat, and no sentence says so.
-            causes.append([it for it in found if it.kind == "down.term" and it.facts["term"] == beat.facts["term"]])
-        if beat.kind == "conf.yes":
-            # If a beat says that the confirmations aren't enough, a later beat must show the missing ones.
-            later = (it for it in found if it.kind == beat.kind and it.position > beat.position)
-            causes.append([it for it in later if it.facts["index"] == beat.facts["index"]])
-        for latest, *_ in filter(None, causes):
-            latest.weight = max(latest.weight, beat.weight)
-
-
-def _best(found: list[Beat], most: int) -> list[Beat]:
-    """Return the `most` beats with the highest weights, in their original order. Drop beats that lack their cause."""
-
-    def makes_sense(beat: Beat, among: list[Beat]) -> bool:
-        cause = _NEEDED_BEATS.get(beat.kind)
-        if beat.kind == "elect.two":  # Two rival candidates are interesting only together with the result.
-            return "is_written" in beat.facts or any(
-                it.is_about("elect.split", "elect.lost") and it.facts["term"] == beat.facts["term"] for it in among
-            )
-        return cause is None or any(
-            it.kind == cause
-            and it.facts.get("term") == beat.facts.get("term")
-            and (cause == "elect.two" or it.facts["node"] == beat.facts["node"])
-            for it in among
-        )
-
-    best = sorted((beat for beat in found if beat.weight >= ENOUGH), key=lambda beat: -beat.weight)
-    while True:
-        kept = best[:most]
-        lost = [beat for beat in kept if not makes_sense(beat, kept)]
-        if not lost:
-            return sorted(kept, key=found.index)
-        # The next best beats replace the dropped ones.
-        best = [beat for beat in best if not any(beat is it for it in lost)]
-
-
-def _rivals(cluster: Cluster) -> list[str]:
-    """Return the leaders of the highest term if there are several. Otherwise return an empty list."""
-    leader = cluster.leader()
-    if leader is None or leader.current_term is UNKNOWN:
-        return []
-    rivals = [it.name for it in cluster.leaders() if it.current_term == leader.current_term]
-    return rivals if len(rivals) > 1 else []
-
-
-def _is_writing(node: Node) -> bool:
-    """Return whether the node waits for an fsync, and has entries that are only in its memory."""
-    return node.disk is not None and node.disk.pending is not None and node.durable_index < node.log.last_index
-
-
-def status(cluster: Cluster) -> str:
-    """Return a short summary of the cluster: which node leads, and whether the other nodes have its log."""
-    leader = cluster.leader()
-    if leader is None:
-        return tr("There is no leader.")
-    if rivals := _rivals(cluster):
-        return tr("{nodes} are leaders in the same term.", nodes=list_or_count(rivals))
-    if not runs(cluster, leader.name):
-        return tr("Leader {leader} is paused.", leader=leader.name)
-    voters = voters_of(configuration(cluster))
-    logs = {name: cluster.nodes[name].log for name in (*voters, leader.name)}
-    if any(log.last_index is UNKNOWN for log in logs.values()):
-        return tr("{leader} leads term {current_term}.", leader=leader.name, current_term=leader.current_term)
-    if voters == (leader.name,):
-        return tr("{leader} leads. It is the only voter.", leader=leader.name)
-    near, last = reached(cluster, leader.name), (leader.log.last_index, leader.log.last_term)
-    link = cluster.link
-    lossy = [it for it in near if loses_all(link(it, leader.name)) or loses_all(link(leader.name, it))]
-    near = [it for it in near if it == leader.name or it not in lossy]
-    down = [name for name in voters if not runs(cluster, name)]
-    silent = [name for name in voters if name in down or name not in near]
-    behind = [name for name in voters if (logs[name].last_index, logs[name].last_term) != last]
-    if silent != down:
-        return tr("{leader} leads. It gets no answers from {nodes}.", leader=leader.name, nodes=list_or_count(silent))
-    if len(down) == 1 and any(it.name == down[0] for it in cluster.leaders()):  # A crashed node is no leader.
-        return tr("{leader} leads. {node} is paused and still thinks that it leads.", leader=leader.name, node=down[0])
-    if down:
-        down = [name for name in members(cluster) if not runs(cluster, name)]
-        return tr_count(
-            "{leader} leads. {nodes} is not running.",
-            "{leader} leads. {nodes} are not running.",
-            len(down),
-            leader=leader.name,
-            nodes=list_or_count(down),
-        )
-    if any(logs[name].last_index > leader.log.last_index for name in behind):
-        return tr("{leader} leads, but the logs have different entries.", leader=leader.name)
-    if behind:
-        return tr_count(
-            "{leader} leads. {nodes} does not have the leader's log yet.",
-            "{leader} leads. {nodes} do not have the leader's log yet.",
-            len(behind),
-            leader=leader.name,
-            nodes=list_or_count(behind),
-        )
-    if leader.log.last_index == 0:
-        return tr("{leader} leads.", leader=leader.name)
-    # If no rule is off, two logs with the same last entry are equal (5.3).
-    if cluster.off and any(leader.log.entry(it.index) not in (None, it) for log in logs.values() for it in log):
-        return tr("{leader} leads, but the logs have different entries.", leader=leader.name)
-    caught_up = [cluster.nodes[name] for name in voters if cluster.nodes[name].last_applied == leader.last_applied]
-    if cluster.off and any(it.machine.items() != leader.machine.items() for it in caught_up):
-        return tr("{leader} leads. The logs are the same, but the nodes have different data.", leader=leader.name)
-    if writing := [name for name in voters if _is_writing(cluster.nodes[name])]:
-        return tr_count(
-            "{leader} leads. {nodes} is still writing entries to its disk.",
-            "{leader} leads. {nodes} are still writing entries to their disks.",
-            len(writing),
-            leader=leader.name,
-            nodes=list_or_count(writing),
-        )
-    if len({logs[name].snapshot_index for name in voters}) > 1:
-        return tr("{leader} leads, and no voter is behind.", leader=leader.name)
-    if len(voters) == len(members(cluster)):
-        two, more = (
-            tr("{leader} leads, and both nodes have the same log."),
-            tr("{leader} leads, and all {count} nodes have the same log."),
-        )
-    else:
-        two, more = (
-            tr("{leader} leads, and both voters have the same log."),
-            tr("{leader} leads, and all {count} voters have the same log."),
-        )
-    return (two if len(voters) == 2 else more).format(leader=leader.name, count=len(voters))
 
 
 def _written(beats: list[Beat], cluster: Cluster) -> list[Beat]:

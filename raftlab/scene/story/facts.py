@@ -105,7 +105,7 @@ class Facts(TypedDict, total=False):
 
     # Changes to the caption
     is_written: bool  # The author of a lesson or lecture has written the caption.
-    is_recorded: bool  # The beat comes from log files, so it gets the words of `RECORDED`.
+    is_recorded: bool  # The beat comes from a recording of your own Raft, so it gets the words of `RECORDED`.
     is_summary: bool
     is_simple: bool  # The lesson hasn't explained majorities yet.
     simple_reason: str  # the reason for such a lesson

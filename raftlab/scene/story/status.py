@@ -1,0 +1,179 @@
+"""Describe the state of a cluster in one or two sentences, for the last beat of a story."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+from raftlab.core.log import UNKNOWN
+from raftlab.language import sentences, tr, tr_count
+from raftlab.scene.reach import (
+    config_of,
+    conflicting_logs,
+    has_majority,
+    is_voter,
+    longer_logs,
+    loses_all,
+    members,
+    reached,
+    runs,
+    sides,
+    weakest,
+)
+from raftlab.scene.story.faults import NO_PART
+from raftlab.scene.story.words import (
+    entry_name,
+    list_or_count,
+)
+from raftlab.view.quorum import configuration, is_quorum, majority, voters_of
+
+if TYPE_CHECKING:
+    from raftlab.core.model import Cluster, Node
+
+
+def status(cluster: Cluster) -> str:
+    """Return a short summary of the cluster: which node leads, and whether the other nodes have its log."""
+    leader = cluster.leader()
+    if leader is None:
+        return tr("There is no leader.")
+    if rivals := rival_leaders(cluster):
+        return tr("{nodes} are leaders in the same term.", nodes=list_or_count(rivals))
+    if not runs(cluster, leader.name):
+        return tr("Leader {leader} is paused.", leader=leader.name)
+    voters = voters_of(configuration(cluster))
+    logs = {name: cluster.nodes[name].log for name in (*voters, leader.name)}
+    if any(log.last_index is UNKNOWN for log in logs.values()):
+        return tr("{leader} leads term {current_term}.", leader=leader.name, current_term=leader.current_term)
+    if voters == (leader.name,):
+        return tr("{leader} leads. It is the only voter.", leader=leader.name)
+    near, last = reached(cluster, leader.name), (leader.log.last_index, leader.log.last_term)
+    link = cluster.link
+    lossy = [it for it in near if loses_all(link(it, leader.name)) or loses_all(link(leader.name, it))]
+    near = [it for it in near if it == leader.name or it not in lossy]
+    down = [name for name in voters if not runs(cluster, name)]
+    silent = [name for name in voters if name in down or name not in near]
+    behind = [name for name in voters if (logs[name].last_index, logs[name].last_term) != last]
+    if silent != down:
+        return tr("{leader} leads. It gets no answers from {nodes}.", leader=leader.name, nodes=list_or_count(silent))
+    if len(down) == 1 and any(it.name == down[0] for it in cluster.leaders()):  # A crashed node is no leader.
+        return tr("{leader} leads. {node} is paused and still thinks that it leads.", leader=leader.name, node=down[0])
+    if down:
+        down = [name for name in members(cluster) if not runs(cluster, name)]
+        return tr_count(
+            "{leader} leads. {nodes} is not running.",
+            "{leader} leads. {nodes} are not running.",
+            len(down),
+            leader=leader.name,
+            nodes=list_or_count(down),
+        )
+    if any(logs[name].last_index > leader.log.last_index for name in behind):
+        return tr("{leader} leads, but the logs have different entries.", leader=leader.name)
+    if behind:
+        return tr_count(
+            "{leader} leads. {nodes} does not have the leader's log yet.",
+            "{leader} leads. {nodes} do not have the leader's log yet.",
+            len(behind),
+            leader=leader.name,
+            nodes=list_or_count(behind),
+        )
+    if leader.log.last_index == 0:
+        return tr("{leader} leads.", leader=leader.name)
+    # If no rule is off, two logs with the same last entry are equal (5.3).
+    if cluster.off and any(leader.log.entry(it.index) not in (None, it) for log in logs.values() for it in log):
+        return tr("{leader} leads, but the logs have different entries.", leader=leader.name)
+    caught_up = [cluster.nodes[name] for name in voters if cluster.nodes[name].last_applied == leader.last_applied]
+    if cluster.off and any(it.machine.items() != leader.machine.items() for it in caught_up):
+        return tr("{leader} leads. The logs are the same, but the nodes have different data.", leader=leader.name)
+    if writing := [name for name in voters if _is_writing(cluster.nodes[name])]:
+        return tr_count(
+            "{leader} leads. {nodes} is still writing entries to its disk.",
+            "{leader} leads. {nodes} are still writing entries to their disks.",
+            len(writing),
+            leader=leader.name,
+            nodes=list_or_count(writing),
+        )
+    if len({logs[name].snapshot_index for name in voters}) > 1:
+        return tr("{leader} leads, and no voter is behind.", leader=leader.name)
+    if len(voters) == len(members(cluster)):
+        two, more = (
+            tr("{leader} leads, and both nodes have the same log."),
+            tr("{leader} leads, and all {count} nodes have the same log."),
+        )
+    else:
+        two, more = (
+            tr("{leader} leads, and both voters have the same log."),
+            tr("{leader} leads, and all {count} voters have the same log."),
+        )
+    return (two if len(voters) == 2 else more).format(leader=leader.name, count=len(voters))
+
+
+def rival_leaders(cluster: Cluster) -> list[str]:
+    """Return the leaders of the highest term if there are several. Otherwise return an empty list."""
+    leader = cluster.leader()
+    if leader is None or leader.current_term is UNKNOWN:
+        return []
+    rivals = [it.name for it in cluster.leaders() if it.current_term == leader.current_term]
+    return rivals if len(rivals) > 1 else []
+
+
+def _is_writing(node: Node) -> bool:
+    """Return whether the node waits for an fsync, and has entries that are only in its memory."""
+    return node.disk is not None and node.disk.pending is not None and node.durable_index < node.log.last_index
+
+
+def no_majority(cluster: Cluster) -> str:
+    """If no part of the network has a majority of running voters, return a text that says so, or else ""."""
+    if cluster.off or has_majority(cluster):
+        return ""
+    if len(sides(cluster)) < 2:
+        running = [it for it in cluster.nodes if runs(cluster, it)]
+        is_stuck = (
+            len(running) < len(cluster.nodes)
+            and not cluster.leader()
+            and not is_quorum(configuration(cluster), running)
+        )
+        return tr("Too few nodes can vote, so nobody can win an election.") if is_stuck else ""
+    if all(is_voter(cluster, node) for node in cluster.nodes.values()):
+        return NO_PART
+    return tr("No part of the network has enough running voters for a majority.")
+
+
+def why_logs_differ(cluster: Cluster) -> str:
+    """If some followers keep entries that their leader doesn't have, return a text that says why.
+
+    Otherwise return "".
+    """
+    leader, longer = cluster.leader(), longer_logs(cluster)
+    if leader is not None and (others := conflicting_logs(cluster)):
+        names = [name for name in cluster.nodes if name in (*others, *longer)]
+        return tr_count(
+            "{nodes} still has entries that {leader} doesn't have.",
+            "{nodes} still have entries that {leader} doesn't have.",
+            len(names), leader=leader.name, nodes=list_or_count(names),
+        )  # fmt: skip
+    if leader is None or not longer:
+        return ""
+    extra = (entry_name(it) for name in longer for it in cluster.nodes[name].log if it.index > leader.log.last_index)
+    text = tr("{leader}'s next entry will replace {entries} on {nodes}.")
+    names = [*dict.fromkeys(extra)]
+    entries = names[0] if len(names) == 1 else tr("the extra entries")
+    return text.format(leader=leader.name, entries=entries, nodes=list_or_count(longer))
+
+
+def why_it_leads(cluster: Cluster) -> str:
+    """Return a text that explains why the leader can or can't lead. Return "" if there is no simple explanation."""
+    leader = cluster.leader()
+    if leader is None:
+        return tr("To become the leader, a node needs a majority: more than half of the votes.")
+    count, total, group = weakest(config_of(cluster, leader.name), reached(cluster, leader.name))
+    if group or total < 2 or not runs(cluster, leader.name):
+        return ""
+    if count < majority(total):
+        text = tr("{leader} reaches only {count} of {total} voters, including itself. A leader needs more than half.")
+    else:
+        text = tr("{leader} can lead: it reaches {count} of {total} voters, including itself. That is more than half.")
+    text = text.format(leader=leader.name, count=count, total=total)
+    return (
+        text
+        if count < total
+        else sentences(text, tr("A log is a list of changes. The leader copies it to the other nodes."))
+    )
