@@ -63,7 +63,7 @@ class EtcdQuota(Board, frozen=True):
         return {name: getattr(self, name) for name in ("junk", "old", "free", "alarms", "written")}
 
     def controls(self) -> list[Key]:
-        keys = {"a": "disarm", "c": "compact", "d": "del", "f": "defrag", "p": "put"}
+        keys = {"a": "disarm", "c": "compact", "x": "del", "f": "defrag", "p": "put"}
         return [Key(key, move, move) for key, move in keys.items()]
 
     def move(self, word: str, rest: str) -> list[Self]:

@@ -88,7 +88,7 @@ def command(what: str, form: str, **options: Any) -> None:
 
     \b
     all           Puts and reads, with 1 and 1,000 clients (the default).
-    put           Puts, with your options.
+    put           Puts, with your options. raftlab also measures reads, for its prediction.
     range [KEY]   Reads of one key, with your options.
     plot [NAME]   One plot (nodes, clients, distance or batch), or all four.
     article       Published results for etcd 3.2. raftlab measures nothing.

@@ -28,7 +28,7 @@ from raftlab.language import LANGUAGE, LANGUAGES, tr, tr_as
 @click.argument("names", nargs=-1, metavar="[LESSON...]")
 @format_option
 def command(check: bool, new: str | None, names: tuple[str, ...], form: str) -> None:
-    """List the lessons and your progress, or check the lessons. LESSON is a lesson's name or its folder."""
+    """List the lessons and your progress, or check a lesson. LESSON is a lesson's name, or the path to its folder."""
     from raftlab.tutor.library import course_option, lesson_names, new_lesson
 
     if new is not None:

@@ -4,7 +4,9 @@ from __future__ import annotations
 
 import os
 import re
+from itertools import chain
 from pathlib import Path
+from shutil import get_terminal_size
 from typing import TYPE_CHECKING
 
 import click
@@ -14,6 +16,7 @@ from raftlab.cli.options import Number, from_option, kind_option, lessons_option
 from raftlab.cli.output import progress_bar, say
 from raftlab.content import data_path
 from raftlab.core.errors import RaftlabError, ScenarioError
+from raftlab.core.widths import wrap
 from raftlab.files import read_text_file, refuse_input
 from raftlab.language import shown, tr
 from raftlab.scene.colours import THEMES
@@ -80,7 +83,9 @@ def command(
 
         def tell(number: int) -> None:
             if (part := presenter.parts[number]).notes:  # The teacher can add scenes to this list.
-                say("", f"{number + 1}. {part.title}", *part.notes.splitlines())
+                width = min(100, get_terminal_size().columns)
+                notes = (wrap(it, width, initial_indent="- ", subsequent_indent="  ") for it in part.notes.splitlines())
+                say("", f"{number + 1}. {part.title}", *chain.from_iterable(notes))
 
         presenter = Presenter(found, parts.other_parts())
         presenter.show_title()

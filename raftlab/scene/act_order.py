@@ -12,15 +12,18 @@ from msgspec import Struct
 from msgspec.structs import replace
 
 from raftlab.core import events as e
+from raftlab.core.messages import RequestVote
 from raftlab.scene.acts.choosing import act_for
 from raftlab.scene.acts.director import Act, landed
 from raftlab.scene.acts.elections import ROUND_TRIP_MS
 from raftlab.scene.picture import ASK
+from raftlab.scene.reach import runs
 from raftlab.view.quorum import configuration
 
 if TYPE_CHECKING:
     from collections.abc import Sequence
 
+    from raftlab.core.model import Cluster
     from raftlab.scene.acts.director import Director, Flight
     from raftlab.scene.picture import Picture, Row
     from raftlab.scene.story.beat import Beat
@@ -115,7 +118,8 @@ class ActOrder:
             bars = director.reach_bars(self._timeline.state(beat.position), node, (node, *beat.facts["nodes"]))
             start, end = replace(start, bars=bars), replace(end, bars=bars)
             act = replace(act, flights=tuple(it for it in act.flights if it.kind == "entry"))
-        return Stop(Act(start, end, tuple(_checked(it, start, end) for it in act.flights)), last, last)
+        act = Act(start, end, tuple(_checked(it, start, end) for it in act.flights))
+        return Stop(_with_slow_requests(act, self._timeline.state(last)), last, last)
 
     def _have_entry(self, beat: Beat, picture: Picture) -> bool:
         """Return whether all nodes that the picture's bars count really have the beat's entry."""
@@ -174,6 +178,21 @@ def _without_arrived(act: Act, start: Picture) -> Act:
         return act
     answers = (replace(it, after_ms=it.after_ms - ROUND_TRIP_MS) for it in act.flights if it.kind != "entry")
     return replace(act, flights=tuple(answers))
+
+
+def _with_slow_requests(act: Act, cluster: Cluster) -> Act:
+    """If only some vote requests have arrived, stop the others early. Their receivers would seem to ignore them."""
+    sent = (it for it in cluster.flights.values() if isinstance(it, e.MessageSent))
+    slow = {(it.node, it.to) for it in sent if isinstance(it.message, RequestVote) and runs(cluster, it.to)}
+    asked = {(it.node, to) for it in act.end.bars for to in it.asked if runs(cluster, to)}
+    if not asked - slow or not asked & slow:
+        return act
+    bars = (replace(it, asked=tuple(to for to in it.asked if (it.node, to) not in slow)) for it in act.end.bars)
+    flights = (
+        replace(it, is_late=True, stays=True, is_slow=True) if it.text == ASK and (it.source, it.target) in slow else it
+        for it in act.flights
+    )
+    return Act(act.start, replace(act.end, bars=tuple(bars)), tuple(flights))
 
 
 def _styled(row: Row, drawn: Row | None, old_role: str | None) -> Row:

@@ -40,7 +40,7 @@ from raftlab.scene.log_details import (
     without_pale_nodes,
 )
 from raftlab.scene.picture import YES
-from raftlab.scene.reach import longer_logs, runs
+from raftlab.scene.reach import has_majority, longer_logs, runs
 from raftlab.scene.scene import STAYS_AT, Flying, Show
 from raftlab.scene.sheet import Box
 from raftlab.scene.story import status
@@ -99,7 +99,8 @@ class _Playlist(Struct):
     """The beats of one animation. `now` is playing, and `coming` follows. After the last beat, `now` is None.
 
     With `is_ahead`, the beats come from copies that have run ahead of the lesson's clusters. If the learner's try fails
-    there, the playlist ends before the failure. `held_back` then has the remaining beats. Otherwise it is None.
+    there, or can't make progress, the playlist ends early.
+    `held_back` then has the remaining beats. Otherwise it is None.
     """
 
     is_ahead: bool = False
@@ -148,7 +149,7 @@ class LessonShow:
 
     @property
     def stands_still(self) -> bool:
-        """Return whether the animation stops before the try fails, so that the learner can still act."""
+        """Return whether the animation stops early, so that the learner can still act."""
         return self._playlist.held_back is not None
 
     @property
@@ -178,7 +179,9 @@ class LessonShow:
         # The clusters can be ahead of the last beat (see `AFTER_US`). One of two clusters can also run on without a
         # beat, while the other one finishes. Then its timers must stop with the clock of its picture.
         has_timers = any(it.kind == "timers" for it in tables)
-        if self._playlist.now is not None or self._playlist.is_ahead or (has_timers and len(self.players) > 1):
+        # When it is the learner's turn, the tables must show the state that the next command will act on.
+        is_at_beat = self._playlist.is_ahead and (has_timers or self.stands_still or not self.learners_turn)
+        if self._playlist.now is not None or is_at_beat or (has_timers and len(self.players) > 1):
             timeline = player.show.timeline
             position = _position_on_screen(player, self._first_positions()[cluster], has_timers=has_timers)
             position = position if self._playlist.is_ahead else min(position, lane.position)
@@ -442,10 +445,21 @@ class LessonShow:
             aheads.append(ahead)
         can_prevent = self.play.verdict is None and not to_the_end and not self.play.allowed <= _REQUESTS
         is_solved, lost_us = self._outcome(aheads) if can_prevent else (False, None)
+        if can_prevent and not is_solved and lost_us is None:
+            lost_us = self._first_hopeless_election(shows)
         if is_solved and any(it.kind == "disks" for it in self.play.step.tables):
             self.watch()  # The picture must stop while the disks still write. The next beat would come too late.
         else:
             self._begin(shows, is_ahead=True, lost_us=lost_us)
+
+    def _first_hopeless_election(self, shows: Sequence[Show]) -> int | None:
+        """If no cluster has a majority, return the time of the next election. Otherwise return None.
+
+        Such elections only raise the terms, while the learner still reads the result of the last action.
+        """
+        if self.play.lesson.skips_lost_elections or any(has_majority(it.state()) for it in self.play.session.lanes):
+            return None
+        return min((beat.at_us for it in shows for beat in it.beats if beat.is_about("elect.", "pre.")), default=None)
 
     def _outcome(self, aheads: Sequence[Lane]) -> tuple[bool, int | None]:
         """Return whether this try succeeds if the learner does nothing more, and the time of its failure or None."""
@@ -458,7 +472,7 @@ class LessonShow:
         return outcome(step, clusters, news, self.play.session.now_us)
 
     def _begin(self, shows: Sequence[Show | None], *, is_ahead: bool = False, lost_us: int | None = None) -> None:
-        """Start to play the beats. Stop before the try fails at `lost_us`, so that the learner has time to act."""
+        """Start to play the beats. Stop before `lost_us`, so that the learner has time to act."""
         lanes = self.play.session.lanes
         self._playlist = playlist = _Playlist(is_ahead)
         for number, (lane, show) in enumerate(zip(lanes, shows, strict=True)):
@@ -557,8 +571,9 @@ class LessonShow:
             else:
                 rows = player.show.act(player.beat).end.rows
                 is_outdated = any(it.term is not None and it.term < real.nodes[it.name].current_term for it in rows)
-                # A busy client can have added many entries.
-                is_outdated |= any(it.log and it.log[-1].index + 3 < real.nodes[it.name].log.last_index for it in rows)
+                ends = {it.name: it.log[-1].index for it in rows if it.log and not it.has_newer}
+                slack = 0 if self.play.step.tables else 3  # The picture must agree with the tables.
+                is_outdated |= any(end + slack < real.nodes[name].log.last_index for name, end in ends.items())
                 if any(it.role is CANDIDATE for it in real.nodes.values()):
                     text = tr("Each election starts a higher term. A node's small number is its term.")
                     text = text if self.play.lesson.has_simple_commits else tr("Each election starts a higher term.")

@@ -83,7 +83,7 @@ def _signs(of_screen: Iterable[tuple[str, str]], unused: list[str]) -> list[Line
         ("×", tr("crashed")),
         ("║", tr("paused")),
         ("┆n4  2┆", tr("a node that is not a voter")),
-        ("3 x=5", tr("an entry from term 3")),
+        ("t3 x=5", tr("an entry from term 3. A small box has no t")),
         ("x=6", tr("no number: same term as the entry before")),
         *of_screen,
         (tr("filled"), tr("committed (its node might not know that)")),

@@ -91,6 +91,7 @@ class HomeScreen(Screen[None]):
         self._soon: Timer | None = None
         self._room: Room | None = None
         self._current = 0
+        self._done: list[bool] = []
         self._typed = 0
         self._rows: list[int | None] = []
 
@@ -104,7 +105,7 @@ class HomeScreen(Screen[None]):
         yield KeyLine(id="keys")
 
     def on_screen_resume(self) -> None:
-        """Reload the learner's progress, and move the cursor to the first unfinished lesson."""
+        """Reload the learner's progress, and go to the first unfinished lesson if the progress has changed."""
         self._progress = Progress.open()
         if self._progress.notice:
             self.notify(self._progress.notice, severity="error", timeout=20)
@@ -114,7 +115,9 @@ class HomeScreen(Screen[None]):
             self.notify(str(error), severity="error", timeout=10)
         self._lessons = [lesson for group in self._groups for lesson in group.lessons]
         done = [self._progress.lesson(lesson.name).done for lesson in self._lessons]
-        self._current = done.index(False) if False in done else 0
+        if done != self._done:
+            self._current = done.index(False) if False in done else 0
+        self._done, self._typed = done, 0
         self.call_after_refresh(self.show_all)
 
     def on_resize(self, event: events.Resize) -> None:

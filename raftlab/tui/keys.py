@@ -114,7 +114,7 @@ class KeyLine(Cells):
         gap, margin = (2, 0) if self.is_tight else (3, 1)
         self._left = []
         says = getattr(self.screen, "key_words", lambda action: "")  # The label of a key can change.
-        labels = {tr_as("key", "quit"): tr_as("key", "back")} if len(self.app.screen_stack) > 2 else {}
+        labels = {tr_as("key", "quit"): tr_as("key", "close")} if len(self.app.screen_stack) > 2 else {}
         hints = [
             (key_words(binding), words or labels.get(binding.description, binding.description), binding.action)
             for binding in self.hints()

@@ -13,6 +13,7 @@ from textual.content import Content
 from raftlab.core.errors import LessonError, RaftlabError
 from raftlab.core.widths import cells
 from raftlab.language import tr, tr_as
+from raftlab.scene.cells.places import fewest_lines
 from raftlab.scene.sheet import Sheet
 from raftlab.session.actions import ACTIONS, WITH_KEY
 from raftlab.session.changes import set_label
@@ -50,7 +51,7 @@ TEXT_WIDTH: Final = 42
 NAME_WIDTH: Final = 12
 """The title line needs this many cells for the name raftlab and the gaps."""
 LEAST_PICTURE: Final = 13
-"""The fewest lines that a picture needs."""
+"""An animation needs this many lines. A still picture can be lower."""
 _WORDS: Final[dict[str, tuple[str, ...]]] = {
     "crash": ("crash",),
     "restart": ("restart",),
@@ -196,6 +197,8 @@ class LearnScreen(Acting):
             important = reply
         else:
             important = goal + answers + reply
+        if most < important <= most + self._spare_lines():  # A low picture is better than none.
+            most = important
         if self.show.telling and not self._wants_picture:
             self._wants_picture = None
         self._is_tight = not self.beside and not self.show.telling and needed > most
@@ -216,6 +219,12 @@ class LearnScreen(Acting):
             last = needed - reply if has_news else needed if with_picture or controls.hints else 0
             pane.scroll_to_row(min(needed + len(way) - room, last))
             self._moved = False
+
+    def _spare_lines(self) -> int:
+        """Return how many lines the pictures can give to the text."""
+        if self.show.telling or self.show.board or self._wants_picture:
+            return 0
+        return LEAST_PICTURE - max((fewest_lines(it.scene().after) for it in self.show.players), default=LEAST_PICTURE)
 
     def _tables(self) -> Sheet:
         """Return the tables below the cluster. They stay visible even if a long text hides the picture."""
@@ -475,6 +484,8 @@ class LearnScreen(Acting):
         if words := parameters if action == "ask_for" else _WORDS.get(action):
             return not self.controls.allowed.isdisjoint(words)
         action = str(parameters[0]) if action == "do" else action
+        if action == "solve":
+            return not self.controls.typed  # People type a unit after their number, as in "300ms".
         if action == "hint":
             return play.hints_left > 0 and self.controls.is_open
         if action == "tab":
@@ -503,6 +514,8 @@ class LearnScreen(Acting):
             if words == {"read"}:
                 return tr("read a value")
             labels = [it.label for it in ACTIONS.values() if it.word in words]
+            if words == {"members"}:
+                return tr_as("key", "voters")
             return labels[0] if len(labels) == 1 and not self._is_crowded else ""
         if action == "ask_for('set')":
             return set_label(play.step.parameters)

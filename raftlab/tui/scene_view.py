@@ -5,6 +5,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, Final
 
 from raftlab.scene.cells import CellDrawing
+from raftlab.scene.cells.places import fewest_lines
 from raftlab.tui.cells import Cells
 from raftlab.tui.playing import Clock
 
@@ -14,7 +15,7 @@ if TYPE_CHECKING:
     from raftlab.session.player import Player
 
 LEAST: Final = (60, 13)
-"""The smallest width and height for a picture. A smaller widget stays empty."""
+"""The smallest width and height for any picture. A simple picture can be lower. A smaller widget stays empty."""
 
 
 class SceneView(Cells):
@@ -52,6 +53,6 @@ class SceneView(Cells):
             return None
         self._scene = scene
         width, height = self.size
-        if width < LEAST[0] or height < LEAST[1]:
+        if width < LEAST[0] or height < min(LEAST[1], fewest_lines(scene.after)):
             return self.blank()
         return CellDrawing(width, height, self.theme_colours, self.colours, ascii=self.ascii).draw(scene)

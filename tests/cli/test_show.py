@@ -34,7 +34,8 @@ def test_the_notes_of_a_scene_are_printed_line_by_line(monkeypatch: pytest.Monke
     printed = CliRunner().invoke(main, ["show", "lecture"]).stdout.splitlines()
 
     assert printed[:2] == ["", "1. One seat, two owners"]
-    assert printed[3].startswith("Begin without a greeting")
+    assert any(it.startswith("- Begin without a greeting") for it in printed)
+    assert max(map(len, printed)) <= 100
     assert len(printed) > 4
 
 

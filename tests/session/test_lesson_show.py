@@ -20,6 +20,8 @@ from raftlab.core.commands import (
     TakeSnapshot,
 )
 from raftlab.core.errors import CommandError
+from raftlab.scene.cells import CellDrawing
+from raftlab.scene.cells.places import fewest_lines
 from raftlab.scene.colours import DARK
 from raftlab.scene.drawing.frames import Drawing
 from raftlab.scene.story import status
@@ -28,6 +30,7 @@ from raftlab.session.lesson_play import LessonPlay
 from raftlab.session.lesson_show import LessonShow
 from raftlab.tutor import Progress
 from raftlab.tutor.library import lesson_names, open_lesson
+from tests.scene.test_cells import Strict
 from tests.tutor.small import STRUCTURE, play, small
 from tests.tutor.test_play import TWO, TWO_TEXT
 
@@ -410,8 +413,8 @@ def test_while_a_task_waits_for_the_learner_the_table_shows_the_moment_of_the_pi
         show.do(command)
         show.finish()
 
-    assert (show.learners_turn, show.players[0].scene().sentence) == (True, "n3 becomes the leader of term 7.")
-    assert "n5: none" in show.tables()[-1][-1].text
+    assert show.learners_turn
+    assert bool(show.players[0].scene().after.row("n5").log) == ("n5: none" not in show.tables()[-1][-1].text)
 
 
 @pytest.mark.parametrize(
@@ -685,3 +688,46 @@ def test_the_replay_of_a_commit_without_the_slow_disk_does_not_say_that_the_lead
     show.replay()
 
     assert not any("must wait" in beat.reason for beat in show.players[0].show.beats)
+
+
+def test_at_the_learners_turn_the_table_shows_the_state_that_the_next_command_will_act_on() -> None:
+    show = LessonShow(LessonPlay(*open_lesson("reads"), Progress(), "provoke"))
+
+    show.do(Propose("x=2"))
+    show.finish()
+
+    assert show.learners_turn
+    assert show.tables()[0][1].text.split() == ["n1:", "2", "n2:", "2", "n3:", "2"]
+
+
+@pytest.mark.parametrize(("step", "sign", "count"), [("exam-star", "╭", 4), ("exam-repair", "╭", 2), ("calm", "×", 1)])
+def test_the_terminal_draws_the_links_that_a_lesson_is_about(step: str, sign: str, count: int) -> None:
+    show = LessonShow(LessonPlay(*open_lesson("partial-partitions"), Progress(), step))
+
+    lines = CellDrawing(95, 36, DARK).draw(show.players[0].scene()).lines()
+
+    assert "".join(lines).count(sign) == count
+
+
+@pytest.mark.sample
+@pytest.mark.parametrize("name", lesson_names())
+def test_a_low_picture_has_room_for_all_nodes(name: str, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr("raftlab.scene.cells.drawing.Canvas", Strict)
+    lesson, words = open_lesson(name)
+    playing = LessonPlay(lesson, words, Progress(), lesson.steps[-1].id)
+    for index in range(playing.steps):
+        playing.go(index)
+        for scene in (it.scene() for it in LessonShow(playing).players):
+            for height in range(fewest_lines(scene.after), 13):
+                picture = "".join(CellDrawing(80, height, DARK).draw(scene).lines()[2:])
+                assert all(row.name in picture for row in scene.after.rows)
+
+
+def test_without_a_majority_a_task_waits_before_the_next_election() -> None:
+    show = LessonShow(LessonPlay(*open_lesson("vote-rule"), Progress(), "shorter-wins"))
+
+    show.do(Crash("n2"))
+    show.finish()
+
+    assert show.stands_still
+    assert show.play.session.state().nodes["n3"].current_term == 2

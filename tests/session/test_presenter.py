@@ -1086,3 +1086,18 @@ def test_u_switches_the_rule_on_again() -> None:
     press(it, "o", "u")
 
     assert it.view().message == "The rule is on again."
+
+
+def test_a_vote_request_that_is_still_on_its_way_gets_no_whole_arrow() -> None:
+    teacher = Presenter([scenario_part("symmetric-partition")])
+    teacher.show_title()
+    for key in [*["pagedown"] * 7, "4", "c", "pagedown", "pagedown", "x", "pagedown", "pagedown"]:
+        teacher.press(key)
+        teacher.tick(60_000)
+
+    scene = teacher.player.scene()
+
+    assert scene.sentence == "n3 asks the others for their votes."
+    assert [it.term for it in scene.after.rows] == [4, 4, 4, 2, 3]
+    assert [it.voter for it in scene.after.arrows()] == ["n1", "n2", "n4"]
+    assert [it.flight.target for it in scene.flying] == ["n5"]

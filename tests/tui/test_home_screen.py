@@ -173,3 +173,14 @@ async def test_the_list_counts_hidden_lessons_and_not_lines(key: str, arrow: str
 
     hidden = sum(lesson.title not in shown for group in course() for lesson in group.lessons)
     assert f"{arrow} {hidden} more" in shown
+
+
+async def test_the_help_keeps_the_chosen_lesson_and_ends_its_number() -> None:
+    async with showing(HomeScreen) as (app, pilot):
+        await pilot.press("2", "question_mark", "escape")
+        await pilot.pause()
+        assert "Lesson 2:" in words_in(app, "#about")
+
+        await pilot.press("1")
+        await pilot.pause()
+        assert "Lesson 1:" in words_in(app, "#about")

@@ -260,9 +260,17 @@ async def test_leaving_keeps_progress() -> None:
     assert progress.lesson("small").steps["quorum"].credit == 3
 
 
-async def test_a_text_that_hides_the_picture_says_how_to_see_it() -> None:
+async def test_a_long_text_gets_a_low_picture() -> None:
     lesson = play()
     lesson.words.steps["hello"].text = "A long text. " * 70
+    async with showing(lambda: LearnScreen(lesson), SMALL) as (app, _):
+        assert "n3" in picture_on(app)
+        assert "Press tab" not in words_in(app, "#text")
+
+
+async def test_a_text_that_hides_the_picture_says_how_to_see_it() -> None:
+    lesson = play()
+    lesson.words.steps["hello"].text = "A long text. " * 95
     async with showing(lambda: LearnScreen(lesson), SMALL) as (app, pilot):
         assert "Press tab to see the picture." in words_in(app, "#text")
 

@@ -61,7 +61,7 @@ async def test_a_game_continues_after_a_visit_to_the_home_screen() -> None:
     async with showing(HomeScreen, WIDE) as (app, pilot):
         await pilot.press("b", "g")
         assert isinstance(first := app.screen, RoomScreen)
-        assert "q back" in words_on(app)
+        assert "q close" in words_on(app)
         await pilot.press("q", "b")
 
         assert isinstance(app.screen, RoomScreen)

@@ -21,7 +21,7 @@ if TYPE_CHECKING:
 
 _KEYS: Final = (
     Key("p", "prepare", tr("prepare"), tr("Which node prepares a new ballot?")),
-    Key("a", "accept", tr("accept"), tr("Which node asks the other nodes to accept its value?")),
+    Key("a", "accept", tr("accept"), tr("Which node sends its value?")),
     Key("c", "crash", tr("crash"), tr("Which node crashes?")),
     Key("r", "restart", tr("restart"), tr("Which node restarts?")),
     Key("/", "cut", tr_as("action", "cut"), tr("Which link do you cut?")),

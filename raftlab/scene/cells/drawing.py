@@ -10,7 +10,7 @@ from raftlab.scene.cells.canvas import BOLD, Canvas, between
 from raftlab.scene.cells.painting import Painting
 from raftlab.scene.cells.palette import hue, palette
 from raftlab.scene.cells.places import MARGIN, places
-from raftlab.scene.cells.ways import paint_arrows, paint_flights
+from raftlab.scene.cells.ways import paint_arrows, paint_flights, paint_links
 
 if TYPE_CHECKING:
     from collections.abc import Collection
@@ -28,7 +28,7 @@ class CellDrawing:
 
     Args:
         width: All pictures fit if there are at least 80 columns.
-        height: A picture needs at least 13 lines. With 18 or more lines, it also gets a progress bar.
+        height: With 13 lines, any picture fits. With 18 or more lines, it also gets a progress bar.
         colours: The terminal can show these colours: "true", "256", "16" or "none".
         ascii: If true, the picture uses no box-drawing characters and no blocks.
     """
@@ -47,7 +47,9 @@ class CellDrawing:
         else:
             painting = self._on_the_way(before, after, part)
         is_walking = part not in (0, 1) and _walking(before, after)
-        if not (scene.flying or is_walking or scene.question):  # All of these would cover the arrows.
+        if not (scene.flying or is_walking or scene.question):  # All of these would cover the lines.
+            painting.label_groups()
+            paint_links(painting)
             paint_arrows(painting)
         paint_flights(painting, [it for it in scene.flying if not (it.flight.stays and is_walking)])
         if scene.question is not None:

@@ -30,9 +30,9 @@ DIM: Final = 0.42
 LEAST_WAY: Final = 10
 """Normally, this many columns stay free between a client's text and its node, so that a request can fly there."""
 SHORTER: Final = {
-    JOINT: tr_as("entry", "both"),
+    JOINT: tr_as("entry", "joint"),
     MEMBERS: tr_as("entry", "list"),
-    LEARNER: tr_as("entry", "list"),
+    LEARNER: tr_as("entry", "learn"),
 }
 _CUT_LINKS: Final = {"": "━ ━ ━", "in": "━ ━ →", "out": "← ━ ━"}
 LAST: Final = re.compile(r"(\d+)\D+(\d+)\D*")
@@ -110,7 +110,7 @@ class Painting:
         for cell in row.log:
             if cell.index in columns:
                 self._entry(cell, places.log_x + columns.index(cell.index) * places.column, y, palette)
-        if label := row.remark or row.fault or row.group:
+        if label := row.remark or row.fault or self._group_after_log(row):
             x = places.log_x + row.filled(columns) * places.column
             lines = wrap(label, max(2, places.width - x)) if places.high else []
             if len(lines) not in (2, 3):  # Half of a label would only confuse the reader.
@@ -128,6 +128,20 @@ class Painting:
             end = tr("ends at {index}", index=row.log[-1].index)
             fits = places.log_x + cells(end) <= places.width
             self.canvas.text(places.log_x, y, end if fits else "…", self.palette.muted)
+
+    def _group_after_log(self, row: Row) -> str:
+        """Return a node's group in brackets, or "" if the log leaves no room. A bare word would look like an entry."""
+        room = self.places.width - self.places.log_x - row.filled(self.columns) * self.places.column
+        return f"({row.group})" if row.group and cells(row.group) + 2 <= room else ""
+
+    def label_groups(self) -> None:
+        """If a node's group has no room after its log, write it beside the node, where messages fly at other times."""
+        for row in () if self.picture.arrows() else self.picture.rows:
+            x, y = self.places.line_x - 1 - cells(row.group), self.y[row.name]
+            if row.group and not self._group_after_log(row):
+                self.canvas.text(
+                    x if row.role == "follower" else self.places.fan[0] + 1, y, row.group, self.palette.muted
+                )
 
     def _check(self, check: Check) -> None:
         """Write the leader's question at the entry that the follower compares: above it if that line is free."""
@@ -178,12 +192,17 @@ class Painting:
         if len(self.picture.columns) > COLUMNS:
             tag, text = "", str(cell.term)
         heading = tr("term {term}", term=cell.term)
+        heading = heading if cells(heading) <= width else f"t{cell.term}"  # not translated
         if high and tag and not (lost or self.picture.has_ballots) and cells(heading) <= width:
             tag = ""  # People take a number without the word "term" for the entry's index.
         else:
             heading = ""
         if len(tag) + 1 + cells(text) > width and not cell.starts_term and cell.index != self.columns[0]:
             tag = ""  # The text needs the room, and an entry to the left already shows this term.
+        if tag and not self.picture.has_ballots and len(tag) + 2 + max(cells(text), self.picture.longest) <= width:
+            tag = f"t{tag}"  # not translated
+        if text in SHORTER and not cell.command and len(tag) + 1 + cells(SHORTER[text]) > width:
+            tag = ""
         start = len(tag) + 1 if tag else int(not filled)
         while cells(text) > width - start and text in SHORTER and not cell.command:
             text = SHORTER[text]
@@ -276,7 +295,7 @@ class Painting:
             canvas.text(end, y, number, palette.on_ends[term], style=_style(row.term))
         if forward and row.role != "former":
             self._ring(row, x, y, palette)
-        elif self.picture.is_cut(row):
+        elif self.picture.is_cut(row) and not self.picture.working:
             canvas.text(x - 6, y, _CUT_LINKS[row.lost_way], palette.bad)
         if row.status == "crashed" and not row.never_ran:
             canvas.text(x + width - 2 - int(not high), y - int(high), "×", palette.bad, style=BOLD)

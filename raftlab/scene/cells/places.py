@@ -93,6 +93,7 @@ def places(picture: Picture, width: int, height: int, *, flat: bool = False) -> 
     count, roomy = max(1, len(picture.rows)), height >= 18
     foot = height - 1 if roomy else 0
     first, last = (6, height - 5) if roomy else (4, height - 3)
+    last += height < 13 and not (picture.bars or picture.cuts)  # Only these need the line below the last row.
     free, steps = last - first, max(1, count - 1)
     pitch = (free - 2) // steps if (free - 2) // steps >= 3 else free // steps
     pitch = min(pitch, 7 if count < 4 else 5)
@@ -117,6 +118,11 @@ def places(picture: Picture, width: int, height: int, *, flat: bool = False) -> 
         width, height, bar, forward_x, forward_width, line_x, line_width, line_x + line_width + gap, column, columns,
         high, tuple(ys), tuple(cuts), foot,
     )  # fmt: skip
+
+
+def fewest_lines(picture: Picture) -> int:
+    """Return the lowest height for a still picture. Each node and each partition gets only one line."""
+    return 4 + len(picture.rows) + len(picture.cuts) + 3 * max(0, len(picture.bars) - 1)
 
 
 def _tight_column(picture: Picture) -> int:

@@ -1,4 +1,4 @@
-"""Draw flying messages with character cells. A message moves sideways, then up or down, then sideways again."""
+"""Draw messages and links with character cells. Their way goes sideways, then up or down, then sideways again."""
 
 from __future__ import annotations
 
@@ -26,6 +26,7 @@ TURN: Final = 3
 UP, DOWN, LEFT, RIGHT = 1, 2, 4, 8
 _CORNERS: Final = " │││─╯╮┤─╰╭├─┴┬┼"
 """This has the box-drawing character for each combination of UP, DOWN, LEFT and RIGHT."""
+_DASHED: Final = str.maketrans("│─", "┆╌")
 
 
 def way(painting: Painting, flight: Flight) -> list[Point]:
@@ -122,6 +123,37 @@ def paint_arrows(painting: Painting) -> None:
     for voter, text in {it.voter: it.text for it in arrows}.items():
         label = f"> {text}" if text == ASK else f" {text}"
         canvas.text(last + 1 - cells(label), painting.y[voter], label, palette.ink, style=BOLD)
+
+
+def paint_links(painting: Painting) -> None:
+    """Draw the picture's working links, or its broken links. Each link goes up or down in its own column."""
+    picture, canvas, (first, last) = painting.picture, painting.canvas, painting.places.fan
+    ends = {row.name: (last if row.role == "follower" else first, painting.y[row.name]) for row in picture.rows}
+    # The longest link goes outside, so that it crosses no other link.
+    links = sorted(picture.working or picture.broken, key=lambda it: abs(ends[it[0]][1] - ends[it[1]][1]))
+    lines, signs = dict[Point, int](), dict[Point, str]()
+    for place, (one, other) in enumerate(links):
+        turn = max(first + 1, last - 2 - 2 * place)
+        top, bottom = sorted((ends[one][1], ends[other][1]))
+        is_straight = (
+            not (picture.working or picture.one_way) and ends[one][0] == ends[other][0] == first and bottom - top > 7
+        )
+        if is_straight:  # Two leaders have free room between them.
+            turn = painting.places.forward_x + painting.places.forward_width // 2
+            _add_trail(lines, [(turn, y) for y in range(top + 3, bottom - 2)])
+        elif picture.arrows():
+            continue  # The arrows need this room.
+        else:
+            _add_trail(lines, _bent(*ends[one], turn, *ends[other]))
+            lines |= dict.fromkeys((ends[one], ends[other]), LEFT | RIGHT)
+        if not picture.working:
+            signs[turn, (top + bottom) // 2] = "×"
+            for target in (b for a, b in picture.one_way if {a, b} == {one, other}):
+                signs[ends[target]] = ">" if ends[target][0] == last else "<"
+    ink = painting.palette.muted if picture.working else painting.palette.bad
+    for (x, y), sides in lines.items():
+        line = _CORNERS[sides] if picture.working else _CORNERS[sides].translate(_DASHED)
+        canvas.text(x, y, signs.get((x, y), line), ink)
 
 
 def _add_trail(lines: dict[Point, int], points: Sequence[Point]) -> None:
