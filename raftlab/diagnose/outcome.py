@@ -99,6 +99,8 @@ def _repair(case: Case) -> CaseOutcome | None:
             return CaseOutcome(State.WORKS_AGAIN, sign, (sign.node,))
         sign = _reunion(history, case.node, case.last.at_us)
         return CaseOutcome(State.WORKS_AGAIN, sign, (case.node,)) if sign else None
+    if "owner_panic" in case.marks and history.period("down", history.heir(case.values["owner"]), history.end_us):
+        return None  # The node whose ID was copied still needs the advice.
     nodes = tuple(history.heir(it) for it in ([case.node] if case.node else case.nodes))
     after_us = max(_shown_us(case), _last_trouble_us(case))
     signs = [sign for node in nodes if (sign := comeback(history, node, after_us))]

@@ -42,7 +42,7 @@ def as_text(diagnosis: Diagnosis, width: int = 100) -> str:
     for number, finding in enumerate(diagnosis.findings):
         lines += ["", tr("Also found: {headline}", headline=finding.headline)] if number else [finding.headline]
         add(finding.effect)
-        add("" if number else sentences(diagnosis.ending, diagnosis.write_test, diagnosis.remarks))
+        add("" if number else sentences(diagnosis.ending, diagnosis.remarks))
         if number >= _IN_FULL:
             add(tr("See {places}.", places=", ".join(dict.fromkeys(_places(finding)))))
             continue
@@ -60,6 +60,7 @@ def as_text(diagnosis: Diagnosis, width: int = 100) -> str:
             add(action.risk, below)
             lines += indent(action.command, below + "  ").splitlines()
             add(action.reason, below)
+        add("" if number else diagnosis.write_test, "  ")
     return "\n".join(lines) or diagnosis.headline
 
 
@@ -70,7 +71,7 @@ def as_markdown(diagnosis: Diagnosis) -> str:
     for number, finding in enumerate(diagnosis.findings):
         headline = tr("Also found: {headline}", headline=finding.headline) if number else finding.headline
         parts += [f"{'##' if number else '#'} {_escaped(headline)}", _escaped(finding.effect)]
-        parts.append("" if number else _escaped(sentences(diagnosis.ending, diagnosis.write_test, diagnosis.remarks)))
+        parts.append("" if number else _escaped(sentences(diagnosis.ending, diagnosis.remarks)))
         places = [it.replace("`", "'") for it in _places(finding)]
         steps = enumerate(zip(finding.steps, places, strict=True), 1)
         parts.append("\n".join(f"{count}. {it.when} {_escaped(it.text)} (`{place}`)" for count, (it, place) in steps))
@@ -81,6 +82,7 @@ def as_markdown(diagnosis: Diagnosis) -> str:
             parts.append((f"**{words}** " if words else "") + _escaped(action.text))
             risk, reason = _escaped(action.risk), _escaped(action.reason)
             parts += [_once(action.note, noted), risk, indent(action.command, " " * 4), reason]
+        parts.append("" if number else _escaped(diagnosis.write_test))
     return "\n\n".join(filter(None, parts)) or _escaped(diagnosis.headline)
 
 

@@ -317,7 +317,7 @@ def test_no_advice_only_says_to_repair_something(source: str) -> None:
 def test_a_late_answer_is_an_answer() -> None:
     text = as_text(diagnosed(OUTAGES / "slowlinks-34" / "n1.log.gz"), 500)
 
-    assert text.startswith("n1 asked for votes, but answers came too late")
+    assert text.startswith("The network was probably slow: n1 got late answers")
     assert "no answer" not in text
 
 

@@ -32,7 +32,7 @@ def test_a_pre_vote_answer_is_late_only_if_the_term_has_changed_since_the_reques
         write_logs(f"0 b voters 10 11 12; 1 b follows a 2; {tries}", tmp_path / name)
         found[name] = as_text(diagnosed(tmp_path / name), 500)
 
-    assert "answers came too late" in found["late"]
+    assert "got late answers" in found["late"]
     assert "The answer came at least 1.4 s after the request." in found["late"]
     assert "a refuses to vote" in found["at-once"]
     assert "works" not in found["at-once"]

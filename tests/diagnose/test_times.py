@@ -23,7 +23,8 @@ def test_a_leader_that_logs_why_it_steps_down_is_no_mystery() -> None:
     text = as_text(diagnosed(OUTAGES / "slowvotes-35" / "n1.log.gz"), 500)
 
     assert "can't tell why" not in text
-    assert "n1 lost its majority and stepped down.\nn1 stepped down at 07:45:58." in text
+    assert text.startswith("The network was probably slow")
+    assert "07:45:46  n1 has just become the leader, but steps down: no majority answers in time." in text
 
 
 def test_the_time_without_a_leader_is_named_whatever_the_cause_is() -> None:

@@ -141,7 +141,8 @@ def has_another_id(case: Case) -> bool:
     elif writer != (owner := case.values["owner"]):
         case.mark("owner_panic", history.first("entries-missing", owner, case.start_us, case.end_us + OLD_NEWS))
         case.values["owner_worked"] = "owner_panic" in case.marks and _worked_before(case, case.marks["owner_panic"])
-        case.mark("owner_asks", history.first("search", owner, case.first.at_us, case.end_us))
+        leads = history.first("leads", writer, case.first.at_us, case.end_us)
+        case.mark("copy_leads", leads if leads and history.id_owner(writer, leads.at_us) == owner else None)
         down = history.last("down", owner)
         case.values["owner_can_be_down"] = owner not in history.files or bool(down and "back" not in down.marks)
     if (stop := case.marks.get("stop")) and (start := history.last("started", writer, stop.at_us, case.first.at_us)):

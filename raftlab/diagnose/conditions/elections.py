@@ -252,7 +252,7 @@ def few_answer(case: Case) -> bool:
     answered = {it.peer for it in _answers(case, end_us)}
     if any(it.at_us > end_us for it in _answers(case, case.end_us)):
         elections = case.history.all("election", case.node, case.start_us, end_us)
-        case.values["tries"] = min(case.values["tries"], len(elections))
+        case.values["tries"] = min(max(case.values["tries"] - 1, 0), len(elections))
     failed = case.history.all("unreachable", case.node, case.start_us - OLD_NEWS, end_us)
     errors = [(it.peer, it.values.get("error")) for it in failed]
     # The last error is the most useful one. Use its first line for the time.
@@ -340,23 +340,49 @@ def _answers(case: Case, end_us: int) -> list[Sign]:
 
 
 def answers_come_late(case: Case) -> bool:
-    """Check that the nodes have no leader, and that the node gets late answers at 3 or more different times.
+    """Check that no leader lasts, and that a node gets late answers at 3 or more different times.
 
     After a partition or a pause, the waiting answers would all arrive together.
     """
     history = case.history
-    late = history.all("late-answer", case.node, case.start_us, case.end_us)
-    if sum(later.at_us - earlier.at_us > MOMENT for earlier, later in pairwise(late)) < 2:
+    brief = _extend_over_brief_leaders(case)
+    answers = (it for name in ("yes", "no") for it in history.all(name, "", case.start_us, case.end_us))
+    late = [it for it in answers if history.is_etcd and _least_wait_us(case, it)]
+    late = sorted(late + history.all("late-answer", "", case.start_us, case.end_us), key=lambda it: it.at_us)
+    own = [it for it in late if it.node == case.node]
+    if brief:  # The nodes take turns, so the first candidate needn't get the most answers.
+        own = max(([it for it in late if it.node == node] for node in history.files), key=len)
+    if sum(later.at_us - earlier.at_us > MOMENT for earlier, later in pairwise(own)) < 2:
         return False
     searching = {it.node for it in history.all("search", "", case.start_us, case.end_us)}
-    is_led = history.first("new-leader", start_us=case.start_us + SECOND, end_us=late[-1].at_us)
+    leaders = history.all("new-leader", "", case.start_us + SECOND, min(own[-1].at_us, case.end_us - 1))
     # The candidate doesn't log whether a late answer was a yes. So the headline can't say why an election failed.
-    case.values["late_nodes"] = sorted({it.node for it in history.all("late-answer", "", case.start_us, case.end_us)})
+    case.values["late_nodes"] = sorted({it.node for it in late})
     is_common = len(searching) >= case.majority or searching.issuperset(history.files)
-    slowest = max(late, key=lambda it: _least_wait_us(case, it))
-    if wait_us := _least_wait_us(case, slowest):
-        case.values["wait_us"] = wait_us
-    return is_common and not is_led and case.mark("late", slowest)
+    slowest = max(own, key=lambda it: _least_wait_us(case, it))
+    case.values |= {"wait_us": _least_wait_us(case, slowest), "is_ignored": slowest.name == "late-answer"}
+    return is_common and {*leaders} <= {*brief} and case.mark("late", slowest)
+
+
+def _extend_over_brief_leaders(case: Case) -> list[Sign]:
+    """Extend the case while each new leader steps down within 3 s. Return the events in which these leaders win."""
+    history, brief = case.history, []
+    leader = history.first("new-leader", "", case.start_us + 1, case.end_us)
+    while leader and history.has_stepped_down(leader.node, leader.at_us + 3 * SECOND):
+        if not history.first("leads", leader.node, leader.at_us, leader.at_us):  # Its file doesn't cover this time.
+            break
+        brief.append(leader)
+        leader = history.leaders_around(replace(leader, position=leader.position + 1))[1]
+    if brief:
+        case.marks = {name: it for name, it in case.marks.items() if name in ("first", "gave_up")}
+        losses = (history.first("lost-majority", it.node, it.at_us, it.at_us + 3 * SECOND) for it in brief)
+        case.mark("brief", next(filter(None, losses), None))
+        searches = history.all("search", start_us=case.start_us)
+        case.end_us = leader.at_us if leader else max(brief[-1].at_us, *(it.end_us for it in searches))
+        case.values["brief_leaders"] = len(brief)
+        if leader:
+            case.marks["back"] = case.marks["lasting"] = leader
+    return brief
 
 
 def _least_wait_us(case: Case, answer: Sign) -> int:
@@ -364,7 +390,9 @@ def _least_wait_us(case: Case, answer: Sign) -> int:
 
     Return 0 if this time is too short to explain anything, or if the log lines have only whole seconds.
     """
-    elections = case.history.all("election", case.node, case.start_us, answer.at_us)
+    elections = case.history.all("election", answer.node, case.start_us, answer.at_us)
+    if answer.name != "late-answer":  # This answer can itself start an election, after a PreVote.
+        elections = [it for it in elections if it.position < answer.position]
     if term := answer.values.get("asked_in"):
         elections = [it for it in elections if "real" in it.values and it.values.get("term") == int(term)]
     wait_us = answer.at_us - elections[-1].at_us if elections else 0

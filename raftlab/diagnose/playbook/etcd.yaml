@@ -212,7 +212,8 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: "{?copy_can_run}{?!copy_is_needed}If {node} has a copy of {owner}'s data, stop {node}."
       risk: "Risk: if another node is down, the cluster can lose its majority until that node runs again."
     - text: "{?owner_can_be_down}Check that {owner} is running. If it is down, start it with its old data."
-      reason: "A second process with {owner}'s ID can stop {owner}. The leader then believes that {owner} has the other process's entries. If {owner} crashes at each start with `tocommit`, restart the leader, so that it forgets this. Writes pause during this restart."
+    - text: "{?owner_can_be_down}If {owner} crashes with `tocommit` at its start, restart the leader. Then start {owner} again."
+      reason: "The leader believes that {owner} has the entries of the second process with this ID. A restart makes the leader forget this. Writes pause during this restart."
     - text: "If {node} has a copy of {owner}'s data, wait until the other nodes have a leader. Then remove {node} from the cluster. Add it again with an empty data directory."
       wipes: true
       command: &add-again |-

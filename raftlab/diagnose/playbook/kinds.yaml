@@ -82,7 +82,7 @@ wrong-id:
     - "{?loaded_id}{node} started with {owner}'s ID, probably because it got a copy of {owner}'s data."
     - "The process at {node}'s address had the ID of {owner}."
   effect:
-    - "{?loaded_id}The files show the wrong ID at {first.time}. At {owner_asks.time}, the real {owner_asks} began to ask for votes. Perhaps the leader's messages went to the copy instead."
+    - "{?loaded_id}The files show the wrong ID at {first.time}. At {copy_leads.time}, {node} became the leader with this ID."
     - "{?loaded_id}The files show the wrong ID at {first.time}. A node reads its ID from its data directory."
     - "The files show this at {first.time}. The process used {owner}'s data or a copy of it, or the address was wrong."
   steps:
@@ -1097,8 +1097,10 @@ late-answers:
   when: [answers_come_late]
   add: [name_all_who_search]
   unless: [any, late-answers]
-  headline: "{late_nodes} asked for votes, but answers came too late, when a new term had already begun."
+  headline: "The network was probably slow: {late_nodes} got late answers to vote requests."
   effect: &no-leader
+    - "{?brief_leaders}From {time} to {back.time}, each new leader stepped down within 3 s."
+    - "{?brief_leaders}From {time} until at least {end}, each new leader stepped down within 3 s."
     - "The cluster had no leader for {nobody_leads}, from {last_step_down.time} to {back.time}."
     - "{node} stepped down at {gave_up.time}. Then it had no leader for {length}, until {back.time}."
     - "{node} had no leader for at least {length}, until {back.time}."
@@ -1109,8 +1111,11 @@ late-answers:
     - "{node} asks for votes at {time}, and finds no leader until at least {end}."
   steps:
     late:
-      - "{node} ignores {late.peer}'s answer: {node} is already in a higher term. The answer came at least {wait} after the request."
-      - "{node} ignores {late.peer}'s answer: {node} is already in a higher term."
+      - "{?!is_ignored}{late} gets {late.peer}'s answer at least {wait} after the request."
+      - "{late} ignores {late.peer}'s answer: {late} is already in a higher term. The answer came at least {wait} after the request."
+      - "{late} ignores {late.peer}'s answer: {late} is already in a higher term."
+    brief: "{brief} has just become the leader, but steps down: no majority answers in time."
+    lasting: "{lasting} is now the leader."
     last_step_down: "{last_step_down} steps down, because no majority answers."
     first_try: "From this time on, {node} asks for votes at least {tries}."
     gave_up: &gives-up "{node} steps down, because no majority answers."

@@ -36,8 +36,8 @@ LONGEST: Final = 300_000
 """A trace with more events than this isn't diagnosed, because that would block the screen for over half a second."""
 PARTS: Final = {
     "roles": tr("roles"), "terms": tr("terms"), "votes": tr("votes"), "leaders": tr("each follower's leader"),
-    "entries": tr("entries"), "commits": tr("commits"), "messages": tr("messages"), "timers": tr("timers"),
-    "progress": tr("nextIndex and matchIndex"),
+    "entries": tr("entries"), "commits": tr("commits"), "messages": tr("some messages (such as heartbeats)"),
+    "timers": tr("timers"), "progress": tr("nextIndex and matchIndex"),
 }  # fmt: skip
 """The kinds of facts that a trace can have about a node, each with its label."""
 LABELS: Final = {
@@ -65,7 +65,7 @@ def diagnosis(view: View, *, advice_first: bool = False) -> list[Line]:
     if is_broken and view.position > view.timeline.postings("InvariantBroken")[0]:
         lines[:0] = _muted(tr("The diagnosis is about the first broken rule, not about this one."))
     for finding in found.findings[:1]:
-        lines += _muted(sentences(finding.effect, found.ending, found.write_test, found.remarks))
+        lines += _muted(sentences(finding.effect, found.ending, found.remarks))
         for number, step in enumerate(finding.steps, 1):
             text = f"{number}  {step.when}  {step.text}  {step.file.rpartition('/')[2]}:{step.line}"
             lines.append((Said(text, "ink", BOLD if step.event == view.position else 0),))
@@ -79,6 +79,7 @@ def diagnosis(view: View, *, advice_first: bool = False) -> list[Line]:
             advice += _muted(action.reason) if action.reason else []
             place = 1 if advice_first and not number else len(lines)
             lines[place:place] = advice
+        lines += _muted(found.write_test) if found.write_test else []
     others = (id_warning([it]) or it.headline for it in found.findings[1:])
     return lines + [(Said(tr("Also found: {headline}", headline=it), "ink", BOLD),) for it in others]
 

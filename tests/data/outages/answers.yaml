@@ -86,9 +86,9 @@ killeach-34:
 killl-34:
 - Leader n1 ended suddenly, and n2 replaced it.
 latency-34:
-- "n1, n2 and n3 asked for votes, but answers came too late, when a new term had already begun."
+- "The network was probably slow: n1, n2 and n3 got late answers to vote requests."
 latency-35:
-- "n1, n2 and n3 asked for votes, but answers came too late, when a new term had already begun."
+- "The network was probably slow: n1, n2 and n3 got late answers to vote requests."
 learner-35:
 - Somebody tried to promote learner n4 before it had caught up with the leader.
 longfreeze-35:
@@ -295,7 +295,7 @@ removedown-35:
 twodamaged-34:
 - "e2 and e3 could not start: some of their data files were damaged or missing."
 slowlinks-34:
-- "n1, n2 and n3 asked for votes, but answers came too late, when a new term had already begun."
+- "The network was probably slow: n1, n2 and n3 got late answers to vote requests."
 addghost-34:
 - Somebody added a new node, but it didn't answer. Another node, n3, was stopped with a signal, so leader n2 lost its majority.
 addleaderkill-34:
@@ -312,9 +312,9 @@ copycounts-35:
 copyrun-34:
 - n3 started with n2's ID, probably because it got a copy of n2's data. Then n2 crashed.
 delayed-34:
-- "n1, n2 and n3 asked for votes, but answers came too late, when a new term had already begun."
+- "The network was probably slow: n1, n2 and n3 got late answers to vote requests."
 delayedprevote-34:
-- "n1, n2 and n3 asked for votes, but answers came too late, when a new term had already begun."
+- "The network was probably slow: n1, n2 and n3 got late answers to vote requests."
 timers-34:
 - Leader n1 was set to send a heartbeat only every 1 s, and n3 started an election.
 - n3 was stopped with a signal, and then restarted.
@@ -395,7 +395,7 @@ urlthenkill-34:
 - Somebody changed the address of n3 to http://127.0.0.1:28479. n2 could not reach this address.
 - n3 was stopped with a signal, and then restarted.
 farapart-34:
-- n1, n2 and n3 asked for votes, but answers came too late, when a new term had already begun.
+- "The network was probably slow: n1, n2 and n3 got late answers to vote requests."
 swaponefile-35:
 - n2 started with n3's ID, so it had n3's data or a copy of it.
 swapbothask-34:
@@ -407,3 +407,15 @@ copydies-34:
 - Two processes seem to use n2's ID at the same time.
 copydies-35:
 - Two processes seem to use n1's ID at the same time.
+briefleaders-34:
+- "The network was probably slow: n1, n2 and n3 got late answers to vote requests."
+briefleaders-35:
+- "The network was probably slow: n1, n2 and n3 got late answers to vote requests."
+- n2 was stopped with a signal, and then restarted.
+copyhalf-35:
+- "n3 started with n2's ID, probably because it got a copy of n2's data."
+- "n3 lost its data: it restarted with an empty log."
+- "n1, n2 and n3 were down, so the cluster of 3 nodes lost its majority."
+- "n2 and n3 were down, so the cluster of 3 nodes lost its majority."
+- "etcd refused a membership change, because the cluster could lose its majority."
+- "n1 was stopped with a signal, and then restarted."

@@ -180,8 +180,8 @@ def settle_owners(said: Sequence[tuple[Key, Fact]], names: Names) -> None:
 
     Only the lines of the Raft library begin with a node's id. We treat each writer (a host or a container) separately.
     If a writer has one id, all its lines get that id. If its id changes, the new id begins where a process starts. If
-    the ids alternate, only lines with a node's name get an id. A writer without an id gets the id of the other
-    processes of the same program.
+    the ids alternate without a start, only lines with a node's name get an id. A writer without an id gets the id of
+    the other processes of the same program.
     """
     by_writer: dict[Key, list[Fact]] = {}
     for key, fact in said:
@@ -197,7 +197,7 @@ def settle_owners(said: Sequence[tuple[Key, Fact]], names: Names) -> None:
                 _give(facts, *owners)
         elif len(runs) == 1:
             _give(facts, runs[0])
-        elif len(runs) == len(set(runs)):
+        elif len(runs) == len(set(runs)) or _changes_only_at_starts(facts):
             _fill_gaps(facts)
         else:
             for fact in facts:
@@ -221,6 +221,18 @@ def _runs(facts: Sequence[Fact]) -> list[str]:
         if fact.node and (not runs or runs[-1] != fact.node):
             runs.append(fact.node)
     return runs
+
+
+def _changes_only_at_starts(facts: Sequence[Fact]) -> bool:
+    """Return whether a process starts before each change of the id. Then the processes ran one after the other."""
+    node = ""
+    for fact in facts:
+        if fact.form in _STARTS:
+            node = ""
+        if node and fact.node not in ("", node):
+            return False
+        node = fact.node or node
+    return True
 
 
 def _fill_gaps(facts: Sequence[Fact]) -> None:
