@@ -38,7 +38,6 @@ import threading
 import time
 
 FILE = open(os.environ["RAFTLAB"], "ab", buffering=0) if os.environ.get("RAFTLAB") else None  # noqa: SIM115
-START = time.time()  # A simulated clock counts from this moment.
 NUMBERS = itertools.count(1)  # They show that no line is missing.
 ADDRESS = re.compile(r" at 0x[0-9a-fA-F]+")  # The same command has a different address on each node.
 
@@ -47,7 +46,7 @@ class Record:
     """The recorder of one node. Make a new one at each restart."""
 
     def __init__(self, state, clock=None):
-        self.clock = time.time if clock is None else lambda: START + clock()
+        self.clock = clock or time.time
         self.state, self.boot, self.lock = state, time.time_ns(), threading.RLock()
         self.line, self.log, self.disk = {"first": 1}, [], None
         self()

@@ -14,6 +14,7 @@ from raftlab.cli.output import role_word, say, say_styled, styled
 from raftlab.core.screen_text import screen_text
 from raftlab.core.widths import cells, padded, wrap
 from raftlab.language import sentences, shown, tr, tr_as
+from raftlab.own_raft.answer import limits
 from raftlab.view.quorum import majority
 
 if TYPE_CHECKING:
@@ -35,7 +36,8 @@ def print_answer(answer: Answer, with_facts: bool) -> None:
             start = "  " + styled(place, dim=True) + "".join(map(screen_text, others))
             say_styled((start if fits else start.rstrip() + "\n    ") + styled(step.text, bold=True))
         say()
-        if first.votes and len(answer.nodes) <= 7:
+        is_low = sys.stdout.isatty() and shutil.get_terminal_size().lines < 32  # The headline must stay on the screen.
+        if first.votes and len(answer.nodes) <= 7 and not is_low:
             _print_votes(first, len(answer.nodes))
         _paragraph(sentences(rule.look_at, rule.advice))
         say()
@@ -48,6 +50,12 @@ def print_answer(answer: Answer, with_facts: bool) -> None:
     if first:
         command = styled(shlex.join(["raftlab", "debug", *answer.files]), bold=True)
         say_styled(tr("To see it: {command}", command=command))
+
+
+def print_limits(answers: list[Answer]) -> None:
+    """Warn that recordings without a broken rule prove little."""
+    _paragraph(limits(answers))
+    say()
 
 
 def rule_text(finding: Finding) -> str:

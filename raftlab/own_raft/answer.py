@@ -28,6 +28,8 @@ if TYPE_CHECKING:
 
     from raftlab.importers.imported import Imported
 
+_YEAR_US: Final = 365 * 86_400_000_000
+"""A simulated clock starts near 0. A real clock counts from the year 1970."""
 _UNCHECKED: Final = {
     Claim.ENTRIES: tr(
         "Some entries up to index `last` are missing from the field `log`. So raftlab can't check the rules about logs"
@@ -102,7 +104,8 @@ class Answer(Struct, frozen=True):
     facts: str = ""
     has_unrest: bool = False
     is_undecided: bool = False
-    start_us: int | None = None  # This is the time of the first line, if the lines have times.
+    start_us: int | None = None  # This is the time of the first line, if it comes from a real clock.
+    has_no_deletion: bool = False  # This is true if there is only one cluster, and none of its nodes deletes an entry.
 
     @property
     def file(self) -> str:
@@ -150,7 +153,22 @@ def check(*paths: Path | str) -> Answer:
         "" if broken else sentences(scope, facts(trace.events, logs, recording.has_clock)),
         unrest is not None,
         _false_claim(recording) is Claim.MAJORITIES,
-        recording.states[0].at_us if recording.has_clock else None,
+        recording.states[0].at_us if recording.states[0].at_us > _YEAR_US else None,
+        recording.clusters == 1
+        and Claim.ENTRIES in recording.claims
+        and not any(it.deleted for it in recording.states),
+    )
+
+
+def limits(answers: Sequence[Answer]) -> str:
+    """Return a warning for recordings without a broken rule: their code can still have bugs."""
+    untested = tr(
+        "Here no node deletes an entry, so perhaps the logs never conflict. Test this case, too: cut off a leader, "
+        "send commands to both sides, and then reconnect the leader."
+    )
+    return sentences(
+        tr("This doesn't prove that your Raft is correct. Many bugs appear only in some runs."),
+        untested if all(it.has_no_deletion for it in answers) else "",
     )
 
 
@@ -322,7 +340,14 @@ def _election_problems(recording: Recording) -> Iterator[str]:
             "Each node must choose a new random timeout for each election. A node must reset its vote when it sees a "
             "higher term. A candidate must count its own vote."
         )
-    if any(it.invariant == "Leader Creates Entries" for it in recording.violations):
+    broken = {it.invariant for it in recording.violations}
+    resets = (it for it in states if it.vote is None and it.previous.vote and it.term == it.previous.term)
+    if "Vote Once" not in broken and (state := next((it for it in resets if not (it.restarted or it.dead)), None)):
+        yield sentences(
+            tr("{node} resets its vote, although it is still in term {term}.", node=state.node, term=state.term),
+            tr("So the node can vote twice in this term. Reset the vote only when a new term begins."),
+        )
+    if "Leader Creates Entries" in broken:
         return  # The candidate may have created its entry itself.
     leaders = {it.term: it.node for it in states if it.role is LEADER}
     losers = (it for it in states if it.role is CANDIDATE and leaders.get(it.term, it.node) != it.node)

@@ -11,7 +11,7 @@ from msgspec.structs import replace
 from raftlab.core import events as e
 from raftlab.core.log import UNKNOWN
 from raftlab.core.model import CANDIDATE
-from raftlab.language import tr
+from raftlab.language import listed, tr
 from raftlab.scene.marks import Marks
 from raftlab.scene.picture import EMPTY_LOG, UNTOLD, Bar, Picture
 from raftlab.scene.reach import share_of
@@ -75,6 +75,8 @@ def evidence(stage: Stage, broken: e.InvariantBroken, position: int) -> Picture:
         label = tr("deleted from entry {index} on", index=first.index)
         rows = [replace(it, group=label) if it.name == name else it for it in rows]
         deleted = tuple(it for it in deleted if it[1].index == lit)
+    if broken.invariant == "State Machine Safety" and not deleted:
+        deleted = _lost_commit(stage, broken, position)
     return Picture(tuple(rows), tuple(bars), columns, lit, longest=stage.longest, deleted=deleted)
 
 
@@ -107,6 +109,18 @@ def _just_deleted(stage: Stage, position: int, columns: tuple[int, ...]) -> tupl
     return ()
 
 
+def _lost_commit(stage: Stage, broken: e.InvariantBroken, position: int) -> tuple[tuple[str, Cell], ...]:
+    """Return the first of two committed entries with its node, if this node has replaced the entry since then."""
+    timeline = stage.timeline
+    for at, _ in broken.proofs:
+        if at < position and isinstance(event := timeline.event(at), e.CommitAdvanced):
+            name = str(event.node)
+            term = timeline.state(position).nodes[name].log.term_at(broken.index)
+            rows = (it for it in stage.rows(timeline.state(at), at, (broken.index,)) if it.name == name)
+            return tuple((name, it) for row in rows for it in row.log if term and it.term != term)
+    return ()
+
+
 def double_vote_bars(timeline: Timeline, position: int, term: int) -> tuple[Bar, ...]:
     """Return a bar for each candidate that shares a voter with another candidate of `term`. Mark this voter.
 
@@ -122,11 +136,13 @@ def double_vote_bars(timeline: Timeline, position: int, term: int) -> tuple[Bar,
 
 
 def _old_vote(timeline: Timeline, broken: e.InvariantBroken, position: int) -> str:
-    """Return a label for the vote from an older term in the proof against a new leader. Without one, return ""."""
-    first = next((at for at, _ in broken.proofs if timeline.event(at).node != broken.node), None)
-    if broken.invariant != "Election Quorum" or first is None or position < broken.proofs[-1][0]:
+    """Return a label for the votes from older terms in the proof against a new leader. Without any, return ""."""
+    votes = {str(node): at for at, _ in broken.proofs if (node := timeline.event(at).node) != broken.node}
+    if broken.invariant != "Election Quorum" or not votes or position < broken.proofs[-1][0]:
         return ""
-    voter = str(timeline.event(first).node)
+    if len(votes) > 1:
+        return tr("old votes from {nodes}", nodes=listed(sorted(votes)))
+    voter, first = votes.popitem()
     return tr("{node}'s vote is old: term {term}", node=voter, term=timeline.state(first).nodes[voter].current_term)
 
 

@@ -46,18 +46,18 @@ class KeyHelp(Modal[None]):
         self._owners = list(owners)
 
     def lines(self) -> list[Line]:
-        own = (sign for owner in self._owners for sign in getattr(owner, "SIGNS", ()))
+        own = (sign for owner in self._owners for sign in getattr(owner, "signs", list)())
         unused = [sign for owner in self._owners for sign in getattr(owner, "unused_signs", list)()]
-        parts = [*self._keys(), _signs(own, unused)]
+        parts = [*self._keys(unused), _signs(own, unused)]
         room = self.app.size.width - 10  # The frame and the margins need the rest.
         if self.app.size.width < _TWO_COLUMNS:
             return [line for part in parts for line in (*_wrapped(part, room), ())][:-1]
         return _side_by_side([_wrapped(part, (room - _GAP) // 2) for part in parts])
 
-    def _keys(self) -> list[list[Line]]:
-        """Return a list of lines for each group of keys."""
+    def _keys(self, unused: Iterable[str] = ()) -> list[list[Line]]:
+        """Return a list of lines for each group of keys. Leave out the `unused` keys."""
         found: dict[str, list[Line]] = {}
-        said: set[str] = set()
+        said = set(unused)
         for owner in self._owners:
             for binding in (*getattr(owner, "button_keys", list)(), *bindings_of(owner)):
                 words = binding.tooltip or binding.description
@@ -75,7 +75,7 @@ class KeyHelp(Modal[None]):
 
 
 def _signs(of_screen: Iterable[tuple[str, str]], unused: list[str]) -> list[Line]:
-    """Return lines that explain the symbols, except the `unused` ones. `of_screen` adds the screen's own symbols."""
+    """Return lines that explain the symbols, except the `unused` ones. `of_screen` adds or replaces symbols."""
     signs = [
         ("n1  2", tr("node n1 in term 2. Each term has a colour")),
         (CROWN, tr("the leader")),
@@ -85,12 +85,12 @@ def _signs(of_screen: Iterable[tuple[str, str]], unused: list[str]) -> list[Line
         ("┆n4  2┆", tr("a node that is not a voter")),
         ("t3 x=5", tr("an entry from term 3. A small box has no t")),
         ("x=6", tr("no number: same term as the entry before")),
-        *of_screen,
+        (tr("underlined"), tr("terms 7 to 12, 19 to 24 and so on, because the 6 colours repeat")),
         (tr("filled"), tr("committed (its node might not know that)")),
         (tr("dashed"), tr("not known to be committed")),
         ("● ✎ ⚑", tr("a breakpoint, a note, the marked event")),
     ]
-    signs = [it for it in signs if it[0] not in unused]
+    signs = [it for it in dict([*signs, *of_screen]).items() if it[0] not in unused]
     rows: list[Line] = [(Said(right_aligned(sign, _KEYS), "ink", BOLD), Said(f"   {words}")) for sign, words in signs]
     return [(Said(tr("signs"), "muted", BOLD),), *rows]
 

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from typing import TYPE_CHECKING
 
 from msgspec import Struct
@@ -96,7 +97,7 @@ class Pane(Cells):
         if len(line) != 1:
             return [line]
         said = line[0]
-        inset = " " * (len(said.text) - len(said.text.lstrip(" ")))
+        inset = " " * (len(said.text) - len(re.sub(r"^(\d  )? *", "", said.text)))  # A step's number stays alone.
         fits = cell_len(said.text) <= room
         first, *rest = wrap(said.text, room) if fits else wrap(said.text, max(8, room - len(inset)))
         return [

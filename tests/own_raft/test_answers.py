@@ -44,6 +44,22 @@ def test_check_shows_both_votes(path):
     ]
 
 
+@pytest.mark.parametrize(
+    ("changes", "is_untested"),
+    [(STORED, True), (f"{SECOND}; b log=12; c log=12; a log=11; a term=2 role=follower vote=none log=12", False)],
+)
+def test_a_clean_result_proves_nothing(path, changes, is_untested):
+    text = said(path, changes)
+
+    assert "This doesn't prove that your Raft is correct." in text
+    assert ("no node deletes an entry" in text) == is_untested
+
+
+@pytest.mark.parametrize("log", ["", "1"])
+def test_the_commit_of_an_old_entry_is_called_safe_only_if_all_nodes_have_it(path, log):
+    assert ("This time the commit is safe" in said(path, f"{SECOND}; c log={log}; b commit=1")) == bool(log)
+
+
 def test_a_saved_trace_marks_the_voter_in_both_bars(path):
     path.write_text(recording(DOUBLE_VOTE))
     run("import", path, "-o", f"{path}.trace")
@@ -243,6 +259,8 @@ def test_a_step_has_the_role_of_its_line(path):
         ("a term=1 role=candidate vote=a; b term=1 role=candidate vote=b", "no node that becomes the leader"),
         (f"{STORED}; a commit=1; a role=follower commit=0", "raftlab has missed the restart"),
         (f"{ELECTED}; a term=2 role=candidate; b term=2", ""),
+        (f"{ELECTED}; b vote=none", "b resets its vote, although it is still in term 1."),
+        (f"{ELECTED}; b vote=none; b role=candidate vote=b", ""),
         (f"{ELECTED}; a log=11; b log=11; a commit=2; a commit=1", ""),
     ],
 )

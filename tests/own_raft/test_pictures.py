@@ -269,4 +269,41 @@ def test_the_python_recorder_takes_a_simulated_clock(tmp_path, monkeypatch):
         record()
 
     first, second = (json.loads(it)["t"] for it in file.read_text().splitlines())
-    assert second - first == pytest.approx(7)
+    assert (first, second) == (0, 7)
+
+
+def five_nodes(folder, *changes):
+    """Return the scene of the last broken rule. Node a leads, and all five nodes have entry 1."""
+    log = [[1, 1, "2213010123451711871"]]
+    start = [{"node": it, "role": "leader" if it == "a" else "follower", "log": log} for it in "abcde"]
+    timeline = opened(folder, *start, *changes)
+    return Moments(timeline).scene(timeline.postings("InvariantBroken")[-1], "")
+
+
+def test_five_high_rows_shorten_equal_entries_equally_and_show_the_deleted_one(tmp_path):
+    text = "\n".join(CellDrawing(88, 24, DARK).draw(five_nodes(tmp_path, {"node": "b"})).lines())
+    assert re.findall(r"× \d+", text)
+    assert len(shortened := re.findall(r"┆ ?(\S*…\d*)", text)) == 4
+    assert len(set(shortened)) == 1
+
+
+def test_a_leader_without_a_majority_shows_all_old_votes_that_it_needs(tmp_path):
+    candidate = {"role": "candidate"}
+    votes = [candidate, *({"node": it} for it in "bcde")]
+    timeline = opened(
+        tmp_path,
+        *({"node": it, "term": 0, "vote": None} for it in "abcde"),
+        *votes,
+        {**candidate, "term": 2},
+        {"term": 2, "role": "leader"},
+    )
+    assert [it.label for it in last_picture(timeline, "InvariantBroken").bars] == ["old votes from d and e"]
+
+
+def test_a_second_commit_at_an_index_shows_the_lost_entry(tmp_path):
+    changes = (
+        "b log=; b term=2 role=candidate vote=b; c term=2 vote=b; b role=leader; b log=2;"
+        "a term=2 role=follower vote=none log=2; b commit=1"
+    )
+    picture = last_picture(played(tmp_path, f"{STORED}; a commit=1; {changes}"), "InvariantBroken")
+    assert [(name, it.index, it.term) for name, it in picture.deleted] == [("a", 1, 1)]

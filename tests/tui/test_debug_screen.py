@@ -407,6 +407,23 @@ async def test_the_title_calls_the_other_lines_of_a_recording_print_lines(tmp_pa
         assert "1 line of other output" in words_in(app, "#title")
 
 
+async def test_a_recording_explains_its_own_signs_and_each_broken_rule(tmp_path) -> None:
+    (tmp_path / "run.jsonl").write_text(recording(f"{ELECTED}; a log=1; b log=1; b log=; a log=11 ms=900; a commit=2"))
+    opened = open_traces([str(tmp_path / "run.jsonl")])
+    async with showing(lambda: debugger(opened.timeline, opened), SMALL) as (app, pilot):
+        assert "tab view" in words_in(app, "#keys")
+        assert "▼ now" in words_in(app, "#scale")
+        assert "line 9" in words_in(app, "#scene")
+        await pilot.press("i")
+        assert "a stores entry 2 from term 1." in words_in(app, "#detail")
+        await pilot.press("question_mark")
+        keys = " ".join(" ".join(it.text for line in app.screen.lines() for it in line).split())
+        assert "up to its node's own commit index" in keys
+        assert "underlined" in keys
+        assert "might not know" not in keys
+        assert "let the cluster continue" not in keys
+
+
 async def test_a_recording_shows_no_guessed_fields_and_leads_to_its_broken_rule(tmp_path) -> None:
     (tmp_path / "run.jsonl").write_text(recording(f"{ELECTED}; a log=11; b boot=2 log=11; b log=1 commit=1"))
     opened = open_traces([str(tmp_path / "run.jsonl")])

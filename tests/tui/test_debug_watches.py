@@ -33,7 +33,7 @@ async def test_a_watch_shows_its_value_and_goes_to_its_changes() -> None:
         assert "n4.commit is now 1" in words_in(app, "#keys")
         assert "1  before: 0 · it changes here" in words_in(app, "#detail")
         await pilot.press("n")
-        assert f"1  since {places[1]:,} at" in words_in(app, "#detail")
+        assert f"1  since event {places[1]:,} at" in words_in(app, "#detail")
         await pilot.press("X", "X", "X")
         assert session.position == places[0]
         assert "no earlier change of n4.commit" in words_in(app, "#keys")
@@ -49,7 +49,7 @@ async def test_the_last_change_is_known_far_from_it_without_waiting_for_a_key() 
                 break
             await pilot.pause(0.05)
 
-        assert f"1  since {place:,} at" in words_in(app, "#detail")
+        assert f"1  since event {place:,} at" in words_in(app, "#detail")
 
 
 async def test_watches_are_changed_deleted_and_gone_to_in_their_window() -> None:

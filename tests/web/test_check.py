@@ -55,3 +55,15 @@ def test_the_page_counts_the_errors_that_it_does_not_show(tmp_path):
     reader.use("Choose recordings", "files", [str(it) for it in tmp_path.glob("*.txt")])
 
     assert "raftlab can't check 2 more files." in reader.view.text
+
+
+def test_the_first_page_has_a_command_for_each_language():
+    assert Reader("#/check").view.text.count("RAFTLAB=run1.jsonl") == 4
+
+
+def test_a_former_candidate_is_not_said_to_ask_for_votes(files):
+    reader = Reader("#/check")
+    reader.use("Choose recordings", "files", files[1:2])
+
+    assert "A bar belongs to the node beside it." in reader.view.text
+    assert "leads, or asks for votes" not in reader.view.text

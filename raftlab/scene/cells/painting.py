@@ -121,13 +121,13 @@ class Painting:
                 self.canvas.text(x, y + down, line, palette.bad if label == row.fault else palette.ink)
         elif columns and row.log and (row.has_newer or row.log[-1].index > columns[-1]):
             self.canvas.text(min(places.log_x + len(columns) * places.column, places.width - 1), y, "…", palette.muted)
-        self._deleted(row, y + 1 + places.high, palette)
         if columns and row.snapshot >= columns[0]:
             self._snapshot(row, y, palette)
         elif columns and columns[0] > 1 and row.log and row.log[-1].index < columns[0]:
             end = tr("ends at {index}", index=row.log[-1].index)
             fits = places.log_x + cells(end) <= places.width
             self.canvas.text(places.log_x, y, end if fits else "…", self.palette.muted)
+        self._deleted(row, palette)
 
     def _group_after_log(self, row: Row) -> str:
         """Return a node's group in brackets, or "" if the log leaves no room. A bare word would look like an entry."""
@@ -156,14 +156,17 @@ class Painting:
             self.canvas.text(x, line, arrow, ink, style=BOLD)
             self.canvas.text(x + 2 if fits else x - 1 - cells(check.words), line, check.words, ink, style=BOLD)
 
-    def _deleted(self, row: Row, y: int, palette: Palette) -> None:
-        """If a node has just deleted entries, write each of them below its old place. This needs a free line."""
+    def _deleted(self, row: Row, palette: Palette) -> None:
+        """Write each deleted entry below its old place. Without a free line there, use the place if it is empty."""
         places = self.places
+        y = self.y[row.name] + 1 + places.high
         if y > places.bottom or y in places.cuts or any(abs(y - it) <= places.high for it in places.ys):
-            return
+            y = self.y[row.name]
         for name, cell in self.picture.deleted:
             if name == row.name and cell.index in self.columns:
                 x = places.log_x + self.columns.index(cell.index) * places.column
+                if y == self.y[name] and not self.canvas.is_free(x, y, places.column - 1):
+                    continue
                 text = str(cell.term) if len(self.picture.columns) > COLUMNS else cell.text
                 self.canvas.text(x, y, "×", palette.bad, style=BOLD)
                 self.canvas.text(x + 1, y, cut(" " + text, places.column - 2), palette.lines[hue(cell.term)])
@@ -207,8 +210,11 @@ class Painting:
         while cells(text) > width - start and text in SHORTER and not cell.command:
             text = SHORTER[text]
         lines = _wrapped(text, width - start, self._lines_at(y))
-        if lines[-1].endswith("…") and not cell.text.endswith("…"):  # A short label is better than half a command.
-            lines = _wrapped(cell.text, width - start, self._lines_at(y))
+        if "…" in "".join(lines):  # Shorten a command in the same way in all rows, so that equal entries look equal.
+            most = min(map(self._lines_at, self.places.ys))
+            lines = _wrapped(text, width - start, most)
+            if lines[-1].endswith("…") and not cell.text.endswith("…"):  # A short label is better than half a command.
+                lines = _wrapped(cell.text, width - start, most)
         rim = palette.lines[term]
         if filled:
             canvas.block(x, y, width, palette.fills[term], high=high, lines=len(lines))

@@ -63,11 +63,12 @@ def diagnosis(view: View, *, advice_first: bool = False) -> list[Line]:
     lines: list[Line] = [(Said(headline, "ink", BOLD),)]
     is_broken = isinstance(view.event, InvariantBroken) and view.timeline.header.source == OWN_RAFT
     if is_broken and view.position > view.timeline.postings("InvariantBroken")[0]:
-        lines[:0] = _muted(tr("The diagnosis is about the first broken rule, not about this one."))
+        lines[:0] = [*why(view), (), *_muted(tr("The first broken rule can cause the later ones, so begin there:"))]
+    top = len(lines)
     for finding in found.findings[:1]:
         lines += _muted(sentences(finding.effect, found.ending, found.remarks))
         for number, step in enumerate(finding.steps, 1):
-            text = f"{number}  {step.when}  {step.text}  {step.file.rpartition('/')[2]}:{step.line}"
+            text = f"{number}  {step.when}  {step.text}  {line_name(view.timeline, step.file, step.line)}"
             lines.append((Said(text, "ink", BOLD if step.event == view.position else 0),))
         lines.append(())
         for number, (action, head) in enumerate(numbered(finding.do_first)):
@@ -77,11 +78,18 @@ def diagnosis(view: View, *, advice_first: bool = False) -> list[Line]:
             advice += _muted(action.risk) if action.risk else []
             advice += [(Said(row, "ink", BOLD),) for row in action.command.splitlines()]
             advice += _muted(action.reason) if action.reason else []
-            place = 1 if advice_first and not number else len(lines)
+            place = top if advice_first and not number else len(lines)
             lines[place:place] = advice
         lines += _muted(found.write_test) if found.write_test else []
     others = (id_warning([it]) or it.headline for it in found.findings[1:])
     return lines + [(Said(tr("Also found: {headline}", headline=it), "ink", BOLD),) for it in others]
+
+
+def line_name(timeline: Timeline, file: str, line: int) -> str:
+    """Return "n1.log:7". For a recording in one file, return "line 7", because the title names the file."""
+    starts = timeline.postings("NodeObserved")[:100] if timeline.header.source == OWN_RAFT else ()
+    is_one_file = {it.file for it in map(timeline.origin, starts) if it} == {file}
+    return tr("line {line}", line=line) if is_one_file else f"{file.rpartition('/')[2]}:{line}"
 
 
 def warning(view: View) -> list[Line]:
@@ -128,7 +136,10 @@ def node(view: View) -> list[Line]:
         return _muted(tr("There is no node yet."))
     facts = node_facts(found, view.now_us, view.cluster)
     width = max(map(cell_len, facts), default=0)
-    others = "   " + tr("1 to {last}: choose a node · 0: the event's node", last=min(9, len(view.cluster.nodes)))
+    names = list(view.cluster.nodes)[:9]
+    others = "   " + tr(
+        "keys 1 to {last}: choose a node (1 is {first}) · 0: the event's node", last=len(names), first=names[0]
+    )
     lines: list[Line] = [(Said(found.name, "ink", BOLD), Said(others, "muted"))]
     lines += [(Said(f"{padded(field, width)}  ", "muted"), Said(value)) for field, value in facts.items()]
     if found.log is not UNKNOWN and len(found.log):

@@ -30,7 +30,7 @@ from raftlab.session.workbench import Workbench
 from raftlab.trace import TraceHeader
 from raftlab.tui.app import RaftlabApp
 from raftlab.tui.bars import TabLine, TitleLine
-from raftlab.tui.debug.details import DETAILS, LABELS, LONGEST, diagnosis, warning
+from raftlab.tui.debug.details import DETAILS, LABELS, LONGEST, diagnosis, line_name, warning
 from raftlab.tui.debug.event_list import EventList
 from raftlab.tui.debug.keys import DEBUG_KEYS
 from raftlab.tui.debug.searches import NOT_FOUND, Searches
@@ -80,10 +80,6 @@ class DebugScreen(Screen[None]):
     BINDINGS: ClassVar[list[BindingType]] = DEBUG_KEYS
     HORIZONTAL_BREAKPOINTS = [(0, "-narrow"), (WIDE, "-wide")]
     VERTICAL_BREAKPOINTS = [(0, "-low"), (28, "-middle"), (38, "-high")]
-    SIGNS = (
-        ("─ n1 ─", tr("time scale: in this time, n1 leads")),
-        ("▼ / !", tr("time scale: now, a cut, a broken rule")),
-    )
 
     def __init__(
         self,
@@ -164,13 +160,27 @@ class DebugScreen(Screen[None]):
     def key_words(self, action: str) -> str | None:
         """Return the label of a key in the last line, "" for the default label, or None to hide the key.
 
-        If a rule is broken, `i` takes the place of `f`.
+        If a rule is broken, `i` takes the place of `f`. A narrow window needs the room for `tab`.
         """
+        if self.has_class("-narrow") and action in ("jump('commit', 1)", "do('searches.text')", "do('searches.go')"):
+            return None
         if action in ("jump('fault', 1)", "jump('broken', 1)"):
             marks = self.event_index.overview.marks
             is_broken = bool(self._opened and self._opened.broken) or any(it.kind == "broken" for it in marks)
             return "" if is_broken == ("broken" in action) else None
         return ""
+
+    def signs(self) -> Iterator[tuple[str, str]]:
+        """Yield this screen's own symbols for the help window, each with its meaning."""
+        yield "─ n1 ─", tr("time scale: in this time, n1 leads")
+        yield "▼ / !", tr("time scale: now, a cut, a broken rule")
+        if self.session.timeline.header.source == OWN_RAFT:
+            yield tr("filled"), tr("an entry up to its node's own commit index")
+            yield tr("dashed"), tr("an entry after its node's own commit index")
+
+    def unused_signs(self) -> list[str]:
+        """Return the keys that the help window leaves out, because they work only in a simulation."""
+        return [] if self.session.lane.can_fork else ["K", "w"]
 
     def _load(self) -> None:
         """Start loading the rest of a large trace. If the file with the notes has a problem, show that problem."""
@@ -361,7 +371,7 @@ class DebugScreen(Screen[None]):
         place = (
             tr("event {position:,}", position=view.position)
             if origin is None
-            else f"{origin.file.rpartition('/')[2]}:{origin.line}"
+            else line_name(timeline, origin.file, origin.line)
         )
         note = self.workbench.notes.at(view.position)
         said = (

@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING, Final
 from rich.cells import cell_len
 
 from raftlab.core.events import NodeCrashed
-from raftlab.language import tr
+from raftlab.language import tr, tr_as
 from raftlab.scene.cells import BOLD
 from raftlab.scene.cells.palette import hue
 from raftlab.session.clock import round_times, scale_time
@@ -24,6 +24,11 @@ if TYPE_CHECKING:
 
 SIGNS: Final = {"crash": "×", "partition": "/", "cut": "/", "broken": "!"}
 """The symbol for each kind of fault. Other kinds of events get no symbol, so the scale stays readable."""
+WORDS: Final = {
+    "▼": tr_as("scale", "now"), "!": tr_as("scale", "broken"), "×": tr_as("scale", "down"),
+    "/": tr_as("scale", "cut"),
+}  # fmt: skip
+"""The legend. Each word appears once, beside the first of its symbols that has room for it."""
 ROOM: Final = 14
 """The smallest distance between two time labels, in columns."""
 
@@ -74,9 +79,15 @@ class TimeScale(Cells):
         last = (it for it, where in view.down if isinstance(it, NodeCrashed) and where.stop == len(view.timeline))
         # Add the crashes of nodes that stay down until the end. `_faults` has all other crashes.
         crashes = {self._x(view, it.at_us): SIGNS["crash"] for it in last}
-        for x, sign in (crashes | self._faults(view)).items():
-            canvas.text(x, 0, sign, palette.bad, style=BOLD)
-        canvas.text(self._x(view, view.now_us), 0, "▼", palette.ink, style=BOLD)
+        signs = sorted((crashes | self._faults(view) | {self._x(view, view.now_us): "▼"}).items())
+        for x, sign in signs:
+            canvas.text(x, 0, sign, palette.ink if sign == "▼" else palette.bad, style=BOLD)
+        for sign, word in WORDS.items():
+            width = cell_len(word) + 3  # The word is nearer to its own symbol than to the next one.
+            right = ((x + 1, x + 2) for x, it in signs if it == sign and x + width < canvas.width)
+            left = ((x - width, x - width + 2) for x, it in signs if it == sign and x >= width)
+            if x := next((x for start, x in (*right, *left) if canvas.is_free(start, 0, width)), 0):
+                canvas.text(x, 0, word, palette.muted)
         self._times(canvas, view)
         return canvas
 
@@ -101,6 +112,7 @@ class TimeScale(Cells):
         canvas.fill(left, 1, width, 1, palette.fills[term])
         for words in (
             tr("{leader} leads term {term}", leader=span.leader, term=span.term),
+            tr("{leader} leads", leader=span.leader),
             f"{span.leader}",
         ):
             if cell_len(words) + 2 <= width:

@@ -266,7 +266,7 @@ def _change(view: View, watch: Watch) -> str:
     return (
         tr("it changes here")
         if place == view.position
-        else tr("since {event}", event=place_words(view.workbench, place))
+        else tr("since event {event}", event=place_words(view.workbench, place))
     )
 
 

@@ -15,7 +15,7 @@ from raftlab.core.errors import TraceError
 from raftlab.core.origin import OWN_RAFT
 from raftlab.core.screen_text import screen_text
 from raftlab.language import shown, tr, tr_count
-from raftlab.own_raft.answer import Answer, Finding, ProofLine, check, join_nodes
+from raftlab.own_raft.answer import Answer, Finding, ProofLine, check, join_nodes, limits
 from raftlab.own_raft.results import RESULTS
 from raftlab.scene.scene import Scene
 from raftlab.session import Lane, open_traces
@@ -39,12 +39,12 @@ def open_page(browser: Browser, address: Address) -> Page:
     return page
 
 
-_ONE_TEST = {  # not translated
-    "go": "go test -run ReElection",
-    "python": "pytest -k test_election",
-    "rust": "cargo test election",
-    "java": "mvn test '-Dtest=RaftTest#testElection'",
-}
+_ONE_TEST = (  # not translated
+    "go test -run ReElection",
+    "pytest -k test_election",
+    "cargo test election",
+    "mvn test '-Dtest=RaftTest#testElection'",
+)
 
 
 class Check(Page):
@@ -54,7 +54,7 @@ class Check(Page):
 
     def __init__(self, browser: Browser) -> None:
         self.link = "#/check"
-        self._browser, self._reading, self._language = browser, "", "go"
+        self._browser, self._reading = browser, ""
         self._answers: list[Answer] = []
         self._errors: list[str] = []
         self._chosen: tuple[Answer, Stepper] | None = None
@@ -135,7 +135,7 @@ class Check(Page):
             steps = tag("ol", (_step(answer, stepper, *it) for it in enumerate(first.steps, 1)))
             story: Child = headline(first.text), tag("p.effect", first.rule.effect), errors, steps
         else:
-            more = tr("Many bugs appear only in some runs. Run your tests many times, and check each recording.")
+            more = limits(self._answers)
             story = headline(tr("raftlab finds no broken rule.")), tag("p.effect", more), remarks, errors
         finding = tag("section.finding", tag("div", story), _rule(first, remarks) if first else None)
         top = header(chips(*map(_name, answer.files)), size, other)
@@ -167,7 +167,7 @@ class Check(Page):
             (
                 tr("Run one test"),
                 tr("The environment variable `RAFTLAB` names the file for the recording. Use a new file for each run."),
-                command(f"RAFTLAB=run1.jsonl {_ONE_TEST[self._language]}"),  # not translated
+                [command(f"RAFTLAB=run1.jsonl {it}") for it in _ONE_TEST],  # not translated
             ),
             (
                 tr("Drop the recording here"),
@@ -188,7 +188,7 @@ class Check(Page):
         )
 
     def _download(self, language: str) -> None:
-        self._language, file = language, RECORDERS[language]
+        file = RECORDERS[language]
         self._browser.downloads[file] = data_path("assets", "recorders", file).read_text("utf-8")
 
     def _list(self) -> Child:

@@ -175,23 +175,24 @@ class Elections:
         later = self._found.next_states(leader)
         return others | {it.node for it in later if it.term < term or (it.term == term and it.vote is None)}
 
-    def _old_vote(self, leader: State) -> list[Proof]:
-        """Return the last vote for this leader in an older term, from a node whose new vote it lacks. Or return [].
+    def _old_votes(self, leader: State) -> list[Proof]:
+        """Return the last votes for this leader in older terms, but only as many as it lacks for a majority.
 
-        Perhaps this old vote arrived late, and the leader counted it by mistake.
+        Perhaps these old votes arrived late, and the leader counted them by mistake.
         """
-        node = leader.node
+        node, proofs = leader.node, []
         voters = self._found.nodes_until(leader, self.voters[leader.term, node]) | {node}
         for (term, other), state in reversed(self.votes.items()):
-            if state.vote == node and term < leader.term and other not in voters:
+            if state.vote == node and term < leader.term and other not in voters and 2 * len(voters) <= self.size:
                 text = stored(
                     "{node} votes for {vote}, but this vote is for the older term {term}. Perhaps {vote} counts it.",
                     node=other,
                     vote=node,
                     term=term,
                 )
-                return [Proof(state, "vote", text)]
-        return []
+                proofs.append(Proof(state, "vote", text))
+                voters.add(other)
+        return proofs
 
     def _leads(self, state: State) -> None:
         node, term, old = state.node, state.term, state.previous
@@ -220,7 +221,7 @@ class Elections:
                     votes=len(voters),
                     size=self.size,
                 ),
-                *in_order([*self._old_vote(state), start]),
+                *in_order([*self._old_votes(state), start]),
                 Proof(
                     state,
                     "role",

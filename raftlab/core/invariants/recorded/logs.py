@@ -390,6 +390,7 @@ class Logs:
     def _leader_commits(self, state: State, entry: Entry) -> None:
         node, index, size = state.node, entry.index, self._elections.size
         if entry.term < state.term and size > 1 and not self._found.has("Own Term"):
+            is_everywhere = sum(it.log.term_at(index) == entry.term for it in self._found.latest.values()) == size
             self._found.add(
                 "Own Term",
                 stored(
@@ -402,6 +403,13 @@ class Logs:
                     state,
                     "commit",
                     stored(
+                        "{node} commits this entry before it commits an entry from its own term {term}. This time the "
+                        "commit is safe, because all nodes have the entry.",
+                        node=node,
+                        term=state.term,
+                    )
+                    if is_everywhere
+                    else stored(
                         "{node} commits this entry before it commits an entry from its own term {term}.",
                         node=node,
                         term=state.term,

@@ -49,7 +49,9 @@ def picture_notes(
     if is_recording and any(row.log for row in shown.rows):
         notes.append(tr("A node's entries are filled up to its own commit index. Later entries are dashed."))
     at_the_left = [row for row in shown.rows if row.role != "follower"]
-    if 0 < len(at_the_left) < len(shown.rows):
+    if any(row.role == "former" for row in at_the_left):
+        notes.append(tr("A bar belongs to the node beside it."))
+    elif 0 < len(at_the_left) < len(shown.rows):
         notes.append(tr("A node to the left of the others leads, or asks for votes."))
     if any(row.role == "old" for row in shown.rows):
         notes.append(tr("A grey crown and a grey ring mark an old leader. Another node has won a higher term."))
