@@ -6,4 +6,4 @@ This file imports nothing, so that raftlab starts quickly.
 
 from __future__ import annotations
 
-__version__ = "0.1.0"
+__version__ = "1.0.0"

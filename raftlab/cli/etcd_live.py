@@ -188,7 +188,8 @@ def _has_screen(seconds: int | None, form: str) -> bool:
 
 def _show_window(live: LiveEtcd) -> None:
     from raftlab.scene.colours import DARK
-    from raftlab.session.presenter import Part, Presenter
+    from raftlab.session.part import Part
+    from raftlab.session.presenter import Presenter
     from raftlab.session.real_player import RealPlayer
     from raftlab.window.window import Window
 

@@ -22,7 +22,7 @@ from raftlab.language import shown, tr
 from raftlab.scene.colours import THEMES
 
 if TYPE_CHECKING:
-    from raftlab.session.presenter import Part
+    from raftlab.session.part import Part
 
 
 @click.command(epilog=examples("raftlab show lecture", "raftlab show figure-8 --export figure-8.mp4"))

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import re
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 from msgspec.structs import replace
 
@@ -18,9 +18,6 @@ from raftlab.diagnose.history import MOMENT, OLD_NEWS
 from raftlab.diagnose.playbook import Action, kinds, kinds_with
 from raftlab.diagnose.signs import SECOND
 from raftlab.language import sentences, tr
-
-if TYPE_CHECKING:
-    pass
 
 _OTHERS_DOWN: Final = (
     tr("{?has_node}<down:Another node|Other nodes>, {down}, <down:is|are> down at the end of these files."),

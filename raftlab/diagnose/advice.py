@@ -72,7 +72,7 @@ _PLACEHOLDERS: Final = {
     "PID": tr("PID is the ID of the node's process."),
     "QUEUE": tr("QUEUE is the name of the queue."),
     "RAFT_HOST": tr(
-        "RAFT_HOST and RAFT_PORT are the host and the port at which {tested} gets Raft messages. "
+        "Replace RAFT_HOST and RAFT_PORT with the host and the port of {tested}'s Raft address. "
         "Look in the settings of {tested}. etcd calls this address the peer URL."
     ),
     "URL": tr("URL is the peer URL of the node that you add or change."),

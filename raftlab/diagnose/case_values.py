@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import re
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from raftlab.core.model import UNKNOWN, is_etcd_id
 from raftlab.diagnose.advice import next_to_add, nodes_with_data, place_of, raft_address
@@ -17,9 +17,6 @@ from raftlab.diagnose.outcome import later_restore
 from raftlab.diagnose.playbook import kinds_with
 from raftlab.diagnose.signs import SECOND, Sign
 from raftlab.language import tr, tr_count
-
-if TYPE_CHECKING:
-    pass
 
 
 def _peer_confirms_its_cluster(history: ClusterHistory, sign: Sign) -> bool:

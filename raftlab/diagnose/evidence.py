@@ -27,7 +27,7 @@ if TYPE_CHECKING:
 
     from raftlab.trace import Timeline
 
-_OLD_ETCD: Final = tr("This etcd is older than 3.4, so first run `export ETCDCTL_API=3`.")
+_OLD_ETCD: Final = tr("This etcd is older than 3.4, so run `export ETCDCTL_API=3` before you use `etcdctl`.")
 UNTIMED: Final = re.compile("for flag -|flag provided")
 """etcd reads its flags before it writes time stamps. Such an error gets the time of the line before it."""
 _OLD_RAFT_STAMP: Final = re.compile(r"\d{4}-\d\d-\d\d \d\d:\d\d:\d\d\.\d{6}")

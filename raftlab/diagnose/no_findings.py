@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 from raftlab.diagnose.ending import LAST_LEADER
 from raftlab.diagnose.evidence import Evidence
@@ -12,9 +12,6 @@ from raftlab.diagnose.history import MOMENT, OLD_NEWS
 from raftlab.diagnose.remarks import file_remarks, last_stop, lost_connections, transfer_remark, zone_remark
 from raftlab.diagnose.signs import Sign
 from raftlab.language import sentences, tr
-
-if TYPE_CHECKING:
-    pass
 
 _NO_TROUBLE: Final = tr("raftlab found no trouble in these files.")
 _UNSEEN_TROUBLE: Final = tr(

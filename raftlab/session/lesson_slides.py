@@ -23,7 +23,7 @@ from raftlab.scene.story import status
 from raftlab.scene.story.beat import LETTERS, Question
 from raftlab.scene.tables import of_each_node
 from raftlab.session.lesson_show import LessonShow, outcome
-from raftlab.session.presenter import Task
+from raftlab.session.part import Task
 from raftlab.tutor.lesson import Give
 from raftlab.view.markdown import blocks, spans
 

@@ -17,8 +17,8 @@ from raftlab.scene.log_details import with_commit_news
 from raftlab.scene.scene import Show
 from raftlab.session.lane import Lane
 from raftlab.session.opening import open_scenario, open_traces, scenario_names
+from raftlab.session.part import Part
 from raftlab.session.player import Player
-from raftlab.session.presenter import Part
 from raftlab.session.time_of_day import asked_range
 from raftlab.trace import Timeline
 

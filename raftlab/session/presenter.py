@@ -7,47 +7,33 @@ choice, or closes the help or the list of scenes.
 
 from __future__ import annotations
 
-from itertools import permutations
-from string import ascii_letters
 from typing import TYPE_CHECKING, Final, Literal
 
-from msgspec import Struct
 from msgspec.structs import replace
 
 from raftlab.core.commands import Crash, Heal, Partition, Pause, Propose, Restart, Resume
 from raftlab.core.errors import CommandError
 from raftlab.core.model import CRASHED, LEADER, PAUSED, UP
 from raftlab.language import listed, sentences, tr, tr_as
-from raftlab.scene.lecture_screens import PLACES, Key, View
-from raftlab.scene.reach import has_majority, longer_logs, sides
+from raftlab.scene.lecture_screens import Key, View
+from raftlab.scene.reach import sides
 from raftlab.scene.scene import OLD_ENTRY
-from raftlab.scene.story.after_action import waits_for_new_entry
 from raftlab.scene.story.beat import LETTERS
+from raftlab.session.offers import GO_ON, KEYS, WRITE, Offers, has_dashed_entry
+from raftlab.session.part import Part
 from raftlab.session.player import Player
 from raftlab.session.real_player import RealPlayer
+from raftlab.session.scene_list import SceneList
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Sequence
 
     from raftlab.core.commands import AnyCommand
     from raftlab.scene.scene import Scene
-    from raftlab.trace import Timeline
 
 NEXT: Final = ("pagedown", "right", "space", "enter", "down", "n")
 BACK: Final = ("pageup", "left", "up", "backspace", "p")
 BLACK: Final = ("b", ".")
-_WRITE: Final = ("w", tr("write"))
-KEYS: Final[tuple[Key, ...]] = (
-    ("c", tr("crash")),
-    ("r", tr("restart")),
-    ("z", tr("pause")),
-    _WRITE,
-    ("/", tr_as("action", "cut")),
-    ("x", tr("repair")),
-    ("u", tr("undo")),
-)
-"""The help (key `?`) lists these keys, after the numbers of the nodes."""
-_KEY_OF: Final = dict(zip(("crash", "restart", "pause", "propose", "partition", "heal"), KEYS, strict=False))
 _LAST_KEYS: Final = (
     ("PageUp", tr_as("key", "back")),
     ("F5", tr("full screen")),
@@ -56,63 +42,13 @@ _LAST_KEYS: Final = (
     ("esc", tr("close")),
 )
 """The help lists these keys in the last picture."""
-_WATCHING_KEYS: Final = (("PageDown", tr("go on")), *_LAST_KEYS)
+_WATCHING_KEYS: Final = (GO_ON, *_LAST_KEYS)
 """The help lists these keys in all other pictures."""
-_BUYERS: Final = ("Kim", "Mia", "Max", "Zoe", "Sam", "Amy", "Joe", "Liz", "Ben", "Sue", "Ted", "Pam")
-"""The key `w` sends these buyers, one after another. They want the seats a, b, c and so on."""
 _NODE_FIRST: Final = tr(
     "Press a node's number first. Then c crashes the node, r restarts it, z pauses it, and / cuts it off."
 )
 _HELP: Final = tr("Press a node's number, and then c, r, z, w or /. To cut off several nodes, press / first.")
 _ONLY_WATCH: Final = tr("In this picture, you can't crash nodes or cut the network.")
-
-
-def _has_dashed_entry(scene: Scene) -> bool:
-    return any(it.state == "waiting" for row in scene.after.rows for it in row.log)
-
-
-class Task(Struct, frozen=True):
-    """A task of a lesson. The teacher can solve it, or show the lesson's solution.
-
-    Attributes:
-        allowed: The task allows these commands.
-        entries: The key `w` writes these entries first, because the lesson's texts can name them.
-        last_slide: The solution begins after this slide.
-        is_solved: This function returns whether a run has reached the goal up to a position.
-    """
-
-    allowed: tuple[str, ...]
-    entries: tuple[str, ...]
-    last_slide: int
-    is_solved: Callable[[Timeline, int], bool]
-
-
-class Part(Struct):
-    """A part is one scene of a lecture. Students should remember its `rule`. Only the teacher sees its `notes`.
-
-    After the teacher's own actions, the lecture returns to the scene's prepared beats, unless `is_live` is true.
-    `without` is the same scene with a rule switched off. `lecture` has the title and the subtitle of the lecture.
-    Only the scenes of a lecture have title slides.
-    """
-
-    name: str
-    title: str
-    open: Callable[[], Player]
-    rule: str = ""
-    notes: str = ""
-    without: Part | None = None
-    player: Player | None = None
-    is_live: bool = False
-    lecture: tuple[str, str] | None = None
-    task: Task | None = None
-    minutes: float = 0  # The author has planned this time for the scene.
-    is_extra: bool = False  # The lecture ends before such a scene. The teacher can choose it from the list.
-
-    def begin(self) -> Player:
-        """Return the part's player. Create the player at the first call."""
-        if self.player is None:
-            self.player = self.open()
-        return self.player
 
 
 class Presenter:
@@ -121,7 +57,7 @@ class Presenter:
     `act` passes the teacher's commands to a `Player`.
 
     Several layers can lie over the scene at the same time. `_view` shows only the top one, and closing it uncovers the
-    next. From the top, they are: the black screen (`_black`), the list of scenes (`_listing`), a title `slide`, the
+    next. From the top, they are: the black screen (`_black`), the list of scenes (`_list`), a title `slide`, the
     list of rules (`shows_rules`), the choice of a `_cut`, and a chosen `_node`.
     The help (`_helping`) only lists keys, and the next key closes it.
     """
@@ -140,9 +76,7 @@ class Presenter:
         self.open = True
         self._left_slide: Literal["", "lecture", "scene"] = ""  # A detour returns to this slide.
         self._black = False
-        self._listing = False
-        self._chosen = 0
-        self._typed = ""
+        self._list: SceneList | None = None
         self._longer_numbers: dict[str, Part] = {}  # After the digit 1 in the list, "0" opens scene 10.
         self._node: str | None = None
         self._cut: int | None = None
@@ -168,6 +102,10 @@ class Presenter:
         return self.part.begin()
 
     @property
+    def _offers(self) -> Offers:
+        return Offers(self.part)
+
+    @property
     def _rules(self) -> tuple[str, ...]:
         """Return the rules that the students should remember."""
         return tuple(part.rule for part in self.parts if part.rule)
@@ -183,12 +121,12 @@ class Presenter:
     @property
     def is_listing(self) -> bool:
         """Return whether the list of scenes is open. There, F5 shows the chosen scene and doesn't change the screen."""
-        return self._listing
+        return self._list is not None
 
     @property
     def moving(self) -> bool:
         """Return whether the picture changes with time."""
-        return not self._black and not self._listing and not self.slide and self.player.moving
+        return not self._black and not self._list and not self.slide and self.player.moving
 
     def tick(self, elapsed_ms: float) -> None:
         """Move the animation forward by `elapsed_ms` of real time."""
@@ -211,9 +149,9 @@ class Presenter:
         if self._black:
             self._black = False  # Any key brings the picture back.
         elif key in longer_numbers:
-            self._open([longer_numbers[key]], 0, again=True)
-        elif self._listing:
-            self._choose(key)
+            self._open(longer_numbers[key], again=True)
+        elif self._list:
+            self._choose(self._list, key)
         elif key in BLACK:
             self._black = True
         elif self.slide and key not in ("s", "?", "h", "end"):
@@ -263,8 +201,7 @@ class Presenter:
         elif key == "end":
             self.show_rules()
         elif key == "s":
-            self._listing, self._typed = True, ""
-            self._chosen = self._listed().index(self._with_rule or self.part)
+            self._list_scenes()
         elif key == "a":
             player.play()
         elif key.isascii() and key.isdecimal():
@@ -274,7 +211,7 @@ class Presenter:
         elif key in ("w", "x", "u", "/", "c", "r", "z"):
             self._act(key)
         elif key == "o" and self.part.without is not None:
-            self._open([self.part.without], 0)
+            self._open(self.part.without)
         elif key == "o" and self._with_rule:
             self._switch_rule_on()
         elif key == "o":
@@ -307,16 +244,16 @@ class Presenter:
         """Play the next beat. After the last beat, go to the next scene. After the last scene, show all rules."""
         if self.shows_rules or self.player.next():
             return
-        if task := self._open_task():
+        if task := self._offers.open_task():
             self.player.leave_actions()
             self.player.go(task.last_slide)
             self.player.next()
             self._message = tr("We start again, with the lesson's own solution.")
             return
-        seen, self._ending = self._ending or ("keys" if self._is_stuck() else ""), ""
+        seen, self._ending = self._ending or ("keys" if self._offers.is_stuck() else ""), ""
         if self.player.has_acted and not seen:
             self._ending = "keys"
-        elif seen == "keys" and (command := self._next_live_action()):
+        elif seen == "keys" and (command := self._offers.next_live_action()):
             self._do(command)
         elif seen == "keys" and self.part.is_live and self.part.rule:
             self._ending = "rule"
@@ -362,8 +299,8 @@ class Presenter:
     def go(self, number: int) -> None:
         """Show a scene from its beginning."""
         self.at, self.slide, self._ending = number, "", ""
-        self.shows_rules = self._listing = False
-        self._node = self._cut = None
+        self.shows_rules = False
+        self._list = self._node = self._cut = None
         self.player.leave_actions()
         self.player.rewind()
 
@@ -376,66 +313,49 @@ class Presenter:
 
     # -- the list of scenes ---------------------------------------------------------------------------------------
 
-    def _listed(self) -> list[Part]:
-        """Return the scenes for the list: the lecture's own scenes, or all scenes that match the typed text."""
-        if not self._typed:  # Added scenes come last, so that the planned scenes keep their numbers.
-            known = [*self._planned, *(part.without for part in self.parts)]
-            return [*self._planned, *(part for part in self.parts if part not in known)]
+    def _list_scenes(self) -> None:
+        """Open the list. Added scenes come last, so that the planned scenes keep their numbers."""
+        known = [*self._planned, *(part.without for part in self.parts)]
+        listed = [*self._planned, *(part for part in self.parts if part not in known)]
         others = [part for part in self.others if part not in self.parts]
-        return [part for part in (*self.parts, *others) if self._typed in f"{part.title} {part.name}".casefold()]
+        self._list = SceneList(listed, [*self.parts, *others], self._with_rule or self.part)
 
-    def _choose(self, key: str) -> None:
-        found = self._listed()
-        numbered = {str(number): part for number, part in enumerate(found, 1)}
-        if key == "escape":
-            if self._typed:
-                self._typed = ""
-            else:
-                self._listing = False
-        elif key == "backspace":
-            self._typed = self._typed[:-1]
-        elif key in ("right", "down"):
-            self._chosen = min(self._chosen + 1, max(0, len(found) - 1))
-        elif key in ("left", "up"):
-            self._chosen = max(0, self._chosen - 1)
-        elif key in ("pageup", "pagedown"):
-            self._chosen = (self._chosen + (1 if key == "pagedown" else -1)) % max(1, len(found))
-        elif key in ("enter", "f5") or (key in ("space", *BLACK) and not self._typed):
-            self._open(found, self._chosen)  # A remote control has no Enter key.
+    def _choose(self, scenes: SceneList, key: str) -> None:
+        numbered = {str(number): part for number, part in enumerate(scenes.found, 1)}
+        if key == "escape" and not scenes.typed:
+            self._list = None
+        elif key in ("enter", "f5") or (key in ("space", *BLACK) and not scenes.typed):
+            self._open(scenes.chosen)  # A remote control has no Enter key.
         elif key in numbered:
-            self._open(found, int(key) - 1, again=True)
+            self._open(numbered[key], again=True)
             self._longer_numbers = {number[-1]: part for number, part in numbered.items() if number[:-1] == key}
-        elif (len(key) == 1 and key != "?") or key == "space":  # The list always shows its keys.
-            self._typed += " " if key == "space" else key
-            self._chosen = 0
+        else:
+            scenes.press(key)
 
     def turn_page(self, pages: int) -> None:
-        """Turn the list of scenes forward by `pages`, or back if `pages` is negative."""
-        first = (self._chosen // PLACES + pages) * PLACES
-        if 0 <= first < len(self._listed()):
-            self._chosen = first
+        """If the list of scenes is open, turn it forward by `pages`, or back if `pages` is negative."""
+        if self._list:
+            self._list.turn_page(pages)
 
-    def _open(self, found: list[Part], number: int, *, again: bool = False) -> None:
+    def _open(self, part: Part | None, *, again: bool = False) -> None:
         """Close the list, and begin a scene. The current scene goes on, unless `again` is true."""
-        self._listing, self._typed = False, ""
-        if number < len(found) and (again or found[number] is not self.part or self.shows_rules or self.slide):
-            if self._with_rule:
-                self._switch_rule_on()
-                self._message = ""
-            if self._is_detour and found[number] is not self.part.without:
-                self._end_detour()
-            if self.part in self._planned:
-                self._left_slide = self.slide
-            if found[number] not in self.parts:
-                self.parts.insert(self.at + 1, found[number])
-            self._begin_scene(self.parts.index(found[number]))
-            if self._is_detour:
-                self._message = tr("To return to the lecture, go past the last step or the first step.")
+        self._list = None
+        if part is None or (part is self.part and not (again or self.shows_rules or self.slide)):
+            return
+        if self._with_rule:
+            self._switch_rule_on()
+            self._message = ""
+        if self._is_detour and part is not self.part.without:
+            self._end_detour()
+        if self.part in self._planned:
+            self._left_slide = self.slide
+        if part not in self.parts:
+            self.parts.insert(self.at + 1, part)
+        self._begin_scene(self.parts.index(part))
+        if self._is_detour:
+            self._message = tr("To return to the lecture, go past the last step or the first step.")
 
     # -- acting ---------------------------------------------------------------------------------------------------
-
-    def _names(self) -> list[str]:
-        return [row.name for row in self.player.scene().after.rows]
 
     def _refuse(self) -> None:
         is_recording = self.player.show.moment(self.player.beat) is not None and not self.player.lane.can_fork
@@ -450,18 +370,10 @@ class Presenter:
                     number=number,
                 )
 
-    def _node_for(self, key: str) -> str | None:
-        """Return the node that a digit chooses, or None. "3" chooses n3, or the third node if names have no numbers."""
-        names = self._names()
-        numbered = {name.lstrip(ascii_letters): name for name in names}
-        if len(numbered) < len(names) or not set(numbered) <= set("123456789"):
-            numbered = {str(number): name for number, name in enumerate(names, 1)}
-        return numbered.get(key)
-
     def _choose_node(self, key: str) -> None:
         if not self.player.can_act:
             self._refuse()
-        elif name := self._node_for(key):
+        elif name := self._offers.node_for(key):
             self.choose_node(name)
         else:
             self._message = tr("No node has the number {number}.", number=key)
@@ -481,31 +393,16 @@ class Presenter:
             elif self.player.show.is_lecture and self.player.show.beats[self.player.beat].kind == "entry.commit":
                 self._skipped = sentences(self._skipped, tr("A majority had already confirmed it."))
 
-    def _node_keys(self, name: str) -> tuple[Key, ...]:
-        node = self.player.state().nodes[name]
-        if node.status is CRASHED:
-            return (("r", tr("restart")),)
-        if node.status is PAUSED:
-            return (("z", tr("run again")), ("c", tr("crash")))
-        cluster = self.player.state()
-        alone = all(cluster.is_cut(name, other) for other in cluster.nodes if other != name)
-        return (
-            ("c", tr("crash")),
-            ("z", tr("pause")),
-            ("x", tr("repair")) if alone else ("/", tr_as("action", "cut off")),
-            *((_WRITE,) if node.role is LEADER else ()),
-        )
-
     def _act_on(self, name: str, key: str) -> None:
         """Handle a key while a node is chosen."""
         status = self.player.state().nodes[name].status
-        if other := self._node_for(key):
+        if other := self._offers.node_for(key):
             self._node = other
             return
         self._node = None
         commands: dict[str, AnyCommand] = {
             "c": Crash(name), "r": Restart(name), "z": Resume(name) if status is PAUSED else Pause(name),
-            "/": self._partition((name,)),
+            "/": self._offers.partition((name,)),
         }  # fmt: skip
         if key == "r" and status is not CRASHED:
             self._message = tr("{node} hasn't crashed, so you can't restart it.", node=name)
@@ -515,7 +412,7 @@ class Presenter:
             self._do(commands[key])
         elif key == "w" and self.player.state().nodes[name].role is LEADER and status is UP:
             self._write(name)
-        elif key == "w" and self._leader():
+        elif key == "w" and self._offers.leader():
             self._message = tr(
                 "Only a running leader takes commands, so {node} can't. To ask the leader, press only w.", node=name
             )
@@ -531,11 +428,11 @@ class Presenter:
                 self._message = tr("There is nothing to undo.")
         elif not self.player.can_act:
             self._refuse()
-        elif key == "/" and len(self._names()) < 2:
+        elif key == "/" and len(self._offers.names()) < 2:
             self._message = tr("This cluster has only one node, so there is no network to cut.")
         elif key == "/":
             self._finish_step()
-            self._cut, self._to_cut_off = max(1, len(self._names()) // 2), []
+            self._cut, self._to_cut_off = max(1, len(self._offers.names()) // 2), []
         elif key == "x":
             self._repair()
         elif key == "w":
@@ -551,62 +448,40 @@ class Presenter:
         count = sum(isinstance(it, Propose) for _, it in self.player.actions)
         if cluster.leader() is None:
             self._message = tr("There is no leader now, so no node can store your entry.")
-        elif (task := self._open_task()) and count < len(task.entries):
+        elif (task := self._offers.open_task()) and count < len(task.entries):
             self._do(Propose(task.entries[count], leader))
         elif self.player.show.is_lecture:
-            self._do(self._next_buyer(leader))
+            self._do(self._offers.next_buyer(leader))
         else:
             used, number = self.player.used_commands(), last + 1
             while f"z={number}" in used:  # Two entries with the same command would look like copies of one entry.
                 number += 1
             self._do(Propose(f"z={number}", leader))
 
-    def _next_buyer(self, leader: str | None = None) -> Propose:
-        """Return a new buyer's request for a free seat. In a live scene, an entry has only the buyer's name."""
-        count = sum(isinstance(it, Propose) for _, it in self.player.actions)
-        rounds, place = divmod(count, len(_BUYERS))
-        suffix = str(rounds + 1) if rounds else ""
-        name, seat = _BUYERS[place] + suffix, ascii_letters[place] + suffix
-        return Propose(name if self.part.is_live else f"{seat}={name}", leader, client=name)
-
-    def _is_network_cut(self) -> bool:
-        cluster = self.player.state()
-        return any(cluster.is_cut(one, other) for one, other in permutations(cluster.nodes, 2))
-
     def _repair(self) -> None:
-        if self._is_network_cut():
+        if self._offers.is_network_cut():
             self._finish_step()
             self._do(Heal())
         else:
             self._message = tr("The network isn't cut.")
 
     def _move_cut(self, key: str) -> None:
-        names = self._names()
+        names = self._offers.names()
         assert self._cut is not None
         if key in ("down", "up"):
             self._cut, self._to_cut_off = max(1, min(len(names) - 1, self._cut + (1 if key == "down" else -1))), []
         elif key.isdecimal():  # A second press takes the node out again. One node must stay on the other side.
-            chosen = {*self._to_cut_off} ^ {self._node_for(key)}
+            chosen = {*self._to_cut_off} ^ {self._offers.node_for(key)}
             if not chosen >= {*names}:
                 self._to_cut_off = [it for it in names if it in chosen]
-        elif key in ("l", "L") and (leader := self._leader()):
+        elif key in ("l", "L") and (leader := self._offers.leader()):
             self._cut = None
-            self._do(self._partition((leader,)))
+            self._do(self._offers.partition((leader,)))
         elif key == "enter":
             place, self._cut = self._cut, None
-            self._do(self._partition(self._to_cut_off or names[:place]))
+            self._do(self._offers.partition(self._to_cut_off or names[:place]))
         else:
             self._cut = None
-
-    def _leader(self) -> str | None:
-        return next((row.name for row in self.player.scene().after.rows if row.role == "leader"), None)
-
-    def _partition(self, part: Sequence[str]) -> Partition:
-        """Return the command that cuts off the nodes in `part`. Nodes that are already separated stay separated."""
-        found = []
-        for side in sides(self.player.state()):
-            found += [tuple(it for it in side if it in part), tuple(it for it in side if it not in part)]
-        return Partition(tuple(group for group in found if group))
 
     def _do(self, command: AnyCommand) -> None:
         if isinstance(command, Partition) and len(command.groups) == len(sides(self.player.state())) > 1:
@@ -632,101 +507,16 @@ class Presenter:
     def _title_slide(self) -> View:
         keys = self._watching_keys() if self._helping else (("PageDown", self._message),) if self._message else ()
         if self.slide == "lecture":
-            return View(slide=self.part.lecture, keys=keys or (_WATCHING_KEYS[0], ("?", tr_as("keyboard", "Keys"))))
+            return View(slide=self.part.lecture, keys=keys or (GO_ON, ("?", tr_as("keyboard", "Keys"))))
         if self.part.is_extra:
             return View(slide=(self.part.title, tr("Extra scene")), keys=keys)
         number, count = self._planned.index(self.part) + 1, sum(not it.is_extra for it in self._planned)
         return View(slide=(self.part.title, tr("Scene {number} of {count}", number=number, count=count)), keys=keys)
 
-    def _node_hint(self) -> Key:
-        numbers = [it for it in "123456789" if self._node_for(it)] or ["1"]
-        return (f"{numbers[0]}-{numbers[-1]}" if len(numbers) > 1 else numbers[0], tr("node"))
-
-    def _open_task(self) -> Task | None:
-        """Return the scene's task, unless the lesson's solution has begun."""
-        task, actions = self.part.task, self.player.actions
-        return task if task and (actions[0][0] if actions else self.player.beat) <= task.last_slide else None
-
-    def _task_keys(self, task: Task) -> tuple[Key, ...]:
-        player, go_on = self.player, _WATCHING_KEYS[0]
-        if player.at_end if player.has_acted else player.beat == task.last_slide:
-            go_on = ("PageDown", tr("show a solution"))
-        own = [_KEY_OF[it] for it in task.allowed if it in _KEY_OF and player.can_act]
-        return (self._node_hint(), *own, go_on) if own else (go_on,)
-
-    def _is_stuck(self) -> bool:
-        """Return whether the teacher's actions have left no majority, and no question is still to come."""
-        player = self.player
-        if not (player.has_acted and player.lane.can_fork):
-            return False
-        return not has_majority(player.state()) and not any(it.question for it in player.show.beats[player.beat :])
-
-    def _keys_without_majority(self) -> tuple[Key, ...]:
-        """Return the keys that can bring a majority back, and what the next PageDown will do."""
-        statuses = [it.status for it in self.player.state().nodes.values()]
-        offers = {
-            self._node_hint(): True,
-            ("c", tr("crash")): self.part.is_live and UP in statuses,
-            ("r", tr("restart")): CRASHED in statuses,
-            ("z", tr("run again")): PAUSED in statuses,
-            ("x", tr("repair")): self._is_network_cut(),
-            ("u", tr("undo")): True,
-            self._leave_key() if self.player.at_end else _WATCHING_KEYS[0]: True,
-        }
-        return tuple(key for key, helps in offers.items() if helps)
-
-    def _next_live_action(self) -> Crash | Restart | Propose | None:
-        """Return what PageDown does in a live scene: crashes until the question, and then restarts.
-
-        In any scene of a lecture, a new buyer can come first.
-        """
-        last = self.player.actions[-1][1] if self.player.has_acted else None
-        if last and not isinstance(last, Propose) and self._needs_buyer():
-            return self._next_buyer()
-        nodes = self.player.state().nodes.values() if self.part.is_live else ()
-        if self.player.question_waits_for:
-            return next((Crash(it.name) for it in nodes if it.status is UP and it.role is not LEADER), None)
-        is_needed = self._is_stuck() and not self._is_network_cut()
-        return next((Restart(it.name) for it in nodes if it.status is CRASHED and is_needed), None)
-
-    def _needs_buyer(self) -> bool:
-        """Return whether only a new entry can show the result of the teacher's last action."""
-        show = self.player.show
-        if not (show.is_lecture and (cluster := self.player.state()).leader()):
-            return False
-        has_sold = has_majority(cluster) and any(it.is_about("entry.commit", "entry.can") for it in show.beats)
-        return bool((self.part.is_live and not has_sold) or longer_logs(cluster) or waits_for_new_entry(cluster))
-
-    def _leave_key(self) -> Key:
-        if isinstance(command := self._next_live_action(), Propose):
-            return ("PageDown", tr("next buyer"))
-        if command:
-            words = tr("crash {node}") if isinstance(command, Crash) else tr("restart {node}")
-            return ("PageDown", words.format(node=command.node))
-        return ("PageDown", tr("end the scene") if self.part.is_live else tr("undo the changes"))
-
-    def _last_step_keys(self) -> tuple[Key, ...]:
-        """Return what the teacher can do after the last beat of an action, and what the next PageDown will do."""
-        leave = self._leave_key()
-        repair = (("x", tr("repair")),) if self._is_network_cut() else ()
-        if self.player.question_waits_for:
-            return (self._node_hint(), ("c", tr("crash")), *repair, leave)
-        keys = (*repair, _WRITE, leave) if longer_logs(self.player.state()) else (*repair, leave)
-        if self.part.is_live:
-            return (self._node_hint(), ("c", tr("crash")), ("r", tr("restart")), *keys)
-        return keys
-
-    def _needs_new_entry(self, scene: Scene) -> bool:
-        """Return whether the teacher's action in a lecture ends with an old entry that its leader hasn't committed."""
-        player = self.player
-        is_last = player.show.is_lecture and player.has_acted and player.beat == len(player.show.beats) - 1
-        is_visible = _has_dashed_entry(scene) or any(row.remark for row in scene.after.rows)
-        return is_last and is_visible and waits_for_new_entry(player.state())
-
     def upcoming(self) -> tuple[str, str]:
         """Return the sentence and the reason of the next step, for the teacher. Both are empty if they aren't known."""
         player = self.player
-        if self._listing or self.shows_rules:
+        if self._list or self.shows_rules:
             return "", ""
         if self.slide == "lecture":
             return self.part.title, ""
@@ -749,29 +539,19 @@ class Presenter:
         is_secret = show.is_lecture and any(it.question for it in show.beats[self.player.beat :])
         return replace(view, is_modified=not is_secret)
 
-    def _list_view(self) -> View:
-        found = self._listed()
-        first = self._chosen // PLACES * PLACES
-        shown = found[first : first + PLACES]
-        pictures = tuple(part.begin().show.best_scene() for part in shown)
-        titles = tuple(tr("Extra: {title}", title=it.title) if it.is_extra else it.title for it in shown)
-        return View(
-            titles=titles, pictures=pictures, first=first, total=len(found), chosen=self._chosen, typed=self._typed
-        )
-
     def _help_view(self, scene: Scene) -> View:
         rule = (("o", tr("rule off")),) if self.part.without is not None else ()
         rule = (("o", tr("rule on")),) if self._with_rule else rule
         keys = tuple(it for it in KEYS if it[0] != "u" or self.player.lane.can_fork)
         if not self.player.can_act:
             return View(scene, keys=(*rule, *self._watching_keys()), message=_ONLY_WATCH)
-        return View(scene, keys=(self._node_hint(), *keys, *rule, *self._watching_keys()), message=_HELP)
+        return View(scene, keys=(self._offers.node_hint(), *keys, *rule, *self._watching_keys()), message=_HELP)
 
     def _view(self) -> View:
         if self._black:
             return View(black=True)
-        if self._listing:
-            return self._list_view()
+        if self._list:
+            return self._list.view()
         if self.slide:
             return self._title_slide()
         if self.shows_rules:
@@ -785,14 +565,18 @@ class Presenter:
                 sentence=tr("We will cut off {nodes}.", nodes=listed(self._to_cut_off)),
                 reason=tr("If necessary, the rows will move to their side of the cut."),
             )
-            return View(scene, keys=(cut_off, (self._node_hint()[0], tr("add or remove a node"))))
+            return View(scene, keys=(cut_off, (self._offers.node_hint()[0], tr("add or remove a node"))))
         if self._cut is not None:
-            keys: tuple[Key, ...] = (("↑ ↓", tr("move the line")), self._node_hint(), ("enter", tr_as("action", "cut")))
-            if leader := self._leader():
+            keys: tuple[Key, ...] = (
+                ("↑ ↓", tr("move the line")),
+                self._offers.node_hint(),
+                ("enter", tr_as("action", "cut")),
+            )
+            if leader := self._offers.leader():
                 keys += (("L", tr("cut off only {leader}", leader=leader)),)
             return View(scene, cut=self._cut, keys=keys)
         if self._node is not None:
-            return View(scene, node=self._node, keys=self._node_keys(self._node), message=self._message)
+            return View(scene, node=self._node, keys=self._offers.node_keys(self._node), message=self._message)
         if self._helping:
             return self._help_view(scene)
         return self._story_view(scene)
@@ -809,26 +593,28 @@ class Presenter:
         if self._ending == "rule":
             return View(replace(scene, sentence=self.part.rule, reason="", question=None), is_rule=True)
         if self._rules and not self.player.beat and not self.player.has_acted:  # A scene of a lecture begins.
-            keys = (self._node_hint(), ("c", tr("crash"))) if self.part.is_live else ()
+            keys = (self._offers.node_hint(), ("c", tr("crash"))) if self.part.is_live else ()
             heading = "" if self.part.lecture else self.part.title  # A title slide has shown the title.
             return View(scene, heading=heading, keys=keys, message=self._message)
         is_rule = bool(self.part.rule) and scene.sentence == self.part.rule
         keys = (("u", tr("return to the prepared steps")),) if self._has_left_steps else ()
-        if task := self._open_task():
+        if task := self._offers.open_task():
             player = self.player
             if player.has_acted and player.at_end and task.is_solved(player.lane.timeline, player.lane.position):
                 scene = replace(scene, sentence=tr("You have reached the goal."), reason=scene.sentence)
-            return View(scene, keys=self._task_keys(task), message=self._message)
-        if self._needs_new_entry(scene):
+            return View(scene, keys=self._offers.task_keys(task), message=self._message)
+        if self._offers.needs_new_entry(scene):
             reason = tr("A new leader commits older entries only together with a new entry.")
-            if not _has_dashed_entry(scene):
-                reason = tr("The nodes will learn of the commit when {node} commits a new entry.", node=self._leader())
-            scene, keys = replace(scene, reason=scene.reason or reason), (_WRITE,)
-        if self._is_stuck():
-            keys = self._keys_without_majority()
+            if not has_dashed_entry(scene):
+                reason = tr(
+                    "The nodes will learn of the commit when {node} commits a new entry.", node=self._offers.leader()
+                )
+            scene, keys = replace(scene, reason=scene.reason or reason), (WRITE,)
+        if self._offers.is_stuck():
+            keys = self._offers.keys_without_majority()
         elif self._ending == "keys":
-            keys = self._last_step_keys()
-            if self.part.is_live and isinstance(self._next_live_action(), Propose):
+            keys = self._offers.last_step_keys()
+            if self.part.is_live and isinstance(self._offers.next_live_action(), Propose):
                 scene = replace(scene, sentence=tr("Can the cluster sell a ticket now?"), reason=scene.sentence)
             elif down := self.player.question_waits_for:
                 reason = tr("We want to see what happens when {count} nodes are down.", count=down)

@@ -138,11 +138,14 @@ class _Growing(Following):
 class RealEtcdScreen(WatchScreen):
     """Shows a real cluster. It has the keys of WatchScreen, except those that work only in a simulation."""
 
-    SIGNS: Final = (
-        ("–", tr("an empty entry")),
-        ("n1 addr", tr("an entry with the address of n1")),  # not translated
-        ("v3.5", tr("an entry with the version of etcd")),
-    )
+    def signs(self) -> list[tuple[str, str]]:
+        """Return the symbols that only this screen has, for the help."""
+        return [
+            ("–", tr("an empty entry")),
+            ("n1 addr", tr("an entry with the address of n1")),  # not translated
+            ("v3.5", tr("an entry with the version of etcd")),
+        ]
+
     player: RealPlayer
 
     def __init__(self, live: LiveEtcd) -> None:

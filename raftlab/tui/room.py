@@ -81,14 +81,17 @@ class RoomScreen(Acting):
         *(hidden(it.key, f"press('{it.key}')") for it in _ACTION_BINDINGS),
         shown("q", "app.go_back", tr_as("key", "quit"), tr("go back, or leave")),
     ]
-    SIGNS: Final = (
-        ("–", tr("an empty entry")),
-        ("+n4 -n4", tr("an entry that adds or removes n4")),
-        ("?", tr("a request, such as a vote request")),
-        (tr("grey crown"), tr("an old leader")),
-        ("━ ━ ━", tr("a link of this node is broken")),
-        ("━ ━ →", tr("messages in this direction get lost")),
-    )
+
+    def signs(self) -> list[tuple[str, str]]:
+        """Return the symbols that only this screen has, for the help."""
+        return [
+            ("–", tr("an empty entry")),
+            ("+n4 -n4", tr("an entry that adds or removes n4")),
+            ("?", tr("a request, such as a vote request")),
+            (tr("grey crown"), tr("an old leader")),
+            ("━ ━ ━", tr("a link of this node is broken")),
+            ("━ ━ →", tr("messages in this direction get lost")),
+        ]
 
     def __init__(self, room: Room) -> None:
         super().__init__()

@@ -368,7 +368,7 @@ def test_if_the_files_show_no_leader_at_the_end_the_advice_is_to_look_for_one(tm
 
 
 @pytest.mark.parametrize(
-    ("error", "test"), [("is-refused a", "nc -vz a 1"), ("has-no-result a", "the port at which a gets Raft messages")]
+    ("error", "test"), [("is-refused a", "nc -vz a 1"), ("has-no-result a", "the port of a's Raft address")]
 )
 def test_without_a_majority_the_advice_starts_and_tests_a_silent_node(error: str, test: str, tmp_path: Path) -> None:
     added = "healthy; 10 abc voters 10 11 12 13; 20 bc reads-eof a"

@@ -30,7 +30,8 @@ from raftlab.lab.wire import append_frames, decode
 from raftlab.scene.scene import Show
 from raftlab.session import Opened
 from raftlab.session.opening import open_traces
-from raftlab.session.presenter import Part, Presenter
+from raftlab.session.part import Part
+from raftlab.session.presenter import Presenter
 from raftlab.session.real_guide import RealGuide
 from raftlab.session.real_player import RealPlayer
 from raftlab.trace import Timeline
@@ -131,7 +132,7 @@ async def test_writing_skips_no_beat_and_a_question_shows_the_present() -> None:
             assert screen.player.shows_now
             await pilot.pause()
             await pilot.press("escape", "d")
-            assert "q back" in words_on(app)
+            assert "q close" in words_on(app)
 
 
 async def test_the_replay_goes_on_after_a_question_and_writing_needs_no_leader(monkeypatch: pytest.MonkeyPatch) -> None:

@@ -5,8 +5,9 @@ from __future__ import annotations
 from raftlab.core.scenario import Scenario, StoryLine
 from raftlab.scene.scene import Show
 from raftlab.session.lane import Lane
+from raftlab.session.part import Part
 from raftlab.session.player import Player
-from raftlab.session.presenter import Part, Presenter
+from raftlab.session.presenter import Presenter
 
 LINES = (
     StoryLine(at_us=0, say="It begins."),

@@ -23,9 +23,10 @@ from raftlab.scene.scene import Show
 from raftlab.scene.shapes import Box, Path, Text
 from raftlab.scene.story.walk import Commits
 from raftlab.session.opening import open_scenario
+from raftlab.session.part import Part
 from raftlab.session.parts import lecture_parts, recorded, scenario_part
 from raftlab.session.player import Player
-from raftlab.session.presenter import Part, Presenter
+from raftlab.session.presenter import Presenter
 from tests.runs import BUSY_CRASH
 from tests.session.test_presenter import given, press
 
@@ -1411,4 +1412,4 @@ def test_home_also_undoes_the_changes_in_the_live_scene() -> None:
 def test_a_scene_without_its_rule_gets_no_tile_of_its_own() -> None:
     it = acted(8, 12, "os")
 
-    assert (len(it._listed()), it._chosen) == (1, 0)
+    assert (it.view().total, it.view().chosen) == (1, 0)

@@ -1176,7 +1176,7 @@ def test_the_story_says_that_a_repeated_election_makes_the_leader_step_down() ->
 def test_the_dashes_of_a_cut_do_not_cross_a_request_that_arrives() -> None:
     player = at_the_end("no-pre-vote", "1").panel().player
     assert player is not None
-    shown = next(player.show.act(at).end for at, it in enumerate(player.show.beats) if it.kind == "elect.again")
+    shown = next(player.show.act(at).end for at, it in enumerate(player.show.beats) if it.kind == "elect.start")
     shown = replace(
         shown, rows=tuple(replace(it, role="follower", is_cut=True) for it in shown.rows[:2]) + shown.rows[2:]
     )

@@ -1543,7 +1543,7 @@ leader-lost:
 many-groups:
   when: [in_many_groups]
   headline:
-    - "{?only_votes}At least {groups} Raft groups had an election, and {node} voted for {only_candidate} in each of them."
+    - "{?only_votes}At least {groups} Raft groups had an election. In each group, {node} voted for {only_candidate}."
     - "{?only_votes}At least {groups} Raft groups had an election, and {node} voted in each of them."
     - "{node} saw an election or found a leader in each of at least {groups} Raft groups."
   effect: "This happens from {time} to {end}. Each Raft group, such as a queue, elects its own leader. If one node fails or is cut off, all groups that it leads need a new leader. raftlab can't tell whether this happened here."

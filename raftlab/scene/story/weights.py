@@ -11,17 +11,13 @@ So if you change a number, a diff shows its effect.
 from __future__ import annotations
 
 from collections import defaultdict
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 from raftlab.scene.story.beat import Beat
 from raftlab.scene.story.lines import WRITTEN
 from raftlab.scene.story.words import (
     TEXTS,
 )
-
-if TYPE_CHECKING:
-    pass
-
 
 ENOUGH: Final = 6
 """A story leaves out all beats whose weight is lower than this."""

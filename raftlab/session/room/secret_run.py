@@ -170,6 +170,8 @@ def _give(lane: Lane, command: AnyCommand, at_us: int) -> None:
         lane.do(command, at_us)
         lane.run_limited(at_us + _TURN_US - 1, _MOST_EVENTS)
     except (AssertionError, ScenarioError):
+        if not lane.state().off:
+            raise  # With all rules on, this is our own mistake.
         raise CommandError(tr("A rule is off, so a node reaches an impossible state. Try another action.")) from None
     lane.position = len(lane.timeline) - 1
 

@@ -19,8 +19,9 @@ from raftlab.scene.shapes import Text
 from raftlab.scene.story.beat import LETTERS
 from raftlab.session.experiment import Experiment, Replay, act_within_limits, moment_options, number_in
 from raftlab.session.opening import scenario_names
+from raftlab.session.part import Part
 from raftlab.session.parts import lecture_parts, lesson_parts, other_parts, sequel_of, without_rule
-from raftlab.session.presenter import BACK, BLACK, NEXT, Part, Presenter
+from raftlab.session.presenter import BACK, BLACK, NEXT, Presenter
 from raftlab.web.elements import Element, button, marked, tag
 from raftlab.web.page import Address, Browser, Page, Problem
 from raftlab.web.prose import prose

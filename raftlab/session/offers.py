@@ -1,0 +1,181 @@
+"""Work out what the teacher can do next in a scene, and which keys the bottom line offers for it."""
+
+from __future__ import annotations
+
+from itertools import permutations
+from string import ascii_letters
+from typing import TYPE_CHECKING, Final
+
+from raftlab.core.commands import Crash, Partition, Propose, Restart
+from raftlab.core.model import CRASHED, LEADER, PAUSED, UP
+from raftlab.language import tr, tr_as
+from raftlab.scene.lecture_screens import Key
+from raftlab.scene.reach import has_majority, longer_logs, sides
+from raftlab.scene.story.after_action import waits_for_new_entry
+
+if TYPE_CHECKING:
+    from collections.abc import Sequence
+
+    from raftlab.scene.scene import Scene
+
+from raftlab.session.part import Part, Task
+
+GO_ON: Final = ("PageDown", tr("go on"))
+WRITE: Final = ("w", tr("write"))
+KEYS: Final[tuple[Key, ...]] = (
+    ("c", tr("crash")),
+    ("r", tr("restart")),
+    ("z", tr("pause")),
+    WRITE,
+    ("/", tr_as("action", "cut")),
+    ("x", tr("repair")),
+    ("u", tr("undo")),
+)
+"""The help (key `?`) lists these keys, after the numbers of the nodes."""
+_KEY_OF: Final = dict(zip(("crash", "restart", "pause", "propose", "partition", "heal"), KEYS, strict=False))
+_BUYERS: Final = ("Kim", "Mia", "Max", "Zoe", "Sam", "Amy", "Joe", "Liz", "Ben", "Sue", "Ted", "Pam")
+"""The key `w` sends these buyers, one after another. They want the seats a, b, c and so on."""
+
+
+def has_dashed_entry(scene: Scene) -> bool:
+    return any(it.state == "waiting" for row in scene.after.rows for it in row.log)
+
+
+class Offers:
+    """Answers questions about the current picture of a part. It changes nothing."""
+
+    def __init__(self, part: Part) -> None:
+        self.part, self.player = part, part.begin()
+
+    def names(self) -> list[str]:
+        return [row.name for row in self.player.scene().after.rows]
+
+    def leader(self) -> str | None:
+        return next((row.name for row in self.player.scene().after.rows if row.role == "leader"), None)
+
+    def node_for(self, key: str) -> str | None:
+        """Return the node that a digit chooses, or None. "3" chooses n3, or the third node if names have no numbers."""
+        names = self.names()
+        numbered = {name.lstrip(ascii_letters): name for name in names}
+        if len(numbered) < len(names) or not set(numbered) <= set("123456789"):
+            numbered = {str(number): name for number, name in enumerate(names, 1)}
+        return numbered.get(key)
+
+    def is_network_cut(self) -> bool:
+        cluster = self.player.state()
+        return any(cluster.is_cut(one, other) for one, other in permutations(cluster.nodes, 2))
+
+    def partition(self, part: Sequence[str]) -> Partition:
+        """Return the command that cuts off the nodes in `part`. Nodes that are already separated stay separated."""
+        found = []
+        for side in sides(self.player.state()):
+            found += [tuple(it for it in side if it in part), tuple(it for it in side if it not in part)]
+        return Partition(tuple(group for group in found if group))
+
+    def next_buyer(self, leader: str | None = None) -> Propose:
+        """Return a new buyer's request for a free seat. In a live scene, an entry has only the buyer's name."""
+        count = sum(isinstance(it, Propose) for _, it in self.player.actions)
+        rounds, place = divmod(count, len(_BUYERS))
+        suffix = str(rounds + 1) if rounds else ""
+        name, seat = _BUYERS[place] + suffix, ascii_letters[place] + suffix
+        return Propose(name if self.part.is_live else f"{seat}={name}", leader, client=name)
+
+    def open_task(self) -> Task | None:
+        """Return the scene's task, unless the lesson's solution has begun."""
+        task, actions = self.part.task, self.player.actions
+        return task if task and (actions[0][0] if actions else self.player.beat) <= task.last_slide else None
+
+    def is_stuck(self) -> bool:
+        """Return whether the teacher's actions have left no majority, and no question is still to come."""
+        player = self.player
+        if not (player.has_acted and player.lane.can_fork):
+            return False
+        return not has_majority(player.state()) and not any(it.question for it in player.show.beats[player.beat :])
+
+    def next_live_action(self) -> Crash | Restart | Propose | None:
+        """Return what PageDown does in a live scene: crashes until the question, and then restarts.
+
+        In any scene of a lecture, a new buyer can come first.
+        """
+        last = self.player.actions[-1][1] if self.player.has_acted else None
+        if last and not isinstance(last, Propose) and self._needs_buyer():
+            return self.next_buyer()
+        nodes = self.player.state().nodes.values() if self.part.is_live else ()
+        if self.player.question_waits_for:
+            return next((Crash(it.name) for it in nodes if it.status is UP and it.role is not LEADER), None)
+        is_needed = self.is_stuck() and not self.is_network_cut()
+        return next((Restart(it.name) for it in nodes if it.status is CRASHED and is_needed), None)
+
+    def _needs_buyer(self) -> bool:
+        """Return whether only a new entry can show the result of the teacher's last action."""
+        show = self.player.show
+        if not (show.is_lecture and (cluster := self.player.state()).leader()):
+            return False
+        has_sold = has_majority(cluster) and any(it.is_about("entry.commit", "entry.can") for it in show.beats)
+        return bool((self.part.is_live and not has_sold) or longer_logs(cluster) or waits_for_new_entry(cluster))
+
+    def needs_new_entry(self, scene: Scene) -> bool:
+        """Return whether the teacher's action in a lecture ends with an old entry that its leader hasn't committed."""
+        player = self.player
+        is_last = player.show.is_lecture and player.has_acted and player.beat == len(player.show.beats) - 1
+        is_visible = has_dashed_entry(scene) or any(row.remark for row in scene.after.rows)
+        return is_last and is_visible and waits_for_new_entry(player.state())
+
+    def node_hint(self) -> Key:
+        numbers = [it for it in "123456789" if self.node_for(it)] or ["1"]
+        return (f"{numbers[0]}-{numbers[-1]}" if len(numbers) > 1 else numbers[0], tr("node"))
+
+    def node_keys(self, name: str) -> tuple[Key, ...]:
+        node = self.player.state().nodes[name]
+        if node.status is CRASHED:
+            return (("r", tr("restart")),)
+        if node.status is PAUSED:
+            return (("z", tr("run again")), ("c", tr("crash")))
+        cluster = self.player.state()
+        alone = all(cluster.is_cut(name, other) for other in cluster.nodes if other != name)
+        return (
+            ("c", tr("crash")),
+            ("z", tr("pause")),
+            ("x", tr("repair")) if alone else ("/", tr_as("action", "cut off")),
+            *((WRITE,) if node.role is LEADER else ()),
+        )
+
+    def task_keys(self, task: Task) -> tuple[Key, ...]:
+        player, go_on = self.player, GO_ON
+        if player.at_end if player.has_acted else player.beat == task.last_slide:
+            go_on = ("PageDown", tr("show a solution"))
+        own = [_KEY_OF[it] for it in task.allowed if it in _KEY_OF and player.can_act]
+        return (self.node_hint(), *own, go_on) if own else (go_on,)
+
+    def keys_without_majority(self) -> tuple[Key, ...]:
+        """Return the keys that can bring a majority back, and what the next PageDown will do."""
+        statuses = [it.status for it in self.player.state().nodes.values()]
+        offers = {
+            self.node_hint(): True,
+            ("c", tr("crash")): self.part.is_live and UP in statuses,
+            ("r", tr("restart")): CRASHED in statuses,
+            ("z", tr("run again")): PAUSED in statuses,
+            ("x", tr("repair")): self.is_network_cut(),
+            ("u", tr("undo")): True,
+            self._leave_key() if self.player.at_end else GO_ON: True,
+        }
+        return tuple(key for key, helps in offers.items() if helps)
+
+    def _leave_key(self) -> Key:
+        if isinstance(command := self.next_live_action(), Propose):
+            return ("PageDown", tr("next buyer"))
+        if command:
+            words = tr("crash {node}") if isinstance(command, Crash) else tr("restart {node}")
+            return ("PageDown", words.format(node=command.node))
+        return ("PageDown", tr("end the scene") if self.part.is_live else tr("undo the changes"))
+
+    def last_step_keys(self) -> tuple[Key, ...]:
+        """Return what the teacher can do after the last beat of an action, and what the next PageDown will do."""
+        leave = self._leave_key()
+        repair = (("x", tr("repair")),) if self.is_network_cut() else ()
+        if self.player.question_waits_for:
+            return (self.node_hint(), ("c", tr("crash")), *repair, leave)
+        keys = (*repair, WRITE, leave) if longer_logs(self.player.state()) else (*repair, leave)
+        if self.part.is_live:
+            return (self.node_hint(), ("c", tr("crash")), ("r", tr("restart")), *keys)
+        return keys

@@ -1,0 +1,58 @@
+"""Define a part: one scene of a lecture, or one step of a lesson on a projector."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+from msgspec import Struct
+
+from raftlab.session.player import Player
+
+if TYPE_CHECKING:
+    from collections.abc import Callable
+
+    from raftlab.trace import Timeline
+
+
+class Task(Struct, frozen=True):
+    """A task of a lesson. The teacher can solve it, or show the lesson's solution.
+
+    Attributes:
+        allowed: The task allows these commands.
+        entries: The key `w` writes these entries first, because the lesson's texts can name them.
+        last_slide: The solution begins after this slide.
+        is_solved: This function returns whether a run has reached the goal up to a position.
+    """
+
+    allowed: tuple[str, ...]
+    entries: tuple[str, ...]
+    last_slide: int
+    is_solved: Callable[[Timeline, int], bool]
+
+
+class Part(Struct):
+    """A part is one scene of a lecture. Students should remember its `rule`. Only the teacher sees its `notes`.
+
+    After the teacher's own actions, the lecture returns to the scene's prepared beats, unless `is_live` is true.
+    `without` is the same scene with a rule switched off. `lecture` has the title and the subtitle of the lecture.
+    Only the scenes of a lecture have title slides.
+    """
+
+    name: str
+    title: str
+    open: Callable[[], Player]
+    rule: str = ""
+    notes: str = ""
+    without: Part | None = None
+    player: Player | None = None
+    is_live: bool = False
+    lecture: tuple[str, str] | None = None
+    task: Task | None = None
+    minutes: float = 0  # The author has planned this time for the scene.
+    is_extra: bool = False  # The lecture ends before such a scene. The teacher can choose it from the list.
+
+    def begin(self) -> Player:
+        """Return the part's player. Create the player at the first call."""
+        if self.player is None:
+            self.player = self.open()
+        return self.player
