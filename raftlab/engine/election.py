@@ -54,7 +54,7 @@ def randomize_timeout(step: Step) -> None:
     # The next two lines do the same as Chance.between, but faster. This code runs for each heartbeat.
     word = step.chance.word("election timeout", node.name, node.timeouts_drawn)  # not translated
     after_us = shortest + (word * (parameters.election_timeout_max_us - shortest + 1) >> 64)
-    step.timer(step, "election", after_us, "randomize_timeout", True)
+    step.timer(step, "election", after_us, "randomize_timeout", True)  # This is a faster `set_timer(drawn=True)`.
 
 
 def adopt_term(step: Step, term: int, sender: str) -> None:
@@ -72,7 +72,7 @@ def reject_stale_term(step: Step, sender: str, message: Message) -> None:
     kind = type(message)
     if isinstance(message, RequestVote | PreVote):
         pre = kind is PreVote
-        step.emit(VoteRefused(*step.stamp, "reject_stale_term", sender, "term", message.term, pre))
+        step.emit(VoteRefused(*step.stamp, "reject_stale_term", sender, reason="term", term=message.term, pre=pre))
         reply = PreVoteReply(term, False) if pre else RequestVoteReply(term, False)
         step.send(sender, reply, "reject_stale_term")
     elif isinstance(message, AppendEntries):

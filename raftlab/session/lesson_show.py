@@ -174,17 +174,8 @@ class LessonShow:
         tables = self.play.step.tables
         if not tables or self._hides_commits:
             return ()
-        lane, player = self.play.session.lanes[cluster], self.players[cluster]
-        timeline, position = lane.timeline, lane.position
-        # The clusters can be ahead of the last beat (see `AFTER_US`). One of two clusters can also run on without a
-        # beat, while the other one finishes. Then its timers must stop with the clock of its picture.
-        has_timers = any(it.kind == "timers" for it in tables)
-        # When it is the learner's turn, the tables must show the state that the next command will act on.
-        is_at_beat = self._playlist.is_ahead and (has_timers or self.stands_still or not self.learners_turn)
-        if self._playlist.now is not None or is_at_beat or (has_timers and len(self.players) > 1):
-            timeline = player.show.timeline
-            position = _position_on_screen(player, self._first_positions()[cluster], has_timers=has_timers)
-            position = position if self._playlist.is_ahead else min(position, lane.position)
+        lane = self.play.session.lanes[cluster]
+        timeline, position = self._moment_of_tables(cluster)
         wanted = (tables, timeline, position, headings)
         # The screen calls this method for every frame, so cache the rows.
         if cluster not in self._tables or self._tables[cluster][0] != wanted:
@@ -196,6 +187,22 @@ class LessonShow:
             rows = tuple(row for it in own for row in it.rows(timeline, position, heading=headings))
             self._tables[cluster] = wanted, rows
         return self._tables[cluster][1]
+
+    def _moment_of_tables(self, cluster: int) -> tuple[Timeline, int]:
+        """Return the run and the position that a cluster's tables show.
+
+        During an animation, this is the moment in the picture. Afterwards it is the cluster's present, because the
+        learner's next command will act on this state.
+        """
+        lane, player, playlist = self.play.session.lanes[cluster], self.players[cluster], self._playlist
+        has_timers = any(it.kind == "timers" for it in self.play.step.tables)
+        is_playing = playlist.now is not None or (playlist.is_ahead and not self.learners_turn) or self.stands_still
+        # A cluster can run on after its last beat. But its timers must agree with the clock in the picture.
+        timers_stay = has_timers and (playlist.is_ahead or len(self.players) > 1)
+        if not (is_playing or timers_stay):
+            return lane.timeline, lane.position
+        position = _position_on_screen(player, self._first_positions()[cluster], has_timers=has_timers)
+        return player.show.timeline, position if playlist.is_ahead else min(position, lane.position)
 
     @property
     def _hides_commits(self) -> bool:

@@ -22,10 +22,11 @@ from raftlab.language import shown, tr
 from raftlab.sim.campaign import MOST_EVENTS, NO_COMMIT, NO_LEADER, RAN_AWAY, Calm, leaders_in, run_calm, run_until
 from raftlab.sim.shrink import PLAIN_LINK, Failure, Shrunk, shrink
 from raftlab.sim.simulation import Simulation
+from raftlab.view.quorum import is_quorum
 
 if TYPE_CHECKING:
     from raftlab.core.events import Event
-    from raftlab.core.model import Cluster, Config, LinkModel, Node, Parameters
+    from raftlab.core.model import Cluster, LinkModel, Node, Parameters
     from raftlab.core.scenario import Scenario
     from raftlab.engine import Rules
     from raftlab.sim.campaign import Campaign
@@ -165,7 +166,7 @@ class Life:
 
         for name in running:
             group = tuple(other for other in running if other == name or joined(name, other))
-            if not all(_is_majority(group, cluster.nodes[member].config) for member in group):
+            if not all(is_quorum(cluster.nodes[member].config, group) for member in group):
                 continue
             apart = not any(joined(a, b) for a in group for b in running if b not in group)
             sound = all(self._is_sound(cluster.nodes[member]) for member in group)
@@ -199,9 +200,3 @@ def _is_no_worse(link: LinkModel, origin: LinkModel) -> bool:
     return all(
         getattr(link, name) in (getattr(origin, name), getattr(PLAIN_LINK, name)) for name in link.__struct_fields__
     )
-
-
-def _is_majority(group: tuple[str, ...], config: Config) -> bool:
-    """Return whether a group is a majority of the voters. A joint configuration needs two majorities (§6)."""
-    halves = [half for half in (config.voters, config.outgoing) if half]
-    return all(2 * len(set(group) & set(half)) > len(half) for half in halves)

@@ -17,6 +17,7 @@ from raftlab.session.actions import ACTIONS, present
 from raftlab.session.changes import set_label
 from raftlab.session.drafts import Cut, Membership
 from raftlab.session.menus import Choice, Field, Menus, Question, Writing
+from raftlab.view.describe.phrases import capital
 from raftlab.view.looks import to_the_leader
 from raftlab.web.elements import Child, Element, button, marked, tag
 from raftlab.web.stage import Stage
@@ -160,7 +161,7 @@ class Acting:
         for name in actions:
             if name not in others or len(others) == 1:
                 label = (name == "set" and set_label(self.parameters())) or ACTIONS[name].label
-                yield _KEYS.get(name, "m"), _capital(label), partial(Menus.ask_for, name=name)
+                yield _KEYS.get(name, "m"), capital(label), partial(Menus.ask_for, name=name)
         if len(others) > 1:
             only_reads = all(ACTIONS[it].word == "read" for it in others)
             label, names = (tr("Read a value"), others) if only_reads else (tr("More …"), list(ACTIONS))
@@ -176,7 +177,7 @@ class Acting:
             case Choice():
                 title, body = question.title, _options(question)
             case Field():
-                title, body = _capital(question.label), _field(question)
+                title, body = capital(question.label), _field(question)
             case Writing():
                 title, body = tr("Write a value"), _writing(question, self.cluster())
             case Cut():
@@ -221,7 +222,7 @@ class Acting:
                 button(tr("Add a node"), add, data_keys="a", data_focus=True),
                 (way, stay) if self.offers("joint") else None,  # In a lesson, the cluster decides the method.
             ),
-            tag("p.muted", marked(_capital(draft.words())), role="status"),
+            tag("p.muted", marked(capital(draft.words())), role="status"),
             self._send(tr("Send the change"), draft),
         )
 
@@ -267,7 +268,7 @@ def _field(field: Field) -> Child:
         field.check(text)
         field.then(text)
 
-    return tag("p.muted", _capital(field.hint)), _input(field, field.label, tr("OK"), send)
+    return tag("p.muted", capital(field.hint)), _input(field, field.label, tr("OK"), send)
 
 
 def _writing(writing: Writing, cluster: Cluster) -> Child:
@@ -294,7 +295,3 @@ def _input(question: Field | Writing, label: str, verb: str, then: Callable[[str
         data_focus=True, autocapitalize="off", spellcheck="false", maxlength=200,
     )  # fmt: skip
     return tag("div.row", field, button(verb, lambda: send(question.value), main=True))
-
-
-def _capital(text: str) -> str:
-    return text[:1].upper() + text[1:]

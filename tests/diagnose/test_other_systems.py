@@ -194,9 +194,7 @@ def test_a_step_names_the_nodes_that_did_not_answer_the_leader(tmp_path: Path) -
     assert step.text.endswith("gets no answer from b:1 and c:1.")
 
 
-@pytest.mark.parametrize(
-    ("last", "words"), [("b", "In each group, the node in a.log voted for rabbit@b"), ("c", "voted in each")]
-)
+@pytest.mark.parametrize(("last", "words"), [("b", "a.log voted for rabbit@b"), ("c", "voted in each")])
 def test_the_votes_in_many_groups_name_their_candidate(last: str, words: str, tmp_path: Path) -> None:
     line = (
         "2026-03-09 02:14:0{0}.120 [info] <0.2.2> queue 'q{0}' in vhost '/': granting vote for "

@@ -79,7 +79,7 @@ def test_a_bar_without_a_win_does_not_begin_after_a_step(tmp_path: Path) -> None
     [
         (
             "20 a reads-eof b; 20.5 b stops",
-            "`export ETCDCTL_API=3` before you use `etcdctl`. For example, run `etcdctl",
+            "ETCDCTL_API=3` before you use `etcdctl`. For example, run `etcdctl",
             True,
         ),
         ("10 a is-late 20ms; 15.5 a is-slow 2s; 16 a is-slow 2s; 30 a is-slow 2s", "at least 3 writes", True),

@@ -124,9 +124,15 @@ def ids_are_swapped(case: Case) -> bool:
 
 
 def has_another_id(case: Case) -> bool:
-    """Check that the process at the node's address has the ID of another node.
+    """Check that the process at the node's address has the ID of another node. We call that node the owner."""
+    is_removed = case.history.first("removed", case.node, end_us=case.first.at_us)
+    return case.values["owner"] != case.node and not is_removed
 
-    The log lines of this process seem to come from the other node, so they prove nothing about the other node.
+
+def find_damage_of_the_copy(case: Case) -> None:
+    """Add what a wrong ID has caused: a panic of the process that has the ID (the copy), or a panic of the owner.
+
+    The copy's log lines seem to come from the owner, so they prove nothing about the owner.
     """
     history, writer = case.history, case.first.node
     case.nodes = sorted({case.node, writer if writer != case.node else case.values["owner"]})
@@ -145,20 +151,29 @@ def has_another_id(case: Case) -> bool:
         case.mark("copy_leads", leads if leads and history.id_owner(writer, leads.at_us) == owner else None)
         down = history.last("down", owner)
         case.values["owner_can_be_down"] = owner not in history.files or bool(down and "back" not in down.marks)
-    if (stop := case.marks.get("stop")) and (start := history.last("started", writer, stop.at_us, case.first.at_us)):
-        case.mark("start", start if history.is_one_process(start, case.first) else None)
     if "owner_panic" not in case.marks:  # A finding has room for only a few steps.
         case.mark("gave_up", history.first("lost-majority", "", case.first.at_us, case.end_us))
+
+
+def find_start_of_the_copy(case: Case) -> None:
+    """Add the start of the process that has a wrong ID, and whether it has read this ID from its data."""
+    history, writer = case.history, case.first.node
+    if (stop := case.marks.get("stop")) and (start := history.last("started", writer, stop.at_us, case.first.at_us)):
+        case.mark("start", start if history.is_one_process(start, case.first) else None)
     # A wrong address can't explain that the node's own process starts with old data and with another ID.
     case.values["loaded_id"] = writer == case.node and "start" in case.marks and case.marks["start"].values.get("term")
+    case.values["can_be_swapped"] = case.values["owner"] not in history.files
+
+
+def note_a_running_copy(case: Case) -> None:
+    """If the process with a wrong ID still runs, add whether the majority needs it."""
+    history = case.history
     ending = state_at_the_end(history)
     if case.node not in ending.down:
         voters = set(history.voters(ending.leader))  # The copy has just started, so its own list can be incomplete.
         rest = voters.difference(ending.down, [case.node])
         is_needed = case.values["owner"] in voters.intersection(ending.down) and not is_majority(rest, voters)
         case.values |= {"copy_can_run": True, "copy_is_needed": is_needed}
-    case.values["can_be_swapped"] = case.values["owner"] not in history.files
-    return case.values["owner"] != case.node and not history.first("removed", case.node, end_us=case.first.at_us)
 
 
 def _worked_before(case: Case, panic: Sign) -> bool:

@@ -73,7 +73,7 @@ wrong-id:
   until: works-again
   about: peer
   when: [has_another_id]
-  add: [find_unused_id, note_a_single_file]
+  add: [find_damage_of_the_copy, find_start_of_the_copy, note_a_running_copy, find_unused_id, note_a_single_file]
   unless: [swapped, old-id]
   headline:
     - "{?single}{first} had the ID {owner}, but another node expected {node} at the same address."

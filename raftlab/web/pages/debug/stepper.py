@@ -154,15 +154,6 @@ class Stepper:
         self._reveals = self._reveals + 1 if scrolls else 0
         for step in (it for finding in self.findings()[:1] for it in finding.steps if it.event == position):
             event, proof = self.lane.timeline.event(position), self.lane.timeline.event(self.proofs[step])
-            ended = {
-                it.node for it, where in self.corrections if isinstance(it, NodeCrashed) and where.start == position
-            }
-            # This log line is only evidence that another node has stopped. The step's text says so.
-            # A step also explains a quoted line, unless the step only repeats this line.
-            message = self._quote.partition(" (")[0]
-            is_unclear = ended - {event.node} or (message and f"`{message[:30]}" not in step.text)
-            # No event shows a pause of a real node. Only the step says why its event is a sign of one.
-            is_sign = self.findings()[0].kind in kinds_with("unseen-pause")
             if event.node != proof.node or event.at_us < proof.at_us:
                 self._is_named_by_step, self.now_us = True, step.at_us
             # The picture can show a later event, such as the node's own vote. But all panels cite the step's line.
@@ -170,10 +161,22 @@ class Stepper:
             if is_later or self._is_named_by_step:
                 self._scene = replace(self._scene, sentence=screen_text(step.text), reason=step.when)
                 self._marked = self.proofs[step]
-            elif is_sign or isinstance(event, NodeObserved) or (isinstance(event, SourceNoted) and is_unclear):
+            elif self._needs_explanation(event, step):
                 self._scene = replace(self._scene, sentence=screen_text(step.text))
             # The panel also shows the step's line, but the panel can be far below the advice.
             self._step_line = self._line(self.proofs[step], "blockquote.line", step.text)
+
+    def _needs_explanation(self, event: Event, step: ProofStep) -> bool:
+        """Return whether the event's own sentence hides why the event is a step of the diagnosis."""
+        if self.findings()[0].kind in kinds_with("unseen-pause"):
+            return True  # No event shows a pause of a real node.
+        if not isinstance(event, SourceNoted):
+            return isinstance(event, NodeObserved)  # Its sentence only lists values.
+        corrections = (it for it, where in self.corrections if where.start == step.event)
+        proves_a_crash = any(isinstance(it, NodeCrashed) and it.node != event.node for it in corrections)
+        message = self._quote.partition(" (")[0]
+        step_adds_words = bool(message) and f"`{message[:30]}" not in step.text
+        return proves_a_crash or step_adds_words
 
     def _visit(self, position: int) -> None:
         """Go to an event, but keep the old list of causes in the panel "Why?"."""
