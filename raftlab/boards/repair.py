@@ -69,7 +69,7 @@ class Repair(Board, frozen=True):
         first, later = tr("Send entry 1 (no check)"), tr("Send entry {index} (check {before})")
         buttons = [first, *(later.format(index=it, before=it - 1) for it in self._indices[1:])]
         return [
-            Key(str(it), f"send {it}", tr("entry {index}", index=it), button=buttons[it - 1])  # not translated
+            Key(str(it), f"send {it}", tr("send {index}", index=it), button=buttons[it - 1])  # not translated
             for it in self._indices
         ]
 

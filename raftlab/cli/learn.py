@@ -19,17 +19,21 @@ from raftlab.language import tr
 @lessons_option
 def command(lesson: str | None) -> None:
     """Learn Raft on a live cluster. Without LESSON, raftlab lists all lessons and your progress."""
+    from raftlab.tui.terminal import has_terminal
     from raftlab.tutor.course import course
     from raftlab.tutor.library import open_lesson
 
+    if lesson is None and has_terminal():
+        from raftlab.tui.starting import home_screen
+
+        home_screen()
+        return
     if lesson is None:
         _list()
         return
     if lesson.isdecimal():
         lesson = {str(it.number): it.name for group in course() for it in group.lessons}.get(lesson.lstrip("0"), lesson)
     found, _ = open_lesson(lesson)
-    from raftlab.tui.terminal import has_terminal
-
     if not has_terminal():
         raise RaftlabError(
             tr(

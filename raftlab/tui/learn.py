@@ -194,7 +194,8 @@ class LearnScreen(Acting):
         if not has_news:
             important = needed - reply if controls.hints else needed
         elif self.play.step.goal is not None:  # The reply explains the picture, so keep the picture if possible.
-            important = reply
+            # Without the learner's own answer, "Not quite" would seem to be about the right answer above it.
+            important = reply + answers if reply + answers <= most + self._spare_lines() else reply
         else:
             important = goal + answers + reply
         if most < important <= most + self._spare_lines():  # A low picture is better than none.

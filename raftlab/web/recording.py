@@ -6,7 +6,7 @@ import gzip
 import json
 import sys
 from collections.abc import Iterator
-from itertools import product
+from itertools import count, product
 from pathlib import Path
 from typing import Any, Final
 
@@ -16,6 +16,7 @@ from raftlab.language import LANGUAGE
 from raftlab.tutor.course import INDEX, course
 from raftlab.web.host import Host
 from raftlab.web.pages import MENU
+from raftlab.web.pages.home import Home
 
 RECORDED: Final = {"home": "#/"} | {name: f"#/{name}" for name in MENU}
 _FRAME_MS: Final = 33
@@ -39,12 +40,14 @@ def write_recordings(parts: Path) -> None:
 
 def _lines(address: str, browser: dict[str, Any], length_ms: int) -> Iterator[str]:
     host = Host()
-    for at_ms in range(0, length_ms + 1, _FRAME_MS):
+    for at_ms in count(0, _FRAME_MS):
         message = {"tick": _FRAME_MS} if at_ms else {"open": address, "browser": browser}
         answer = json.loads(host.hear(json.dumps(message)), parse_float=lambda number: round(float(number), 2))
         answer.pop("store", None)  # A recording must not overwrite the reader's stored data.
         yield json.dumps([at_ms, answer], separators=(",", ":"))
-        if not host.page.is_moving():
+        # On a slow computer, the last frame stays for a while. So it must show what its caption says.
+        is_half_done = isinstance(host.page, Home) and not host.page.shows_result
+        if not host.page.is_moving() or (at_ms >= length_ms and not is_half_done):
             return
 
 

@@ -1202,7 +1202,7 @@ def test_an_early_lesson_says_why_a_voter_has_no_arrow() -> None:
 
     (win,) = (it for it in show.players[0].show.beats if it.kind == "elect.win")
 
-    assert win.reason.endswith("n2 has voted for n3, too. This vote hasn't arrived, but n3 doesn't need it.")
+    assert win.reason.endswith("n2 has voted for n3, too, but this vote hasn't arrived.")
 
 
 def test_a_filled_entry_is_committed_in_lesson_1_too_and_a_label_says_who_does_not_know_it() -> None:

@@ -70,6 +70,11 @@ class Canvas:
         """Return whether the `width` cells that begin at (x, y) are all empty. Below the canvas, they are."""
         return y >= self.height or all(cell[0] == " " for cell in self.rows[y][x : x + width])
 
+    def has_word_at(self, x: int, y: int) -> bool:
+        """Return whether the cell at (x, y) has a letter or a digit, or the second half of a wide character."""
+        letter = self.rows[y][x][0] if 0 <= y < self.height and 0 <= x < self.width else " "
+        return letter.isalnum() or not letter
+
     def fill(self, x: int, y: int, width: int, height: int, ground: str) -> None:
         """Fill a rectangle with a background colour, and erase its characters."""
         for line in range(y, y + height):

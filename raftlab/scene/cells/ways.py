@@ -95,7 +95,8 @@ def paint_flights(painting: Painting, flying: Sequence[Flying]) -> None:
         xs = [x for x, _ in points] if flight.source == flight.target else painting.places.fan
         heads.append((flight, points[place], min(xs), max(xs)))
     for (x, y), sides in lines.items():
-        painting.canvas.text(x, y, _CORNERS[sides], inks[x, y])
+        if not painting.canvas.has_word_at(x, y):  # A trail goes behind a label.
+            painting.canvas.text(x, y, _CORNERS[sides], inks[x, y])
     taken: list[Point] = []
     apart = 3 if painting.places.high else 1
     for flight, (x, y), first, last in sorted(heads, key=lambda it: -abs(it[1][1] - painting.y[it[0].source])):

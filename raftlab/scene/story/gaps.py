@@ -218,8 +218,8 @@ def explain_late_votes(timeline: Timeline, beats: list[Beat]) -> None:
         name = win.facts["node"]
         if late := uncounted_voters(timeline.state(win.position), name):
             text = tr_count(
-                "{late} has voted for {node}, too. This vote hasn't arrived, but {node} doesn't need it.",
-                "{late} have voted for {node}, too. These votes haven't arrived, but {node} doesn't need them.",
+                "{late} has voted for {node}, too, but this vote hasn't arrived.",
+                "{late} have voted for {node}, too, but these votes haven't arrived.",
                 len(late), late=listed(late), node=name,
             )  # fmt: skip
             win.reason = sentences(win.reason, as_sentence(text))

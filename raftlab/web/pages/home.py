@@ -107,6 +107,11 @@ class Home(Page):
         scene = self._player.scene()
         return replace(scene, before=_plain(scene.before), after=_plain(scene.after))
 
+    @property
+    def shows_result(self) -> bool:
+        """Return whether the movement of the current beat is over."""
+        return self._player.at_ms >= self._player.show.result_ms(self._player.beat)
+
     def is_moving(self) -> bool:
         return self._is_playing and not self._is_waiting
 
