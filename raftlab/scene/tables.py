@@ -62,7 +62,7 @@ def _values(table: Table, timeline: Timeline, position: int) -> Iterator[tuple[B
 def _sessions(table: Table, timeline: Timeline, position: int) -> Iterator[tuple[Box, ...]]:
     def last_request(machine: Machine, client: str) -> str:
         last = machine.last_result(client)
-        return tr("not listed") if last is None else tr("request {sequence}", sequence=last.sequence)
+        return tr("no session") if last is None else tr("request {sequence}", sequence=last.sequence)
 
     for client in table.names:
         yield _on_each_node(timeline.state(position), client, last_request)

@@ -45,7 +45,7 @@ from raftlab.scene.scene import STAYS_AT, Flying, Show
 from raftlab.scene.sheet import Box
 from raftlab.scene.story import status
 from raftlab.scene.story.gaps import explain_late_votes, explain_results, name_old_candidates
-from raftlab.scene.story.words import RING
+from raftlab.scene.story.words import RING, as_sentence
 from raftlab.session.board_show import BoardShow
 from raftlab.session.lane import Lane
 from raftlab.session.played_step import fold_in_order
@@ -266,7 +266,7 @@ class LessonShow:
         timeline = lane.timeline
         at_us = timeline.time_of(max(0, lane.position)) - timeline.time_of(0)
         two = "" if self.play.lesson.hides_terms else _two_leaders(lane.state())
-        line = StoryLine(at_us=at_us, say=two or status(lane.state()), why=reason)
+        line = StoryLine(at_us=at_us, say=as_sentence(two or status(lane.state())), why=reason)
         if not (reason or self.play.lesson.has_simple_commits) and _has_only_given_logs(lane):
             line = replace(line, why=tr("All boxes start dashed here: the picture doesn't show commits of the past."))
         if waiting := self._waiting_message(lane):

@@ -67,7 +67,8 @@ def _answers(controls: LessonControls) -> list[Line]:
     found: list[Line] = [()] if play.choices else []
     is_solved = any(right for _, _, right in controls.options())
     is_wrong = (reply := controls.reply()) is not None and not reply[0]
-    for place, (label, marked, right) in enumerate(controls.options()):
+    # A wrong choice comes last, because the title "Not quite" must not follow the right answer.
+    for place, (label, marked, right) in sorted(enumerate(controls.options()), key=lambda it: is_solved and it[1][1]):
         if is_solved and not (marked or right):
             continue
         if marked and is_wrong:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import pytest
 from click.testing import CliRunner
 
 from raftlab.cli.learn import command
@@ -11,3 +12,11 @@ def test_a_number_names_a_lesson() -> None:
     result = CliRunner().invoke(command, ["2"])
 
     assert "`raftlab learn quorum-math` needs a terminal" in f"{result.output} {result.exception}"
+
+
+def test_in_a_terminal_learn_opens_the_list_of_lessons(monkeypatch: pytest.MonkeyPatch) -> None:
+    opened: list[str] = []
+    monkeypatch.setattr("raftlab.tui.terminal.has_terminal", lambda: True)
+    monkeypatch.setattr("raftlab.tui.starting.home_screen", lambda: opened.append("home"))
+
+    assert (CliRunner().invoke(command, []).output, opened) == ("", ["home"])

@@ -1101,3 +1101,14 @@ def test_a_vote_request_that_is_still_on_its_way_gets_no_whole_arrow() -> None:
     assert [it.term for it in scene.after.rows] == [4, 4, 4, 2, 3]
     assert [it.voter for it in scene.after.arrows()] == ["n1", "n2", "n4"]
     assert [it.flight.target for it in scene.flying] == ["n5"]
+
+
+def test_in_the_lecture_the_heartbeats_restart_all_timers() -> None:
+    show = lecture_parts(data_path("lessons", "lecture", "lecture.yaml"))[1].begin().show
+    act = next(show.act(at) for at, it in enumerate(show.beats) if it.sentence.startswith("n3 sends heartbeats"))
+
+    pairs = zip(act.start.rows, act.end.rows, strict=True)
+    changes_ms = [int(new.time_left[:-3]) - int(old.time_left[:-3]) for old, new in pairs if old.time_left]
+
+    assert len(changes_ms) == 4
+    assert -10 not in changes_ms  # The heartbeats need 10 ms.

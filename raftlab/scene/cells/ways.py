@@ -130,11 +130,13 @@ def paint_links(painting: Painting) -> None:
     """Draw the picture's working links, or its broken links. Each link goes up or down in its own column."""
     picture, canvas, (first, last) = painting.picture, painting.canvas, painting.places.fan
     ends = {row.name: (last if row.role == "follower" else first, painting.y[row.name]) for row in picture.rows}
+    forward = next((it.name for it in picture.rows if it.role != "follower"), "")
+    broken = (*picture.broken, *((forward, it.name) for it in picture.rows if picture.is_cut(it) and not it.lost_way))
     # The longest link goes outside, so that it crosses no other link.
-    links = sorted(picture.working or picture.broken, key=lambda it: abs(ends[it[0]][1] - ends[it[1]][1]))
+    links = sorted(picture.working or broken, key=lambda it: abs(ends[it[0]][1] - ends[it[1]][1]))
     lines, signs = dict[Point, int](), dict[Point, str]()
     for place, (one, other) in enumerate(links):
-        turn = max(first + 1, last - 2 - 2 * place)
+        turn = max(first + 1, last - (2 if picture.working else 6) - 2 * place)
         top, bottom = sorted((ends[one][1], ends[other][1]))
         is_straight = (
             not (picture.working or picture.one_way) and ends[one][0] == ends[other][0] == first and bottom - top > 7

@@ -85,7 +85,7 @@ class Facts(TypedDict, total=False):
     reached: list[str]  # These learners have caught up.
 
     # Faults and broken rules
-    last: int  # The last of several faults has this position.
+    last: int  # The last of several faults or heartbeats has this position.
     affected: list[str]  # The fault concerns these nodes.
     back: bool  # A node runs again.
     network: bool  # Links have changed.

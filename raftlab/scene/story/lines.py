@@ -79,6 +79,8 @@ def follow(found: Sequence[Beat], lines: Sequence[StoryLine], timeline: Timeline
         elif line.message:
             place = _next_message(timeline, line.message, max(position + 1, timeline.index_at(after - 1) + 1))
             beat = Beat("message", place, timeline.time_of(place), {})
+            if line.timers:  # Heartbeats arrive together. The picture must show all restarted timers.
+                beat.facts["last"] = timeline.index_at(beat.at_us)
             if line.on_its_way:
                 before = timeline.index_at(beat.at_us - 1)
                 beat = Beat("own", before, timeline.time_of(before), {"arrival": place})
