@@ -167,8 +167,9 @@ class Painting:
                 x = places.log_x + self.columns.index(cell.index) * places.column
                 if y == self.y[name] and not self.canvas.is_free(x, y, places.column - 1):
                     continue
-                if y != self.y[name] and self.canvas.is_free(places.line_x - 2, y, x - places.line_x + 2):
-                    self.canvas.text(x - 1 - cells(tr("deleted")), y, tr("deleted"), palette.bad)
+                left = x - 1 - cells(tr("deleted"))  # Below a node, the word would seem to be about this node.
+                if left >= places.log_x and y != self.y[name] and self.canvas.is_free(left, y, x - left):
+                    self.canvas.text(left, y, tr("deleted"), palette.bad)
                 text = str(cell.term) if len(self.picture.columns) > COLUMNS else cell.text
                 self.canvas.text(x, y, "×", palette.bad, style=BOLD)
                 self.canvas.text(x + 1, y, cut(" " + text, places.column - 2), palette.lines[hue(cell.term)])

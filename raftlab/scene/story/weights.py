@@ -119,9 +119,11 @@ def heaviest(found: list[Beat], most: int) -> list[Beat]:
     """Return the `most` beats with the highest weights, in their original order. Drop beats that lack their cause."""
 
     def makes_sense(beat: Beat, among: list[Beat]) -> bool:
+        if "is_written" in beat.facts:  # The author knows best.
+            return True
         cause = _NEEDED_BEATS.get(beat.kind)
         if beat.kind == "elect.two":  # Two rival candidates are interesting only together with the result.
-            return "is_written" in beat.facts or any(
+            return any(
                 it.is_about("elect.split", "elect.lost") and it.facts["term"] == beat.facts["term"] for it in among
             )
         return cause is None or any(
