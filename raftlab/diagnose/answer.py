@@ -143,7 +143,8 @@ def _diagnosis(timeline: Timeline, name: str, history: ClusterHistory) -> Diagno
         nodes = known.voters | ({*history.files} - history.gone()) if known.voters else set()
         nodes -= known.unused_voters().keys()
         waiting = known.ending.searching if findings[0].kind == "new-voter-missing" else []
-        urls = ClientUrls(timeline.header.client_urls, nodes, known.ending.support.majority or waiting, findings)
+        running = known.ending.support.majority or known.ending.support.half_cut or waiting
+        urls = ClientUrls(timeline.header.client_urls, nodes, running, findings)
         write_test = urls.in_text(write_test_words(known, findings[0])) if can_test else ""
         findings = tuple(map(urls.in_finding, findings))
         return Diagnosis(

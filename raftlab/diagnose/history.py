@@ -358,7 +358,8 @@ class ClusterHistory:
             return None  # etcd first logs that it closes, and then why its start failed.
         if seen := self._seen_to_end(node, started_us, sign.at_us):
             return self._down(node, seen, "sudden")
-        if not has_just_started and self.first("already-running", node, sign.at_us, sign.at_us + SECOND):
+        is_blocked = self.first("already-running", node, sign.at_us, sign.at_us + SECOND)
+        if is_blocked and not (has_just_started or self._never_ran(sign)):
             return None  # A second process wrote to this file. The first process can still run.
         locked = self.first("already-running", node, sign.at_us, sign.at_us + LOCK_WARNING)
         is_second = locked and not locked.values["fatal"] and not is_fatal
@@ -372,6 +373,13 @@ class ClusterHistory:
             return None
         proof = self._first_refusal(node, started_us, sign.at_us) or sign
         return self._down(node, proof, "sudden" if is_whole else "unknown", "unseen")
+
+    def _never_ran(self, error: Sign) -> bool:
+        """Return whether the node's lines begin with this error, and the other nodes try in vain to reach the node."""
+        if self.first("line", error.node, end_us=error.at_us - SECOND) or self._goes_on(error):
+            return False
+        connects = any(it.peer == error.node for it in self.all("connected"))
+        return not connects and any(it.peer == error.node for it in self.all("unreachable", "", error.at_us))
 
     def _goes_on(self, sign: Sign) -> bool:
         """Return whether the node still takes part in Raft after this event, without a new start."""

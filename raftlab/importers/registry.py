@@ -282,6 +282,7 @@ def _read_cluster(parts: Sequence[tuple[Source, Part]], progress: Progress | Non
     for stream in streams:
         names.separate(stream)
         names.find_added_id(stream)
+        names.find_blocked_id(stream, streams)
     imported = build_trace(join_rotated(without_borrowed_ids(streams, names), reports), names, reports)
     imported.ids = names.unique_ids()
     return imported

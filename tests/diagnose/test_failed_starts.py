@@ -8,9 +8,11 @@ from pathlib import Path
 import pytest
 
 from raftlab.core.errors import SeveralClustersError
+from raftlab.core.log import UNKNOWN
 from raftlab.diagnose import as_text
 from raftlab.diagnose.answer import history_of
 from raftlab.session import open_traces
+from raftlab.session.debug_view import words_of
 from tests.diagnose.test_outages import OUTAGES, diagnosed
 
 
@@ -50,6 +52,17 @@ def test_the_error_of_a_new_process_does_not_stop_the_leader(later: list[str], i
 
     assert down
     assert ("unseen" in down.values) == is_new
+
+
+def test_a_restart_shows_no_applied_index_that_is_out_of_date_at_once(tmp_path: Path) -> None:
+    start = zap(30, "info", "newRaft f1 [peers: [], term: 2, commit: 9, applied: 0, lastindex: 9, lastterm: 2]")
+    timeline = open_traces([str(leader_log(tmp_path, start))]).timeline
+    last = len(timeline) - 1
+
+    assert "commit index 9, log ends at entry 9. raftlab doesn't know n1's vote and last applied entry" in words_of(
+        timeline.event(last)
+    )
+    assert timeline.state(last).nodes["n1"].last_applied is UNKNOWN
 
 
 def test_the_advice_is_about_the_directory_in_the_error(tmp_path: Path) -> None:

@@ -58,6 +58,7 @@ LINES = {
     "reloads": "I | raft: newRaft {node} [peers: [], term: 2, commit: 9, applied: 9, lastindex: 9, lastterm: 2]",
     "stops": "N | pkg/osutil: received terminated signal, shutting down...",
     "removes": "I | etcdserver/membership: removed member {0} from cluster f",
+    "lists": "I | etcdserver/membership: added member {0} [http://{0}:1] to cluster f",
     "updates": "I | etcdserver/membership: updated member {0} [http://{1}:1] in cluster f",
     "connects": "I | rafthttp: peer {0} became active",
     "disconnects": "I | rafthttp: peer {0} became inactive (message send to peer failed)",

@@ -29,6 +29,12 @@ async def test_the_first_screen_says_what_went_wrong_and_what_to_do() -> None:
         assert "n3.log:183" in words_in(app, "#scene"), "the picture shows the most important step"
 
 
+async def test_the_advice_to_keep_the_data_is_visible_while_etcd_says_to_delete_it() -> None:
+    opened = open_traces([str(OUTAGES / "forcenew-35")])
+    async with showing(lambda: DebugScreen(Session([Lane(opened.timeline)]), opened, "logs"), (140, 40)) as (app, _):
+        assert "Do this first: Keep the data" in words_on(app)
+
+
 async def test_a_digit_goes_to_a_step_of_the_diagnosis() -> None:
     async with showing(etcd, WIDE) as (app, pilot):
         places = []

@@ -11,6 +11,7 @@ class NodeObserved(Event, frozen=True, gc=False):
     """A log file shows a node's state, but not how the node got there. The given fields replace the old values.
 
     `unknown` lists the fields that become UNKNOWN: "vote", "commit", "applied", "last_index" or "last_term".
+    If such a field also has a value, this value is already out of date.
     If the commit index of a running node falls, `old_commit` has the value before this event.
     """
 
@@ -35,8 +36,9 @@ class NodeObserved(Event, frozen=True, gc=False):
     def evolve(self, cluster: Cluster) -> None:
         node = cluster.nodes[self.node]
         for field, attribute in _OBSERVED:
-            value = getattr(self, field)
-            if value is not UNKNOWN or field in self.unknown:
+            if field in self.unknown:
+                setattr(node, attribute, UNKNOWN)
+            elif (value := getattr(self, field)) is not UNKNOWN:
                 setattr(node, attribute, value)
         node.log.observe_end(self.last_index, self.last_term)
         if "last_index" in self.unknown:

@@ -341,11 +341,10 @@ def until_restarted(case: Case) -> None:
 
 
 def count_failed_starts(case: Case) -> None:
-    """Record how many starts failed at the same address, if more than one did, and whether the node was down."""
+    """Record how many starts failed at the same address, if more than one did."""
     failed = (it for it in case.signs if it.values.get("address") == case.values.get("address"))
     times_us = [it.at_us for it in failed if it.values.get("fatal")]
     repeats = sum(later - earlier > MOMENT for earlier, later in pairwise(times_us))
-    case.values["was_down"] = bool(case.history.period("down", case.node, case.start_us - SECOND))
     case.values["starts"] = repeats and repeats + 1
 
 

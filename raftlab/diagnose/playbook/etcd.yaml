@@ -99,6 +99,7 @@ signs:
   already-running: ['listen tcp {address}: bind: address already in use', 'holds the file lock|db file is flocked|file already locked']
   dns: ['lookup (?=_etcd-server(-ssl)?(?P<srv>[\w.-]+)|){host}( on \S+)?: (dial (udp|tcp) (?P<dns_server>\S+:53): connect: (network is unreachable|no route))?', '(failed resolving|could not resolve) host {host}', 'failed to resolve']
   discovery: ['discovery (server|service|token)(…error: {error…})?']
+  version-too-old: ['current version: {version} is lower than determined cluster version: {needed_version}']
   version-skew: ['invalid downgrade|cannot be downgraded|is not compatible; too|version incompatib|disallowed custom content|illegal v2store|incompatible with current running']
   unknown-peer-removal: ['unexpected removal of unknown']
   fatal: ['^fatal: (discovery failed \(error: )?{error…}']
@@ -141,7 +142,7 @@ signs:
   unreachable:
     - '(prober detected unhealthy status|failed to reach the peer URL)…-id: {peer}(…error: (Get \S+ )?{error…})?'
     - 'health check for peer {peer} could not connect: (<nil>|{error…})'
-    - 'failed to reach the peerURL\S+ of member {peer} \((Get \S+ )?{error…}'
+    - 'failed to (reach|unmarshal the response body got from) the peerURL\S+ of member {peer} \((Get \S+ )?{error…}'
     - 'failed to (read|dial|write) {peer} on …\((?P<error>.*(timeout|no route|unreachable))'
     - 'failed to dial {peer} on …(?P<error>(?P<other_id>to field mismatch))'
   disconnected: ['^peer became inactive…peer-id: {peer}']
@@ -711,13 +712,14 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - {text: "{?not_back}Find the other process that blocks {node} on its machine.", command: ss -ltnp; lslocks; pgrep -a etcd, reason: Don't stop this process yet. Perhaps it is an etcd node that the cluster needs.}
     - text: "{?!address}{?not_back}If that process is an older, healthy copy of {node}, keep it, and stop the new one. If it is another program, such as a backup, end it, so that {node} can start."
       reason: "If the older copy hangs or doesn't answer, end it with `kill -9`. Then start {node} with its old data."
-    - text: "{?address}{?not_back}If that process is {node} itself and works, keep it. Stop the service or the script that starts {node} a second time."
+    - text: "{?address}{?not_back}If that process is a working copy of {node}, keep it. Stop the service or the script that starts {node} a second time."
     - text: "{?address}{?is_other_port}{?not_back}If that process isn't an etcd node that you need, free the port or give {node} another port. Then start {node}."
       reason: "{address} is probably {node}'s address for clients, in `--listen-client-urls`. If you change that flag, also change `--advertise-client-urls` and the settings of your clients."
     - text: "{?is_raft_port}{?not_back}If that process isn't an etcd node that you need, free the port or give {node} another port. Then start {node}."
       reason: "Port {raft_port} is {node}'s port for other nodes, in `--listen-peer-urls`. If you change it, the cluster must store the new URL. That needs a leader. Look up the node's ID with `etcdctl member list`, and run `etcdctl member update ID --peer-urls=NEW_URL`."
     - text: "{?address}{?!is_raft_port}{?!is_other_port}{?not_back}If that process isn't an etcd node that you need, free the port or give {node} another port. Then start {node}."
       reason: If you change the port that other nodes connect to, the cluster must store the new URL. That needs a leader. Look up the node's ID with `etcdctl member list`, and run `etcdctl member update ID --peer-urls=NEW_URL`.
+  version-too-old: [{text: "Start {node} with etcd {needed_version} and its old data.", reason: "To return to an older minor version, it isn't enough to replace the program."}]
   version-skew: [{text: "Start {node} with the version that the cluster uses.", reason: "Upgrade only one minor version at a time. To return to an older minor version, it isn't enough to replace the program."}]
   no-access:
     - text: "Check {node}'s setting `--data-dir`. {node} used `{old_directory}` before, but the error names `{directory}`."

@@ -625,7 +625,6 @@ already-running:
     - "{?first.fatal}An attempt to start {node} failed: another process had locked a file that {node} needed."
     - "{node}'s start was blocked, perhaps because another process had locked its database file."
   together: "{nodes} could not start: another process was using {address}."
-  effect: "{?!stop}{?!was_down}The files show this at {time}. Check whether somebody has started {node} twice."
   steps:
     first:
       - "{?stop.seen}{?attempt}{?!start}{?!retry}During this new start, {first} logs this message: `{text}`."
@@ -635,6 +634,12 @@ already-running:
     stop: *stops
     back: "{?stop}{node} starts, this time without the error."
     last: *again
+version-too-old:
+  until: works-again
+  add: [find_unused_id]
+  headline: "{node} stopped: it ran etcd {version}, but the cluster needed etcd {needed_version}."
+  together: "{nodes} stopped: they ran an older etcd, but the cluster needed etcd {needed_version}."
+  steps: {<<: *line-steps, stop: *stops}
 version-skew:
   until: works-again
   add: [find_unused_id]

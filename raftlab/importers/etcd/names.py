@@ -12,6 +12,8 @@ DEFAULT_ID: Final = "8e9e05c52164694d"
 
 _UNMATCHED: Final = re.compile(r"no match found for existing member \((\w+),")
 _LISTED: Final = re.compile(r"ID:(\w+) RaftAttributes:\{[^{}]*\} Attributes:\{Name:(\S*) ")
+_BUSY: Final = re.compile(r"listen tcp (\S+): bind: address already in use")
+_PROBE_FAILS: Final = ("health check for peer", "prober detected unhealthy status")  # not translated
 
 
 class Names:
@@ -86,10 +88,24 @@ class Names:
         added = [identifier for identifier, said in listed.items() if not said and identifier not in self._said]
         is_new = name and not stream.node and name not in (*listed.values(), *self._said.values())
         if is_new and len(added) == 1 and added == _UNMATCHED.findall(error):
-            stream.node = stream.clock = added[0]
+            _give_id(stream, added[0])
             self.say(stream.node, name)
-            for fact in stream.facts:
-                fact.node = stream.node
+
+    def find_blocked_id(self, stream: Stream, streams: list[Stream]) -> None:
+        """If a node can't open its peer port before it logs an id, give its stream the id that has this address.
+
+        The process at this port could be the node itself. So the others must fail to reach it, and never succeed.
+        """
+        if stream.node or not stream.facts or stream.facts[-1].form != "fatal":
+            return
+        busy = _BUSY.search(stream.facts[-1].args[0])
+        found = [it for it, urls in self._urls.items() if busy and any(url.endswith(f"//{busy[1]}") for url in urls)]
+        if len(found) != 1 or any(it.node == found[0] for it in streams):
+            return
+        notes = [it for other in streams for it in other.facts if it.form == "note" and found[0] in it.args[0]]
+        fails = any(it.at_us > stream.facts[-1].at_us and it.args[0].startswith(_PROBE_FAILS) for it in notes)
+        if fails and not any(it.args[0].startswith("peer became active") for it in notes):  # not translated
+            _give_id(stream, found[0])
 
     def key(self, identifier: str) -> str:
         """Return the unique name of the node in the trace, or else its id.
@@ -140,3 +156,9 @@ class Names:
     def _name_by_url(self, identifier: str) -> str | None:
         found = (self._name_at_url.get(url) for url in self._urls.get(identifier, ()))
         return next((name for name in found if name), None)
+
+
+def _give_id(stream: Stream, identifier: str) -> None:
+    stream.node = stream.clock = identifier
+    for fact in stream.facts:
+        fact.node = identifier

@@ -122,6 +122,8 @@ def new_raft(builder: Builder, member: Member, fact: Fact) -> None:
     observed: dict[str, Any] = {"vote": None} if fresh else {"unknown": ("vote",)}
     if not fresh and member.saved is not None and member.saved[0] == int(term):
         observed = {"vote": member.saved[1]}
+    if applied != commit:  # The node now applies its committed entries again, and logs nothing about that.
+        observed["unknown"] = (*observed.get("unknown", ()), "applied")
     member.introduced = member.up = True
     member.emit(
         e.NodeObserved, id=member.id, status=UP, role=FOLLOWER, term=int(term), leader=None, commit=int(commit),
@@ -130,8 +132,6 @@ def new_raft(builder: Builder, member: Member, fact: Fact) -> None:
     member.known = {"term": int(term), "role": FOLLOWER, "commit": int(commit), "vote": observed.get("vote", UNKNOWN)}
     member.end, member.led_at, member.tail_known = (int(last_term), int(last_index)), None, True
     member.booting = True
-    if applied != commit:  # The node now applies its committed entries again, and logs nothing about that.
-        member.emit(e.NodeObserved, unknown=("applied",))
 
 
 def became_follower(builder: Builder, member: Member, fact: Fact) -> None:

@@ -54,8 +54,8 @@ def _muted(text: str) -> list[Line]:
 # -- the diagnosis ------------------------------------------------------------------------------------------------
 
 
-def diagnosis(view: View, *, advice_first: bool = False) -> list[Line]:
-    """Return lines that say what went wrong and what to do. `advice_first` moves the first advice to the top."""
+def diagnosis(view: View) -> list[Line]:
+    """Return lines that say what went wrong and what to do. The first advice is at the top, where you always see it."""
     found = view.diagnosis
     if found is None:
         return _muted(tr("There is no diagnosis for this run."))
@@ -66,10 +66,10 @@ def diagnosis(view: View, *, advice_first: bool = False) -> list[Line]:
         lines[:0] = [*why(view), (), *_muted(tr("The first broken rule can cause the later ones, so begin there:"))]
     top = len(lines)
     for finding in found.findings[:1]:
-        lines += _muted(sentences(finding.effect, found.ending, found.remarks))
         for number, step in enumerate(finding.steps, 1):
             text = f"{number}  {step.when}  {step.text}  {line_name(view.timeline, step.file, step.line)}"
             lines.append((Said(text, "ink", BOLD if step.event == view.position else 0),))
+        lines += _muted(sentences(finding.effect, found.ending, found.remarks))
         lines.append(())
         for number, (action, head) in enumerate(numbered(finding.do_first)):
             advice: list[Line] = [(Said(head + labelled(action, number, is_over=found.is_over), "gold_text", BOLD),)]
@@ -78,7 +78,7 @@ def diagnosis(view: View, *, advice_first: bool = False) -> list[Line]:
             advice += _muted(action.risk) if action.risk else []
             advice += [(Said(row, "ink", BOLD),) for row in action.command.splitlines()]
             advice += _muted(action.reason) if action.reason else []
-            place = top if advice_first and not number else len(lines)
+            place = len(lines) if number else top
             lines[place:place] = advice
         lines += _muted(found.write_test) if found.write_test else []
     others = (id_warning([it]) or it.headline for it in found.findings[1:])

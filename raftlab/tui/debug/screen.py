@@ -30,7 +30,7 @@ from raftlab.session.workbench import Workbench
 from raftlab.trace import TraceHeader
 from raftlab.tui.app import RaftlabApp
 from raftlab.tui.bars import TabLine, TitleLine
-from raftlab.tui.debug.details import DETAILS, LABELS, LONGEST, diagnosis, line_name, warning
+from raftlab.tui.debug.details import DETAILS, LABELS, LONGEST, line_name, warning
 from raftlab.tui.debug.event_list import EventList
 from raftlab.tui.debug.keys import DEBUG_KEYS
 from raftlab.tui.debug.searches import NOT_FOUND, Searches
@@ -395,8 +395,6 @@ class DebugScreen(Screen[None]):
         else:
             above = [] if self.front == "diagnosis" else warning(view)  # The diagnosis has the warning itself.
             lines = above + DETAILS[self.front](view)
-            if self.front == "diagnosis" and not self.has_class("-high"):
-                lines = diagnosis(view, advice_first=True)
             if self.front == "why":  # Scroll so that the event and its nearest causes are visible.
                 pane.top = max(0, len(above) + len(view.causes) - pane.size.height)
             pane.show_lines(lines)

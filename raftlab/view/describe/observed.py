@@ -44,7 +44,7 @@ def _observed(event: e.NodeObserved) -> str:
     if event.role is not UNKNOWN:
         said.append(state_word(event.role))
     for field, (words, without) in _FIELDS.items():
-        if (value := getattr(event, field)) is not UNKNOWN:
+        if (value := getattr(event, field)) is not UNKNOWN and field not in event.unknown:
             said.append(without if value is None else words.format_map({field: value}))
     if event.config is not UNKNOWN:
         said.append(config_text(event.config))
