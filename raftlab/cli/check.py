@@ -10,7 +10,13 @@ from pathlib import Path
 import click
 
 from raftlab.cli.check_history import print_history
-from raftlab.cli.check_reports import print_groups, refuse_other_than_results, write_gradescope, write_pages
+from raftlab.cli.check_reports import (
+    print_groups,
+    print_other_rules,
+    refuse_other_than_results,
+    write_gradescope,
+    write_pages,
+)
 from raftlab.cli.check_tests import FAILED_UNRECORDED, NOTHING_RECORDED, print_failure, run_command
 from raftlab.cli.check_text import offer_debugger, print_answer, print_limits
 from raftlab.cli.errors import INTERRUPTED, MISTAKE, with_verdict
@@ -221,6 +227,7 @@ def _print(groups: dict[str, list[Run]], pages: list[str]) -> None:
         _explain(failed[0], groups)
         say()
     _explain(shown, groups)
+    print_other_rules([it for runs in groups.values() for it in runs], shown)
     answers = [it.answer for runs in groups.values() for it in runs if it.answer]
     if answers and not any(it.went_wrong for it in best):
         print_limits(answers)

@@ -5,7 +5,9 @@ from __future__ import annotations
 import json
 import os
 import re
+import shlex
 import sys
+from collections import Counter
 from html import escape
 from pathlib import Path
 from shutil import get_terminal_size
@@ -17,6 +19,7 @@ from raftlab.core.screen_text import screen_text
 from raftlab.core.widths import cells, padded
 from raftlab.files import EXPORTED_PAGE, refuse_other_kind, whole_file
 from raftlab.language import sentences, shown, tr, tr_as
+from raftlab.own_raft.answer import Answer
 from raftlab.own_raft.folders import on_all_cores
 from raftlab.own_raft.runs import Run, by_test
 
@@ -49,21 +52,10 @@ def _test_words(runs: list[Run]) -> str:
 
 def _broken_rules(runs: list[Run]) -> list[str]:
     """Return a text for each rule that breaks first in some run. Different first rules can mean different bugs."""
-    texts, total = [], len(runs)
-    for rule in dict.fromkeys(it.first.invariant for it in sorted(runs, key=Run.rank) if it.first):
-        count = sum(it.first.invariant == rule for it in runs if it.first)
-        later = sum(any(it.invariant == rule for it in run.answer.broken[1:]) for run in runs if run.answer)
-        text = (
-            tr("{rule} broken in {count} of {total} runs (and after another rule in {later} more)")
-            if later
-            else tr("{rule} broken in {count} of {total} runs")
-        )
-        texts.append(
-            text.format(rule=shown(rule), count=count, later=later, total=total)
-            if total > 1
-            else tr("{rule} broken", rule=shown(rule))
-        )
-    return texts
+    counts = Counter(it.invariant for run in runs if run.answer for it in run.answer.broken)
+    text = tr("{rule} broken in {count} of {total} runs") if len(runs) > 1 else tr("{rule} broken")
+    rules = sorted({it.first.invariant for it in runs if it.first})
+    return [text.format(rule=shown(it), count=counts[it], total=len(runs)) for it in rules]
 
 
 def _rule_words(runs: list[Run]) -> str:
@@ -96,6 +88,17 @@ def print_groups(groups: dict[str, list[Run]]) -> None:
         else:
             say_styled(styled(start + _rule_words(runs), dim=not any(it.went_wrong for it in runs)))
     say()
+
+
+def print_other_rules(runs: list[Run], explained: Run) -> None:
+    """Print a command for each rule that breaks first in some run, except the rule that is already explained."""
+    examples: dict[str, Answer] = {}
+    for run in (explained, *sorted(runs, key=Run.rank)):
+        if run.answer and run.first:
+            examples.setdefault(run.first.invariant, run.answer)
+    for rule, answer in list(examples.items())[1:]:
+        command = shlex.join(["raftlab", "check", *answer.files])
+        say(tr("To see a run that breaks {rule}: {command}", rule=shown(rule), command=command))
 
 
 def _explanation(run: Run) -> list[tuple[str, str]]:

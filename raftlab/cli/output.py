@@ -13,7 +13,7 @@ import click
 import msgspec
 
 from raftlab.core.screen_text import screen_text
-from raftlab.core.times import format_us
+from raftlab.core.times import format_clock, format_us, has_date
 from raftlab.core.widths import cells, padded
 from raftlab.files import STANDARD_OUTPUT
 from raftlab.language import shown, tr
@@ -87,7 +87,9 @@ def shown_time(time_us: int, unit: str) -> str:
     """Return a time as text: a duration for a simulation, ISO 8601 for a real clock, or a step number."""
     if unit == "us":
         return format_us(time_us)
-    return iso(time_us) if unit == "clock" else tr("step {step}", step=time_us)
+    if unit == "clock":
+        return iso(time_us) if has_date(time_us) else format_clock(time_us)
+    return tr("step {step}", step=time_us)
 
 
 def iso(time_us: int) -> str:

@@ -56,6 +56,11 @@ def format_span(span_us: int) -> str:
     return f"{span_us / 1_000_000:.1f} s"
 
 
+def has_date(time_us: int) -> bool:
+    """Return whether a clock's time includes a date. A simulated clock starts at 0, which would be the year 1970."""
+    return time_us >= 86_400_000_000
+
+
 def format_clock(time_us: int) -> str:
     """Return the time of day in UTC, such as 19:50:36.070."""
     seconds, rest = divmod(time_us, 1_000_000)

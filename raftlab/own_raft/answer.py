@@ -16,7 +16,7 @@ from raftlab.core.model import CANDIDATE, FOLLOWER, LEADER
 from raftlab.core.widths import cut
 from raftlab.importers.imported import without_collector
 from raftlab.importers.source import Source
-from raftlab.language import sentences, shown, tr
+from raftlab.language import listed, sentences, shown, tr
 from raftlab.own_raft import timers
 from raftlab.own_raft.facts import facts
 from raftlab.own_raft.reader import kept_votes, trace_of
@@ -30,6 +30,7 @@ if TYPE_CHECKING:
 
 _YEAR_US: Final = 365 * 86_400_000_000
 """A simulated clock starts near 0. A real clock counts from the year 1970."""
+_LOST_DATA: Final = ("Commit Is Final", "Leader Completeness", "State Machine Safety")
 _UNCHECKED: Final = {
     Claim.ENTRIES: tr(
         "Some entries up to index `last` are missing from the field `log`. So raftlab can't check the rules about logs"
@@ -218,6 +219,7 @@ def _notes(recording: Recording, timer_hints: tuple[str, ...]) -> tuple[str, ...
             )
         ]
     notes += _other_causes(recording.violations[0], recording) if recording.violations else ()
+    notes.append(_later_rules(recording.violations[1:]))
     notes += _election_problems(recording)
     empty = {it.node for it in recording.states if it.term == 0 < it.previous.term and not it.dead}
     if 2 * len(empty) > len(recording.nodes):
@@ -259,6 +261,20 @@ def _notes(recording: Recording, timer_hints: tuple[str, ...]) -> tuple[str, ...
             )
         )
     return tuple(filter(None, (shown(recording.cut_short), *notes)))
+
+
+def _later_rules(later: Sequence[Violation]) -> str:
+    """Name the rules that break after the first one, and quote the worst. The first rule alone can look harmless."""
+    if not later:
+        return ""
+    worst = min(later, key=lambda it: it.invariant not in _LOST_DATA)
+    return tr(
+        "This run also breaks {rules}. See {file}:{line}: {quotation}",
+        rules=listed(shown(it.invariant) for it in later),
+        file=Path(worst.state.file).name,
+        line=worst.state.line,
+        quotation=shown(worst.text),
+    )
 
 
 def _other_causes(first: Violation, recording: Recording) -> Iterator[str]:

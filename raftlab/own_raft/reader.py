@@ -164,7 +164,8 @@ class _Trace:
         if term > old.term:
             self.emit(e.TermAdvanced, cause, term)
         elif term < old.term or (state.vote is None and old.vote is not None):
-            self.emit(e.NodeObserved, None, term=term, vote=state.vote)
+            is_reset = term == old.term and not state.restarted
+            self.emit(e.NodeObserved, None, term=term, vote=state.vote, old_vote=old.vote if is_reset else UNKNOWN)
         new_role = role is not (FOLLOWER if state.restarted else old.role) or (
             term != old.term and role is not FOLLOWER
         )

@@ -1,7 +1,7 @@
-"""Define the colours of pictures: six colours for terms, a dark theme and a light theme.
+"""Define the colours of pictures: twelve colours for terms, a dark theme and a light theme.
 
 Gold marks only a leader or a majority. Red marks only something broken or lost. Tests check that each text has a
-contrast of at least 4.5. They also check that people with red-green colour blindness can distinguish the six colours.
+contrast of at least 4.5. They also check that people with red-green colour blindness can distinguish these colours.
 """
 
 from __future__ import annotations
@@ -11,8 +11,14 @@ from typing import Final
 
 from msgspec import Struct
 
-TERMS: Final = ("#0072B2", "#E69F00", "#009E73", "#CC79A7", "#C4A8FF", "#D4E79A")
-TEXT_ON_TERMS: Final = ("#FFFFFF", "#14110A", "#06140F", "#170B11", "#110B1C", "#12160A")
+TERMS: Final = (
+    "#0072B2", "#E69F00", "#009E73", "#CC79A7", "#C4A8FF", "#D4E79A",
+    "#7BE3F0", "#946134", "#0F6654", "#8E1878", "#6A35E8", "#549501",
+)  # fmt: skip
+TEXT_ON_TERMS: Final = (
+    "#FFFFFF", "#14110A", "#06140F", "#170B11", "#110B1C", "#12160A",
+    "#061416", "#FFFFFF", "#FFFFFF", "#FFFFFF", "#FFFFFF", "#0B1400",
+)  # fmt: skip
 
 
 class Theme(Struct, frozen=True):
@@ -36,12 +42,18 @@ class Theme(Struct, frozen=True):
 DARK: Final = Theme(
     name="dark", ground="#0F1115", ink="#F5F3EE", muted="#A3ABB8", faint="#3A404B", lane="#171A20", lit="#20242C",
     slot="#626A78", gold="#FFD23F", crown="#FFD23F", ring="#FFD23F", bad="#FF6B5E",
-    lines=("#2F93D1", "#E69F00", "#12A67D", "#CC79A7", "#C4A8FF", "#D4E79A"),
+    lines=(
+        "#2F93D1", "#E69F00", "#12A67D", "#CC79A7", "#C4A8FF", "#D4E79A",
+        "#7BE3F0", "#B98B66", "#8CE8BE", "#EE4FD8", "#8C6BFF", "#6FC21A",
+    ),
 )  # fmt: skip
 LIGHT: Final = Theme(
     name="light", ground="#FBFAF6", ink="#15171C", muted="#545B68", faint="#C9CBD0", lane="#F1EFE9", lit="#E8E5DC",
     slot="#8A8F99", gold="#8F6B00", crown="#FFC933", ring="#B27F00", bad="#B3261E",
-    lines=("#0072B2", "#9A6A00", "#00785A", "#A8467B", "#6F45C8", "#5C7300"),
+    lines=(
+        "#0072B2", "#9A6A00", "#00785A", "#A8467B", "#6F45C8", "#5C7300",
+        "#007A87", "#63391A", "#08423A", "#750F68", "#3510A8", "#1F7A00",
+    ),
 )  # fmt: skip
 THEMES: Final = {theme.name: theme for theme in (DARK, LIGHT)}
 

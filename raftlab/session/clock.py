@@ -7,7 +7,7 @@ from datetime import UTC, datetime, timedelta
 from typing import TYPE_CHECKING, Final
 
 from raftlab.core.errors import RaftlabError
-from raftlab.core.times import format_clock, format_us
+from raftlab.core.times import format_clock, format_us, has_date
 from raftlab.language import sentences, tr
 from raftlab.session.time_of_day import typed_time_us
 
@@ -36,7 +36,8 @@ def short_time(time_us: int, unit: str) -> str:
 def full_time(time_us: int, unit: str) -> str:
     """Format a time with all its digits. A time from a real clock also gets its date."""
     if unit == "clock":
-        return (_EPOCH + timedelta(microseconds=time_us)).strftime("%Y-%m-%d %H:%M:%S.%f UTC")
+        form = "%Y-%m-%d %H:%M:%S.%f UTC" if has_date(time_us) else "%H:%M:%S.%f"
+        return (_EPOCH + timedelta(microseconds=time_us)).strftime(form)
     return tr("step {number}", number=time_us) if unit == "step" else format_us(time_us)
 
 

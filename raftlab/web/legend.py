@@ -84,7 +84,7 @@ def _signs_of_elections() -> _Signs:
     return {
         tr(
             "The **colour and small number of a node** show its term. Each election starts a higher term."
-            " After term 6, the colours repeat."
+            " After term 12, the colours repeat."
         ): (Row("n1", term=1), Row("n2", term=2)),
         tr("An entry shows the **term** in which a leader created it. Its colour shows this term, too."): (
             _FIRST,

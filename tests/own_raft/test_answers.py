@@ -55,6 +55,20 @@ def test_a_clean_result_proves_nothing(path, changes, is_untested):
     assert ("no node deletes an entry" in text) == is_untested
 
 
+def test_check_names_the_later_rules_and_quotes_the_loss_of_data(path):
+    text = said(path, f"{STORED}; a commit=1; b commit=1; b vote=none; b vote=c; b log=")
+
+    assert "also breaks Needless Truncation and Commit Is Final. See run.jsonl:13: b deletes the committed" in text
+
+
+def test_events_show_a_reset_vote_and_simulated_times_without_a_date(path):
+    path.write_text(recording(f"{ELECTED}; b vote=none"))
+
+    assert (
+        "  00:00:00.070  b       Node b resets its vote, although it is still in term 1." in run("events", path).stdout
+    )
+
+
 @pytest.mark.parametrize("log", ["", "1"])
 def test_the_commit_of_an_old_entry_is_called_safe_only_if_all_nodes_have_it(path, log):
     assert ("This time the commit is safe" in said(path, f"{SECOND}; c log={log}; b commit=1")) == bool(log)

@@ -11,7 +11,7 @@ from msgspec.structs import replace
 
 from raftlab.core.commands import SetLink, SetTimer
 from raftlab.scene.acts.director import Flight
-from raftlab.scene.cells import BOLD, UNDERLINE, Canvas, CellDrawing, drawing
+from raftlab.scene.cells import BOLD, Canvas, CellDrawing, drawing
 from raftlab.scene.cells.canvas import CROWN, between
 from raftlab.scene.cells.painting import Painting, _wrapped
 from raftlab.scene.cells.palette import palette
@@ -348,11 +348,12 @@ def test_the_crown_tells_a_leader_from_an_old_one() -> None:
     assert looks(Picture((Row("n1", "candidate"),)), "▐") == []
 
 
-def test_term_7_has_the_colours_of_term_1_and_an_underlined_number() -> None:
-    first, seventh = (looks(Picture((Row("n0", term=term),)), f"{term}")[0] for term in (1, 7))
+@pytest.mark.parametrize("kind", ["true", "256"])
+@pytest.mark.parametrize("theme", THEMES.values(), ids=THEMES)
+def test_terms_1_to_12_have_different_colours(theme: Theme, kind: str) -> None:
+    colours = palette(theme, kind)
 
-    assert first[0] == seventh[0]
-    assert (first[1], seventh[1]) == (BOLD, BOLD | UNDERLINE)
+    assert len(set(colours.fills[1:])) == len(set(colours.lines[1:])) == 12
 
 
 def test_beats_that_are_over_are_darker_than_the_one_of_now() -> None:

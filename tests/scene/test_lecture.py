@@ -12,7 +12,7 @@ from msgspec.structs import replace
 
 from raftlab.content import data_path
 from raftlab.scene.acts.director import Act
-from raftlab.scene.colours import DARK, TERMS, term_colour
+from raftlab.scene.colours import DARK, term_colour
 from raftlab.scene.drawing.frames import Drawing
 from raftlab.scene.lecture_details import with_answer, with_buyers_of
 from raftlab.scene.scene import Show
@@ -558,8 +558,8 @@ def test_the_first_pictures_have_no_number_that_nobody_has_explained() -> None:
     assert nodes_with("term", scene(2), 0) == []
 
 
-def test_a_caption_says_that_the_colours_of_terms_repeat() -> None:
-    assert any(f"After term {len(TERMS)}, our colours repeat." in beat.reason for beat in scene(10).beats)
+def test_no_caption_says_that_term_7_repeats_a_colour() -> None:
+    assert not any("colours repeat" in beat.reason for beat in scene(10).beats)
 
 
 def test_a_bar_counts_the_new_voters_when_their_list_is_committed() -> None:
@@ -733,7 +733,7 @@ def test_anns_ticket_is_not_collected_until_she_asks_for_it() -> None:
 
 
 def test_all_nodes_of_etcd_have_heard_of_term_7_when_the_caption_names_it() -> None:
-    end = scene(10).act(step_with("our colours repeat", scene(10))).end
+    end = scene(10).act(step_with("so they have term 7", scene(10))).end
     assert [(row.role, row.term) for row in end.rows] == [("candidate", 7), ("follower", 7), ("follower", 7)]
 
 

@@ -416,10 +416,12 @@ async def test_a_recording_explains_its_own_signs_and_each_broken_rule(tmp_path)
         assert "line 9" in words_in(app, "#scene")
         await pilot.press("i")
         assert "a stores entry 2 from term 1." in words_in(app, "#detail")
+        assert "00:00:00.030  The log of c is empty.  line 3" in words_in(app, "#detail")
+        assert "Look at the code that increases" in words_in(app, "#detail")
         await pilot.press("question_mark")
         keys = " ".join(" ".join(it.text for line in app.screen.lines() for it in line).split())
         assert "up to its node's own commit index" in keys
-        assert "underlined" in keys
+        assert "underlined" not in keys
         assert "might not know" not in keys
         assert "let the cluster continue" not in keys
 

@@ -65,5 +65,5 @@ def test_a_former_candidate_is_not_said_to_ask_for_votes(files):
     reader = Reader("#/check")
     reader.use("Choose recordings", "files", files[1:2])
 
-    assert "A bar belongs to the node beside it." in reader.view.text
+    assert "A bar shows the votes for the node beside it. Red marks" in reader.view.text
     assert "leads, or asks for votes" not in reader.view.text

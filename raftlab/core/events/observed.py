@@ -28,10 +28,11 @@ class NodeObserved(Event, frozen=True, gc=False):
     config: Config = UNKNOWN
     unknown: tuple[str, ...] = ()
     old_commit: int = UNKNOWN
+    old_vote: str = UNKNOWN  # This is set only if the node resets its vote within a term.
 
     def importance(self) -> int:
-        """Return STEP if the event gives a role or a status, or lowers the commit index. Otherwise return DETAIL."""
-        return DETAIL if all(it is UNKNOWN for it in (self.role, self.status, self.old_commit)) else STEP
+        """Return STEP for a role, a status, a lower commit index or a reset vote. Otherwise return DETAIL."""
+        return DETAIL if all(it is UNKNOWN for it in (self.role, self.status, self.old_commit, self.old_vote)) else STEP
 
     def evolve(self, cluster: Cluster) -> None:
         node = cluster.nodes[self.node]

@@ -11,7 +11,7 @@ from msgspec.structs import replace
 from raftlab.core.widths import cells, cut, padded, wrap
 from raftlab.language import tr, tr_as
 from raftlab.scene.cells.bars import Bars
-from raftlab.scene.cells.canvas import BOLD, CROWN, UNDERLINE
+from raftlab.scene.cells.canvas import BOLD, CROWN
 from raftlab.scene.cells.palette import hue
 from raftlab.scene.cells.places import BAR, MARGIN
 from raftlab.scene.picture import COLUMNS, JOINT, LEARNER, LONGEST, MEMBERS, short_name, snapshot_text
@@ -184,7 +184,7 @@ class Painting:
         index, term = told[1], int(told[2])
         width = len(index) + cells(told[2]) + 4
         canvas.frame(x, y, width, palette.lines[hue(term)], high=self.places.high)
-        canvas.text(x, y, told[2], palette.lines[hue(term)], style=_style(term))
+        canvas.text(x, y, told[2], palette.lines[hue(term)], style=BOLD)
         canvas.text(x + width - len(index) - 2, y, index, palette.ink)
         canvas.text(x, self.places.ys[0] - (3 if self.places.high else 1), tr("last entry"), self.palette.muted)
 
@@ -228,13 +228,11 @@ class Painting:
             canvas.frame(x, y, width + needs_gap, rim, high=high, dashed=True, lines=len(lines))
             if needs_gap and cells(heading) == width:  # The frame's corner would join this heading to the next one.
                 heading += " "
-        canvas.text(x, y, tag, palette.on_ends[term] if filled else rim, style=_style(cell.term))
+        canvas.text(x, y, tag, palette.on_ends[term] if filled else rim, style=BOLD)
         if heading and filled:
             canvas.fill(x, y - 1, width, 1, palette.ends[term])
         heading_x = x + max(0, width - cells(heading)) // 2
-        canvas.text(
-            heading_x, y - 1, heading, palette.on_ends[term] if filled else rim, style=_style(cell.term) & ~BOLD
-        )
+        canvas.text(heading_x, y - 1, heading, palette.on_ends[term] if filled else rim)
         ink = palette.on_fills[term] if filled else palette.muted if lost else palette.ink
         for down, line in enumerate(lines):
             canvas.text(x + max(start, (width - max(map(cells, lines)) + 1) // 2), y + down, line, ink)
@@ -292,7 +290,7 @@ class Painting:
             ink = palette.muted if row.status == "crashed" else palette.ink
             name_x = max(name_x, x + 1) if high else x + width - 6
             canvas.text(name_x, y, name, ink, style=BOLD)
-            canvas.text(x + width - 1 - len(number.strip()), y, number.strip(), line, style=_style(row.term))
+            canvas.text(x + width - 1 - len(number.strip()), y, number.strip(), line, style=BOLD)
         else:
             if forward and high and row.role != "former":
                 canvas.fill(x, y - 1, width, 3, palette.fills[term])
@@ -301,7 +299,7 @@ class Painting:
                 canvas.block(x, y, width, palette.fills[term], high=high)
                 canvas.block(end, y, len(number), palette.ends[term], high=high)
             canvas.text(name_x, y, name, palette.on_fills[term], style=BOLD)
-            canvas.text(end, y, number, palette.on_ends[term], style=_style(row.term))
+            canvas.text(end, y, number, palette.on_ends[term], style=BOLD)
         if forward and row.role != "former":
             self._ring(row, x, y, palette)
         elif self.picture.is_cut(row) and not self.picture.working:
@@ -448,8 +446,3 @@ def _shown(picture: Picture, count: int) -> tuple[int, ...]:
     if picture.lit in columns:
         end = min(end, columns.index(picture.lit) + count)
     return columns[end - count : end]
-
-
-def _style(term: int | None) -> int:
-    """Return a term's text style. The colours repeat, so terms 7 to 12, 19 to 24 and so on are underlined."""
-    return BOLD | (UNDERLINE if term and (term - 1) // 6 % 2 else 0)

@@ -12,6 +12,7 @@ A colour is a string such as "#0072B2", or the number of a terminal colour such 
 from __future__ import annotations
 
 from functools import lru_cache
+from itertools import cycle, islice
 from typing import TYPE_CHECKING, Final
 
 from msgspec import Struct
@@ -29,7 +30,7 @@ class Palette(Struct, frozen=True):
     """All colours that a drawing uses.
 
     `fills` has the colour of each term. `ends` has the same colours but darker, and `lines` has colours for outlines.
-    Each tuple has 7 colours: one for "no term", and then one for each of the terms 1 to 6.
+    Each tuple has 13 colours: one for "no term", and then one for each of the terms 1 to 12.
     """
 
     ground: str
@@ -59,9 +60,9 @@ class Palette(Struct, frozen=True):
 
 
 def hue(term: int | None) -> int:
-    """Return the number of a term's colour, from 1 to 6.
+    """Return the number of a term's colour, from 1 to 12.
 
-    Term 7 gets colour 1 again. For term 0 or an unknown term, return 0.
+    Term 13 gets colour 1 again. For term 0 or an unknown term, return 0.
     """
     return (term - 1) % len(TERMS) + 1 if term else 0
 
@@ -102,29 +103,31 @@ def _true(theme: Theme) -> Palette:
 def _table(words: str, fills: str, on_fills: str, ends: str, on_ends: str, lines: str, dimmed: str) -> Palette:
     """Build a palette from lists of colours, separated by spaces. `dimmed` has the pale text, outline and fill."""
     ground, ink, muted, faint, lit, slot, gold, crown, bad = words.split()
-    fill, on_fill, end, on_end, line = (tuple(text.split()) for text in (fills, on_fills, ends, on_ends, lines))
+    lists = (text.split() for text in (fills, on_fills, ends, on_ends, lines))
+    fill, on_fill, end, on_end, line = ((it[0], *islice(cycle(it[1:]), len(TERMS))) for it in lists)
     strong = Palette(ground, ink, muted, faint, lit, slot, gold, crown, bad, fill, on_fill, end, on_end, line)
     text, edge, block = dimmed.split()
-    return replace(
-        strong,
-        dimmed=Palette(
-            ground, text, text, edge, lit, edge, text, text, text,
-            (block,) * 7, (text,) * 7, (block,) * 7, (text,) * 7, (edge,) * 7,
-        ),
-    )  # fmt: skip
+    blocks, texts, edges = ((it,) * len(fill) for it in (block, text, edge))
+    pale = Palette(ground, text, text, edge, lit, edge, text, text, text, blocks, texts, blocks, texts, edges)
+    return replace(strong, dimmed=pale)
 
 
+_MANY_BLOCKS: Final = (
+    "243 25 172 36 175 74 186 123 137 23 127 57 70", "231 231 16 16 16 16 16 16 16 231 231 231 16",
+    "240 24 130 29 132 67 143 80 95 22 90 55 64", "231 231 231 231 231 16 16 16 231 231 231 231 16",
+)  # fmt: skip
 # The first string of each table has the colours ground, ink, muted, faint, lit, slot, gold, crown and bad.
 _MANY: Final = {
     "dark": _table(
-        "233 255 248 238 235 242 221 221 203", "243 25 172 36 175 74 186", "231 231 16 16 16 16 16",
-        "240 24 130 29 132 67 143", "231 231 231 231 231 16 16", "248 32 172 36 175 74 186", "243 238 236",
+        "233 255 248 238 235 242 221 221 203", *_MANY_BLOCKS,
+        "248 32 172 36 175 74 186 123 137 121 207 99 76", "243 238 236",
     ),
     "light": _table(
-        "231 233 240 250 254 246 94 220 124", "243 25 172 36 175 74 186", "231 231 16 16 16 16 16",
-        "240 24 130 29 132 67 143", "231 231 231 231 231 16 16", "240 25 94 23 126 24 58", "246 250 254",
+        "231 233 240 250 254 246 94 220 124", *_MANY_BLOCKS,
+        "240 25 94 23 126 24 58 17 95 22 53 57 28", "246 250 254",
     ),
 }  # fmt: skip
+# 16 colours are enough for only 6 terms. So here term 7 has the colour of term 1.
 _FEW: Final = {
     "dark": _table(
         "ground ink 7 8 ground 8 11 11 9", "8 4 3 2 5 6 7", "15 15 0 0 0 0 0",

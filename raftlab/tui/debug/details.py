@@ -17,6 +17,7 @@ from raftlab.core.widths import padded
 from raftlab.diagnose.answer import id_warning
 from raftlab.diagnose.rendering import labelled, next_step, numbered
 from raftlab.language import sentences, shown, tr, tr_as
+from raftlab.own_raft.rules import RULES
 from raftlab.scene.cells import BOLD
 from raftlab.session.clock import full_time, row_time
 from raftlab.session.debug_view import line_of, words_of
@@ -61,9 +62,16 @@ def diagnosis(view: View) -> list[Line]:
         return _muted(tr("There is no diagnosis for this run."))
     headline = id_warning(found.findings[:1]) or found.headline
     lines: list[Line] = [(Said(headline, "ink", BOLD),)]
-    is_broken = isinstance(view.event, InvariantBroken) and view.timeline.header.source == OWN_RAFT
-    if is_broken and view.position > view.timeline.postings("InvariantBroken")[0]:
-        lines[:0] = [*why(view), (), *_muted(tr("The first broken rule can cause the later ones, so begin there:"))]
+    is_recording, broken = view.timeline.header.source == OWN_RAFT, view.timeline.postings("InvariantBroken")
+    if is_recording and isinstance(view.event, InvariantBroken) and view.position > broken[0]:
+        rule = RULES.get(view.event.invariant)
+        own = _muted(sentences(rule.look_at, rule.advice)) if rule else []
+        lines[:0] = [
+            *why(view),
+            *own,
+            (),
+            *_muted(tr("The first broken rule can cause the later ones, so begin there:")),
+        ]
     top = len(lines)
     for finding in found.findings[:1]:
         for number, step in enumerate(finding.steps, 1):
@@ -106,8 +114,7 @@ def why(view: View) -> list[Line]:
     if view.position < 0:
         return _muted(tr("Nothing has happened yet. → goes to the first event."))
     if isinstance(view.event, InvariantBroken) and view.event.proofs:
-        steps = (tr("Event {position:,}: {text}", position=at, text=shown(text)) for at, text in view.event.proofs)
-        return [(Said(it.replace("`", "")),) for it in steps]
+        return [_proof(view.timeline, *it) for it in view.event.proofs]
     lines = [
         _event(view.timeline, place, words, is_here=place == view.position) for place, words in view.causes.items()
     ]
@@ -117,6 +124,12 @@ def why(view: View) -> list[Line]:
     if effects:
         lines += [(), (Said(tr("It led to"), "muted"),), *(_event(view.timeline, place) for place in effects)]
     return lines
+
+
+def _proof(timeline: Timeline, position: int, text: str) -> Line:
+    when, origin = row_time(timeline.time_of(position), timeline.header.unit), timeline.origin(position)
+    place = f"  {line_name(timeline, origin.file, origin.line)}" if origin else ""
+    return Said(f"{when}  ", "muted"), Said(shown(text).replace("`", "")), Said(place, "muted")
 
 
 def _event(timeline: Timeline, position: int, words: str = "", *, is_here: bool = False) -> Line:

@@ -38,6 +38,8 @@ def _observed(event: e.NodeObserved) -> str:
     if event.old_commit is not UNKNOWN and event.commit is not UNKNOWN:
         text = tr("{node} lowers its commit index from {commit} to {lower}.")
         return text.format(node=event.node, commit=event.old_commit, lower=event.commit)
+    if event.old_vote is not UNKNOWN and event.vote is None:
+        return tr("{node} resets its vote, although it is still in term {term}.", node=event.node, term=event.term)
     said = []
     if event.status is not UNKNOWN:
         said.append(state_word(event.status))

@@ -50,9 +50,11 @@ def picture_notes(
         notes.append(tr("A node's entries are filled up to its own commit index. Later entries are dashed."))
     at_the_left = [row for row in shown.rows if row.role != "follower"]
     if any(row.role == "former" for row in at_the_left):
-        notes.append(tr("A bar belongs to the node beside it."))
+        notes.append(tr("A bar shows the votes for the node beside it."))
     elif 0 < len(at_the_left) < len(shown.rows):
         notes.append(tr("A node to the left of the others leads, or asks for votes."))
+    if twice := next((bar.twice for bar in shown.bars if bar.twice), ""):
+        notes.append(screen_text(tr("Red marks {node}, because it has voted twice.", node=twice)))
     if any(row.role == "old" for row in shown.rows):
         notes.append(tr("A grey crown and a grey ring mark an old leader. Another node has won a higher term."))
     if absent := [it for it in without_lines if it not in drawn]:
@@ -61,7 +63,9 @@ def picture_notes(
     if any(row.term is None for row in shown.rows):
         notes.append(tr("`?` means that raftlab doesn't know the node's term."))
     if any(row.status == "crashed" and not (row.is_stopped or row.never_ran) for row in shown.rows):
-        notes.append(tr("A red cross marks a node that is down. It stays until the node's next start has succeeded."))
+        notes.append(tr("A red cross marks a node that is down."))
+        if not is_recording:
+            notes.append(tr("The cross stays until the node's next start has succeeded."))
     if any(row.is_stopped for row in shown.rows):
         notes.append(tr("A grey square marks a node that has stopped, or that is still starting."))
     candidates = {row.name for row in shown.rows if row.role == "candidate"}
