@@ -265,7 +265,8 @@ def _as_each_node_knows(picture: Picture, timeline: Timeline) -> Picture:
     commits = {timeline.event(at).node: at for at in timeline.postings("CommitAdvanced") if at <= picture.position}
     rows = []
     for row in picture.rows:
-        old_log = timeline.state(commits.get(row.name, picture.position)).nodes[row.name].log
+        can_differ = row.log and row.name in commits and timeline.postings("LogTruncated")
+        old_log = (timeline.state(commits[row.name]).nodes if can_differ else nodes)[row.name].log
         rows.append(replace(row, log=tuple(_as_known(it, nodes[row.name], old_log) for it in row.log)))
     return replace(picture, rows=tuple(rows))
 

@@ -420,6 +420,7 @@ def test_while_a_task_waits_for_the_learner_the_table_shows_the_moment_of_the_pi
 @pytest.mark.parametrize(
     "name", [name for name in lesson_names() if any(it.beats for it in open_lesson(name)[0].steps)]
 )
+@pytest.mark.sample
 def test_a_lesson_does_not_tell_a_commit_or_a_restart_again_in_its_own_words(name: str) -> None:
     """If this test fails, give the lesson's beat a `see`. Then its sentence replaces the automatic sentence."""
     play = LessonPlay(*open_lesson(name), Progress())

@@ -42,6 +42,7 @@ def words_on(view: View) -> str:
 
 
 @pytest.mark.parametrize("name", lesson_names())
+@pytest.mark.sample
 def test_each_question_comes_after_its_situation_and_before_its_whole_reason(name: str) -> None:
     lesson, words = open_lesson(name)
     shows = {part.name: part.open().show for part in parts_of(name)}
@@ -57,6 +58,7 @@ def test_each_question_comes_after_its_situation_and_before_its_whole_reason(nam
 
 
 @pytest.mark.parametrize("name", lesson_names())
+@pytest.mark.sample
 def test_no_text_leaves_a_slide_or_covers_another_one(name: str) -> None:
     wrong: list[object] = []
     for part in parts_of(name):

@@ -41,6 +41,7 @@ def overlaps(show: Show) -> Iterator[tuple[int, str, str]]:
 
 
 @pytest.mark.parametrize("name", lesson_names())
+@pytest.mark.sample
 def test_no_text_covers_another_in_a_lesson(name: str) -> None:
     found = []
     for step in range(1, len(open_lesson(name)[0].steps) + 1):
@@ -51,6 +52,7 @@ def test_no_text_covers_another_in_a_lesson(name: str) -> None:
 
 
 @pytest.mark.parametrize("variant", content().rules)
+@pytest.mark.sample
 def test_no_text_covers_another_in_the_room(variant: str) -> None:
     trial = Trial(variant, "", "")
     trial._predict("Liveness")

@@ -102,6 +102,7 @@ def test_a_seed_draws_the_same_campaign_as_ever_and_it_ends_alike(seed: int) -> 
 
 
 @pytest.mark.parametrize("variant", VARIANTS)
+@pytest.mark.sample
 def test_a_broken_variant_changes_the_same_runs_as_ever(variant: str) -> None:
     expected = (FOLDER / "variants.txt").read_text("utf-8").splitlines()
 
