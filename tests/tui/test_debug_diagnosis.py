@@ -35,6 +35,16 @@ async def test_the_advice_to_keep_the_data_is_visible_while_etcd_says_to_delete_
         assert "Do this first: Keep the data" in words_on(app)
 
 
+async def test_a_voter_without_a_log_file_is_in_the_picture() -> None:
+    opened = open_traces([str(next((OUTAGES / "forcenew-35").glob("n1*")))])
+    async with showing(lambda: DebugScreen(Session([Lane(opened.timeline)]), opened, "logs"), WIDE) as (app, _):
+        view = app.screen.view
+        rows = {it.name for it in app.screen._scene(view).after.rows}
+
+        assert set(view.diagnosis.missing) - set(view.cluster.nodes) <= rows
+        assert len(rows) > len(view.cluster.nodes)
+
+
 async def test_a_digit_goes_to_a_step_of_the_diagnosis() -> None:
     async with showing(etcd, WIDE) as (app, pilot):
         places = []

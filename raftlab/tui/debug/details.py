@@ -80,6 +80,7 @@ def diagnosis(view: View) -> list[Line]:
         lines += _muted(sentences(finding.effect, found.ending, found.remarks))
         lines.append(())
         for number, (action, head) in enumerate(numbered(finding.do_first)):
+            head = head.removeprefix("1. ")  # The numbered steps follow the first advice.
             advice: list[Line] = [(Said(head + labelled(action, number, is_over=found.is_over), "gold_text", BOLD),)]
             advice[:0] = _muted(next_step(found)) if found.is_over and not number else []
             advice += _muted(action.note) if action.note else []

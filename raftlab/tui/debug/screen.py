@@ -25,6 +25,7 @@ from raftlab.session.debug_view import FILTERS, View, look
 from raftlab.session.event_index import EventIndex
 from raftlab.session.event_list import Listing
 from raftlab.session.following import same_place
+from raftlab.session.log_state import with_voters
 from raftlab.session.stepping import back_over, into, out, over
 from raftlab.session.workbench import Workbench
 from raftlab.trace import TraceHeader
@@ -381,7 +382,8 @@ class DebugScreen(Screen[None]):
             tr("⚑ the mark") if self.workbench.mark == view.position else "",
             self.workbench.breakpoints.hit_words(view.position),
         )
-        return self._moments[1].scene(view.position, view.sentence, join(said, "   "), view.cluster)
+        cluster = with_voters(view.cluster, view.diagnosis.missing if view.diagnosis else ())
+        return self._moments[1].scene(view.position, view.sentence, join(said, "   "), cluster)
 
     def _show_detail(self, view: View) -> None:
         if self.front not in self.tabs:

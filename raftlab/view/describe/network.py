@@ -68,7 +68,7 @@ _LOSSES: Final = {
     "down": tr("A message from {sender} to {node} is lost: {node} is not running"),
     "command": tr("A message from {sender} to {node} is lost: raftlab drops it on purpose"),
     "unseen": tr(
-        "No log line shows that a message from {sender} to {node} arrived. This is common: nodes log few messages"
+        "raftlab stops waiting for {sender}'s earlier message to {node}. No log line shows whether it arrived"
     ),
 }
 
