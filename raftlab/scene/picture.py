@@ -36,7 +36,7 @@ LONGEST: Final = 8
 """A command with more characters than this is shortened."""
 
 
-MEMBERS: Final = tr_as("entry", "nodes")
+MEMBERS: Final = tr_as("entry", "voters")
 LEARNER: Final = tr_as("entry", "learner")
 JOINT: Final = tr_as("entry", "old+new")
 """Membership entries have these labels. `JOINT` is for an entry with both the old and the new voters."""

@@ -64,6 +64,7 @@ _WORDS: Final[dict[str, tuple[str, ...]]] = {
 """Maps the action of a key to its commands. The key works if the current step allows one of these commands."""
 MOST_COMMANDS: Final = 4
 """If a task allows more commands, the last line of a small terminal has no room for all their keys."""
+_EDIT_HINT: Final = tr("type a new value, or press → to change the old one · enter: done · esc: close")
 _ENTER: Final = shown("enter", "enter", tr("go on"))
 _SPACE: Final = shown("space", "do('space')", tr_as("key", "play"), tr("pause, or let time run"))
 
@@ -436,11 +437,7 @@ class LearnScreen(Acting):
             self._make(key.move)
             return
         options = [Option(*option) for option in key.options]
-        window = (
-            Chooser(key.question, options)
-            if options
-            else Prompt(key.question, value=key.text, select=key.text.isdigit())
-        )
+        window = Chooser(key.question, options) if options else Prompt(key.question, value=key.text, hint=_EDIT_HINT)
         window.ask(self, lambda answer: self._make(f"{key.move} {answer}"))
 
     def _make(self, move: str) -> None:

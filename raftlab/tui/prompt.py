@@ -45,8 +45,6 @@ class Prompt(Window[str]):
         empty: bool = False, select: bool = True,
     ) -> None:  # fmt: skip
         super().__init__()
-        if value and not select:
-            hint += " · " + tr("ctrl+u: delete the old text")
         self._label, self._value, self._hint, self._check = label, value, hint, check
         self._following, self._empty, self._select = following or {}, empty, select
         self._words = Label(hint, id="prompt-hint", markup=False)

@@ -353,6 +353,8 @@ class NumbersStep(AskStep, frozen=True, kw_only=True):
         before, space, last = typed.rpartition(" ")
         if key == " " and last and self.missing(typed):
             return typed + key
+        if key != " " and last and self.missing(typed) and all(len(it) == 1 for it in self.answer.split()):
+            return f"{typed} {key}"  # People type the digits of a lock without spaces.
         return before + space + LessonStep.type_key(self, last, key)
 
     def missing(self, typed: str) -> str:

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+from functools import reduce
 from pathlib import Path
 
 import pytest
@@ -197,3 +198,9 @@ def test_a_translation_is_one_file(folder: Path) -> None:
 
     assert open_lesson(str(folder), "zh")[1].title == "一个小课"
     assert open_lesson(str(folder), "fr")[1].title == "A small lesson"
+
+
+def test_the_digits_of_the_last_door_need_no_spaces() -> None:
+    step = next(it for it in open_lesson("final-exam")[0].steps if it.id == "lock")
+
+    assert reduce(step.type_key, "3423", "") == "3 4 2 3"

@@ -168,7 +168,8 @@ class Painting:
                 if y == self.y[name] and not self.canvas.is_free(x, y, places.column - 1):
                     continue
                 left = x - 1 - cells(tr("deleted"))  # Below a node, the word would seem to be about this node.
-                if left >= places.log_x and y != self.y[name] and self.canvas.is_free(left, y, x - left):
+                has_room = self.picture.check is None and self.canvas.is_free(left, y, x - left)
+                if left >= places.log_x and y != self.y[name] and has_room:
                     self.canvas.text(left, y, tr("deleted"), palette.bad)
                 text = str(cell.term) if len(self.picture.columns) > COLUMNS else cell.text
                 self.canvas.text(x, y, "×", palette.bad, style=BOLD)
