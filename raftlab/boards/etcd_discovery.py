@@ -42,7 +42,7 @@ class EtcdDiscovery(Board, frozen=True):
         )
         count = tr("The discovery service has {started} of {size} addresses.", started=self.started, size=self.size)
         if self.started == self.size:
-            sentence = tr("The cluster commits `x=1`.") if self.asked else count
+            sentence = tr("Now all nodes have started, so the cluster commits `x=1`.") if self.asked else count
             return Sheet(sentence, tr("All nodes have read the full list, and have elected a leader."), rows)
         if self.asked:
             return Sheet(

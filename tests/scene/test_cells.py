@@ -470,7 +470,9 @@ def test_a_whole_log_leaves_room_for_the_words_of_a_client(words: str, longest: 
     assert any(words in line for line in CellDrawing(80, 13, DARK).draw(still(picture)).lines())
 
 
-@pytest.mark.parametrize(("links", "sign"), [(["n1 n3"], "━ ━ →"), (["n3 n1"], "← ━ ━"), (["n1 n3", "n3 n1"], "━ ━ ━")])
+@pytest.mark.parametrize(
+    ("links", "sign"), [(["n1 n3"], "━ ━ →"), (["n3 n1"], "← ━ ━"), (["n1 n3", "n3 n1"], "╰╌╌╌╌╌╌")]
+)
 def test_a_cut_link_shows_the_direction_in_which_messages_get_lost(links: list[str], sign: str) -> None:
     commands = [SetTimer("n1", 0), *(SetLink(*it.split(), both=False, cut=True) for it in links)]
     story = SecretRun("", commands).player.show

@@ -144,7 +144,7 @@ async def test_after_a_wrong_prediction_only_the_right_option_is_highlighted() -
         await pilot.press("1", "enter", "n")
 
         starts = [line[0] for line in step_parts(screen.controls)[2] if line]
-        assert [(it.text.strip(), bool(it.attributes & REVERSE)) for it in starts] == [("1  ✗", False), ("3  ✓", True)]
+        assert [(it.text.strip(), bool(it.attributes & REVERSE)) for it in starts] == [("3  ✓", True), ("1  ✗", False)]
         assert words_in(app, "#text").strip().startswith("What is x at the end?")
 
 
