@@ -11,7 +11,8 @@ from msgspec import Struct
 from msgspec.structs import replace
 
 from raftlab.core.errors import TraceError
-from raftlab.core.events import MessageDropped, NodeCrashed, NodeObserved
+from raftlab.core.etcd_flags import FORCED_START
+from raftlab.core.events import MessageDropped, NodeCrashed, NodeObserved, SourceNoted
 from raftlab.core.log import UNKNOWN
 from raftlab.core.model import UP
 from raftlab.files import check_readable
@@ -147,12 +148,16 @@ def look(
     timeline, position, cluster, event = lane.timeline, lane.position, lane.state(), lane.event()
     causes = {reason.position: reason.words for reason in explain(timeline, position)} if event is not None else {}
     node = cluster.nodes.get(event.node or "") if event is not None else None
+    cluster = with_corrections(cluster, position, down)
+    if node and isinstance(event, SourceNoted) and event.text == FORCED_START:  # The restart is only the next event.
+        cluster = cluster.copy()
+        NodeObserved(event.at_us, node.name, None, None, status=UP).evolve(cluster)
     term = 0 if node is None or node.current_term is UNKNOWN else node.current_term
     return View(
         timeline,
         position,
         lane.now_us,
-        with_corrections(cluster, position, down),
+        cluster,
         event,
         causes,
         term,

@@ -6,7 +6,8 @@ from pathlib import Path
 
 import pytest
 
-from raftlab.core.model import CRASHED
+from raftlab.core.etcd_flags import FORCED_START
+from raftlab.core.model import CRASHED, UP
 from raftlab.session import Lane, Session, open_traces
 from raftlab.tui.debug import DebugScreen
 from tests.diagnose.test_outages import OUTAGES
@@ -33,6 +34,8 @@ async def test_the_advice_to_keep_the_data_is_visible_while_etcd_says_to_delete_
     opened = open_traces([str(OUTAGES / "forcenew-35")])
     async with showing(lambda: DebugScreen(Session([Lane(opened.timeline)]), opened, "logs"), (140, 40)) as (app, _):
         assert "Do this first: Keep the data" in words_on(app)
+        view = app.screen.view
+        assert (view.event.text, view.cluster.nodes[view.event.node].status) == (FORCED_START, UP)
 
 
 async def test_a_voter_without_a_log_file_is_in_the_picture() -> None:

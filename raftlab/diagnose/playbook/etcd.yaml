@@ -719,8 +719,8 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       reason: "Port {raft_port} is {node}'s port for other nodes, in `--listen-peer-urls`. If you change it, the cluster must store the new URL. That needs a leader. Look up the node's ID with `etcdctl member list`, and run `etcdctl member update ID --peer-urls=NEW_URL`."
     - text: "{?address}{?!is_raft_port}{?!is_other_port}{?not_back}If that process isn't an etcd node that you need, free the port or give {node} another port. Then start {node}."
       reason: If you change the port that other nodes connect to, the cluster must store the new URL. That needs a leader. Look up the node's ID with `etcdctl member list`, and run `etcdctl member update ID --peer-urls=NEW_URL`.
-  version-too-old: [{text: "Start {node} with etcd {needed_version} and its old data.", reason: "To return to an older minor version, it isn't enough to replace the program."}]
-  version-skew: [{text: "Start {node} with the version that the cluster uses.", reason: "Upgrade only one minor version at a time. To return to an older minor version, it isn't enough to replace the program."}]
+  version-too-old: [{text: "Start {node} with etcd {needed_version} and its old data.", reason: "An older minor version can't use this data. To go back, follow etcd's downgrade guide, or restore a backup from before the upgrade."}]
+  version-skew: [{text: "Start {node} with the version that the cluster uses.", reason: "Upgrade only one minor version at a time. An older minor version can't use this data. To go back, follow etcd's downgrade guide, or restore a backup from before the upgrade."}]
   no-access:
     - text: "Check {node}'s setting `--data-dir`. {node} used `{old_directory}` before, but the error names `{directory}`."
       reason: If this change was a mistake, undo it and start the node. If a command line has a flag twice, etcd uses the last value.

@@ -236,7 +236,7 @@ class Stepper:
             return replace(row, remark=tr("runs with {node}'s ID", node=owner), last="")
         event = self._now.event
         if isinstance(event, SourceNoted) and (event.node, event.text) == (row.name, FORCED_START):
-            return replace(row, status="up", remark=tr("makes its own cluster"), last="")
+            return replace(row, remark=tr("makes its own cluster"), last="")
         followers = (it.name for it in self._now.cluster.nodes.values() if it.leader == row.name)
         if row.is_role_unknown and not row.label and (follower := next(followers, None)):
             remark = tr("the leader, as far as {node} knows", node=follower)
@@ -564,7 +564,7 @@ class Stepper:
     def _why_down(self) -> Child:
         """Return a note if the current log line comes from a node that the picture shows as down."""
         event = self._now.event
-        if not isinstance(event, SourceNoted) or self._is_named_by_step or event.text == FORCED_START:
+        if not isinstance(event, SourceNoted) or self._is_named_by_step:
             return None
         writer = self._now.cluster.nodes.get(event.node or "")
         note = _ENDS if event.text.startswith("fatal: ") else _NOT_RUNNING
