@@ -147,7 +147,7 @@ def _begin_election(step: Step, rule: str, *, transfer: bool) -> None:
     step.because(step.emit(BecameCandidate(*step.stamp, rule, node.current_term)))
     step.emit(VoteGranted(*step.stamp, rule, node.name, node.current_term))
     if is_voter(node.config, node.name):
-        step.emit(VoteCounted(*step.stamp, rule, node.name, True, node.current_term))
+        step.emit(VoteCounted(*step.stamp, rule, node.name, granted=True, term=node.current_term))
     step.rules.randomize_timeout(step)
     request = RequestVote(node.current_term, node.log.last_index, node.log.last_term, transfer)
     for peer in voting_peers(step):

@@ -78,7 +78,7 @@ def ask_first(step: Step) -> None:
     node = step.node
     step.because(step.emit(BecamePreCandidate(*step.stamp, "ask_first", node.current_term)))
     if is_voter(node.config, node.name):
-        step.emit(VoteCounted(*step.stamp, "ask_first", node.name, True, node.current_term, True))
+        step.emit(VoteCounted(*step.stamp, "ask_first", node.name, granted=True, term=node.current_term, pre=True))
     step.rules.randomize_timeout(step)
     request = PreVote(node.current_term, node.log.last_index, node.log.last_term)
     for peer in voting_peers(step):

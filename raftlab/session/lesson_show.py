@@ -6,15 +6,13 @@ command happens at the time of the current beat. So while the learner can act, t
 
 from __future__ import annotations
 
-from functools import lru_cache
 from typing import TYPE_CHECKING, Final, NamedTuple
 
 from msgspec import Struct
 from msgspec.structs import replace
 
 from raftlab.core.errors import ScenarioError
-from raftlab.core.events import ClientAnswered, MessageSent, ReadAnswered, TimerFired
-from raftlab.core.messages import AppendEntries
+from raftlab.core.events import MessageSent
 from raftlab.core.model import CANDIDATE
 from raftlab.core.scenario import StoryLine
 from raftlab.documents.commands import word_of
@@ -22,34 +20,20 @@ from raftlab.language import sentences, tr
 from raftlab.scene.acts.messages import look_of
 from raftlab.scene.log_details import (
     check_in,
-    with_broken_links,
-    with_check,
-    with_commit_indices,
-    with_commit_news,
-    with_conflict,
     with_failed_checks,
-    with_late_votes,
-    with_leases,
-    with_removed_nodes,
-    with_request_numbers,
-    with_short_commands,
-    with_snapshot_ends,
-    with_snapshot_terms,
-    with_unsaved_entries,
-    with_voter_roles,
-    without_pale_nodes,
 )
 from raftlab.scene.picture import YES
 from raftlab.scene.reach import has_majority, longer_logs, runs
 from raftlab.scene.scene import STAYS_AT, Flying, Show
 from raftlab.scene.sheet import Box
 from raftlab.scene.story import status
-from raftlab.scene.story.gaps import explain_late_votes, explain_results, name_old_candidates
 from raftlab.scene.story.words import RING, as_sentence
 from raftlab.session.board_show import BoardShow
 from raftlab.session.lane import Lane
+from raftlab.session.lesson_details import add_details, check_and_entry, with_open_check, with_timers, with_trips
 from raftlab.session.played_step import fold_in_order
 from raftlab.session.player import Player
+from raftlab.session.shown_position import position_on_screen
 from raftlab.tutor.goals import WatchedGoal
 
 if TYPE_CHECKING:
@@ -58,30 +42,16 @@ if TYPE_CHECKING:
     from raftlab.core.commands import AnyCommand
     from raftlab.core.events import Event
     from raftlab.core.model import Cluster
-    from raftlab.scene.acts.director import Act
-    from raftlab.scene.picture import Check, Picture
     from raftlab.scene.scene import Scene
     from raftlab.scene.sheet import Rows
     from raftlab.session.lesson_play import LessonPlay
     from raftlab.trace import Timeline
-    from raftlab.tutor.lesson import Lesson
     from raftlab.tutor.steps import LessonStep
 
 LEAST_AHEAD_US: Final = 1_500_000
 """To find the next beats, raftlab simulates this much time, or three election timeouts if that is longer."""
 AFTER_US: Final = 1_500_000
 """The clusters run this long after the last beat, because some goals must stay true for a while."""
-_DETAILS_FOR_TABLES: Final = (
-    ("voters", with_removed_nodes),
-    ("voters", with_voter_roles),
-    ("voters", with_conflict),
-    ("voters", without_pale_nodes),
-    ("keys", without_pale_nodes),
-    ("clocks", with_leases),
-    ("hears", with_broken_links),
-    ("sessions", with_request_numbers),
-    ("disks", with_unsaved_entries),
-)
 _REQUESTS: Final = frozenset({"propose", "read", "members", "transfer"})
 """These commands can't stop a try from failing.
 
@@ -189,20 +159,23 @@ class LessonShow:
         return self._tables[cluster][1]
 
     def _moment_of_tables(self, cluster: int) -> tuple[Timeline, int]:
-        """Return the run and the position that a cluster's tables show.
-
-        During an animation, this is the moment in the picture. Afterwards it is the cluster's present, because the
-        learner's next command will act on this state.
-        """
-        lane, player, playlist = self.play.session.lanes[cluster], self.players[cluster], self._playlist
+        """Return the run and the position that a cluster's tables show: the picture's moment, or else the present."""
+        lane, player = self.play.session.lanes[cluster], self.players[cluster]
         has_timers = any(it.kind == "timers" for it in self.play.step.tables)
-        is_playing = playlist.now is not None or (playlist.is_ahead and not self.learners_turn) or self.stands_still
-        # A cluster can run on after its last beat. But its timers must agree with the clock in the picture.
-        timers_stay = has_timers and (playlist.is_ahead or len(self.players) > 1)
-        if not (is_playing or timers_stay):
+        if not self._tables_follow_picture(has_timers=has_timers):
             return lane.timeline, lane.position
-        position = _position_on_screen(player, self._first_positions()[cluster], has_timers=has_timers)
-        return player.show.timeline, position if playlist.is_ahead else min(position, lane.position)
+        position = position_on_screen(player, self._first_positions()[cluster], has_timers=has_timers)
+        return player.show.timeline, position if self._playlist.is_ahead else min(position, lane.position)
+
+    def _tables_follow_picture(self, *, has_timers: bool) -> bool:
+        """Return whether the tables stay at the picture's moment. The cluster can be further than its last beat."""
+        if self._playlist.now is not None or self.stands_still:
+            return True  # The animation plays, or waits before its next beat.
+        if self.learners_turn:
+            return has_timers  # The next command acts on the present. Only timers must match the picture's clock.
+        if self._playlist.is_ahead:
+            return True  # The task has a verdict, and this verdict is about the picture.
+        return has_timers and len(self.players) > 1  # One cluster has run on while the other one finished.
 
     @property
     def _hides_commits(self) -> bool:
@@ -220,7 +193,7 @@ class LessonShow:
             return scene
         rows = self.tables_of(cluster, headings=True)
         if self.play.step.tables[0].kind == "round-trips":
-            return replace(scene, before=_with_trips(scene.before, rows), after=_with_trips(scene.after, rows))
+            return replace(scene, before=with_trips(scene.before, rows), after=with_trips(scene.after, rows))
         if not self.telling and self.play.verdict is None and not scene.reason:
             reason = tr("Each small clock is a timer. Its filled part is the time that is left.")
             if len(self.players) > 1:
@@ -228,7 +201,7 @@ class LessonShow:
             if any(row.role == "candidate" for row in scene.after.rows):
                 reason = tr("Each small clock is a timer. If a candidate's timer runs out, the candidate asks again.")
             scene = replace(scene, reason=reason)
-        return replace(scene, before=_with_timers(scene.before, rows), after=_with_timers(scene.after, rows))
+        return replace(scene, before=with_timers(scene.before, rows), after=with_timers(scene.after, rows))
 
     @property
     def has_table_in_picture(self) -> bool:
@@ -271,7 +244,7 @@ class LessonShow:
             line = replace(line, why=tr("All boxes start dashed here: the picture doesn't show commits of the past."))
         if waiting := self._waiting_message(lane):
             say = tr("{sender}'s message is on its way to {node}.", sender=waiting.node, node=waiting.to)
-            line = replace(line, say=say, why=reason or _check_and_entry(waiting))
+            line = replace(line, say=say, why=reason or check_and_entry(waiting))
         if self.play.step.goal is None and self.play.step.beats:  # Nothing moves, so the first beat is the caption.
             first = self.play.step.beats[0]
             line = replace(line, say=first.say or line.say, why=reason or first.why)
@@ -289,7 +262,7 @@ class LessonShow:
             show.waiting = (Flying(replace(flight, stays=True), STAYS_AT),)
             if self.play.lesson.shows_checks and (check := check_in(waiting.message, waiting.to)):
                 asked = with_failed_checks(check, timeline, lane.position)
-                show.add_detail(lambda act, *_: _with_open_check(act, asked))
+                show.add_detail(lambda act, *_: with_open_check(act, asked))
         player = Player(lane, show)
         player.go(0)
         return player
@@ -649,111 +622,6 @@ def outcome(
         if goal.met:
             return True, None
     return False, None
-
-
-def add_details(
-    lesson: Lesson, step: LessonStep, show: Show, *, explains_ring: bool = True, hides_commits: bool = False
-) -> None:
-    """Give a show the look that a step of a lesson needs."""
-    if lesson.hides_terms:
-        show.hide_terms(explains_ring=explains_ring)
-    elif lesson.has_simple_commits:  # Such a lesson is for beginners.
-        explain_late_votes(show.timeline, show.beats)
-        show.add_detail(with_late_votes)
-        name_old_candidates(show.timeline, show.beats)
-    if lesson.shows_commit_news:
-        show.add_detail(with_commit_news)
-    if show.timeline.postings("SnapshotTaken"):
-        show.add_detail(with_snapshot_terms)
-        show.add_detail(with_snapshot_ends)
-    for kind, detail in _DETAILS_FOR_TABLES:
-        if any(it.kind == kind for it in step.tables):
-            show.add_detail(detail)
-    if any(it.kind in ("keys", "revisions") for other in lesson.steps for it in other.tables):
-        show.add_detail(with_short_commands)
-        explain_results(show.timeline, show.beats)
-    if any(it.kind == "commits" for it in step.tables) and not hides_commits:
-        show.add_detail(with_commit_indices)
-    elif lesson.shows_checks:  # A check would distract from the commit indices.
-        show.add_detail(with_check)
-
-
-@lru_cache(maxsize=16)  # A painter reuses its shapes only for the same picture object.
-def _with_trips(picture: Picture, table: Rows) -> Picture:
-    """Return the picture with the round trips of a table."""
-    labels = {name: tr("round trip: {time}", time=it.text) for name, it in _time_bars(table).items()}
-    rows = tuple(replace(it, remark=labels.get(it.name, "")) for it in picture.rows)
-    return replace(picture, rows=rows, lit=0)  # In a highlighted column, a label would shrink.
-
-
-@lru_cache(maxsize=16)  # A painter reuses its shapes only for the same picture object.
-def _with_timers(picture: Picture, table: Rows) -> Picture:
-    """Return the picture with the timers of a table."""
-    bars = _time_bars(table)
-    rows = (
-        replace(row, timer=bar.part, time_left=bar.text, runs_out_next=False, is_dim=False)
-        if (bar := bars.get(row.name)) and row.role != "leader" and row.status == "up"
-        else row
-        for row in picture.rows
-    )
-    return replace(picture, rows=tuple(rows))
-
-
-def _time_bars(table: Rows) -> dict[str, Box]:
-    return {row[0].text: row[1] for row in table if len(row) == 2 and row[1].look == "bar"}
-
-
-def _position_on_screen(player: Player, first: int, *, has_timers: bool) -> int:
-    """Return the position of the state that the player's picture shows now. The animation begins after `first`."""
-    show, number = player.show, player.beat
-    beat = show.beats[number]
-    # An author's beat shows its result at once, and so does the picture of a client that has its answer.
-    if beat.kind in ("own", "read.answer", "client.told") or player.at_ms >= show.result_ms(number):
-        return _result_position(show, number)
-    before = _result_position(show, number - 1) if number else first
-    if has_timers and beat.is_about("elect.start", "elect.again", "elect.two"):
-        # The sentence says that a timer has run out, so the tables must show this moment.
-        return max(before, _first_timeout(show.timeline, beat.position))
-    # Timers jump only once in a beat. In the first picture of a win, the winner is still a candidate.
-    if has_timers or beat.kind == "elect.win" or not show.moves(number) or player.at_ms < show.stepping_ms(number) / 2:
-        return before
-    start = show.first_of(number)
-    if show.act(number).start.client and beat.is_about("client.", "read.ask"):
-        # While a request is on the way, the client waits.
-        is_answered = isinstance(show.timeline.event(beat.position), ClientAnswered | ReadAnswered)
-        start = beat.position - is_answered
-    return max(before, min(start, _result_position(show, number)))
-
-
-def _result_position(show: Show, number: int) -> int:
-    """Return the position of the state in a beat's last picture.
-
-    One step of a node can make two beats, such as a confirmation and the commit. The second beat is not included.
-    """
-    following = (max(show.beats[number].position, it.position - 1) for it in show.beats[number + 1 : number + 2])
-    return min([show.last_of(number), *following])
-
-
-def _first_timeout(timeline: Timeline, position: int) -> int:
-    """Return the position of the first timer that runs out at the time of the event at `position`, or -1."""
-    first = timeline.index_at(timeline.time_of(position) - 1) + 1
-    return next((at for at in range(first, position + 1) if isinstance(timeline.event(at), TimerFired)), -1)
-
-
-def _check_and_entry(sent: MessageSent) -> str:
-    """Return a sentence about an AppendEntries with a check and at most one entry. For other messages, return ""."""
-    match sent.message:
-        case AppendEntries(prev_log_index=index, entries=()) if index:
-            return tr("The message checks entry {index}, and brings no entry.", index=index)
-        case AppendEntries(prev_log_index=index, entries=(entry,)) if index:
-            text = tr("The message checks entry {index}, and brings entry {new} (term {term}).")
-            return text.format(index=index, new=entry.index, term=entry.term)
-    return ""
-
-
-def _with_open_check(act: Act, check: Check) -> Act:
-    picture = replace(act.end, check=check, lit=check.index)
-    return replace(act, start=picture, end=picture)
 
 
 def _has_only_given_logs(lane: Lane) -> bool:

@@ -94,15 +94,15 @@ _REASONS_TO_WAIT: Final = (_cannot_end_the_outage, _is_only_a_restart, _has_ende
 def _last_failed_start_first(cases: list[Case]) -> list[Case]:
     """If a node that stays down has failed with different errors, move its last error in front of the earlier ones.
 
-    Each earlier case gets the mark "other_error".
+    For example, n1 first fails because of a wrong flag. Somebody corrects the flag, and then n1 fails because its port
+    is in use. The case about the port moves to the front, and the case about the flag gets the mark "other_error".
     """
     failed = [it for it in cases if it.node == it.last.node and it.last.values.get("fatal") and "back" not in it.marks]
     lasts = {it.node: it for it in sorted(failed, key=lambda it: it.last.position)}
     ordered: list[Case] = []
     for case in cases:
         last = lasts.get(case.node, case) if case in failed else case
-        each = kinds()[case.kind].each
-        if (last.kind, last.values.get(each)) != (case.kind, case.values.get(each)):
+        if _error_of(last) != _error_of(case):
             # One process can log several fatal errors, but only in the same moment.
             later = (it for it in last.signs if it.at_us > case.last.at_us + MOMENT and it.values.get("fatal"))
             if case.mark("other_error", next(later, None)):
@@ -113,12 +113,18 @@ def _last_failed_start_first(cases: list[Case]) -> list[Case]:
     return list(dict.fromkeys(ordered))
 
 
+def _error_of(case: Case) -> tuple[str, object]:
+    """Return a value that is equal for two cases of the same error. Some kinds cover many errors: `each` says which."""
+    return case.kind, case.values.get(kinds()[case.kind].each)
+
+
 def _warns_before(case: Case, fatal: Case) -> bool:
     """Return whether the node logs this case during a start that never succeeds, well before a known fatal error."""
     down = case.history.period("down", case.node, case.first.at_us)
     if not down or "back" in down.marks or any(it.node != case.node for it in case.signs):
         return False
-    return "attempt" in case.marks and fatal.first.name != "fatal" and case.last.at_us + SECOND < fatal.first.at_us
+    has_just_started = "attempt" in case.marks
+    return has_just_started and fatal.first.name != "fatal" and case.last.at_us + SECOND < fatal.first.at_us
 
 
 def _last_certificate_error_first(cases: list[Case]) -> list[Case]:

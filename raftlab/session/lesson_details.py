@@ -1,0 +1,120 @@
+"""Add the details that a step of a lesson needs to its pictures, such as labels and timers."""
+
+from __future__ import annotations
+
+from functools import lru_cache
+from typing import TYPE_CHECKING, Final
+
+from msgspec.structs import replace
+
+from raftlab.core.events import MessageSent
+from raftlab.core.messages import AppendEntries
+from raftlab.language import tr
+from raftlab.scene.log_details import (
+    with_broken_links,
+    with_check,
+    with_commit_indices,
+    with_commit_news,
+    with_conflict,
+    with_late_votes,
+    with_leases,
+    with_removed_nodes,
+    with_request_numbers,
+    with_short_commands,
+    with_snapshot_ends,
+    with_snapshot_terms,
+    with_unsaved_entries,
+    with_voter_roles,
+    without_pale_nodes,
+)
+from raftlab.scene.scene import Show
+from raftlab.scene.sheet import Box
+from raftlab.scene.story.gaps import explain_late_votes, explain_results, name_old_candidates
+
+if TYPE_CHECKING:
+    from raftlab.scene.acts.director import Act
+    from raftlab.scene.picture import Check, Picture
+    from raftlab.scene.sheet import Rows
+    from raftlab.tutor.lesson import Lesson
+    from raftlab.tutor.steps import LessonStep
+
+
+_DETAILS_FOR_TABLES: Final = (
+    ("voters", with_removed_nodes),
+    ("voters", with_voter_roles),
+    ("voters", with_conflict),
+    ("voters", without_pale_nodes),
+    ("keys", without_pale_nodes),
+    ("clocks", with_leases),
+    ("hears", with_broken_links),
+    ("sessions", with_request_numbers),
+    ("disks", with_unsaved_entries),
+)
+
+
+def add_details(
+    lesson: Lesson, step: LessonStep, show: Show, *, explains_ring: bool = True, hides_commits: bool = False
+) -> None:
+    """Give a show the look that a step of a lesson needs."""
+    if lesson.hides_terms:
+        show.hide_terms(explains_ring=explains_ring)
+    elif lesson.has_simple_commits:  # Such a lesson is for beginners.
+        explain_late_votes(show.timeline, show.beats)
+        show.add_detail(with_late_votes)
+        name_old_candidates(show.timeline, show.beats)
+    if lesson.shows_commit_news:
+        show.add_detail(with_commit_news)
+    if show.timeline.postings("SnapshotTaken"):
+        show.add_detail(with_snapshot_terms)
+        show.add_detail(with_snapshot_ends)
+    for kind, detail in _DETAILS_FOR_TABLES:
+        if any(it.kind == kind for it in step.tables):
+            show.add_detail(detail)
+    if any(it.kind in ("keys", "revisions") for other in lesson.steps for it in other.tables):
+        show.add_detail(with_short_commands)
+        explain_results(show.timeline, show.beats)
+    if any(it.kind == "commits" for it in step.tables) and not hides_commits:
+        show.add_detail(with_commit_indices)
+    elif lesson.shows_checks:  # A check would distract from the commit indices.
+        show.add_detail(with_check)
+
+
+@lru_cache(maxsize=16)  # A painter reuses its shapes only for the same picture object.
+def with_trips(picture: Picture, table: Rows) -> Picture:
+    """Return the picture with the round trips of a table."""
+    labels = {name: tr("round trip: {time}", time=it.text) for name, it in _time_bars(table).items()}
+    rows = tuple(replace(it, remark=labels.get(it.name, "")) for it in picture.rows)
+    return replace(picture, rows=rows, lit=0)  # In a highlighted column, a label would shrink.
+
+
+@lru_cache(maxsize=16)  # A painter reuses its shapes only for the same picture object.
+def with_timers(picture: Picture, table: Rows) -> Picture:
+    """Return the picture with the timers of a table."""
+    bars = _time_bars(table)
+    rows = (
+        replace(row, timer=bar.part, time_left=bar.text, runs_out_next=False, is_dim=False)
+        if (bar := bars.get(row.name)) and row.role != "leader" and row.status == "up"
+        else row
+        for row in picture.rows
+    )
+    return replace(picture, rows=tuple(rows))
+
+
+def _time_bars(table: Rows) -> dict[str, Box]:
+    return {row[0].text: row[1] for row in table if len(row) == 2 and row[1].look == "bar"}
+
+
+def check_and_entry(sent: MessageSent) -> str:
+    """Return a sentence about an AppendEntries with a check and at most one entry. For other messages, return ""."""
+    match sent.message:
+        case AppendEntries(prev_log_index=index, entries=()) if index:
+            return tr("The message checks entry {index}, and brings no entry.", index=index)
+        case AppendEntries(prev_log_index=index, entries=(entry,)) if index:
+            text = tr("The message checks entry {index}, and brings entry {new} (term {term}).")
+            return text.format(index=index, new=entry.index, term=entry.term)
+    return ""
+
+
+def with_open_check(act: Act, check: Check) -> Act:
+    picture = replace(act.end, check=check, lit=check.index)
+    return replace(act, start=picture, end=picture)

@@ -1,0 +1,49 @@
+"""Find the event that a moving picture shows now, so that the tables below it can show the same moment."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+from raftlab.core.events import ClientAnswered, ReadAnswered, TimerFired
+from raftlab.scene.scene import Show
+from raftlab.session.player import Player
+
+if TYPE_CHECKING:
+    from raftlab.trace import Timeline
+
+
+def position_on_screen(player: Player, first: int, *, has_timers: bool) -> int:
+    """Return the position of the state that the player's picture shows now. The animation begins after `first`."""
+    show, number = player.show, player.beat
+    beat = show.beats[number]
+    # An author's beat shows its result at once, and so does the picture of a client that has its answer.
+    if beat.kind in ("own", "read.answer", "client.told") or player.at_ms >= show.result_ms(number):
+        return _result_position(show, number)
+    before = _result_position(show, number - 1) if number else first
+    if has_timers and beat.is_about("elect.start", "elect.again", "elect.two"):
+        # The sentence says that a timer has run out, so the tables must show this moment.
+        return max(before, _first_timeout(show.timeline, beat.position))
+    # Timers jump only once in a beat. In the first picture of a win, the winner is still a candidate.
+    if has_timers or beat.kind == "elect.win" or not show.moves(number) or player.at_ms < show.stepping_ms(number) / 2:
+        return before
+    start = show.first_of(number)
+    if show.act(number).start.client and beat.is_about("client.", "read.ask"):
+        # While a request is on the way, the client waits.
+        is_answered = isinstance(show.timeline.event(beat.position), ClientAnswered | ReadAnswered)
+        start = beat.position - is_answered
+    return max(before, min(start, _result_position(show, number)))
+
+
+def _result_position(show: Show, number: int) -> int:
+    """Return the position of the state in a beat's last picture.
+
+    One step of a node can make two beats, such as a confirmation and the commit. The second beat is not included.
+    """
+    following = (max(show.beats[number].position, it.position - 1) for it in show.beats[number + 1 : number + 2])
+    return min([show.last_of(number), *following])
+
+
+def _first_timeout(timeline: Timeline, position: int) -> int:
+    """Return the position of the first timer that runs out at the time of the event at `position`, or -1."""
+    first = timeline.index_at(timeline.time_of(position) - 1) + 1
+    return next((at for at in range(first, position + 1) if isinstance(timeline.event(at), TimerFired)), -1)
