@@ -57,8 +57,8 @@ def format_span(span_us: int) -> str:
 
 
 def has_date(time_us: int) -> bool:
-    """Return whether a clock's time includes a date. A simulated clock starts at 0, which would be the year 1970."""
-    return time_us >= 86_400_000_000
+    """Return whether a clock's time includes a date. A time in the year 1970 comes from a simulated clock."""
+    return time_us >= 365 * 86_400_000_000
 
 
 def format_clock(time_us: int) -> str:

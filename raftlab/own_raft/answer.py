@@ -13,6 +13,7 @@ from raftlab.core.events import InvariantBroken
 from raftlab.core.invariants.recorded import Claim, Proof, State, Violation
 from raftlab.core.invariants.recorded.disks import KILL_US
 from raftlab.core.model import CANDIDATE, FOLLOWER, LEADER
+from raftlab.core.times import has_date
 from raftlab.core.widths import cut
 from raftlab.importers.imported import without_collector
 from raftlab.importers.source import Source
@@ -28,8 +29,6 @@ if TYPE_CHECKING:
 
     from raftlab.importers.imported import Imported
 
-_YEAR_US: Final = 365 * 86_400_000_000
-"""A simulated clock starts near 0. A real clock counts from the year 1970."""
 _LOST_DATA: Final = ("Commit Is Final", "Leader Completeness", "State Machine Safety")
 _UNCHECKED: Final = {
     Claim.ENTRIES: tr(
@@ -154,7 +153,7 @@ def check(*paths: Path | str) -> Answer:
         "" if broken else sentences(scope, facts(trace.events, logs, recording.has_clock)),
         unrest is not None,
         _false_claim(recording) is Claim.MAJORITIES,
-        recording.states[0].at_us if recording.states[0].at_us > _YEAR_US else None,
+        recording.states[0].at_us if has_date(recording.states[0].at_us) else None,
         recording.clusters == 1
         and Claim.ENTRIES in recording.claims
         and not any(it.deleted for it in recording.states),

@@ -339,6 +339,16 @@ def test_a_failed_test_is_explained_although_another_test_breaks_a_rule() -> Non
     assert 0 < ran.stdout.find("output of fails") < ran.stdout.find("S3 votes twice")
 
 
+def test_a_rule_counts_also_in_a_run_in_which_it_breaks_later() -> None:
+    Path("one").write_text(recording(f"{STORED}; b log="))
+    Path("two").write_text(recording(f"{STORED}; b vote=c; b log="))
+
+    ran = raftlab("check -n 2 -j 1 -- sh -c", 'cp one "$RAFTLAB"; cp two one')
+
+    assert "Needless Truncation broken in 2 of 2 runs" in ran.stdout
+    assert "This doesn't prove" not in ran.stdout
+
+
 def test_the_summary_names_each_rule_that_breaks_first_in_a_run() -> None:
     Path("one").write_text(recording(f"{STORED}; b log="))
     Path("two").write_text(recording(DOUBLE_VOTE))

@@ -81,6 +81,17 @@ def test_a_line_without_an_id_between_two_members_is_that_of_the_process_it_stan
     assert found == [(A, "1s"), (A, "2s"), ("two", "3s"), (C, "5s")]
 
 
+def test_a_line_without_an_id_has_a_node_if_an_old_id_returns_at_a_start(tmp_path: Path) -> None:
+    lines = []
+    for second, node in enumerate([A, B, A]):
+        texts = ("starting an etcd server", f"{node} became follower at term {second + 1}")
+        lines += [*(zap34(second * 1000, it) for it in texts), zap34(second * 1000 + 1, "slow fdatasync", took="1s")]
+
+    imported = read([write(tmp_path / "all.log", *lines)])
+
+    assert [event.node for event in of(imported, SourceNoted) if "slow" in str(event)] == [A, B, A]
+
+
 def test_a_process_that_never_came_to_raft_is_that_of_its_host(tmp_path: Path) -> None:
     path = write(
         tmp_path / "all.log",

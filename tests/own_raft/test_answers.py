@@ -9,9 +9,10 @@ from click.testing import CliRunner
 from msgspec.structs import replace
 
 from raftlab.cli import main
+from raftlab.cli.check_text import print_answer
 from raftlab.core.errors import TraceError
 from raftlab.diagnose import diagnose
-from raftlab.own_raft.answer import check
+from raftlab.own_raft.answer import check, limits
 from raftlab.scene.cells.drawing import CellDrawing
 from raftlab.scene.colours import DARK
 from raftlab.scene.moment import Moments
@@ -55,6 +56,25 @@ def test_a_clean_result_proves_nothing(path, changes, is_untested):
     assert ("no node deletes an entry" in text) == is_untested
 
 
+def test_one_run_with_a_deletion_is_enough(path):
+    other = path.with_name("other.jsonl")
+    path.write_text(recording(STORED))
+    other.write_text(recording(f"{SECOND}; b log=12; c log=12; a log=11; a term=2 role=follower vote=none log=12"))
+
+    assert "no node deletes an entry" not in limits([check(path), check(other)])
+
+
+@pytest.mark.parametrize(("lines", "has_bars"), [(31, False), (32, True)])
+def test_a_low_terminal_gets_no_picture_of_the_votes(path, lines, has_bars, capsys, monkeypatch):
+    path.write_text(recording(DOUBLE_VOTE))
+    monkeypatch.setenv("LINES", str(lines))
+    monkeypatch.setattr("sys.stdout.isatty", lambda: True)
+
+    print_answer(check(path), with_facts=False)
+
+    assert ("must not give this second vote" in capsys.readouterr().out) == has_bars
+
+
 def test_check_names_the_later_rules_and_quotes_the_loss_of_data(path):
     text = said(path, f"{STORED}; a commit=1; b commit=1; b vote=none; b vote=c; b log=")
 
@@ -67,6 +87,23 @@ def test_events_show_a_reset_vote_and_simulated_times_without_a_date(path):
     assert (
         "  00:00:00.070  b       Node b resets its vote, although it is still in term 1." in run("events", path).stdout
     )
+
+
+def test_a_vote_that_is_lost_in_a_restart_is_not_called_reset(path):
+    path.write_text(recording(f"{ELECTED}; b boot=1 vote=none"))
+
+    text = run("events", path).stdout
+
+    assert "restarts" in text
+    assert "resets its vote" not in text
+
+
+@pytest.mark.parametrize(("start_s", "is_real"), [(0, False), (86_400, False), (1_800_000_000, True)])
+def test_only_a_real_clock_has_a_date_and_a_start_time(path, start_s, is_real):
+    path.write_text(recording(f"a ms={start_s * 1000}; {ELECTED}").split("\n", 3)[3])
+
+    assert bool(re.search(r"\d{4}-\d\d-\d\dT", run("events", path).stdout)) == is_real
+    assert (check(path).start_us is not None) == is_real
 
 
 @pytest.mark.parametrize("log", ["", "1"])

@@ -15,7 +15,10 @@ from raftlab.scene.colours import DARK
 from raftlab.scene.lecture_screens import Hall, View
 from raftlab.scene.scene import Scene
 from raftlab.session import open_scenario, parts
+from raftlab.session.offers import Offers
+from raftlab.session.part import Part
 from raftlab.session.parts import lecture_parts, recorded, scenario_part, sequel_of, trace_part
+from raftlab.session.player import Player
 from raftlab.session.presenter import Presenter
 from raftlab.trace.writer import TraceWriter
 from tests.runs import BUSY_CRASH
@@ -289,6 +292,7 @@ b: 'thb':
 .: 'thb.':
 backspace: 'thb':
 backspace: 'th': [Three] Thirty
+down: 'th': Three [Thirty]
 down: 'th': Three [Thirty]
 escape: '': One [Two]
 t: 't': [Two] Three Thirty
@@ -776,6 +780,20 @@ def test_a_clicker_moves_both_ways_in_the_list_of_scenes(key: str, scene: str) -
     press(it, "s", key, ".")
 
     assert (it.part.name, it.player.beat, it.view().black) == (scene, 0, False)
+
+
+def test_small_letters_find_a_title_with_a_capital_letter() -> None:
+    it = Presenter([Part("one", "One", player)], [Part("two", "Crash", player)])
+    press(it, "s", "c", "r")
+
+    assert it.view().titles == ("Crash",)
+
+
+@pytest.mark.parametrize(("earlier", "name", "seat"), [(0, "Kim", "a"), (12, "Kim2", "a2"), (25, "Mia3", "b3")])
+def test_no_buyer_and_no_seat_comes_twice(earlier: int, name: str, seat: str, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(Player, "actions", [(0, Propose("x=1"))] * earlier)
+
+    assert Offers(Part("one", "One", player)).next_buyer() == Propose(f"{seat}={name}", client=name)
 
 
 def test_a_lecture_and_each_of_its_scenes_begin_with_a_title_slide() -> None:

@@ -493,6 +493,14 @@ def test_both_halves_of_a_joint_configuration_are_asked_for() -> None:
     assert not told(Crash("n3"))
 
 
+def test_a_majority_must_be_one_for_each_of_its_nodes() -> None:
+    """n1 removes n2 while n3 crashes. So n1 and n2 are a majority only for n2, which lacks the new entry."""
+    last = (Scheduled(1_000_000, it) for it in (Crash("n3"), ChangeMembers(("n1", "n3"))))
+    scenario = replace(QUIET, script=(Scheduled(0, SetTimer("n1", 0)), *last))
+
+    assert Life(scenario, 1_000_000)(scenario) is None
+
+
 def test_a_plain_latency_may_be_the_worse_one() -> None:
     quick = replace(QUIET, link=replace(LinkModel(), latency_us=5_000))
 

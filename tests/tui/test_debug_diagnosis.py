@@ -3,14 +3,17 @@
 from __future__ import annotations
 
 from pathlib import Path
+from types import SimpleNamespace
 
 import pytest
 
 from raftlab.core.etcd_flags import FORCED_START
 from raftlab.core.model import CRASHED, UP
+from raftlab.diagnose import diagnose
 from raftlab.session import Lane, Session, open_traces
-from raftlab.tui.debug import DebugScreen
+from raftlab.tui.debug import DebugScreen, details
 from tests.diagnose.test_outages import OUTAGES
+from tests.own_raft.lines import STORED, recording
 from tests.tui.screens import SMALL, WIDE, debugger, showing, words_in, words_on
 from tests.tui.test_debug_screen import ETCD
 
@@ -36,6 +39,18 @@ async def test_the_advice_to_keep_the_data_is_visible_while_etcd_says_to_delete_
         assert "Do this first: Keep the data" in words_on(app)
         view = app.screen.view
         assert (view.event.text, view.cluster.nodes[view.event.node].status) == (FORCED_START, UP)
+
+
+def test_only_a_later_broken_rule_points_to_the_first_one(tmp_path: Path) -> None:
+    (tmp_path / "run.jsonl").write_text(recording(f"{STORED}; b vote=c; b log="))
+    timeline = open_traces([str(tmp_path / "run.jsonl")]).timeline
+    found = diagnose(timeline)
+
+    def points_back(position: int) -> bool:
+        view = SimpleNamespace(timeline=timeline, position=position, event=timeline.event(position), diagnosis=found)
+        return "so begin there" in str(details.diagnosis(view))
+
+    assert [points_back(it) for it in timeline.postings("InvariantBroken")] == [False, True]
 
 
 async def test_a_voter_without_a_log_file_is_in_the_picture() -> None:

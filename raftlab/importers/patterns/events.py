@@ -12,6 +12,7 @@ from raftlab.core.errors import TraceError
 from raftlab.core.log import UNKNOWN
 from raftlab.core.messages import TimeoutNow
 from raftlab.core.model import CANDIDATE, UP
+from raftlab.core.times import has_date
 from raftlab.importers.clock_jumps import Corrections
 from raftlab.importers.imported import FileReport, Imported, TraceBuilder
 from raftlab.importers.known_node import KnownNode
@@ -30,8 +31,6 @@ if TYPE_CHECKING:
     from raftlab.importers.patterns.format_file import EventTemplate, Format, LinePattern
     from raftlab.importers.source import Progress, Source
 
-_YEAR_US: Final = 365 * 86_400_000_000
-"""A time below this value counts from the start of the program, not from 1970."""
 
 _GROUP: Final = re.compile(r"\{(\w+)\}")
 _clock: Final = msgspec.json.Decoder(dict[str, int]).decode
@@ -76,9 +75,8 @@ def read_with(format_: Format, sources: Sequence[Source], progress: Progress | N
             name=format_.name,
             sample=format_.samples[0].text,
         )
-    unit = (
-        "step" if not log.has_times else "us" if 0 <= trace.now_us < _YEAR_US and format_.time in UNITS_US else "clock"
-    )
+    counts_from_start = trace.now_us >= 0 and not has_date(trace.now_us) and format_.time in UNITS_US
+    unit = "step" if not log.has_times else "us" if counts_from_start else "clock"
     knows, log.lines = maker.knows(), []  # Free the lines now, so the garbage collector has less to check.
     return msgspec.structs.replace(
         trace.imported(reports, knows, lacks, unit),
