@@ -123,8 +123,8 @@ def lesson_parts(name: str) -> list[Part]:
     """
     from raftlab.boards.result import Result
     from raftlab.scene.slides import SlideShow
-    from raftlab.session.lesson_play import LessonPlay
     from raftlab.session.lesson_details import add_details
+    from raftlab.session.lesson_play import LessonPlay
     from raftlab.session.lesson_slides import paragraphs, plain, solve_on_slides
     from raftlab.tutor.library import open_lesson
     from raftlab.tutor.progress import Progress
