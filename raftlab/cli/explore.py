@@ -96,7 +96,7 @@ def command(
 
     raftlab tries all possible runs that stay within some limits, such as 3 nodes and 2 terms.
 
-    With --off, raftlab chooses the limits for the rule that you switch off. If this rule depends on clocks, raftlab
+    With --off, raftlab chooses search limits that fit the broken rule. If this rule depends on clocks, raftlab
     tries only random runs. If a guarantee breaks, the exit code is 1. With --reach, the exit code is 0, even if raftlab
     finds no run.
 

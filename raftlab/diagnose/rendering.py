@@ -32,12 +32,13 @@ def as_text(diagnosis: Diagnosis, width: int = 100) -> str:
     noted: set[str] = set()
 
     def add(text: str, head: str = "") -> None:
+        # A line must not end inside a short piece of code, such as `kill -CONT`. So its spaces are hidden from `wrap`.
+        text = re.sub("`[^`]*`", lambda code: code[0].replace(" ", "\0") if len(code[0]) <= 30 else code[0], text)
         more = " " * cells(head)
-        lines.extend(
-            wrap(
-                text, width, initial_indent=head, subsequent_indent=more, break_long_words=False, break_on_hyphens=False
-            )
+        wrapped = wrap(
+            text, width, initial_indent=head, subsequent_indent=more, break_long_words=False, break_on_hyphens=False
         )
+        lines.extend(line.replace("\0", " ") for line in wrapped)
 
     for number, finding in enumerate(diagnosis.findings):
         lines += ["", tr("Also found: {headline}", headline=finding.headline)] if number else [finding.headline]

@@ -256,7 +256,9 @@ def _no_kind(source: Source) -> TraceError:
     if source.binary:
         return TraceError(tr("raftlab doesn't know this kind of binary file. Use a text file"), file=source.name)
     return UnknownFormatError(
-        sentences(tr("raftlab doesn't know the format of this log."), _KNOWN), file=source.name, line=1
+        sentences(tr("raftlab doesn't know the format of this log. If it isn't a log file, leave it out."), _KNOWN),
+        file=source.name,
+        line=1,
     )
 
 

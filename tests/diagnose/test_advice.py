@@ -8,6 +8,7 @@ from itertools import pairwise
 from pathlib import Path
 
 import pytest
+from msgspec.structs import replace
 
 from raftlab.diagnose import as_markdown, as_text
 from raftlab.diagnose.advice import filled
@@ -644,3 +645,10 @@ def test_each_etcdctl_command_names_its_endpoints_once(name: str) -> None:
 
 def test_the_advice_to_save_snapshots_has_its_command() -> None:
     assert "snapshot save" in diagnosed(OUTAGES / "corrupt-35").findings[0].do_first[0].command
+
+
+def test_code_in_backticks_stays_on_one_line() -> None:
+    found = diagnosed(OUTAGES / "torn-35")
+    finding = replace(found.findings[0], effect="To continue the process, run `kill -CONT` with its process ID.")
+
+    assert "`kill -CONT`" in as_text(replace(found, findings=(finding,)), 36)

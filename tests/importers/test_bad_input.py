@@ -55,7 +55,8 @@ def test_a_text_that_is_no_log(tmp_path: Path) -> None:
     path = write(tmp_path / "letter.txt", "Dear Diego,\n", "thank you for Raft.\n")
 
     assert detect(path) is None
-    assert "raftlab doesn't know the format of this log. raftlab knows etcd-raft-ndjson" in message_of(path)
+    advice = "If it isn't a log file, leave it out. raftlab knows etcd-raft-ndjson"
+    assert f"raftlab doesn't know the format of this log. {advice}" in message_of(path)
 
 
 def test_a_log_without_a_line_of_rafts(tmp_path: Path) -> None:

@@ -25,8 +25,8 @@ ELECTIONS: tuple[Rule, ...] = (
             Variant(
                 "timeout-below-round-trip",
                 tr(
-                    "The election timeout is shorter than the time that a message and its answer need. So a candidate "
-                    "starts a new election before the votes arrive."
+                    "The election timeout ends before an answer can come back. So a candidate starts a new election "
+                    "before the votes arrive."
                 ),
                 "wide-area",
                 ("Liveness",),
@@ -39,13 +39,14 @@ ELECTIONS: tuple[Rule, ...] = (
         "5.1",
         tr(
             "When a node receives a message with a higher term, it usually adopts this term and becomes a follower. "
-            "PreVotes have their own rule, and `keep_to_leader` makes an exception for some vote requests."
+            "For PreVotes, see the rule `grant_pre_vote`. For some vote requests, the rule `keep_to_leader` makes an "
+            "exception."
         ),
         "Election Safety",
         (
             Variant(
                 "lead-on-in-higher-term",
-                tr("A leader or candidate takes a higher term, but keeps its role. So one term can have two leaders."),
+                tr("A leader or candidate adopts a higher term, but keeps its role. So one term can have two leaders."),
                 "old-leader-returns",
                 ("Election Safety", "State Machine Safety", "Log Matching"),
                 tr("paper 5.1"),
@@ -56,11 +57,10 @@ ELECTIONS: tuple[Rule, ...] = (
         "reject_stale_term",
         "5.1",
         tr(
-            "A node refuses requests from an older term. Requests are messages such as AppendEntries, "
-            "InstallSnapshot, RequestVote and PreVote. The refusal contains the node's own term, which is higher. The "
-            "node ignores all other messages from an older term. These messages are answers, `TimeoutNow`, forwarded "
-            "commands and forwarded reads. In a real etcd, forwarded commands and reads have no term, so the leader "
-            "accepts them."
+            "A node refuses requests from an older term, such as AppendEntries, InstallSnapshot, RequestVote and "
+            "PreVote. The refusal contains the node's own term, which is higher. The node ignores all other messages "
+            "from an older term: answers, `TimeoutNow`, forwarded commands and forwarded reads. In a real etcd, "
+            "forwarded commands and reads have no term, so the leader accepts them."
         ),
         "Election Safety",
     ),
@@ -69,8 +69,9 @@ ELECTIONS: tuple[Rule, ...] = (
         "5.2",
         tr(
             "A node raises its term when it starts an election. It votes for itself and asks the other voters for "
-            "their votes. Its own vote counts only if the node is a voter in the configuration that it uses. The rule "
-            "`leave_cluster` says more about removed nodes."
+            "their votes. Each node has a configuration: a list of the voters and learners. The node's own vote counts "
+            "only if this configuration lists the node as a voter. The rule `leave_cluster` says more about removed "
+            "nodes."
         ),
         "Candidate Term",
         (
@@ -91,7 +92,7 @@ ELECTIONS: tuple[Rule, ...] = (
         "5.2",
         tr(
             "A node votes for a candidate only if the candidate's log is not behind the node's own log. Before it "
-            "votes, the node does not check the list of voters. Its own list might be out of date."
+            "votes, the node does not check its list of voters, because this list might be out of date."
         ),
         "Election Safety",
         (
@@ -179,8 +180,8 @@ ELECTIONS: tuple[Rule, ...] = (
         "count_vote",
         "5.2",
         tr(
-            "A candidate counts each voter only once. It counts only votes for its current term. It counts only the "
-            "votes of nodes that are voters in its own configuration."
+            "A candidate counts each voter only once. It counts only votes for its current term. A vote counts only if "
+            "the candidate's configuration lists the sender as a voter."
         ),
         "Election Quorum",
         (
@@ -197,8 +198,8 @@ ELECTIONS: tuple[Rule, ...] = (
         "is_quorum",
         "5.2",
         tr(
-            "A majority (also called a quorum) is more than half of all voters, including crashed voters. In "
-            "a joint configuration, the rule `is_joint_quorum` applies instead."
+            "A majority (also called a quorum) is more than half of all voters, including crashed voters. In a joint "
+            "configuration, nodes use the rule `is_joint_quorum` instead."
         ),
         "Election Safety",
     ),
@@ -262,15 +263,14 @@ ELECTIONS: tuple[Rule, ...] = (
         "keep_to_leader",
         "dissertation 4.2.3",
         tr(
-            "A node doesn't vote while it is the leader, or while it gets messages from a leader. During this time, "
-            "it also ignores the term of a vote request. A vote request for a leadership transfer is an exception. "
-            "An answer with a higher term still makes a leader step down. "
-            "CheckQuorum and `read-mode: lease` turn this rule on. `vote-heeds-leader` turns it on only for real "
-            "vote requests, and `pre-vote-heeds-leader` only for PreVote requests. A read lease is safe only with this "
-            "rule. Without the rule, a leader could answer a read with an old value. A node can answer a "
-            "leader, and then restart immediately. After this restart, the leader's read lease can still be valid. So "
-            "with `read-mode: lease`, a restarted node doesn't vote until the shortest election timeout has passed. "
-            "In a leadership transfer, even a restarted node can vote immediately."
+            "A node doesn't vote while it is the leader, or while it gets messages from a leader. During this time, it "
+            "also ignores the term of a vote request. But the node can still vote in a leadership transfer. And if a "
+            "leader gets an answer with a higher term, it still steps down. CheckQuorum and `read-mode: lease` turn "
+            "this rule on. `vote-heeds-leader` turns it on only for real vote requests. `pre-vote-heeds-leader` turns "
+            "it on only for PreVote requests. Without this rule, a leader with a read lease could answer a read with "
+            "an old value. A node might restart while the leader's read lease is still valid. So with `read-mode: "
+            "lease`, a restarted node doesn't vote until the shortest election timeout has passed. In a leadership "
+            "transfer, even a restarted node can vote immediately."
         ),
         "Liveness",
         (
@@ -290,10 +290,10 @@ ELECTIONS: tuple[Rule, ...] = (
         "check_quorum",
         "dissertation 6.2",
         tr(
-            "With CheckQuorum, a leader regularly checks which followers have answered. The time between two checks "
-            "is the shortest election timeout. If no majority has answered in this time, the leader steps down. A "
-            "voter that has just joined needs time to answer. So the leader counts the moment of joining as an answer. "
-            "A leader that is a voter also counts itself."
+            "With CheckQuorum, a leader regularly checks which followers have answered. The time between two checks is "
+            "the shortest election timeout. If no majority has answered in this time, the leader steps down. A new "
+            "voter needs time to answer. So when a voter joins, the leader acts as if this voter has just answered. A "
+            "leader that is a voter also counts itself."
         ),
         "Liveness",
         (
@@ -316,8 +316,8 @@ ELECTIONS: tuple[Rule, ...] = (
             "In a leadership transfer, the leader asks another node to become the next leader. First the leader sends "
             "the entries that this node doesn't have yet. During the transfer, the leader accepts no new commands and "
             "no membership changes. If a follower forwards a command during the transfer, the leader ignores this "
-            "command. The client then gets no answer. In a joint configuration, the next leader must be one of the new "
-            "voters."
+            "command. The client then gets no answer. In a joint configuration, the next leader must be in the new "
+            "list of voters."
         ),
         "Liveness",
     ),
@@ -326,9 +326,9 @@ ELECTIONS: tuple[Rule, ...] = (
         "dissertation 3.10",
         tr(
             "In a leadership transfer, the leader waits until the next leader has all entries. Then the leader sends "
-            "`TimeoutNow`. This message asks the next leader to start an election. There is one exception: a leader "
-            "that commits its own removal during the transfer. This leader sends `TimeoutNow` immediately and steps "
-            "down, even if the next leader lacks some entries."
+            "`TimeoutNow`. This message asks the next leader to start an election. But if the leader commits its own "
+            "removal during the transfer, it stops waiting. It sends `TimeoutNow` immediately and steps down, even if "
+            "the next leader lacks some entries."
         ),
         "Liveness",
     ),
@@ -336,9 +336,9 @@ ELECTIONS: tuple[Rule, ...] = (
         "take_over",
         "dissertation 3.10",
         tr(
-            "A voter starts an election immediately when it receives `TimeoutNow`. It does not send a PreVote first. "
-            "A node ignores `TimeoutNow` if it doesn't know yet that it is a voter. In a joint configuration, only "
-            "the new voters obey `TimeoutNow`."
+            "A voter starts an election immediately when it receives `TimeoutNow`. It does not send a PreVote first. A "
+            "node ignores `TimeoutNow` if it doesn't know yet that it is a voter. In a joint configuration, a node "
+            "obeys `TimeoutNow` only if it is in the new list of voters."
         ),
         "Liveness",
     ),
@@ -346,13 +346,12 @@ ELECTIONS: tuple[Rule, ...] = (
         "give_up_transfer",
         "dissertation 3.10",
         tr(
-            "If a leadership transfer takes longer than an election timeout, the leader cancels the transfer. Then "
-            "the leader accepts new commands again. If a membership change removes the next leader from the voters, "
-            "the leader cancels the transfer immediately. To cancel a transfer yourself, start another transfer and "
-            "name the current leader as the next leader. A `TimeoutNow` can arrive late and start an election, even "
-            "after the leader has canceled the transfer. Another node could then become the leader while the old "
-            "leader's read lease is valid. So after a transfer has started, the leader uses no read lease for the "
-            "rest of its term."
+            "If a leadership transfer takes longer than an election timeout, the leader cancels the transfer. Then the "
+            "leader accepts new commands again. If a membership change removes the next leader from the voters, the "
+            "leader cancels the transfer immediately. To cancel a transfer yourself, ask for a transfer to the current "
+            "leader. A `TimeoutNow` can arrive late and start an election, even after the leader has canceled the "
+            "transfer. Another node could then become the leader while the old leader's read lease is valid. So after "
+            "a transfer has started, the leader uses no read lease for the rest of its term."
         ),
         "Liveness",
     ),

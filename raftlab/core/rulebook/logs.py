@@ -10,7 +10,7 @@ LOGS: tuple[Rule, ...] = (
         "send_heartbeat",
         "5.2",
         tr(
-            "A leader sends a message to every other node in each heartbeat interval. Usually this message is a "
+            "Once in each heartbeat interval, a leader sends a message to every other node. Usually this message is a "
             "heartbeat, which has no entries. If a follower lacks entries, the leader can send these entries instead. "
             "In etcd, this regular message is always a heartbeat."
         ),
@@ -42,10 +42,10 @@ LOGS: tuple[Rule, ...] = (
         "5.3",
         tr(
             "For each follower, a leader keeps `nextIndex`: the index of the next entry to send. The leader sends "
-            "entries from this index on. The message also has the index and term of the entry just before "
-            "`nextIndex`. With pipelining, the leader sends more entries before the answer arrives. It does not "
-            "repeat the entries that it has already sent. If `max-inflight-msgs` is above 0, pipelining starts when "
-            "the follower accepts an AppendEntries. Pipelining stops when the follower refuses new entries."
+            "entries, starting at this index. The message also has the index and term of the entry just before "
+            "`nextIndex`. With pipelining, the leader sends more entries before the answer arrives. It does not repeat "
+            "the entries that it has already sent. If `max-inflight-msgs` is above 0, pipelining starts when the "
+            "follower accepts an AppendEntries. Pipelining stops when the follower refuses new entries."
         ),
         "Log Matching",
     ),
@@ -53,8 +53,8 @@ LOGS: tuple[Rule, ...] = (
         "check_consistency",
         "5.3",
         tr(
-            "Before a follower stores new entries, it checks the entry that comes just before them in its own log. If "
-            "that entry is missing or differs from the leader's entry, the follower refuses the new entries."
+            "When new entries arrive, a follower checks its own log. This log must have the same entry as the leader's "
+            "log just before the new entries. Otherwise the follower refuses the new entries."
         ),
         "Log Matching",
         (
@@ -180,9 +180,9 @@ LOGS: tuple[Rule, ...] = (
         "commit_own_term",
         "5.4.2",
         tr(
-            "A leader can't commit an entry of an older term just because a majority has stored it. The leader must "
-            "also commit an entry of its own term. When the leader commits an entry of its own term, it also commits "
-            "all earlier entries."
+            "For an entry of an older term, a majority is not enough. The leader can commit this entry only together "
+            "with a later entry of its own term. When the leader commits an entry of its own term, it also commits all "
+            "earlier entries."
         ),
         "Own Term",
         (
@@ -202,8 +202,8 @@ LOGS: tuple[Rule, ...] = (
             "If `noop-on-election` is on, a new leader starts its term with an empty entry. etcd always does this. "
             "When this entry is committed, all earlier entries are committed, too. The leader then knows what is "
             "committed, so it can answer linearizable reads (section 8 of the paper). If `noop-on-election` is off, "
-            "the leader adds the empty entry only when necessary. A read, a key's lease, or an earlier leader's "
-            "membership change can need this entry."
+            "the leader adds the empty entry only when necessary. The entry can be necessary for a read, for a key's "
+            "lease, or for an earlier leader's membership change."
         ),
         "Liveness",
     ),
@@ -217,8 +217,8 @@ LOGS: tuple[Rule, ...] = (
         "execute",
         "dissertation 6.3",
         tr(
-            "A node keeps a session for each client that uses `retry`. The session remembers the client's last "
-            "request that the node has applied. So the node applies a repeated request only once. A real etcd has no "
+            "A node keeps a session for each client that uses `retry`. The session remembers which request of this "
+            "client the node applied last. So the node applies a repeated request only once. A real etcd has no "
             "sessions, so a repeated request can take effect twice."
         ),
         "At Most Once",

@@ -42,8 +42,8 @@ MEMBERS: tuple[Rule, ...] = (
         "is_joint_quorum",
         "6",
         tr(
-            "A joint configuration has old voters and new voters. Each election and each commit needs a "
-            "majority of the old voters and a majority of the new voters."
+            "A joint configuration has two lists of voters: the old list and the new list. A node can be in both "
+            "lists. Each election and each commit needs a majority of the old list and a majority of the new list."
         ),
         "Joint Quorum",
         (
@@ -123,10 +123,10 @@ MEMBERS: tuple[Rule, ...] = (
             "its log. The round ends when the learner has this entry. When a round takes less than an election "
             "timeout, the learner is ready. When all future voters are ready, the leader makes them voters, unless "
             "another rule forbids this change. If a learner is too slow or doesn't answer, the leader cancels the "
-            "change. The learner doesn't become a voter. If the leader crashes or steps down during the rounds, you "
-            "must ask for the membership change again. In etcd, `member add` without `--learner` adds a voter "
+            "change. Then the learner doesn't become a voter. If the leader crashes or steps down during the rounds, "
+            "you must ask for the membership change again. In etcd, `member add` without `--learner` adds a voter "
             "immediately, without these rounds. In a real etcd, a learner can't become a voter while its log is far "
-            "behind the leader's log. With raftlab's preset `etcd`, such a learner can become a voter."
+            "behind the leader's log. raftlab's preset `etcd` doesn't have this limit."
         ),
         "Liveness",
     ),
@@ -144,16 +144,14 @@ MEMBERS: tuple[Rule, ...] = (
         "leave_cluster",
         "6",
         tr(
-            "A leader steps down after committing a configuration in which it is not a voter. A node that knows "
-            "that such a configuration is committed starts no elections. But a former voter can "
-            "miss this configuration or its commit. A restart can also make the node forget the commit. Such a node "
-            "can start elections. "
-            "With `config-on: apply`, even a node that has applied its own removal can start an election in one case. "
-            "The node must have entries above its commit index. It must also have just refused to vote for a candidate "
-            "whose log is behind. The same is true for a learner. etcd doesn't have this exception. "
-            "But without the exception, the cluster might never get a leader. In etcd's Raft "
-            "library, a removed leader steps down only if the option `StepDownOnRemoval` is on. In the etcd program, "
-            "a removed node shuts down instead."
+            "A leader steps down after committing a configuration in which it is not a voter. If a node knows that its "
+            "own removal is committed, it normally starts no elections. But a removed voter might not hear about the "
+            "commit, or might forget it in a restart. Then this node can still start elections. With `config-on: "
+            "apply`, raftlab has an exception for removed nodes and learners that have entries above their commit "
+            "index. Sometimes such a node refuses to vote because the candidate's log is behind. Just after this "
+            "refusal, the node can start an election itself. Without this exception, the cluster might never get a "
+            "leader. etcd doesn't have this exception. In etcd's Raft library, a removed leader steps down only if the "
+            "option `StepDownOnRemoval` is on. In the etcd program, a removed node shuts down instead."
         ),
         "Liveness",
     ),

@@ -11,10 +11,10 @@ READING: tuple[Rule, ...] = (
         "dissertation 6.4",
         tr(
             "When a read arrives, the leader remembers its current commit index. Then a majority must confirm that "
-            "this node is still the leader. The leader applies its log up to the index that it remembered. Then it "
-            "answers the read. If the leader steps down before a majority has answered, it refuses the read. With a "
-            "valid read lease, the leader doesn't have to ask the other nodes. With `read-mode: log`, the leader "
-            "skips these steps and adds the read to its log."
+            "this node is still the leader. The leader applies all entries up to the remembered index. Then it answers "
+            "the read. If the leader steps down before a majority has answered, it refuses the read. With a valid read "
+            "lease, the leader doesn't have to ask the other nodes. With `read-mode: log`, the leader skips these "
+            "steps and adds the read to its log."
         ),
         "Linearizable Read",
         (
@@ -32,8 +32,9 @@ READING: tuple[Rule, ...] = (
         "dissertation 6.4",
         tr(
             "A new leader answers a linearizable read only after committing an entry of its own term. Before this "
-            "commit, its commit index might be too low. Suppose that a read arrives, and the log has no entry of this "
-            "term. Then the leader adds an empty entry. During a leadership transfer, this entry waits."
+            "commit, its commit index might be too low. A read can arrive before the leader has an entry of its own "
+            "term. In that case, the leader adds an empty entry. The leader doesn't add this entry during a leadership "
+            "transfer."
         ),
         "Linearizable Read",
         (
@@ -53,8 +54,8 @@ READING: tuple[Rule, ...] = (
         "confirm_lead",
         "dissertation 6.4",
         tr(
-            "To check that it is still the leader, a node sends a message to all other nodes. Suppose that a majority "
-            "answers in the same term. Then the node was still the leader when it sent the message."
+            "To check that it is still the leader, a node sends a message to all other nodes. If a majority answers in "
+            "the same term, the node was still the leader when it sent the message."
         ),
         "Linearizable Read",
     ),
@@ -74,7 +75,7 @@ READING: tuple[Rule, ...] = (
             Variant(
                 "lease-without-drift",
                 tr(
-                    "A read lease lasts for the whole shortest election timeout, without a safety margin. If the "
+                    "A read lease is as long as the shortest election timeout, without a safety margin. If the "
                     "leader's clock is slow, the lease ends too late."
                 ),
                 "lease-and-drift",
@@ -87,13 +88,13 @@ READING: tuple[Rule, ...] = (
         "follower_read",
         "dissertation 6.4",
         tr(
-            "A follower asks for the leader's commit index before it answers a linearizable read. The follower "
-            "applies its log up to this index, and then answers the read. If the leader has stepped down, it ignores "
-            "the follower's question. The follower waits for the answer for one election timeout. If no answer comes, "
-            "the follower asks again when the next heartbeat arrives. If the follower knows no leader when the read "
-            "arrives, it refuses the read. The follower also refuses the read if its term changes before the leader "
-            "answers. If the follower gets no more entries, the read can wait forever. This can happen to a removed "
-            "node. With `read-mode: log`, the follower treats the read like a command instead."
+            "A follower asks for the leader's commit index before it answers a linearizable read. The follower applies "
+            "all entries up to this index, and then answers the read. If the leader has stepped down, it ignores the "
+            "follower's question. If no answer comes within an election timeout, the follower asks again at the next "
+            "heartbeat. If the follower doesn't know the leader when the read arrives, it refuses the read. The "
+            "follower also refuses the read if its term changes before the leader answers. If the follower gets no "
+            "more entries, the read can wait forever. This can happen to a removed node. With `read-mode: log`, the "
+            "follower treats the read like a command instead."
         ),
         "Linearizable Read",
     ),
@@ -111,8 +112,8 @@ READING: tuple[Rule, ...] = (
         "etcd",
         tr(
             "A client can ask a node to watch a key. When the node applies a change to this key, it tells the client. "
-            "The client gets the changes in the order of the log. If the node crashes, the client hears about no "
-            "more changes. Unlike etcd, raftlab doesn't report changes that arrive in a snapshot."
+            "The client gets the changes in the order of the log. If the node crashes, the watch ends. Unlike etcd, "
+            "raftlab doesn't report changes that arrive in a snapshot."
         ),
         "Order",
     ),

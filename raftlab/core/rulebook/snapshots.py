@@ -10,8 +10,8 @@ SNAPSHOTS: tuple[Rule, ...] = (
         "take_snapshot",
         "7",
         tr(
-            "A node saves its state machine and configuration in a snapshot. Then the node can delete applied "
-            "entries from its log. A new node takes no snapshot until it has applied a configuration."
+            "A node saves its state machine and configuration in a snapshot. Then the node can delete applied entries "
+            "from its log. A new node can't create its own snapshot until it has applied a list of voters."
         ),
         "State Machine Safety",
     ),
@@ -29,8 +29,8 @@ SNAPSHOTS: tuple[Rule, ...] = (
         "7",
         tr(
             "A follower installs a snapshot if the snapshot's last index is above the follower's commit index. The "
-            "follower checks whether its log has an entry with the snapshot's last index and term. If so, the "
-            "follower keeps all later entries. Otherwise it deletes its whole log."
+            "follower looks in its own log for the snapshot's last entry, with the same index and term. If it finds "
+            "this entry, the follower keeps all later entries. Otherwise it deletes its whole log."
         ),
         "Log Matching",
     ),

@@ -1113,7 +1113,7 @@ late-answers:
     - "{?one_moment}At {time}, {node} finds no leader."
     - "{?works_again}{node} stepped down at {gave_up.time}."
     - "{node} stepped down at {gave_up.time}. Until at least {end}, {node} found no new leader."
-    - "{node} asks for votes at {time}, and finds no leader until at least {end}."
+    - "{node} asks for votes at {time}. At {end}, it still has no leader."
   steps:
     late:
       - "{?!is_ignored}{late} gets {late.peer}'s answer at least {wait} after the request."
