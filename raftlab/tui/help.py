@@ -83,7 +83,7 @@ def _signs(of_screen: Iterable[tuple[str, str]], unused: list[str]) -> list[Line
         ("×", tr("crashed")),
         ("║", tr("paused")),
         ("┆n4  2┆", tr("a node that is not a voter")),
-        ("t3 x=5", tr("an entry from term 3. The smallest boxes show only the 3")),
+        ("t3 x=5", tr("an entry from term 3. Tiny boxes show only 3")),
         ("x=6", tr("no number: same term as the entry before")),
         ("━━ ██ ──", tr("the steps of the animation. The thick one is on the screen")),
         (tr("filled"), tr("committed (its node might not know that)")),
