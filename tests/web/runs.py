@@ -12,10 +12,13 @@ from raftlab.tutor.library import lesson_names, open_lesson
 from raftlab.tutor.progress import Progress
 
 
-def all_runs() -> dict[str, list[str]]:
-    """Return the number and the hash of the events, for each scenario and for each step of each lesson."""
-    scenarios = {f"scenario {name}": [_hash(recorded(open_scenario(name)))] for name in scenario_names()}
-    return scenarios | {f"lesson {name}": list(_steps(name)) for name in lesson_names()}
+def all_runs(every: int = 1) -> dict[str, list[str]]:
+    """Return the number and the hash of the events, for each scenario and for each step of each lesson.
+
+    With `every=3`, play only every third scenario and lesson.
+    """
+    scenarios = {f"scenario {name}": [_hash(recorded(open_scenario(name)))] for name in scenario_names()[::every]}
+    return scenarios | {f"lesson {name}": list(_steps(name)) for name in lesson_names()[::every]}
 
 
 def _steps(name):

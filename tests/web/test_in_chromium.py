@@ -183,8 +183,9 @@ def test_files_that_come_before_python_are_diagnosed(with_early_files):
     assert with_early_files.url.endswith("#/debug")
 
 
-def test_each_lesson_and_scenario_gives_the_same_events_as_in_python(with_early_files):
-    script = Path(runs.__file__).read_text("utf-8") + "import json; json.dumps(all_runs())"
+def test_each_lesson_and_scenario_gives_the_same_events_as_in_python(with_early_files, full):
+    every = 1 if full else 3
+    script = Path(runs.__file__).read_text("utf-8") + f"import json; json.dumps(all_runs({every}))"
 
     wait_until_kept(with_early_files)
     with_early_files.reload()  # most visits start from the kept memory
@@ -192,8 +193,8 @@ def test_each_lesson_and_scenario_gives_the_same_events_as_in_python(with_early_
 
     in_browser = json.loads(with_early_files.workers[0].evaluate("script => python.runPython(script)", script))
 
-    assert sum(name.startswith("lesson") for name in in_browser) == 25
-    assert in_browser == runs.all_runs()
+    assert sum(name.startswith("lesson") for name in in_browser) == (25 if full else 9)
+    assert in_browser == runs.all_runs(every)
 
 
 def test_the_keyboard_alone_plays_a_whole_lesson_on_a_phone(visit):

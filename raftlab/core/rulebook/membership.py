@@ -126,7 +126,7 @@ MEMBERS: tuple[Rule, ...] = (
             "change. Then the learner doesn't become a voter. If the leader crashes or steps down during the rounds, "
             "you must ask for the membership change again. In etcd, `member add` without `--learner` adds a voter "
             "immediately, without these rounds. In a real etcd, a learner can't become a voter while its log is far "
-            "behind the leader's log. raftlab's preset `etcd` doesn't have this limit."
+            "behind the leader's log. With raftlab's preset `etcd`, such a learner can become a voter."
         ),
         "Liveness",
     ),
@@ -147,10 +147,10 @@ MEMBERS: tuple[Rule, ...] = (
             "A leader steps down after committing a configuration in which it is not a voter. If a node knows that its "
             "own removal is committed, it normally starts no elections. But a removed voter might not hear about the "
             "commit, or might forget it in a restart. Then this node can still start elections. With `config-on: "
-            "apply`, raftlab has an exception for removed nodes and learners that have entries above their commit "
-            "index. Sometimes such a node refuses to vote because the candidate's log is behind. Just after this "
-            "refusal, the node can start an election itself. Without this exception, the cluster might never get a "
-            "leader. etcd doesn't have this exception. In etcd's Raft library, a removed leader steps down only if the "
+            "apply`, raftlab lets a removed node or a learner start an election in one more case. The node must have "
+            "entries above its commit index. And it must just have refused a vote, because the candidate's log was "
+            "behind. Otherwise this node could refuse all candidates for ever, and nobody would win. etcd doesn't "
+            "allow this election. In etcd's Raft library, a removed leader steps down only if the "
             "option `StepDownOnRemoval` is on. In the etcd program, a removed node shuts down instead."
         ),
         "Liveness",

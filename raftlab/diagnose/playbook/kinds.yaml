@@ -948,7 +948,7 @@ not-listening:
   headline: ["{node} listened at {new_address}, but other nodes looked for it at {old_address}.", "{node} was running, but its address refused connections."]
   together: ["{?new_address}{?!other_port}{nodes} changed their `--listen-peer-urls`, but other nodes looked for them at the earlier addresses.", "{nodes} were running, but their addresses refused connections."]
   effect:
-    - "{?opens}{others} could not open a connection to {node}. But {node} opened a connection itself. So it can often still get entries, but it can't get a snapshot if it falls behind."
+    - "{?opens}{others} could not open a connection to {node}. But {node} opened a connection itself. So {node} can often still get entries. But if {node} falls behind, it can't get a snapshot."
     - "{others} could not connect to {node}."
   steps: {first: *no-connection, runs: ["{?other_port}{node} writes to its log file, so it is running. At its start, it logged the listen address {new_address}.", "{node} writes to its log file, so it is running."], connected: "{connected} has a connection with {node}, so {node} is running.", stop: *stops}
 crashed:
