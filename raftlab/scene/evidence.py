@@ -110,7 +110,7 @@ def _just_deleted(stage: Stage, position: int, columns: tuple[int, ...]) -> tupl
 
 
 def _lost_commit(stage: Stage, broken: e.InvariantBroken, position: int) -> tuple[tuple[str, Cell], ...]:
-    """Return the first of two committed entries with its node, if this node has replaced the entry since then."""
+    """Return the node and the entry of the proof's first commit. If the node hasn't replaced it, return nothing."""
     timeline = stage.timeline
     for at, _ in broken.proofs:
         if at < position and isinstance(event := timeline.event(at), e.CommitAdvanced):
@@ -136,7 +136,7 @@ def double_vote_bars(timeline: Timeline, position: int, term: int) -> tuple[Bar,
 
 
 def _old_vote(timeline: Timeline, broken: e.InvariantBroken, position: int) -> str:
-    """Return a label for the votes from older terms in the proof against a new leader. Without any, return ""."""
+    """If the proof shows that a leader counted votes from older terms, return a label for them. Else return ""."""
     votes = {str(node): at for at, _ in broken.proofs if (node := timeline.event(at).node) != broken.node}
     if broken.invariant != "Election Quorum" or not votes or position < broken.proofs[-1][0]:
         return ""
