@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING, Final
 from msgspec.structs import replace
 
 from raftlab.core import messages as m
-from raftlab.core.events import Event, MessageReceived
+from raftlab.core.events import EntryApplied, Event, MessageReceived
 from raftlab.core.widths import cut
 from raftlab.language import tr, tr_as
 from raftlab.scene.acts.director import Act, Flight
@@ -329,12 +329,20 @@ def with_request_numbers(act: Act, beat: Beat, timeline: Timeline) -> Act:
 
 
 def with_short_commands(act: Act, beat: Beat, timeline: Timeline) -> Act:
-    """Return the animation in which a small box shows a command's effect: "if x==1 then x=2" becomes "x=2?"."""
+    """Return the animation in which a small box shows a command's effect.
+
+    "if x==1 then x=2" becomes "x=2?". After the commit, it becomes "x=2" or "check fails".
+    """
+    applied = map(timeline.event, timeline.postings("EntryApplied"))
+    failed = {it.index for it in applied if isinstance(it, EntryApplied) and it.result.outcome == "else"}
 
     def labelled(cell: Cell) -> Cell:
-        text = re.sub(r"^lease | @\w+$", "", cell.command)  # not translated
+        text, is_committed = re.sub(r"^lease | @\w+$", "", cell.command), cell.state == "committed"  # not translated
+        if is_committed and cell.index in failed:
+            text = tr("check fails")
+            return replace(cell, text=text, command=f"{text}: {cell.command}")
         if found := re.fullmatch(r"if .*? then (.*; )?(.*)", text):  # not translated
-            text = f"{'…' * bool(found[1])}{found[2]}?"
+            text = f"{'…' * bool(found[1])}{found[2]}{'?' * (not is_committed)}"
         return replace(cell, text=cut(text, _LONGEST_LABEL))
 
     return _with_labels(act, labelled)

@@ -47,6 +47,8 @@ class Table(Struct, frozen=True):
         """Return the rows of the table after the event at `position`."""
         title, make = KINDS[self.kind]
         names = (tr(it) if self.kind == "round-trips" else tr("you") if it == "you" else it for it in self.names)
+        if self.kind == "sessions":  # The table of the clients has a row with the same name.
+            names = [tr("{client}'s number", client=it) for it in names]
         rows = [(Box(name), *row) for name, row in zip(names, make(self, timeline, position), strict=True)]
         if self.kind in _IN_ONE_ROW and not heading:
             times = "  ".join(f"{name.text.partition(' ')[0]}: {time.text}" for name, time in rows)
@@ -62,7 +64,7 @@ def _values(table: Table, timeline: Timeline, position: int) -> Iterator[tuple[B
 def _sessions(table: Table, timeline: Timeline, position: int) -> Iterator[tuple[Box, ...]]:
     def last_request(machine: Machine, client: str) -> str:
         last = machine.last_result(client)
-        return tr("no session") if last is None else tr("request {sequence}", sequence=last.sequence)
+        return _NONE if last is None else f"#{last.sequence}"
 
     for client in table.names:
         yield _on_each_node(timeline.state(position), client, last_request)

@@ -189,14 +189,15 @@ class LearnScreen(Acting):
         most = height - LEAST_PICTURE - (len(self._pictures()) > 1)  # Two pictures need a row for a title.
         parts = step_parts(controls)
         if not self.beside and sum(pane.height_of(part, width) for part in parts) > most:
-            parts = [[line for line in part if line] for part in parts]
+            parts = step_parts(controls, is_tight=True)
         text, goal, answers, reply = (pane.height_of(part, width) for part in parts)
         needed, has_news = text + goal + answers + reply, bool(controls.reply() or controls.remark)
         if not has_news:
             important = needed - reply if controls.hints else needed
         elif self.play.step.goal is not None:  # The reply explains the picture, so keep the picture if possible.
             # Without the learner's own answer, "Not quite" would seem to be about the right answer above it.
-            important = reply + answers if reply + answers <= most + self._spare_lines() else reply
+            ends = accumulate((reply, answers, goal if answers else 0))
+            important = max((it for it in ends if it <= most + self._spare_lines()), default=reply)
         else:
             important = goal + answers + reply
         if most < important <= most + self._spare_lines():  # A low picture is better than none.
@@ -207,9 +208,8 @@ class LearnScreen(Acting):
         wants_picture = important <= most if self._wants_picture is None else self._wants_picture
         self._with_picture = with_picture = wants_picture or not self._is_tight
         room = height if self.beside or not with_picture else min(needed, most)
-        if has_news and room == most < needed:  # Begin with a whole paragraph, not with its last words.
-            ends = accumulate(pane.height_of([line], width) for part in reversed(parts) for line in reversed(part))
-            room = max((it for it in ends if reply <= it <= most), default=most)
+        if has_news and room == most < needed:  # Begin with a whole part, not with the end of the instructions.
+            room = max((it for it in accumulate((reply, answers, goal)) if it <= most), default=most)
         is_ruled = with_picture and not self.beside and room < most
         self.query_one("#lesson").set_class(is_ruled, "ruled")
         pane.styles.height = room + is_ruled

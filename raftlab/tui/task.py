@@ -19,21 +19,26 @@ if TYPE_CHECKING:
     from raftlab.session.lesson_play import LessonPlay
 
 
-def step_parts(controls: LessonControls) -> list[list[Line]]:
-    """Return four parts: the step's text, its question or goal, the options for the answer, and the reply."""
+def step_parts(controls: LessonControls, *, is_tight: bool = False) -> list[list[Line]]:
+    """Return four parts: the step's text, its question or goal, the options for the answer, and the reply.
+
+    With `is_tight`, there are no empty lines, and the reply's title doesn't get its own line.
+    """
     goal = [(), *prose(controls.goal, attributes=BOLD)] if controls.goal else []
-    return [prose(without_buttons(controls.play.text)), goal, _answers(controls), _reply(controls)]
+    parts = [prose(without_buttons(controls.play.text)), goal, _answers(controls), _reply(controls, is_tight)]
+    return [[line for line in part if line or not is_tight] for part in parts]
 
 
-def _reply(controls: LessonControls) -> list[Line]:
+def _reply(controls: LessonControls, is_tight: bool) -> list[Line]:
     """Return the lines below the question: the hints, the tutor's reply, and a remark about the last key."""
     lines: list[Line] = []
     for hint in controls.hints:
         lines += [(), *prose(without_buttons(hint), "muted")]
     if reply := controls.reply():
         right, title, words, where = reply
-        lines += [(), *([(Said(title, "ink" if right else "bad_text", BOLD),)] if title else [])]
-        lines += prose(without_buttons(words))
+        heading, (first, *rest) = Said(title, "ink" if right else "bad_text", BOLD), prose(without_buttons(words))
+        start = [first] if not title else [(heading, Said(" "), *first)] if is_tight else [(heading,), first]
+        lines += [(), *start, *rest]
         if where:
             lines += [(), *prose(where, "muted")]
     if controls.demos:

@@ -46,9 +46,32 @@ async def test_an_answered_question_stays_with_the_chosen_option() -> None:
         await pilot.press("2", "enter")
 
         rows = [row.strip() for row in words_in(app, "#text").splitlines()]
-        at = rows.index("Right.")
+        at = next(place for place, row in enumerate(rows) if row.startswith("Right."))
         assert rows[at - 2].endswith("?")
         assert rows[at - 1] == "2  Alice and Bob"
+
+
+@pytest.mark.parametrize(
+    ("lesson", "step", "keys", "top"),
+    [
+        ("exactly-once", 2, "1 enter n", "Alice sends add x 1 again."),
+        ("single-server-changes", 4, "1 enter n", "After we cut off n2 and n3"),
+        ("disks", 4, "s n", "Goal: Get two leaders"),
+    ],
+)
+async def test_a_result_begins_with_its_question_or_goal(lesson: str, step: int, keys: str, top: str) -> None:
+    async with showing(lambda: screen_at(lesson, step), SMALL) as (app, pilot):
+        await pilot.press(*keys.split())
+
+        assert words_in(app, "#text").strip().startswith(top)
+
+
+async def test_equal_entries_look_equal_and_a_failed_transaction_looks_different() -> None:
+    async with showing(lambda: screen_at("uses", 4), SMALL) as (app, _):
+        assert words_on(app).count("grant L1 3s") == 3
+    async with showing(lambda: screen_at("uses", 6), SMALL) as (app, pilot):
+        await pilot.press("s", "n")
+        assert words_on(app).count("check fails") == 3
 
 
 async def test_after_a_wrong_answer_the_question_and_all_options_stay() -> None:

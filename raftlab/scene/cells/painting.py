@@ -213,12 +213,10 @@ class Painting:
         start = len(tag) + 1 if tag else int(not filled)
         while cells(text) > width - start and text in SHORTER and not cell.command:
             text = SHORTER[text]
-        lines = _wrapped(text, width - start, self._lines_at(y))
-        if "…" in "".join(lines):  # Shorten a command in the same way in all rows, so that equal entries look equal.
-            most = min(map(self._lines_at, self.places.ys))
-            lines = _wrapped(text, width - start, most)
-            if lines[-1].endswith("…") and not cell.text.endswith("…"):  # A short label is better than half a command.
-                lines = _wrapped(cell.text, width - start, most)
+        most = min(map(self._lines_at, self.places.ys))  # Equal entries must look equal in all rows.
+        lines = _wrapped(text, width - start, most)
+        if lines[-1].endswith("…") and not cell.text.endswith("…"):  # A short label is better than half a command.
+            lines = _wrapped(cell.text, width - start, most)
         rim = palette.lines[term]
         if filled:
             canvas.block(x, y, width, palette.fills[term], high=high, lines=len(lines))
@@ -306,7 +304,8 @@ class Painting:
         elif self.picture.is_cut(row) and not self.picture.working:
             canvas.text(x - 6, y, _CUT_LINKS[row.lost_way], palette.bad)
         if row.status == "crashed" and not row.never_ran:
-            canvas.text(x + width - 2 - int(not high), y - int(high), "×", palette.bad, style=BOLD)
+            # The cross must not touch the term: "×2" would look like a product.
+            canvas.text(x + width - 2 if high else name_x + len(name), y - int(high), "×", palette.bad, style=BOLD)
         elif row.status == "paused":
             canvas.text(x + width - 2 + int(not high), y - int(high), "║", palette.ground, palette.ink)
 
