@@ -36,7 +36,7 @@ from raftlab.scene.lecture_details import (
     without_covered_groups,
 )
 from raftlab.scene.log_details import with_check, with_check_answer, with_coming_check, with_late_votes
-from raftlab.scene.picture import Picture, Stage
+from raftlab.scene.picture import ASK, Picture, Stage
 from raftlab.scene.reach import reached
 from raftlab.scene.story import recite, tell
 from raftlab.scene.story.beat import LETTERS, Beat, Question
@@ -101,6 +101,7 @@ class Scene(Struct, frozen=True):
     earlier_terms: tuple[int, ...] = ()
     shows_time: bool = True
     arrived: tuple[Flight, ...] = ()  # These messages have arrived. Their arrows stay, so a still picture shows them.
+    fading: tuple[tuple[Flight, float], ...] = ()  # Each pair is a message that has just arrived, and its opacity.
 
     @property
     def marks(self) -> tuple[int, ...]:
@@ -601,15 +602,28 @@ class Show:
                 else tr("Hands up for {letter}!", letter=LETTERS[lit])
             )
         terms = (1,) * len(self.terms) if self._hides_terms else self.terms
-        # The last picture of an election has its own arrows, but they need time to fade in.
-        is_asking = beat.kind == "elect.start" and at < self.moving_ms(number) and act.end.arrows()
-        sent = act.flights if is_asking or beat.kind in ("entry.send", "entry.copy", "entry.yes") else ()
+        sent = act.flights if beat.kind in ("entry.send", "entry.copy", "entry.yes") else ()
         arrived = tuple(it for it in sent if not (it.stays or it.is_late) and at >= it.after_ms + FLIGHT_MS)
         return Scene(
             sentence, reason, *pictures, change, flying + self.waiting, terms, number,
             self.clock_us(number) - self._first_us, question, lit, bool(is_revealed), shows_time=not self.is_lecture,
-            arrived=arrived,
+            arrived=arrived, fading=_fading(act, at) if at < self.moving_ms(number) else (),
         )  # fmt: skip
+
+
+def _fading(act: Act, at_ms: float) -> tuple[tuple[Flight, float], ...]:
+    """Return each message that is still visible at its receiver, with its opacity. `at_ms` counts like `after_ms`.
+
+    A new entry waits while the old one is crossed out. A vote request waits until the picture has its own label for it.
+    """
+    found, labelled = [], {(it.candidate, it.voter) for it in act.end.arrows() if it.text == ASK}
+    for flight in act.flights:
+        since_ms = at_ms - flight.after_ms - FLIGHT_MS
+        change = ease((since_ms - CROSSED_OUT_MS * bool(flight.replaces)) / CHANGE_MS)
+        opacity = min(1.0, 1 + ((flight.source, flight.target) in labelled) - 2 * change)
+        if since_ms >= 0 and opacity > 0 and not flight.stays:
+            found.append((flight, opacity))
+    return tuple(found)
 
 
 def _for_beginners(picture: Picture) -> Picture:

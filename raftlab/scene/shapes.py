@@ -109,10 +109,14 @@ def between(before: Sequence[Shape], after: Sequence[Shape], part: float) -> lis
 
 
 def _carried(shape: Shape, own: dict[str, Shape], other: dict[str, Shape], part: float) -> Shape:
-    """Move a crown, ring or badge with its node. The node has gone this `part` of the way from `own` to `other`."""
+    """Move a sign, such as a crown, with its node. The node has gone this `part` of the way from `own` to `other`."""
     node, _, sign = shape.key.partition(" ")
     start, end = own.get(f"{node} disc"), other.get(f"{node} disc")  # not translated
-    if sign.startswith(("badge", "ring", "crown")) and isinstance(start, Circle | Box) and type(end) is type(start):
+    if (
+        sign.startswith(("badge", "ring", "crown", "dot", "term", "timer"))
+        and isinstance(start, Circle | Box)
+        and type(end) is type(start)
+    ):
         return moved([shape], (end.x - start.x) * part, (end.y - start.y) * part)[0]
     return shape
 

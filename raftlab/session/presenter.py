@@ -615,7 +615,7 @@ class Presenter:
         elif self._ending == "keys":
             keys = self._offers.last_step_keys()
             if self.part.is_live and isinstance(self._offers.next_live_action(), Propose):
-                scene = replace(scene, sentence=tr("Can the cluster sell a ticket now?"), reason=scene.sentence)
+                scene = replace(scene, sentence=tr("Can the cluster sell a ticket now?"), reason="")
             elif down := self.player.question_waits_for:
                 reason = tr("We want to see what happens when {count} nodes are down.", count=down)
                 scene = replace(scene, sentence=tr("Which node should crash next?"), reason=reason)

@@ -177,6 +177,7 @@ def test_the_word_deleted_is_not_below_an_entry_that_stays() -> None:
     (step,) = steps(scene(6), "log.drop")
     shapes = {it.key: it for it in Drawing(DARK).painting(scene(6).act(step).end).shapes()}
     assert box(shapes["n1 deleted"])[0] < shapes["n1 deleted 2"].x < shapes["n1 disc"].x
+    assert shapes["n1 deleted index"].text == "entry 2"
 
 
 def test_each_sale_shows_its_term() -> None:
@@ -607,7 +608,7 @@ def step_with(words: str, show: Show) -> int:
     [
         (4, "have newer logs", "no: my log is newer", ["n2", "n3", "n5"]),
         (8, "have already voted", "no: already voted", []),
-        (8, "so n2 and n3 say yes", "", ["n2", "n3", "n5"]),
+        (8, "and n2 and n3 say yes", "", ["n2", "n3", "n5"]),
         (9, "have already voted", "no: already voted", []),
         (9, "have newer logs", "no: my log is newer", ["n2", "n3", "n5"]),
     ],
@@ -679,7 +680,7 @@ def test_a_caption_announces_a_sale_only_after_the_last_confirmation() -> None:
 
 def test_the_real_database_shows_lines_of_its_log_files() -> None:
     text = b"".join(gzip.decompress(it.read_bytes()) for it in data_path("lessons", "lecture", "etcd").glob("*/*"))
-    quoted = [line for beat in scene(10).beats for line in beat.reason.split("`")[1::2]]
+    quoted = [line for beat in scene(10).beats for line in beat.sentence.split("`")[1::2]]
     assert quoted
     assert all(line in text.decode() for line in quoted)
 
@@ -735,6 +736,7 @@ def test_anns_ticket_is_not_collected_until_she_asks_for_it() -> None:
 def test_all_nodes_of_etcd_have_heard_of_term_7_when_the_caption_names_it() -> None:
     end = scene(10).act(step_with("so they have term 7", scene(10))).end
     assert [(row.role, row.term) for row in end.rows] == [("candidate", 7), ("follower", 7), ("follower", 7)]
+    assert [it.voter for it in end.arrows()] == ["n2", "n3"]
 
 
 @pytest.mark.parametrize("number", [6, 10, 13])
@@ -746,6 +748,7 @@ def test_a_question_moves_no_row_and_leaves_the_partition_line_whole(number: int
 
     assert (left, y) == (72, before[key].points[1])
     assert not any(it.y <= y <= it.y + it.height for it in (asked["option 0"], asked["option 1"]))
+    assert asked["option 1"].y + asked["option 1"].height < 850  # Heads hide the bottom of a screen.
 
 
 def test_a_committed_entry_stays_a_sold_ticket_after_a_broken_rule_has_deleted_it() -> None:
@@ -828,3 +831,51 @@ def test_the_bar_reaches_the_majority_before_the_entries_fill() -> None:
 def test_the_real_cluster_shows_the_ends_of_all_logs_or_of_none() -> None:
     ends = [scene(10).act(step).end for step in range(len(scene(10).beats))]
     assert {sum(bool(row.last) for row in it.rows) for it in ends} == {0, 3}
+
+
+def test_figure_8_does_not_tell_its_ending_before_the_deletion() -> None:
+    for show in (scene(8), scenario_part("figure-8").begin().show):
+        for beat in show.beats[: steps(show, "log.drop")[0]]:
+            answer = (beat.question.because, *beat.question.options) if beat.question else ()
+            assert not re.search("replace|delete|get lost", " ".join((beat.sentence, beat.reason, *answer)))
+
+
+@pytest.mark.parametrize(
+    ("number", "caption", "words"),
+    [
+        (8, "n5 wins, because", ["term 2", ">", "term 1"]),
+        (9, "have newer logs", ["term 2", "<", "term 3"]),
+        (4, "have newer logs", []),  # An empty log has no last term.
+    ],
+)
+def test_the_terms_that_decide_an_election_are_larger_than_the_caption(
+    number: int, caption: str, words: list[str]
+) -> None:
+    shapes = drawn(scene(number), step_with(caption, scene(number))).values()
+    large = sorted((it.x, it.text) for it in shapes if isinstance(it, Text) and it.size > 60)
+    assert [text for _, text in large] == words
+
+
+def visible(show: Show, step: int, at_ms: int, text: str) -> float:
+    """The sum of the opacities of all shapes with this text."""
+    frame = Drawing(DARK).nodes(show.scene(step, at_ms))
+    return sum(it.opacity for it in (*frame.still, *frame.moving) if isinstance(it, Text) and it.text == text)
+
+
+def test_a_vote_request_does_not_blink_when_it_arrives() -> None:
+    show = scene(2)
+    step = steps(show, "elect.start")[0]
+    for at_ms in range(show.reading_ms(step) + 25, show.result_ms(step) + 50, 25):
+        assert visible(show, step, at_ms, "vote?") == pytest.approx(4), at_ms
+
+
+def test_a_new_entry_waits_at_its_node_while_the_old_one_is_crossed_out() -> None:
+    show = scene(8)
+    (step,) = steps(show, "log.drop")
+    (crossed_out_ms, _), _ = show.landings(step)
+    assert visible(show, step, show.reading_ms(step) + crossed_out_ms + 500, "x=Bob") == 4
+
+
+def test_the_scene_with_two_leaders_ends_with_the_results_of_both_buyers() -> None:
+    labels = words_of("frame", scene(6), step_with("only one owner", scene(6)))
+    assert labels == "2 of 5 nodes: Bob got no ticket. 3 of 5 nodes: Eva got her ticket."

@@ -48,7 +48,7 @@ def test_figure_8_says_that_three_copies_are_not_enough() -> None:
     assert old.sentence == "3 of 5 nodes have `x=2`. It is still not committed."
     assert drop.sentence == "Part (d): s5 sends `x=3`. So s2 and s3 delete `x=2`."
     assert old.position < drop.position
-    assert beats[beats.index(old) - 1].question is not None
+    assert beats[beats.index(drop) - 2].question is not None
 
 
 def test_a_split_vote_has_no_winner_until_the_next_term() -> None:
@@ -275,7 +275,7 @@ def test_figure_8_shows_how_the_old_entry_gets_its_third_copy() -> None:
         [1],
         [2],
     ]
-    assert beats[copy + 1].question is not None
+    assert beats[copy + 1].kind == "entry.old"
 
 
 def test_an_action_does_not_show_what_follows_at_the_same_time() -> None:

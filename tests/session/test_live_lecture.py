@@ -605,7 +605,7 @@ def test_a_buyer_whose_entry_another_leader_has_committed_must_ask_for_the_ticke
 
 
 def test_the_commit_of_an_older_entry_names_the_leaders_own_term() -> None:
-    it = at_first("not-committed", "ask")
+    it = at_first("not-committed", "entry.copy")
     press(it, "w", "n", "n")
 
     assert "own term" in scene_of(it).reason
@@ -818,7 +818,7 @@ def test_a_node_that_restarts_does_not_answer_a_request_that_it_has_missed() -> 
 
 
 def test_the_caption_says_why_ann_has_no_ticket_after_your_entry_commits_hers() -> None:
-    scene = scene_of(acted(8, 11, "w.."))
+    scene = scene_of(acted(8, 10, "w.."))
 
     assert scene.after.tickets == ("a=Kim",)
     assert scene.reason.endswith("also commits `x=Ann`. Nobody has told Ann, who must ask again.")
@@ -1117,8 +1117,8 @@ def test_after_random_actions_each_node_that_confirms_an_entry_has_it(full: bool
             assert false_confirmations(it.player.show) == [], seed
 
 
-def test_the_step_after_a_question_says_why_a_majority_is_not_enough() -> None:
-    (bar,) = scene_of(at_step(parts()["8-not-committed"], 11)).after.bars
+def test_figure_8_counts_the_copies_of_the_old_entry() -> None:
+    (bar,) = scene_of(at_step(scenario_part("figure-8"), 12)).after.bars
     assert (bar.is_open, bar.label) == (False, "3 of 5 have the old entry")
 
 
@@ -1290,7 +1290,8 @@ def test_a_write_at_a_follower_says_why_nothing_happens() -> None:
 
 
 def test_the_live_scene_asks_for_the_next_crash_until_its_question_has_appeared() -> None:
-    assert after(5, 1, "4 c > >").sentence == "Can the cluster sell a ticket now?"
+    asked = after(5, 1, "4 c > >")
+    assert (asked.sentence, asked.reason) == ("Can the cluster sell a ticket now?", "")
     assert after(5, 1, "4 c > > >").reason.endswith("Kim is a new buyer.")
     assert after(5, 1, "4 c > > > > > > >").sentence == "Which node should crash next?"
 

@@ -641,8 +641,7 @@ def test_a_majority_must_be_on_one_side_of_the_cut() -> None:
 
 
 def test_a_new_entry_in_figure_8_also_commits_the_older_one() -> None:
-    it = presenter("figure-8")
-    it.player.go(next(number for number, beat in enumerate(it.player.show.beats) if beat.question))
+    it = scenario_at("figure-8", 13)
     it.player.act(Propose("z=3"))
 
     reasons = [beat.reason for beat in it.player.show.beats]
@@ -710,13 +709,13 @@ def scenario_at(name: str, step: int) -> Presenter:
     return it
 
 
-@pytest.mark.parametrize(("step", "lost"), [(10, "term 3"), (16, "term 4")])
+@pytest.mark.parametrize(("step", "lost"), [(10, "term 3"), (15, "term 4")])
 def test_figure_8_names_the_term_that_a_winner_has_lost_before(step: int, lost: str) -> None:
     assert lost in scene_of(scenario_at("figure-8", step)).sentence
 
 
 def test_a_restart_in_figure_8_adds_no_partition_line() -> None:
-    it = scenario_at("figure-8", 14)
+    it = scenario_at("figure-8", 13)
     before = scene_of(it).after.cuts
     press(it, "5", "r")
 
@@ -883,7 +882,7 @@ def test_the_first_picture_agrees_with_its_sentence_and_the_next_key_goes_on(key
 
 
 def test_figure_8_shows_the_lost_election_as_a_step_of_its_own() -> None:
-    lost, won = (scene_of(scenario_at("figure-8", step)).after.rows[4] for step in (16, 18))
+    lost, won = (scene_of(scenario_at("figure-8", step)).after.rows[4] for step in (15, 17))
 
     assert [(lost.role, lost.term), (won.role, won.term)] == [("candidate", 4), ("leader", 5)]
 
@@ -925,7 +924,7 @@ def test_each_time_is_beside_its_node_and_the_shortest_time_is_highlighted() -> 
 
 
 def test_the_key_o_shows_how_figure_8_loses_a_committed_entry() -> None:
-    it = scenario_at("figure-8", 14)
+    it = scenario_at("figure-8", 13)
     press(it, "o")
     it.player.go(99)
 
@@ -935,19 +934,19 @@ def test_the_key_o_shows_how_figure_8_loses_a_committed_entry() -> None:
         ("s3", "x=2", True),
     ]
     press(it, "o")
-    assert (it.player.beat, it.view().is_modified) == (13, False)
+    assert (it.player.beat, it.view().is_modified) == (12, False)
 
 
 def test_the_mark_of_a_question_appears_with_its_answer() -> None:
-    it = scenario_at("figure-8", 13)
+    it = scenario_at("figure-8", 16)
     assert not scene_of(it).after.marked
 
     it.player.reveal()
-    assert scene_of(it).after.marked.commands == ("x=3",)
+    assert scene_of(it).after.marked.compared == ("s2", "s3", "s5")
 
 
 def test_the_help_leaves_the_nodes_free() -> None:
-    it = scenario_at("figure-8", 18)
+    it = scenario_at("figure-8", 17)
     press(it, "?")
 
     keys = [shape for shape in Hall(DARK).frame(it.view()).moving if shape.key.startswith("key")]
@@ -995,7 +994,7 @@ def test_a_caption_says_why_a_shorter_log_wins() -> None:
 
 
 def test_a_caption_says_that_only_the_crashed_leader_knew_about_a_commit() -> None:
-    it = scenario_at("figure-8", 14)
+    it = scenario_at("figure-8", 13)
     press(it, "x", "w")
     it.player.go([beat.kind for beat in it.player.show.beats].index("entry.commit"))
     press(it, "1", "c")
@@ -1004,7 +1003,7 @@ def test_a_caption_says_that_only_the_crashed_leader_knew_about_a_commit() -> No
 
 
 def test_a_caption_says_why_a_candidate_tries_a_term_that_has_a_leader() -> None:
-    it = scenario_at("figure-8", 14)
+    it = scenario_at("figure-8", 13)
     press(it, "w")
 
     start = next(beat for beat in it.player.show.beats if beat.kind == "elect.start")
@@ -1101,7 +1100,7 @@ def test_a_lost_election_names_its_start_and_the_colours_are_explained_once(monk
 
 
 def test_u_switches_the_rule_on_again() -> None:
-    it = scenario_at("figure-8", 14)
+    it = scenario_at("figure-8", 13)
 
     press(it, "o", "u")
 

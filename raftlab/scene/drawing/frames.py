@@ -45,8 +45,9 @@ _WIDE_OPTION: Final = 880
 """Long options have this width. They appear in pairs below the picture."""
 _LINE: Final = 108
 """A pair of long options needs this height, including the gap below it."""
+_STEP: Final = 124
 _LEAST_STEP: Final = 84
-"""An option at the left of the picture needs this height, including the gap below it."""
+"""An option at the left of the picture has a height between these two values, including the gap below it."""
 _LANE: Final = 24
 """A request and its answer begin and end this far above or below the middle of a node."""
 _LEAST_SENTENCE: Final = 46
@@ -111,6 +112,8 @@ class Drawing:
                 flying += shapes
             else:
                 flying += self._flight(it, picture)
+        for flight, opacity in scene.fading:  # If the receiver moves, the message must not jump after it.
+            flying += (faded(it, opacity) for it in self._flight(Flying(flight, 1), scene.before))
         for flight in scene.arrived:
             flying += (it for it in self._flight(Flying(replace(flight, stays=True), 1), picture) if " way" in it.key)
             if flight.kind == "vote" and (way := self.way(flight, picture)) and way[0] - way[6] > 200:
@@ -205,12 +208,16 @@ class Drawing:
             if any(len(lines) > 1 for lines in texts):
                 height, most = _LINE - 8.0, 36.0
         else:
-            top, room = self.painting(scene.after).free_place(_LEAST_STEP * count)
-            step = min(124.0, room / count)
-            width, height, most = OPTION, step - 20, min(42.0, (step - 20) * 0.6)
+            painting, width, texts = self.painting(scene.after), OPTION, [[it] for it in question.options]
+            top, room = painting.free_place(_LEAST_STEP * count)
+            beside = painting.free_place(0, beside_nodes=True)
+            if top + _LEAST_STEP * count > painting.places.bottom and beside[1] >= _STEP * count:
+                # Heads hide the bottom of a screen. Narrow options fit higher up, at the left of a leader.
+                (top, room), width, texts = beside, painting.places.bar_width, list(map(two_lines, question.options))
+            step = min(_STEP, room / count)
+            height, most = step - 20, min(42.0, (step - 20) * 0.6) if width == OPTION else SMALLEST
             top += min(32.0, (room - count * step) / 2)  # Spare room keeps the options away from a bar or a line.
             corners = [(72, top + place * (height + 18)) for place in range(count)]
-            texts = [[it] for it in question.options]
         size = min(size_to_fit(line, most, width - 136, bold=True) for lines in texts for line in lines)
         return self._options(scene, question, [(x, y, width, height) for x, y in corners], texts, size)
 
@@ -259,8 +266,8 @@ class Drawing:
         if flight.is_slow and way[0] < way[6]:  # Without an arrow's head, the message could be an answer.
             flight = replace(flight, text=f"{flight.text} →")
         label, (x, y) = self.flyer(flight), point_on(way, flying.progress * (0.6 if is_short else 1))
-        if flight.stays and way[4] < way[6] and isinstance(box := label[0], Box):  # The arrow's head must stay visible.
-            x = min(x, way[6] + self.painting(picture).places.fan - 40 - box.width / 2)
+        if way[4] < way[6] and isinstance(box := label[0], Box):  # The node and an arrow's head must stay visible.
+            x = min(x, way[6] + self.painting(picture).places.fan - (40 if flight.stays else 12) - box.width / 2)
         if flight.is_paired and way[0] != way[6] and isinstance(box := label[0], Box):
             painting, right = self.painting(picture), inf
             if is_request and way[0] > way[6] and not is_short:

@@ -51,13 +51,20 @@ class Layout:
         self.gap = self.row_height - self.cell_height  # This much room is free between two logs.
         self.are_rows_close = self.gap < 58  # A label doesn't fit between two close rows.
 
-    def free_place(self, needed: float) -> tuple[float, float]:
+    def free_place(self, needed: float, *, beside_nodes: bool = False) -> tuple[float, float]:
         """Return the top and the height of the largest free space at the left.
 
         If this space is lower than `needed`, also use the room below the caption, or the room above the progress bar.
+        With `beside_nodes`, the space is only as wide as a bar. So a leader without a bar or a client takes no room.
         """
         below = 130 if self.picture.bars else 84
-        nodes = (self.y[row.name] for row in self.picture.rows if row.role != "follower")
+        nodes = [self.y[row.name] for row in self.picture.rows if row.role != "follower"]
+        if beside_nodes:
+            nodes = [self.y[row.name] for row in self.picture.rows if row.role == "candidate"]
+            nodes += (
+                self.y[it.node] for it in (self.picture.client, *self.picture.waiting) if it and it.node in self.y
+            )
+            nodes += map(self.bar_y, self.picture.bars)
         lines = ((self.ys[it - 1] + self.ys[it]) / 2 for it in self.picture.cuts)
         busy = sorted([*((y - 120, y + below) for y in nodes), *((y - 4, y + 20) for y in lines)])
         tops = accumulate([self.places.top + 20, *(end for _, end in busy)], max)

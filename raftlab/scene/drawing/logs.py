@@ -7,13 +7,14 @@ from typing import TYPE_CHECKING, Final
 
 from msgspec.structs import replace
 
-from raftlab.language import tr
+from raftlab.language import listed, tr
 from raftlab.scene.colours import contrast, mix, term_colour, term_line, text_on_term
 from raftlab.scene.drawing.layout import SMALLEST, WITH_BAND, Layout
 from raftlab.scene.drawing.nodes import draw_beside
 from raftlab.scene.drawing.parts import draw_label, draw_pressed, inner_edges
 from raftlab.scene.measure import size_to_fit, two_lines, width_of
 from raftlab.scene.picture import COLUMNS, JOINT, snapshot_text
+from raftlab.scene.places import WIDE
 from raftlab.scene.shapes import DASHED, SOLID, Box, Path, Shape, Text
 from raftlab.scene.story.after_action import off_screen
 
@@ -104,6 +105,32 @@ def draw_mark(layout: Layout, row: Row, cell: Cell, y: float) -> list[Shape]:
         Box(f"{row.name} mark {cell.index} gap", 1, *inner_edges(*entry, 2), 10, "", layout.theme.ground, 5),
         Box(f"{row.name} mark {cell.index}", 1, *inner_edges(*entry, -3), 14, "", layout.theme.bad, 7),
     ]
+
+
+def draw_last_terms(layout: Layout) -> list[Shape]:
+    """If the terms of the last entries decide an election, compare them in large letters in the free space."""
+    picture, theme, left = layout.picture, layout.theme, layout.places.margin
+    rows = [it for it in picture.rows if it.name in picture.marked.compared and it.log and not it.has_newer]
+    own = [it for it in rows if any(bar.has_votes and bar.node == it.name for bar in picture.bars)]
+    others = [it for it in rows if it not in own]
+    terms = [{it.log[-1].term for it in side} for side in (own, others)]
+    top, room = layout.free_place(0)
+    has_room = room >= 230 and layout.places.forward_x >= WIDE.forward_x and not (picture.is_asked or picture.client)
+    if not has_room or picture.without_terms or list(map(len, terms)) != [1, 1] or terms[0] == terms[1]:
+        return []
+    y, sign = top + min(60, room - 230), ">" if max(terms[0]) > max(terms[1]) else "<"
+    found: list[Shape] = [
+        Text("last terms", 1, left + 300, y + 40, tr("The last entries:"), 40, theme.muted, "middle"),
+        draw_label("last terms sign", left + 300, y + 136, sign, 88, theme.ink),
+    ]
+    for side, x in ((own, left + 128), (others, left + 472)):
+        term, names = side[0].log[-1].term, listed([it.name for it in side])
+        key, words = f"last terms {side[0].name}", tr("term {term}", term=term)  # not translated
+        found += [
+            draw_label(key, x, y + 140, words, size_to_fit(words, 84, 264, bold=True), term_line(term, theme)),
+            draw_label(f"{key} nodes", x, y + 204, names, size_to_fit(names, 48, 264, bold=True), theme.ink),
+        ]
+    return found
 
 
 def draw_check(layout: Layout, check: Check) -> list[Shape]:
@@ -222,6 +249,10 @@ def _deleted_beside(layout: Layout, row: Row, cells: list[Cell], y: float) -> li
         return []
     label = Text(f"{row.name} deleted", 1, start, y + 13, word, SMALLEST, layout.theme.bad)
     found: list[Shape] = [label] if start >= free else []
+    if found and len(cells) == 1 and layout.cell_height >= WITH_BAND:  # The entry is far from its column.
+        words = tr("entry {index}", index=cells[0].index)
+        index = Text(f"{row.name} deleted index", 1, left - 12, y + 32, words, SMALLEST, layout.theme.bad, "end")
+        found = [replace(label, y=y - 6), index]
     for place, cell in enumerate(cells):
         key = f"{row.name} deleted {cell.index}"  # not translated
         found += _lost(layout, key, cell, left + place * places.column, y, layout.cell_height)

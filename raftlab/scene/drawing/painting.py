@@ -24,6 +24,7 @@ from raftlab.scene.drawing.logs import (
     draw_commit_index,
     draw_deleted,
     draw_group,
+    draw_last_terms,
     draw_mark,
     draw_newer,
     draw_older,
@@ -90,7 +91,7 @@ def _all_shapes(layout: Layout) -> list[Shape]:
             abs(layout.bar_y(it) - layout.y[client.node]) > 170 for it in layout.picture.bars
         ):
             found += draw_client(layout, client)
-    found += draw_bars(layout)
+    found += draw_bars(layout) + draw_last_terms(layout)
     if layout.picture.without_terms:
         found = [it for it in found if not it.key.endswith((" dot", " term"))]
     return found
