@@ -158,7 +158,7 @@ def calm(scene: Scene) -> Scene:
     """Return the scene for a reader who prefers reduced motion. A message doesn't move: it is drawn on its way."""
     shown = scene.after if scene.change >= 0.5 else scene.before
     flying = tuple(replace(it, progress=STAYS_AT if it.flight.stays else 0.5) for it in scene.flying)
-    return replace(scene, before=shown, after=shown, change=1.0, flying=flying)
+    return replace(scene, before=shown, after=shown, change=1.0, flying=flying, fading=())
 
 
 def _links(painting: Painting, shown: Picture, click: Callable[[str, str, bool], object]) -> Iterator[Element]:

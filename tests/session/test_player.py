@@ -28,7 +28,7 @@ def test_a_run_can_end_with_the_last_vote_of_a_split_election():
 
 def test_an_election_that_is_lost_because_of_an_older_log_gets_its_step():
     player = scenario_part("figure-8").begin()
-    player.go(13)
+    player.go(12)
     player.act(Propose("z=3"))
     player.go(2)
     for command in (Crash("s1"), Restart("s5"), Heal()):

@@ -85,12 +85,12 @@ def test_playing_stops_at_a_question_until_the_reader_answers():
     reader = Reader("#/watch/figure-8")
     reader.use("Play")
     reader.wait()
-    assert "s5 can win" not in reader.view.text
-    reader.use("Yes,")
+    assert "only the last entries" not in reader.view.text
+    reader.use("No,")
     assert values(reader, "data-look") == ["wrong", "right"]
-    assert "s5 can win" in reader.view.text
+    assert "only the last entries" in reader.view.text
     reader.use("Next")
-    assert "Is it committed?" not in reader.view.text
+    assert "Can it win" not in reader.view.text
 
 
 def test_another_run_has_its_own_address_and_none_of_the_authors_sentences():
@@ -325,7 +325,7 @@ def test_the_link_of_the_hall_keeps_a_rule_turned_off():
 
 
 def test_the_link_of_the_hall_keeps_the_answer_to_a_question():
-    hall = Reader("#/present/lecture?scene=8&step=11")
+    hall = Reader("#/present/lecture?scene=8&step=13")
     press(hall, "pagedown pagedown pagedown")
 
     assert "The right answer is B." in follow(hall.now["address"]).view.text
