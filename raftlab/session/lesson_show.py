@@ -360,7 +360,7 @@ class LessonShow:
         self.hold()
         self.paused = False  # The picture goes on, even if the command is refused.
         self.play.do(command)
-        self._follow(to_the_end=word_of(command) in self.play.step.tested_by)
+        self._follow(word_of(command))
 
     def wait(self) -> None:
         """Let time pass without an action, and animate what happens."""
@@ -407,10 +407,10 @@ class LessonShow:
         lanes = self.play.session.lanes
         return [min(first, lane.position) for lane, first in zip(lanes, self._from, strict=True)]
 
-    def _follow(self, *, to_the_end: bool = False) -> None:
+    def _follow(self, after: str = "") -> None:
         """Simulate the future on copies of the clusters, and show the beats. The judge doesn't see these events yet.
 
-        With `to_the_end`, the picture doesn't pause before the try fails.
+        `after` is the word of the learner's command. After a test, the picture doesn't pause before the try fails.
         """
         if self.play.step.experiment:
             self.watch()  # The learner can't act again, so the clusters need not wait for the picture.
@@ -423,21 +423,25 @@ class LessonShow:
             ahead.move_to(now_us + max(LEAST_AHEAD_US, 3 * longest_us))
             shows.append(Show(ahead.timeline, start=first + 1, has_short_commits=self.play.lesson.has_short_commits))
             aheads.append(ahead)
-        can_prevent = self.play.verdict is None and not to_the_end and not self.play.allowed <= _REQUESTS
+        is_test = after in self.play.step.tested_by
+        can_prevent = self.play.verdict is None and not is_test and not self.play.allowed <= _REQUESTS
         is_solved, lost_us = self._outcome(aheads) if can_prevent else (False, None)
         if can_prevent and not is_solved and lost_us is None:
-            lost_us = self._first_hopeless_election(shows)
+            lost_us = self._first_unwanted_election(shows, after)
         if is_solved and any(it.kind == "disks" for it in self.play.step.tables):
             self.watch()  # The picture must stop while the disks still write. The next beat would come too late.
         else:
             self._begin(shows, is_ahead=True, lost_us=lost_us)
 
-    def _first_hopeless_election(self, shows: Sequence[Show]) -> int | None:
-        """If no cluster has a majority, return the time of the next election. Otherwise return None.
+    def _first_unwanted_election(self, shows: Sequence[Show], after: str) -> int | None:
+        """Return the time of the next election, if the learner must get a turn before it. Otherwise return None.
 
-        Such elections only raise the terms, while the learner still reads the result of the last action.
+        Without a majority, elections only raise the terms. And after a crash, a learner who can start elections
+        wants to choose the candidate.
         """
-        if self.play.lesson.skips_lost_elections or any(has_majority(it.state()) for it in self.play.session.lanes):
+        is_hopeless = not any(has_majority(it.state()) for it in self.play.session.lanes)
+        can_choose = "timer" in self.play.allowed and after in ("crash", "restart")
+        if self.play.lesson.skips_lost_elections or not (is_hopeless or can_choose):
             return None
         return min((beat.at_us for it in shows for beat in it.beats if beat.is_about("elect.", "pre.")), default=None)
 

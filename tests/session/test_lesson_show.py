@@ -407,6 +407,15 @@ def test_when_time_stands_still_the_picture_shows_the_real_terms() -> None:
     assert {row.name: row.term for row in show.players[0].scene().after.rows} == real
 
 
+def test_after_a_crash_the_learner_can_choose_the_next_candidate() -> None:
+    show = course_step("figure-8", "erase")
+    show.do(Crash("n1"))
+    told(show)
+
+    assert show.learners_turn
+    assert show.play.session.state().leader() is None
+
+
 def test_while_a_task_waits_for_the_learner_the_table_shows_the_moment_of_the_picture() -> None:
     show = course_step("partition-recovery", "vanish")
     for command in (Crash("n2"), Restart("n5")):
