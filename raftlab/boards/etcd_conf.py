@@ -12,7 +12,7 @@ from raftlab.lab.config_check import check
 from raftlab.lab.config_file import Address, ConfigFile, read_config
 from raftlab.language import sentences, tr, tr_as
 from raftlab.scene.sheet import Box, Sheet
-from raftlab.scene.story.words import list_or_count
+from raftlab.scene.words import list_or_count
 
 if TYPE_CHECKING:
     from pathlib import Path

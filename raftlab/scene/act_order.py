@@ -81,7 +81,7 @@ class ActOrder:
         earlier = self._stops[-1] if self._stops else Stop(act, self._start - 1, self._start - 1)
         following = next((it for it in map(_origin, self._beats[number + 1 :]) if it is not beat), None)
         start = self._moved(act.start, earlier.shown) if act.start.position < earlier.shown else act.start
-        if (number == 0 and beat.kind == "entry.commit") or (self._is_lecture and "resumed" in beat.facts):
+        if (number == 0 and beat.is_about("entry.commit")) or (self._is_lecture and "resumed" in beat.facts):
             act = _without_arrived(act, start)
         down = {row.name for row in start.rows if row.status == "crashed"}
         # A node has answered before it crashed. The answer must not fly out of the crashed node.
@@ -92,7 +92,12 @@ class ActOrder:
         arriving = (it for it in act.flights if it not in answered and (it.text == ASK or it.target not in still_down))
         act = replace(act, flights=tuple(arriving))
         last = max(earlier.last, director.after(max(beat.position, beat.facts.get("last", 0))))
-        if beat.kind == "down.term" and following and following.kind == "log.drop" and following.facts["start"] <= last:
+        if (
+            beat.is_about("down.term")
+            and following
+            and following.is_about("log.drop")
+            and following.facts["start"] <= last
+        ):
             # One message makes the leader step down and delete entries. The next beat shows the deletion.
             pairs = ((start.row(row.name) or row, row) for row in self._moved(act.end, last).rows)
             rows = tuple(new.with_log_of(old) for old, new in pairs)
@@ -100,7 +105,7 @@ class ActOrder:
             return Stop(Act(start, replace(act.end, rows=rows), act.flights), last, shown)
         if beat.is_about(*_SENDING):
             last = max(last, self._arrival(beat, following))
-        elif beat.kind == "elect.no" and following is not None and following.position > last:
+        elif beat.is_about("elect.no") and following is not None and following.position > last:
             # Other voters get the same request at the same time. They must not keep their old term in the picture.
             last = max(last, min(self._timeline.index_at(beat.at_us), self._before(following)))
         elif following is not None and following.position <= last:
@@ -112,7 +117,7 @@ class ActOrder:
         end = self._moved(act.end, last)
         if act.start == act.end and not act.flights:
             start = end
-        if beat.kind == "entry.wait" and not self._have_entry(beat, end):
+        if beat.is_about("entry.wait") and not self._have_entry(beat, end):
             # A later beat shows how the entry arrives, such as after a deletion. So nobody can confirm it here.
             node = beat.facts["node"]
             bars = director.reach_bars(self._timeline.state(beat.position), node, (node, *beat.facts["nodes"]))
@@ -133,7 +138,7 @@ class ActOrder:
         limit = timeline.index_at(beat.at_us + ARRIVED_US)
         if following is not None:
             # A refused request changes no picture. So all requests of that moment can arrive before the refusal's beat.
-            is_refusal = following.kind == "elect.no"
+            is_refusal = following.is_about("elect.no")
             limit = min(limit, timeline.index_at(following.at_us) if is_refusal else self._before(following))
         flights = [it for it in act_for(director, beat).flights if not it.is_late]
         answers = {(it.source, it.target) for it in flights if it.after_ms}
@@ -153,7 +158,7 @@ class ActOrder:
 
     def _before(self, beat: Beat) -> int:
         """Return the position of the last event before a beat begins."""
-        return self._director.before(beat.facts["start"] if beat.kind == "log.drop" else beat.position)
+        return self._director.before(beat.facts["start"] if beat.is_about("log.drop") else beat.position)
 
     def _moved(self, picture: Picture, position: int) -> Picture:
         """Return the picture with the nodes as they are at `position`. Keep its bars and its highlights."""

@@ -14,7 +14,7 @@ from raftlab.language import tr, tr_as
 from raftlab.scene.acts.messages import look_of
 from raftlab.scene.picture import Client
 from raftlab.scene.reach import reached, runs
-from raftlab.scene.story.words import is_person
+from raftlab.scene.words import is_person
 from raftlab.view.quorum import configuration, voters_of
 
 if TYPE_CHECKING:

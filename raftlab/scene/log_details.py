@@ -63,9 +63,9 @@ def with_failed_checks(check: Check, timeline: Timeline, position: int) -> Check
 
 def with_check(act: Act, beat: Beat, timeline: Timeline) -> Act:
     """Return the animation with the check of the beat's AppendEntries. The result appears when the message arrives."""
-    if beat.kind not in ("message", "log.drop", "log.catchup"):
+    if not beat.is_about("message", "log.drop", "log.catchup"):
         return act
-    position = timeline.step_start(beat.facts["start"] if beat.kind == "log.drop" else beat.position)
+    position = timeline.step_start(beat.facts["start"] if beat.is_about("log.drop") else beat.position)
     event = timeline.event(position)
     if not isinstance(event, MessageReceived) or not (asked := check_in(event.message, str(event.node))):
         return act
@@ -251,7 +251,7 @@ def with_commit_news(act: Act, beat: Beat, timeline: Timeline) -> Act:
         return replace(picture, rows=tuple(rows))
 
     start, end = labelled(act.start), labelled(act.end)
-    if beat.kind == "message" and any(
+    if beat.is_about("message") and any(
         old.remark and not new.remark for old, new in zip(start.rows, end.rows, strict=False)
     ):
         # The message brings the news of a commit. Its check would distract from this news.
@@ -308,7 +308,7 @@ def with_broken_links(act: Act, beat: Beat, timeline: Timeline) -> Act:
 
 def with_late_votes(act: Act, beat: Beat, timeline: Timeline) -> Act:
     """Return the animation of a win, with a label for each vote that the winner hasn't counted."""
-    if beat.kind != "elect.win" or not act.end.arrows():
+    if not beat.is_about("elect.win") or not act.end.arrows():
         return act
     name, cluster = beat.facts["node"], timeline.state(act.end.position)
     uncounted = [it for it in uncounted_voters(cluster, name) if not cluster.is_cut(it, name)]

@@ -40,8 +40,8 @@ from raftlab.scene.picture import Picture, Stage
 from raftlab.scene.reach import reached
 from raftlab.scene.story import recite, tell
 from raftlab.scene.story.beat import LETTERS, Beat, Question
-from raftlab.scene.story.words import RING, WITHOUT_TERM, as_sentence, entry_name
 from raftlab.scene.tickets import buyer_without_ticket, sales_in, uncollected
+from raftlab.scene.words import RING, as_sentence, entry_name
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Collection, Sequence
@@ -164,7 +164,7 @@ class Show:
         """Explain entries of older terms without the word "term", for people who don't know the commit rule yet."""
         for beat in self.beats:
             beat.facts["is_simple"], beat.reason = True, beat.facts.get("simple_reason", beat.reason)
-            if beat.kind == "entry.old":
+            if beat.is_about("entry.old"):
                 text = tr("{node} can't commit entry {index} yet.")
                 reason = tr("A new leader commits older entries only together with a new entry. Lesson 11 shows why.")
                 beat.sentence, beat.reason = as_sentence(text.format(**beat.facts)), reason
@@ -174,7 +174,7 @@ class Show:
                         "{node} can't commit {what} yet.", node=beat.facts["node"], what=entry_name(entry)
                     )
                     beat.reason = OLD_ENTRY
-            elif beat.kind == "entry.commit" and beat.facts.get("with_older"):
+            elif beat.is_about("entry.commit") and beat.facts.get("with_older"):
                 beat.reason = tr("A majority has a new entry. So the new entry and all entries before it are safe.")
                 if self.is_lecture:
                     beat.reason = tr(
@@ -197,16 +197,16 @@ class Show:
         ring = RING if explains_ring else ""
         for beat in self.beats:
             beat.sentence = beat.facts.get("without_term", beat.sentence)
-            if beat.kind in WITHOUT_TERM:
-                beat.sentence = WITHOUT_TERM[beat.kind].format(**beat.facts)
-            if beat.kind in ("elect.start", "elect.two") and beat.reason not in self._own_reasons:
+            if beat.definition.without_term:
+                beat.sentence = beat.definition.without_term.format(**beat.facts)
+            if beat.is_about("elect.start", "elect.two") and beat.reason not in self._own_reasons:
                 beat.reason, ring = ring, ""  # Explain the ring only once.
             elif re.search(rf"(?<![a-z]){tr('term')}", beat.reason):
                 beat.reason = ""
-            if beat.kind == "elect.win" and (old := self.timeline.state(beat.position).leaders()[1:]):
+            if beat.is_about("elect.win") and (old := self.timeline.state(beat.position).leaders()[1:]):
                 text = tr("The grey crown marks the old leader, {node}. It doesn't know about this election.")
                 beat.reason = sentences(beat.reason, text.format(node=old[0].name))
-            elif beat.kind == "elect.lost":
+            elif beat.is_about("elect.lost"):
                 asking = (it.name for it in self.timeline.state(beat.position).nodes.values() if it.role is CANDIDATE)
                 if rivals := [it for it in asking if it != beat.facts["node"]]:
                     text = tr_count(
@@ -281,13 +281,13 @@ class Show:
         """Return the pictures and messages of a beat. The first beat has the number 0."""
         if number not in self._acts:
             act, beat = self._whole_act(number), self.beats[number]
-            if beat.kind == "entry.more" and number and self.beats[number - 1].position == beat.position:
+            if beat.is_about("entry.more") and number and self.beats[number - 1].position == beat.position:
                 act = Act(act.end, act.end)  # The previous beat has already shown this commit.
-            if self.is_lecture and self.beats[number].kind == "down.term":
+            if self.is_lecture and self.beats[number].is_about("down.term"):
                 act = with_buyers_of(act, [self.beats[number].facts["node"]])
-            if self.is_lecture and self._follows_action and self.beats[number].kind == "fault":
+            if self.is_lecture and self._follows_action and self.beats[number].is_about("fault"):
                 act = with_buyers_of(act, [row.name for row in act.end.rows if row.status == "crashed"])
-            if self.is_lecture and beat.kind == "entry.send":
+            if self.is_lecture and beat.is_about("entry.send"):
                 # A slow message that vanishes would look like a lost message.
                 flights = (replace(it, stays=it.is_late, is_slow=it.is_late) for it in act.flights)
                 act = replace(act, flights=tuple(flights))
@@ -324,7 +324,7 @@ class Show:
                 self._detailed(act.start, number, number), self._detailed(act.end, number, number + 1), act.flights
             )
             act = with_late_votes(act, self.beats[number], self.timeline)
-            if self.beats[number].kind == "message":
+            if self.beats[number].is_about("message"):
                 act = with_check(act, self.beats[number], self.timeline)
             elif arrival := self.beats[number].facts.get("arrival"):
                 act = with_coming_check(act, self.timeline.event(arrival))
@@ -338,7 +338,7 @@ class Show:
             act = replace(act, start=after_timeout(act.start, self.act(number - 1).end))
         for detail in self._details:
             act = detail(act, self.beats[number], self.timeline)
-        if self.is_lecture and self.beats[number].kind == "message":
+        if self.is_lecture and self.beats[number].is_about("message"):
             act = with_check_answer(act)
         if self._details and number and self.beats[number].is_about("entry.yes", "stays", *_COMMITS):
             # A lesson's text can be about a deletion, so the last picture must still show it.
@@ -360,10 +360,10 @@ class Show:
         A script can change timers, so only its author knows when to show them.
         """
         cluster = self.timeline.state(picture.position)
-        later = {it.position for it in self.beats[ended:] if it.kind == "client.told"}
+        later = {it.position for it in self.beats[ended:] if it.is_about("client.told")}
         sales = [it for it in self._sales if it.position <= picture.position]
         untold = [it for it in sales if it.position in later]
-        if self.beats[number].kind == "fault" and all(len(it.counted) == len(it.voters) for it in picture.bars):
+        if self.beats[number].is_about("fault") and all(len(it.counted) == len(it.voters) for it in picture.bars):
             picture = replace(picture, bars=())  # The leader reaches every voter, so there is nothing to count.
         told, others = (
             [it for it in sales if it not in untold],
@@ -372,20 +372,20 @@ class Show:
         indexes = {it.command: it.index for it in told} | others
         order = tuple(sorted(indexes, key=indexes.__getitem__))
         picture = replace(with_buyers(picture, cluster, told, untold), uncollected=tuple(others), ticket_order=order)
-        if self.beats[number].kind == "stays" and any(it.is_waiting for it in picture.waiting):
+        if self.beats[number].is_about("stays") and any(it.is_waiting for it in picture.waiting):
             picture = replace(picture, bars=())  # A bar would hide the buyer.
         if self.beats[number].facts.get("shows_reach") and picture.waiting:  # A bar makes room only for `client`.
             picture = replace(picture, client=picture.waiting[0], waiting=picture.waiting[1:])
-        if self.beats[number].kind == "client.told":  # The copies on the other nodes are the reason for the answer.
+        if self.beats[number].is_about("client.told"):  # The copies on the other nodes are the reason for the answer.
             picture = picture.without_pale_nodes()
-        if any(it.kind == "read.ask" for it in self.beats):
+        if any(it.is_about("read.ask") for it in self.beats):
             # A node has room for only one client. So a buyer would seem to turn into the reader.
             picture = replace(picture, waiting=())
         if self.beats[number].reason in self._own_reasons:
             picture = with_named_nodes(picture, self.beats[number])
         picture = with_groups(picture, self._groups)
         shown = self.beats[number].facts.get("of") or self.beats[number]
-        if self._sales and shown.kind == "read.answer":
+        if self._sales and shown.is_about("read.answer"):
             picture = with_answer(picture, shown)
         if self.beats[number].facts.get("only_nodes"):
             picture = replace(picture, bars=(), lit=0, client=None, waiting=())
@@ -393,7 +393,7 @@ class Show:
             picture = replace(picture.without_pale_nodes(), frames=frames, bars=())  # The labels need the bars' room.
         if self.beats[number].has_timers:
             return with_timers(picture, self.timeline)
-        is_race = self._follows_action and shown.kind == "fault"  # Later, clocks would come and go.
+        is_race = self._follows_action and shown.is_about("fault")  # Later, clocks would come and go.
         timed = racing_followers(picture, self.timeline) if is_race else []
         return with_details(picture, cluster, timed, next_to_time_out(self.timeline, picture.position) if timed else ())
 
@@ -536,11 +536,11 @@ class Show:
             return (Flying(flight, STAYS_AT),)
         if not self.is_lecture:
             return ()
-        if self._follows_action and self.beats[number].kind == "fault":
+        if self._follows_action and self.beats[number].is_about("fault"):
             flights = entries_on_their_way(self.act(number).end, self.timeline.state(self.last_of(number)))
             return tuple(Flying(it, STAYS_AT) for it in flights)
         # In other beats, a message that stays has arrived. For example, its receiver has refused it.
-        sent = (at for at in range(number) if self.beats[at].kind == "entry.send")
+        sent = (at for at in range(number) if self.beats[at].is_about("entry.send"))
         recent = (at for at in sent if self.clock_us(number) - self.beats[at].at_us < SOON_US)
         stored = {(row.name, cell.text) for row in self.act(number).end.rows for cell in row.log}
         slow = (it for at in recent for it in self.act(at).flights if it.stays and (it.target, it.text) not in stored)
@@ -585,7 +585,7 @@ class Show:
             is_counting = any(it.kind == "vote" for it in act.flights)
             if is_counting or self.lead_in(number) or beat.facts.get("reason_waits"):
                 sentence, reason = self.lead_in(number) or sentence, beat.facts.get("whose", "")
-        if beat.kind == "elect.win" and at_ms < 0.7 * self.stepping_ms(number) and self.shown_before(number).bars:
+        if beat.is_about("elect.win") and at_ms < 0.7 * self.stepping_ms(number) and self.shown_before(number).bars:
             # The bar doesn't show the last votes yet. After a key, the old caption would seem to be about this beat.
             sentence, reason = "" if by_key else self.beats[number - 1].caption, ""
         if question is not None:
@@ -602,8 +602,8 @@ class Show:
             )
         terms = (1,) * len(self.terms) if self._hides_terms else self.terms
         # The last picture of an election has its own arrows, but they need time to fade in.
-        is_asking = beat.kind == "elect.start" and at < self.moving_ms(number) and act.end.arrows()
-        sent = act.flights if is_asking or beat.kind in ("entry.send", "entry.copy", "entry.yes") else ()
+        is_asking = beat.is_about("elect.start") and at < self.moving_ms(number) and act.end.arrows()
+        sent = act.flights if is_asking or beat.is_about("entry.send", "entry.copy", "entry.yes") else ()
         arrived = tuple(it for it in sent if not (it.stays or it.is_late) and at >= it.after_ms + FLIGHT_MS)
         return Scene(
             sentence, reason, *pictures, change, flying + self.waiting, terms, number,

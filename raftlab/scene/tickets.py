@@ -11,7 +11,7 @@ from raftlab.language import tr
 from raftlab.scene.measure import width_of
 from raftlab.scene.places import WIDE
 from raftlab.scene.shapes import Box, Shape, Text
-from raftlab.scene.story.words import is_person
+from raftlab.scene.words import is_person
 
 if TYPE_CHECKING:
     from raftlab.scene.colours import Theme

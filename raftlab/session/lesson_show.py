@@ -27,7 +27,7 @@ from raftlab.scene.reach import has_majority, longer_logs, runs
 from raftlab.scene.scene import STAYS_AT, Flying, Show
 from raftlab.scene.sheet import Box
 from raftlab.scene.story import status
-from raftlab.scene.story.words import RING, as_sentence
+from raftlab.scene.words import RING, as_sentence
 from raftlab.session.board_show import BoardShow
 from raftlab.session.lane import Lane
 from raftlab.session.lesson_details import add_details, check_and_entry, with_open_check, with_timers, with_trips

@@ -2,11 +2,11 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Final
+from typing import TYPE_CHECKING
 
 from msgspec.structs import replace
 
-from raftlab.language import tr, tr_as
+from raftlab.language import tr_as
 from raftlab.scene.acts.director import Act, Director, Flight, majority_bars
 from raftlab.scene.acts.elections import ROUND_TRIP_MS
 from raftlab.scene.acts.general import answer_flights, client_of
@@ -17,17 +17,16 @@ if TYPE_CHECKING:
     from raftlab.scene.story import Beat
 
 
-def show_client(director: Director, beat: Beat) -> Act:
-    """Show how a client sends a request to a node, or gets an answer."""
+def show_client(words: str, label: str, director: Director, beat: Beat, *, to_client: bool = False) -> Act:
+    """Show how a client sends a request, or gets an answer. The client has `words`, and the message has `label`."""
     node = beat.facts["node"]
-    is_answer = beat.kind in ("read.answer", "read.no", "client.told", "watch")
+    is_answer = beat.is_about("read.answer", "read.no", "client.told", "watch")
     # The next beat shows how the node reacts to a request.
     position = director.after(beat.position) if is_answer else director.before(beat.position)
     picture = director.show(position)
     if picture.row(node) is None:
         return Act(picture, picture)
-    words, text, to_client = CLIENT_WORDS[beat.kind]
-    words, text = words.format(**beat.facts), text.format(**beat.facts).replace("`", "")
+    words, text = words.format(**beat.facts), label.format(**beat.facts).replace("`", "")
     picture = director.show(position, about=(node,), client=client_of(beat, words))
     if not text:
         return Act(picture, picture)
@@ -57,19 +56,3 @@ def show_prove(director: Director, beat: Beat) -> Act:
     answers = answer_flights(yes, node, term, ROUND_TRIP_MS)
     asks = tuple(Flight("ask", node, name, "?", term) for name in near if name != node)
     return Act(start, replace(start, bars=full), asks + answers)
-
-
-CLIENT_WORDS: Final = {
-    "read.ask": (tr("reads {key}"), "{key}?", False),
-    "read.answer": (tr("has the answer"), "{value}", True),
-    "read.no": (tr("gets no value"), "", False),
-    "client.ask": (tr_as("client", "asks"), "{what}", False),
-    "client.again": (tr("asks again"), "{what}", False),
-    "client.told": (tr("has the answer"), "{answer}", True),
-    "client.hint": (tr("must ask {leader}"), "{leader}", True),
-    "client.wrong": (tr("must ask {leader}"), "{leader}", True),
-    "client.down": (tr("gets no answer"), "", False),
-    "client.lost": (tr("is refused"), "", False),
-    "watch": (tr("watches {key}"), "{key}", True),
-}
-"""Each value has three parts: the client's text, the message's label, and whether the message goes to the client."""

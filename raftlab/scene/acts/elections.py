@@ -93,7 +93,7 @@ def show_win(director: Director, beat: Beat) -> Act:
         bars += majority_bars(cluster, rival.name, votes, rival.current_term, "votes")
     about = (node, *yes, *(it.name for it in cluster.leaders()), *(name for bar in bars for name in bar.counted))
     end = with_roles(director.show(position, about=about, bars=bars), {it.name: "candidate" for it in rivals})
-    role = "candidate" if beat.kind in ("elect.lost", "elect.seen") else "leader"
+    role = "candidate" if beat.is_about("elect.lost", "elect.seen") else "leader"
     end = with_roles(end, {node: role})
     can_compare = any(it.last for it in end.rows)
     if (
@@ -121,7 +121,7 @@ def show_rivals(director: Director, beat: Beat) -> Act:
     start = director.show(position, bars=empty)
     earlier = {row.name: "follower" for row in start.rows if row.role == "candidate"}
     start = with_roles(start, earlier | dict.fromkeys(counted, "candidate"))
-    if beat.kind == "elect.two":
+    if beat.is_about("elect.two"):
         voters = voters_of(config_of(cluster, next(iter(counted))))
         flights = [
             Flight("ask", node, name, ASK, term)
@@ -131,7 +131,7 @@ def show_rivals(director: Director, beat: Beat) -> Act:
         ]
         return Act(start, _asked(start, flights), tuple(flights))
     end = replace(start, bars=full)
-    if beat.kind == "elect.split":
+    if beat.is_about("elect.split"):
         end = replace(end, refused=facts.get("refused", ()))
         return Act(end, end)
     votes = [
@@ -149,14 +149,14 @@ def show_step_down(director: Director, beat: Beat) -> Act:
 
     If this message is an answer, first animate the leader's own message.
     """
-    node, sender = beat.facts["node"], beat.facts.get("by") if beat.kind == "down.term" else None
+    node, sender = beat.facts["node"], beat.facts.get("by") if beat.is_about("down.term") else None
     start = director.show(director.before(beat.position), about=(node, sender) if sender else (node,))
     end = director.show(director.after(beat.position), about=(node, sender) if sender else (node,))
-    if beat.kind == "down.quorum":
+    if beat.is_about("down.quorum"):
         bars = leader_bars(director, director.state(director.before(beat.position)), start)
         few = tuple(bar for bar in bars if bar.node == node and len(bar.counted) <= len(bar.voters) // 2)
         start, end = replace(start, bars=few), replace(end, bars=few)
-    if beat.kind == "down.left":
+    if beat.is_about("down.left"):
         # The leader steps down because the new voters have confirmed their list.
         cluster = director.state(beat.position - 1)
         index, progress = cluster.nodes[node].commit_index, cluster.nodes[node].progress

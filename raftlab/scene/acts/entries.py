@@ -35,7 +35,7 @@ def show_send_entry(director: Director, beat: Beat) -> Act:
     late = {it for it in near if soon[it].log.last_index is not UNKNOWN and soon[it].log.term_at(index) != term}
     end = with_copied_log(start, node, set(near) - late)
     flights = tuple(replace(it, is_late=it.target in late) for it in director.entries(cluster, node, near, index))
-    if beat.kind == "entry.wait":
+    if beat.is_about("entry.wait"):
         flights = tuple(replace(it, text=entries_label(facts["entries"])) for it in flights)
         # No later beat shows the confirmations, so this beat shows them.
         near = [it for it in near if cluster.nodes[it].stalled_us <= beat.at_us]

@@ -16,7 +16,7 @@ from raftlab.scene.acts.messages import HEARTBEAT, look_of
 from raftlab.scene.evidence import evidence
 from raftlab.scene.picture import Bar, Client, Picture
 from raftlab.scene.reach import config_of, own_copy, reached, share_of
-from raftlab.scene.story.words import is_person
+from raftlab.scene.words import is_person
 from raftlab.view.quorum import is_quorum
 
 if TYPE_CHECKING:
@@ -68,7 +68,7 @@ def show_proof(director: Director, beat: Beat) -> Act:
     """Show a recorded event that is proof of a broken rule. If a node votes twice, animate its second vote."""
     end = evidence(director.stage, beat.facts["broken"], beat.position)
     bar = end.bars[-1] if end.bars else None
-    if bar is None or bar.twice in ("", bar.node) or beat.kind != "proof" or end.row(bar.node) is None:
+    if bar is None or bar.twice in ("", bar.node) or not beat.is_about("proof") or end.row(bar.node) is None:
         return Act(end, end)
     yes = bar.counted[:-1]
     before = replace(bar, counted=yes, coming=1, label=share_of(len(yes), len(bar.voters), "votes"))
@@ -87,14 +87,14 @@ def show_message(director: Director, beat: Beat) -> Act:
         if [type(director.timeline.event(it)) for it in (after - 1, after)] == [e.VoteCounted, e.BecameFollower]:
             after -= 1  # In etcd, a candidate gives up after the deciding "no", and forgets its votes.
         start, end = director.with_votes(start, before, candidate), director.with_votes(end, after, candidate)
-        if beat.kind == "message":  # In the game, the player must find the reasons.
+        if beat.is_about("message"):  # In the game, the player must find the reasons.
             start, end = (director.with_rivals(director.with_reasons(it, candidate), candidate) for it in (start, end))
     commits = {director.state(it).nodes[flight.target].commit_index for it in (before, after)}
-    if beat.kind == "message" and flight.text == HEARTBEAT and start.rows == end.rows and len(commits) == 1:
+    if beat.is_about("message") and flight.text == HEARTBEAT and start.rows == end.rows and len(commits) == 1:
         # Heartbeats change nothing here. Without them, the last picture wouldn't show what the caption says.
         targets = (it for it in reached(director.state(after), event.sender) if it != event.sender)
         return Act(start, end, tuple(replace(flight, target=it, stays=True) for it in targets))
-    if beat.kind == "message" and isinstance(event.message, m.AppendEntriesReply) and len(commits - {UNKNOWN}) > 1:
+    if beat.is_about("message") and isinstance(event.message, m.AppendEntriesReply) and len(commits - {UNKNOWN}) > 1:
         end = _with_confirmations(director, end, after, flight.target, max(commits))
         start = _with_confirmations(director, start, before, flight.target, max(commits))
     return Act(start, end, (replace(flight, back=is_forward(start, flight.target)),))
@@ -180,7 +180,7 @@ def _with_client(picture: Picture, beat: Beat) -> Picture:
 def client_of(beat: Beat, words: str) -> Client:
     """Return the client of a beat. A person such as "Ann" keeps the name, and every other client is called "client"."""
     who = str(beat.facts.get("client", ""))
-    has_answer = beat.kind in ("read.answer", "client.told")
+    has_answer = beat.is_about("read.answer", "client.told")
     return Client(who if is_person(who) else tr("client"), words, beat.facts["node"], has_answer)
 
 

@@ -36,7 +36,7 @@ def show_joint(director: Director, beat: Beat) -> Act:
     """Show how the leader sends a joint configuration, or how the old and new voters confirm it."""
     facts = beat.facts
     node, index = facts["node"], facts["index"]
-    confirmed = beat.kind == "conf.yes"
+    confirmed = beat.is_about("conf.yes")
     position = director.before(beat.position + 1) if confirmed else director.after(beat.position)
     cluster = director.state(position)
     term = cluster.nodes[node].current_term

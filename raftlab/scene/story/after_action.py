@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING
 from raftlab.core.events import ClientAsked
 from raftlab.language import listed, sentences, tr, tr_count
 from raftlab.scene.reach import config_of, members, reached, runs, share_in_words
-from raftlab.scene.story.words import is_person, tight
+from raftlab.scene.words import is_person, tight
 from raftlab.view.quorum import configuration, is_quorum
 
 if TYPE_CHECKING:

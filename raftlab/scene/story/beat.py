@@ -7,6 +7,7 @@ from typing import Final
 from msgspec import Struct
 
 from raftlab.language import tr
+from raftlab.scene.kinds import KINDS, Kind, kinds_named
 from raftlab.scene.marks import Marks
 from raftlab.scene.story.facts import Facts
 
@@ -26,8 +27,7 @@ class Beat(Struct):
     """One important moment in the story of a run.
 
     Attributes:
-        kind: This name, such as "elect.win", picks the act in `acts.choosing`, and the sentence in `words.TEXTS`.
-            Kinds that aren't in `TEXTS`, such as "own" and "found", get their sentence from the code that creates them.
+        kind: This name, such as "elect.win", picks the act, the weight and the sentence in `KINDS`.
         position: The beat is about the event at this position.
         facts: These values fill the placeholders of the sentence. The picture uses them, too.
         weight: The higher the weight, the more important the beat is.
@@ -47,6 +47,14 @@ class Beat(Struct):
     frames: tuple[tuple[str, tuple[str, ...]], ...] = ()
     has_timers: bool = False
 
+    def __post_init__(self) -> None:
+        assert self.kind in KINDS, f"Add {self.kind!r} to scene.kinds."
+
+    @property
+    def definition(self) -> Kind:
+        """Return what all beats of this kind share."""
+        return KINDS[self.kind]
+
     @property
     def caption(self) -> str:
         """Return the sentence for the screen. A summary gets a label, so that it doesn't look like a new event."""
@@ -54,4 +62,4 @@ class Beat(Struct):
 
     def is_about(self, *kinds: str) -> bool:
         """Return whether the beat has one of these kinds. "elect." matches all kinds that begin with "elect."."""
-        return any(self.kind == kind or (kind.endswith(".") and self.kind.startswith(kind)) for kind in kinds)
+        return self.kind in kinds_named(kinds)

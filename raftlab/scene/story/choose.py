@@ -14,6 +14,7 @@ from raftlab.core.log import UNKNOWN
 from raftlab.core.origin import LIVE_ETCD, OWN_RAFT, RANDOM_RUN
 from raftlab.language import sentences, shown, tr
 from raftlab.scene.evidence import first_proven
+from raftlab.scene.kinds import KINDS
 from raftlab.scene.reach import (
     has_majority,
     runs,
@@ -30,13 +31,7 @@ from raftlab.scene.story.others import Clients, Members, Others
 from raftlab.scene.story.status import no_majority, rival_leaders, status, why_it_leads, why_logs_differ
 from raftlab.scene.story.walk import Commits, Walk
 from raftlab.scene.story.weights import heaviest, lift_causes, weigh
-from raftlab.scene.story.words import (
-    ABOUT,
-    NOT_RECORDED,
-    ONE_ENTRY,
-    RECORDED,
-    SEVERAL,
-    TEXTS,
+from raftlab.scene.words import (
     as_sentence,
     first_sentence_and_rest,
     tight,
@@ -52,8 +47,21 @@ if TYPE_CHECKING:
 
 MOST: Final = 14
 """A story normally has at most this many beats, plus a last beat that describes the final state."""
-
-
+_ABOUT: Final = {  # not translated
+    "elections": ("elect.", "pre.", "down.", "transfer", "transfer.end"),
+    "the log": ("log.", "entry."),
+    "members": ("conf.", "down.left"),
+    "snapshots": ("snap.",),
+    "reads": ("read.",),
+    "clients and keys": ("client.", "watch", "read.answer"),
+    "disks": ("disk.",),
+    "networks": ("fault", "elect.again", "down."),
+    "broken rules": ("elect.", "entry."),
+    "first steps": ("elect.", "entry.", "log."),
+}
+"""This lists the kinds of beats that are important for each topic of a scenario."""
+_NOT_RECORDED: Final = ("elect.lost", "elect.split", "elect.pair", "entry.send", "entry.yes", "entry.wait")
+"""These kinds of beats are only about messages, such as the votes that reach a loser. A recording doesn't get them."""
 _BY_RULES: Final = ("elect.win", "elect.pair", "elect.split", "elect.lost", "entry.", "conf.", "read.", "log.drop")
 """The reasons of these kinds of beats are true only if the nodes follow the rules of Raft."""
 
@@ -111,7 +119,7 @@ def tell(
     found, walk, cluster, end = _find(timeline, start, len(timeline) if stop is None else min(stop, len(timeline)))
     if not start and not lines and is_found(timeline, end + 1) and (beats := found_beats(timeline, end + 1)):
         return Story(beats, walk.commits)
-    about = ABOUT.get(topic, ())
+    about = _ABOUT.get(topic, ())
     first = timeline.event(start) if 0 < start < len(timeline) else None
     weigh(found, about, has_setup=not (isinstance(first, e.CommandGiven) and isinstance(first.command, SetTimer)))
     lift_causes(found)
@@ -136,7 +144,7 @@ def tell(
     if timeline.header.source == LIVE_ETCD:
         return Story(_explain_terms(_written(_whole_elections(found, beats), cluster), timeline), walk.commits)
     if is_complete:
-        beats = _whole_elections(found, [it for it in found if it in beats or it.kind == "entry.more"])
+        beats = _whole_elections(found, [it for it in found if it in beats or it.is_about("entry.more")])
     if is_lecture and not has_majority(cluster):
         beats = _without_repeated_elections(beats)
     beats = _written(beats, cluster)
@@ -161,7 +169,7 @@ def _damage_facts(timeline: Timeline, found: list[Beat], damage: int, end: int) 
     """Return the facts of the last beat of a run that breaks a guarantee. They say what has happened."""
     broken = timeline.event(damage)
     assert isinstance(broken, e.InvariantBroken)
-    told = (it.facts["text"] for it in found if it.kind == "broken" and it.position == damage)
+    told = (it.facts["text"] for it in found if it.is_about("broken") and it.position == damage)
     what = next(told, tr("{sentence}.", sentence=shown(broken.text)))
     verdict = tr("This run breaks {invariant}.", invariant=shown(broken.invariant))
     if broken.invariant == "Liveness" or timeline.header.scenario == RANDOM_RUN:  # An earlier beat has the details.
@@ -182,7 +190,7 @@ def _whole_elections(found: list[Beat], kept: list[Beat]) -> list[Beat]:
     for beat in found:
         if beat.facts.get("refusal") == "log":
             behind[beat.facts["node"]] = beat
-        elif beat.kind == "elect.win":
+        elif beat.is_about("elect.win"):
             told += behind.values() if beat in kept else []
             behind = {}
     tries = {(it.facts["node"], it.facts["term"]) for it in told if not it.facts.get("is_alone")}
@@ -202,7 +210,7 @@ def _without_repeated_elections(beats: list[Beat]) -> list[Beat]:
 
 def _explain_terms(beats: list[Beat], timeline: Timeline) -> list[Beat]:
     """Explain in some beats what a Raft term means. Perhaps a user of `etcd up` hasn't done the lessons."""
-    for number, win in enumerate(it for it in beats if it.kind == "elect.win"):
+    for number, win in enumerate(it for it in beats if it.is_about("elect.win")):
         leaders = timeline.state(win.position).leaders()
         if old := next((it for it in leaders if it.current_term < win.facts["term"]), None):
             text = tr(
@@ -271,7 +279,7 @@ def _find(timeline: Timeline, start: int, stop: int) -> tuple[list[Beat], Walk, 
         cluster = timeline.state(end)
     found = _merge_unrest(found, walk.actions)
     if timeline.header.source == OWN_RAFT:
-        found = [it for it in found if it.kind not in NOT_RECORDED]
+        found = [it for it in found if not it.is_about(*_NOT_RECORDED)]
         for beat in found:
             beat.facts["is_recorded"] = True
     return found, walk, cluster, end
@@ -309,18 +317,19 @@ def _without_shutdown(found: list[Beat], end: int) -> tuple[list[Beat], int]:
     Return the other beats and the new last position.
     """
     alive = max((beat.position for beat in found if beat.is_about("elect.win", "entry.", "elect.seen")), default=0)
-    stop = next((beat for beat in found if beat.kind == "fault" and beat.position > alive), None)
+    stop = next((beat for beat in found if beat.is_about("fault") and beat.position > alive), None)
     if stop is None:
         return found, end
     handed_over = stop.at_us - 1_000_000
     kept = [beat for beat in found if beat.position < stop.position]
-    return [beat for beat in kept if beat.kind != "transfer" or beat.at_us < handed_over], stop.position - 1
+    return [beat for beat in kept if not beat.is_about("transfer") or beat.at_us < handed_over], stop.position - 1
 
 
 def _merge_unrest(found: list[Beat], actions: Sequence[int]) -> list[Beat]:
     """If there are 4 or more wins between two faults, keep the first two wins. Merge the later wins into one beat."""
+    all_wins = [beat for beat in found if beat.is_about("elect.win")]
     for start, stop in zip([0, *actions], [*actions, 1 << 62], strict=True):
-        wins = [beat for beat in found if beat.kind == "elect.win" and start <= beat.position < stop]
+        wins = [beat for beat in all_wins if start <= beat.position < stop]
         if len(wins) < 4:
             continue
         first, last = wins[1], wins[-1]
@@ -338,21 +347,21 @@ def _merge_unrest(found: list[Beat], actions: Sequence[int]) -> list[Beat]:
 
 def _written(beats: list[Beat], cluster: Cluster) -> list[Beat]:
     """Write the sentence and the reason of each beat that has no sentence yet. Return the beats."""
-    told = {beat.facts["index"] for beat in beats if beat.kind == "entry.yes"}
+    told = {beat.facts["index"] for beat in beats if beat.is_about("entry.yes")}
     reasons: set[str] = set()
-    won = {(it.facts["node"], it.facts["term"]) for it in beats if it.kind == "elect.win"}
-    lost = [it for it in beats if it.kind == "elect.start" and (it.facts["node"], it.facts["term"]) not in won]
+    won = {(it.facts["node"], it.facts["term"]) for it in beats if it.is_about("elect.win")}
+    lost = [it for it in beats if it.is_about("elect.start") and (it.facts["node"], it.facts["term"]) not in won]
     texts = [it.facts["text"] for it in lost]
     for beat, text in zip(lost, texts, strict=True):
         if texts.count(text) > 1 and not beat.sentence:  # Only the term shows that these are different elections.
             named = tr("{node} asks for votes in term {term}.", node=beat.facts["node"], term=beat.facts["term"])
             beat.facts |= {"text": named, "without_term": text}
     for beat in beats:
-        if beat.kind == "entry.commit":
+        if beat.is_about("entry.commit"):
             beat.facts["is_told"] = beat.facts["index"] in told
-        if beat.kind == "elect.again":
+        if beat.is_about("elect.again"):
             beat.facts["text"] = _times(beat, beats)
-        if beat.kind in TEXTS and not beat.sentence:
+        if beat.definition.sentence and not beat.sentence:
             _write(beat, cluster)
             if beat.reason in reasons:
                 beat.reason = ""
@@ -382,21 +391,21 @@ def _times(again: Beat, beats: list[Beat]) -> str:
 
 
 def _write(beat: Beat, cluster: Cluster) -> None:
-    _, sentence, reason = TEXTS[beat.kind]
-    facts = beat.facts
-    if beat.kind in ONE_ENTRY and facts["index"] == facts.get("first", 1):
-        sentence, reason = ONE_ENTRY[beat.kind], ""
+    kind, facts = beat.definition, beat.facts
+    sentence, reason = kind.sentence, kind.reason
+    if kind.one_entry and facts["index"] == facts.get("first", 1):
+        sentence, reason = kind.one_entry, ""
     if len(facts.get("nodes", ())) > 1:
-        sentence = SEVERAL.get(beat.kind, sentence)
-    if facts.get("is_recorded") and beat.kind in RECORDED:
-        sentence, reason = RECORDED[beat.kind][0] or sentence, RECORDED[beat.kind][1]
+        sentence = kind.several or sentence
+    if facts.get("is_recorded"):
+        sentence, reason = kind.recorded or sentence, reason if kind.recorded_reason is None else kind.recorded_reason
     if facts.get("is_alone"):
-        sentence = TEXTS["entry.commit"][1] if beat.kind == "entry.can" else sentence
+        sentence = KINDS["entry.commit"].sentence if beat.is_about("entry.can") else sentence
         reason = tr("It is the only voter.")
     beat.sentence = as_sentence(tight(sentence.format(**facts)))
     # A reason that relies on a rule can be false when a rule is off.
     unsure = bool(cluster.off) and beat.is_about(*_BY_RULES)
     if beat.reason or unsure or facts.get("yes") is UNKNOWN:
         return
-    if beat.kind != "entry.commit" or facts["is_enough"]:
-        beat.reason = tight(reason.format(**facts).strip())
+    if not beat.is_about("entry.commit") or facts["is_enough"]:
+        beat.reason = tight(reason.format_map({"because": "", **facts}).strip())

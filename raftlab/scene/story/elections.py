@@ -22,7 +22,7 @@ from raftlab.core.model import CANDIDATE, FOLLOWER, LEADER
 from raftlab.core.origin import LIVE_ETCD, OWN_RAFT
 from raftlab.language import listed, sentences, tr, tr_count
 from raftlab.scene.reach import config_of, enough, reached, runs, weakest
-from raftlab.scene.story.words import list_or_count, subject
+from raftlab.scene.words import list_or_count, subject
 from raftlab.view.quorum import count_words, is_quorum, majority, missed_configuration, need_words, voters_of
 
 if TYPE_CHECKING:
@@ -317,13 +317,13 @@ class Elections:
                 continue
             if election.is_held:
                 last = last_beats.get(election.node)
-                if last is None or last.kind != "elect.held":
+                if last is None or not last.is_about("elect.held"):
                     last_beats[election.node] = self._note("elect.held", election.position, election)
                 continue
             group = [it for it in terms[election.term] if self._is_rival(it, election)]
             rivals = [it for it in group if it is not election]
             last = last_beats.get(election.node)
-            if last is not None and last.kind == "elect.held":
+            if last is not None and last.is_about("elect.held"):
                 last = None  # The earlier requests never left the node, so the beat must not say "again".
             if any(it.reason == "log" for it in election.no):
                 is_new_after_action = self.walk.start > 0 and election.node not in behind
@@ -384,7 +384,7 @@ class Elections:
         last = tries.get(election.node)
         if later is not None and not later.is_pre_vote:
             self._note("pre.ask", election.position, election)
-        elif last is not None and last.kind.startswith("pre.") and last.facts["term"] == election.term:
+        elif last is not None and last.is_about("pre.") and last.facts["term"] == election.term:
             last.kind = "pre.again"
         else:
             tries[election.node] = self._note(
@@ -393,7 +393,7 @@ class Elections:
 
     def _again(self, last: Beat, election: Election) -> Beat:
         """Return the "asks again" beat for a repeated election without a winner. Reuse `last` if it is such a beat."""
-        if last.kind != "elect.again":
+        if not last.is_about("elect.again"):
             last = self._note("elect.again", election.position, election, tries=self._starts[election.node])
         last.facts["term"] = election.term
         last.position, last.at_us = election.position, election.at_us
@@ -457,7 +457,7 @@ class Elections:
                 wait = tr("Each node waits a random time. The node with the shortest wait starts a new election.")
             yes, n, title = weakest(first.config, first.yes)
             text = _SPLIT[title].format(yes=yes, n=n, need=majority(n))
-            split = self._note("elect.split", end + 1, first, text=text, candidates=counted, wait=cause or wait)
+            split = self._note("elect.split", end + 1, first, text=text, candidates=counted, because=cause or wait)
             if len(losers) == len(group):  # A "no" in the picture doesn't show which candidate gets it.
                 split.facts |= {"refused": tuple(who), "compares_logs": True}
         else:

@@ -22,7 +22,7 @@ from raftlab.scene.reach import (
     weakest,
 )
 from raftlab.scene.story.facts import Facts
-from raftlab.scene.story.words import entry_name, list_or_count, subject
+from raftlab.scene.words import entry_name, list_or_count, subject
 from raftlab.view.message_words import indices
 from raftlab.view.quorum import count_words, is_quorum, need_words, voters_of
 
@@ -101,7 +101,12 @@ class Entries:
         """
         walk = self.walk
         drop = walk.beats[-1] if walk.beats else None
-        if drop is None or drop.kind != "log.drop" or drop.at_us != walk.now_us or node.name in drop.facts["nodes"]:
+        if (
+            drop is None
+            or not drop.is_about("log.drop")
+            or drop.at_us != walk.now_us
+            or node.name in drop.facts["nodes"]
+        ):
             return
         if node.leader == drop.facts["node"] and [it.index for it in entries] == [drop.facts["index"]]:
             drop.facts["only_store"].append(node.name)
@@ -119,7 +124,7 @@ class Entries:
         parameters = walk.cluster.parameters
         # When the leader sends a new entry, this can add beats about its older entries. They show no new event.
         last = next((it for it in reversed(walk.beats) if not it.is_about("entry.old", "entry.copy")), None)
-        if last is not None and last.kind == "entry.wait" and last.facts["node"] == name:
+        if last is not None and last.is_about("entry.wait") and last.facts["node"] == name:
             last.facts["entries"].append(entry)
             last.facts.update(cast("Facts", _wait_words(name, last.facts["entries"], near, config, parameters)))
             last.position, last.at_us = walk.position, walk.now_us
@@ -159,7 +164,7 @@ class Entries:
         replaced = [beat for beat in walk.noted("log.drop")[-4:] if node.name in beat.facts["nodes"]]
         if count < 2 or last_index >= missed or any(walk.now_us - beat.at_us < 200_000 for beat in replaced):
             return
-        beats = [beat for beat in walk.beats[-3:] if beat.kind == "log.catchup" and beat.facts["node"] == leader.name]
+        beats = [beat for beat in walk.beats[-3:] if beat.is_about("log.catchup") and beat.facts["node"] == leader.name]
         if beats:
             _add_node(beats[0], node.name, walk.position)
             beats[0].facts["counts"][node.name] = count
@@ -177,7 +182,7 @@ class Entries:
             return
         for beat in [it for it in walk.noted("entry.old") if it.facts["node"] == leader.name]:
             if beat.facts["index"] <= event.index:
-                walk.forget("entry.old", beat)
+                walk.forget(beat)
         done = [key for key in self._waiting if key[0] <= event.index and leader.log.term_at(key[0]) == key[1]]
         for key in sorted(done):
             _, entry, position = self._waiting.pop(key)
@@ -332,7 +337,7 @@ class Entries:
                 stores = {name: it[0] for name, it in self._stored.items() if it[1:] == (term, sent) and it[0] > last}
                 stores[event.peer] = stored_at
                 walk.note(
-                    "entry.copy", max(stores.values()), node=leader.name, to=list_or_count(sorted(stores)),
+                    "entry.copy", max(stores.values()), node=leader.name, who=list_or_count(sorted(stores)),
                     nodes=sorted(stores), start=min(stores.values()), what=what, index=index, term=leader.current_term,
                 )  # fmt: skip
             first = tr("First, a majority must store an entry of {leader}'s own term.", leader=leader.name)
@@ -389,7 +394,7 @@ class Entries:
         else:
             what = list_or_count([entry_name(it) for it in lost])
         walk.note_return(name)
-        beats = [beat for beat in walk.beats[-4:] if beat.kind == "log.drop" and beat.facts["what"] == what]
+        beats = [beat for beat in walk.beats[-4:] if beat.is_about("log.drop") and beat.facts["what"] == what]
         beats = [beat for beat in beats if beat.position > max(walk.actions[-1:], default=0)]
         if beats:
             _add_node(beats[0], name, walk.position)

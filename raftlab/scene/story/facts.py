@@ -18,7 +18,7 @@ class Facts(TypedDict, total=False):
     """The values for a beat's sentence and picture. A position is the number of an event in the timeline.
 
     This class lists each key that code reads by its name. `Walk.note` also takes keys that only fill a placeholder in
-    `words.TEXTS`, or that only help `Walk.has` to find a beat.
+    `KINDS`, or that only help `Walk.has` to find a beat.
     """
 
     # Most beats
@@ -31,7 +31,7 @@ class Facts(TypedDict, total=False):
     count: int  # the number of entries or of elections
     start: int  # The action begins at this position.
 
-    # Finished words, for the placeholders in `words.TEXTS`
+    # Finished words, for the placeholders in `KINDS`
     text: str  # the sentence
     because: str  # the reason
     what: str  # the name of an entry
@@ -105,7 +105,7 @@ class Facts(TypedDict, total=False):
 
     # Changes to the caption
     is_written: bool  # The author of a lesson or lecture has written the caption.
-    is_recorded: bool  # The beat comes from a recording of your own Raft, so it gets the words of `RECORDED`.
+    is_recorded: bool  # The beat comes from a recording of your own Raft, so it gets other words.
     is_summary: bool
     is_simple: bool  # The lesson hasn't explained majorities yet.
     simple_reason: str  # the reason for such a lesson

@@ -22,7 +22,7 @@ from raftlab.scene.reach import (
     sides,
     weakest,
 )
-from raftlab.scene.story.words import list_or_count
+from raftlab.scene.words import list_or_count
 from raftlab.view.quorum import configuration, count_words, is_quorum, majority, voters_of
 
 if TYPE_CHECKING:

@@ -15,7 +15,7 @@ from raftlab.scene.marks import Marks
 from raftlab.scene.reach import config_of, has_majority, members, runs, sides
 from raftlab.scene.story.beat import Beat
 from raftlab.scene.story.facts import Facts
-from raftlab.scene.story.words import as_sentence, entry_name, is_person, list_or_count
+from raftlab.scene.words import as_sentence, entry_name, is_person, list_or_count
 from raftlab.view.quorum import count_words, uncounted_voters, voters_of
 
 if TYPE_CHECKING:
@@ -31,11 +31,11 @@ def explain_gaps(timeline: Timeline, beats: list[Beat]) -> None:
     for beat in beats:
         if beat.is_about("elect.start", "elect.two", "elect.again", "elect.win"):
             won = max((term for at, term in wins.items() if at < beat.position), default=0)
-            explain = _why_it_wins if beat.kind == "elect.win" else _why_this_term
+            explain = _why_it_wins if beat.is_about("elect.win") else _why_this_term
             beat.reason = sentences(explain(timeline, beat, won) or beat.reason, _empty_entry(timeline, beat))
-        elif beat.kind == "elect.no" and beat.facts["term"] not in wins.values():
+        elif beat.is_about("elect.no") and beat.facts["term"] not in wins.values():
             beat.reason = sentences(beat.reason, _other_votes(timeline, beat))
-        elif beat.kind == "entry.copy" and not beat.reason:
+        elif beat.is_about("entry.copy") and not beat.reason:
             beat.reason = tr("A leader also copies its entries from older terms.")
         elif beat.is_about("down.", "fault"):
             beat.reason = sentences(beat.reason, _former_voter(timeline, beat))
@@ -55,7 +55,7 @@ def explain_lost_answers(timeline: Timeline, beats: list[Beat], action: int) -> 
             before = timeline.step_start(beat.position) - 1
         if beat.is_about("down.", "fault"):
             beat.reason = _left_waiting(timeline, before, beat) or _just_answered(timeline, before, beat) or beat.reason
-        elif beat.kind == "stays" and sentence_count(beat.reason) < 2:
+        elif beat.is_about("stays") and sentence_count(beat.reason) < 2:
             waiting = (it[0] for node in timeline.state(beat.position).leaders() for it in node.waiting.values())
             if people := list(filter(is_person, waiting))[:3]:
                 text = tr_count("{people} still waits.", "{people} still wait.", len(people), people=listed(people))
@@ -66,7 +66,7 @@ def explain_lost_answers(timeline: Timeline, beats: list[Beat], action: int) -> 
 def _just_answered(timeline: Timeline, before: int, beat: Beat) -> str:
     """If a leader crashes right after its answer to a buyer, say that this buyer has the ticket. Or return ""."""
     nodes = timeline.state(beat.position).nodes
-    for it in timeline.events(timeline.step_start(before), before + 1) if beat.kind == "fault" else ():
+    for it in timeline.events(timeline.step_start(before), before + 1) if beat.is_about("fault") else ():
         if not isinstance(it, e.ClientAnswered) or it.outcome != "ok":
             continue
         if is_person(it.client) and nodes[str(it.node)].status is CRASHED:
@@ -79,7 +79,7 @@ def with_late_entries(timeline: Timeline, beats: list[Beat]) -> list[Beat]:
     """Return the beats, and one more beat wherever nodes get an entry from a node that has crashed or paused."""
     found = beats[:1]
     for before, beat in pairwise(beats):
-        stop = timeline.step_start(beat.facts["start"] if beat.kind == "log.drop" else beat.position)
+        stop = timeline.step_start(beat.facts["start"] if beat.is_about("log.drop") else beat.position)
         late: dict[tuple[str, str], dict[str, int]] = {}  # For a sender and an entry: each receiver and its position.
         for at, event in enumerate(timeline.events(before.position, max(before.position, stop)), before.position):
             if (entries := appended_by(event)) and at > before.position:
@@ -159,7 +159,7 @@ def name_skipped_elections(timeline: Timeline, beats: list[Beat], action: int) -
                 text = tr("In terms {first} to {last}, {nodes} tried and didn't win.")
             nodes = list_or_count(sorted(losers))
             beat.reason = sentences(beat.reason, text.format(first=first, last=last, nodes=nodes))
-        elif beat.kind == "elect.lost" and term > told and any(it == term and at < beat.position for at, it in tries):
+        elif beat.is_about("elect.lost") and term > told and any(it == term and at < beat.position for at, it in tries):
             start = tr("{node} has started term {term}.", node=beat.facts["node"], term=term)
             beat.reason = sentences(start, beat.reason)
         told = max(told, term)
@@ -177,16 +177,16 @@ def explain_surprises(timeline: Timeline, beats: list[Beat], action: int, seen: 
     if request := _request_after_restart(timeline.state(action), timeline.state(beats[0].position)):
         beats[0].reason = request
     for beat, following in pairwise(beats):
-        if following.kind == "entry.more" and following.position == beat.position and following.facts["count"] == 1:
+        if following.is_about("entry.more") and following.position == beat.position and following.facts["count"] == 1:
             text = tr("{node} commits {what} at the same time.")
             beat.reason = sentences(beat.reason, text.format(**following.facts))
     for beat in beats:
-        if beat.kind == "elect.win":
+        if beat.is_about("elect.win"):
             _explain_shorter_log(timeline, beat)
-        elif beat.kind == "elect.start":
+        elif beat.is_about("elect.start"):
             cluster = timeline.state(beat.position)
             beat.reason = _why_term_is_old(cluster, beat.facts["node"], beat.facts["term"]) or beat.reason
-        elif beat.kind == "fault":
+        elif beat.is_about("fault"):
             _explain_unknown_commit(timeline, beat)
         elif beat.is_about("entry.commit", "entry.can"):
             beat.reason = _old_confirmations(timeline.state(beat.position), beat) or beat.reason
@@ -214,7 +214,7 @@ def _nodes_before(timeline: Timeline, beat: Beat) -> dict[str, Node]:
 
 def explain_late_votes(timeline: Timeline, beats: list[Beat]) -> None:
     """If a winner hasn't counted a vote yet, say so. Otherwise the missing arrow would look like a refusal."""
-    for win in (it for it in beats if it.kind == "elect.win" and sentence_count(it.reason) < 2):
+    for win in (it for it in beats if it.is_about("elect.win") and sentence_count(it.reason) < 2):
         name = win.facts["node"]
         if late := uncounted_voters(timeline.state(win.position), name):
             text = tr_count(
@@ -229,7 +229,7 @@ def explain_results(timeline: Timeline, beats: list[Beat]) -> None:
     """At the commit of a transaction, say whether its check succeeds. At the end of a lease, say what this means."""
     applied = map(timeline.event, timeline.postings("EntryApplied"))
     outcomes = {it.index: it.result.outcome for it in applied if isinstance(it, e.EntryApplied)}
-    for beat in (it for it in beats if it.kind in ("entry.commit", "entry.can") and not it.facts.get("is_written")):
+    for beat in (it for it in beats if it.is_about("entry.commit", "entry.can") and not it.facts.get("is_written")):
         entry = timeline.state(beat.position).nodes[beat.facts["node"]].log.entry(beat.facts["index"])
         text, outcome = entry.text if entry else "", outcomes.get(beat.facts["index"])
         if outcome == "else":
@@ -385,7 +385,7 @@ def _former_voter(timeline: Timeline, beat: Beat) -> str:
 def _empty_entry(timeline: Timeline, beat: Beat) -> str:
     """If the winner of an election begins its term with an empty entry, say so. Otherwise return ""."""
     node = timeline.state(timeline.index_at(beat.at_us)).nodes[beat.facts["node"]]
-    if beat.kind == "elect.win" and any(it.kind == "noop" and it.term == beat.facts["term"] for it in node.log):
+    if beat.is_about("elect.win") and any(it.kind == "noop" and it.term == beat.facts["term"] for it in node.log):
         return tr("{node} adds an empty entry (–).", node=node.name)
     return ""
 
@@ -406,17 +406,19 @@ def _left_waiting(timeline: Timeline, before: int, beat: Beat) -> str:
     """If a leader crashes or steps down in this beat, say what follows for the first person who waits."""
     cluster = timeline.state(beat.position)
     gone = (
-        [it for it in beat.facts["affected"] if not runs(cluster, it)] if beat.kind == "fault" else [beat.facts["node"]]
+        [it for it in beat.facts["affected"] if not runs(cluster, it)]
+        if beat.is_about("fault")
+        else [beat.facts["node"]]
     )
     for node in timeline.state(before).leaders():
         readers = [it.client for it in node.reads.values() if is_person(it.client)]
-        if readers and node.name in gone and not (beat.kind == "fault" and cluster.nodes[node.name].reads):
+        if readers and node.name in gone and not (beat.is_about("fault") and cluster.nodes[node.name].reads):
             text = tr("{node} no longer leads, so it refuses {person}'s read. {person} must ask again.")
-            if beat.kind == "fault":
+            if beat.is_about("fault"):
                 text = tr("{node} hasn't answered {person}'s read, so {person} must ask again.")
             return text.format(node=node.name, person=readers[0])
         people = [(index, it[0]) for index, it in sorted(node.waiting.items()) if is_person(it[0])]
-        if people and node.name in gone and not (beat.kind == "fault" and cluster.nodes[node.name].waiting):
+        if people and node.name in gone and not (beat.is_about("fault") and cluster.nodes[node.name].waiting):
             index, person = people[0]
             committed = [it.log.term_at(index) for it in cluster.nodes.values() if it.commit_index >= index]
             if node.log.term_at(index) in committed:

@@ -7,6 +7,7 @@ from typing import TYPE_CHECKING
 from raftlab.core.errors import ScenarioError
 from raftlab.core.events import ClientAsked, MessageReceived
 from raftlab.language import tr
+from raftlab.scene.kinds import NAMES
 from raftlab.scene.marks import Marks
 from raftlab.scene.story.beat import Beat, Question
 from raftlab.trace.query import Query
@@ -33,7 +34,7 @@ def add_lines(found: list[Beat], lines: Sequence[StoryLine], timeline: Timeline)
     for line in lines:
         if line.skip and not is_complete:
             after = timeline.time_of(0) + (line.at_us or 0)
-            gone = [beat for beat in found if beat.is_about(line.skip) and beat.at_us >= after]
+            gone = [beat for beat in found if line.skip in NAMES and beat.is_about(line.skip) and beat.at_us >= after]
             gone = gone if line.at_us is None else gone[:1]
             if not gone:
                 raise ScenarioError(

@@ -66,7 +66,7 @@ def add_mistakes(steps: list[NodeStep], beats: list[Beat]) -> None:
             mistake = _beat(cause, step.name, _mistake(step, right, correct), variant)
             mistake.facts["start"] = step.start
             beats.insert(place, mistake)
-    for first, second in pairwise([it for it in beats if it.kind == "found.mistake"]):
+    for first, second in pairwise([it for it in beats if it.is_about("found.mistake")]):
         if first.facts["start"] == second.facts["start"]:
             second.sentence = tr("In the same step, {name} breaks another rule.", name=second.facts["node"])
 
@@ -79,7 +79,7 @@ def _is_wrong(beat: Beat, step: NodeStep, correct: list[e.Event]) -> bool:
         return True
     kinds = set(map(type, correct))
     is_wrong_commit = "is_commit" in beat.facts and e.CommitAdvanced not in kinds
-    return beat.kind == "elect.win" or is_wrong_commit or e.ConfigRefused in kinds
+    return beat.is_about("elect.win") or is_wrong_commit or e.ConfigRefused in kinds
 
 
 def _mistake(step: NodeStep, right: Node, correct: list[e.Event]) -> str:

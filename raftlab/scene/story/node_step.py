@@ -8,7 +8,7 @@ from raftlab.core import events as e
 from raftlab.core.model import LEADER
 from raftlab.scene.story.beat import Beat
 from raftlab.scene.story.facts import Facts
-from raftlab.scene.story.words import tight
+from raftlab.scene.words import tight
 
 if TYPE_CHECKING:
     from raftlab.core.log import Entry

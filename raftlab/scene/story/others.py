@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from itertools import islice
-from typing import TYPE_CHECKING, Any, cast
+from typing import TYPE_CHECKING, Any, Final, cast
 
 from raftlab.core import events as e
 from raftlab.core import messages as m
@@ -13,8 +13,7 @@ from raftlab.core.rulebook import RULES
 from raftlab.language import sentences, shown, tr, tr_count
 from raftlab.scene.reach import config_of, groups, has_stopped_leading, own_copy, runs, share_in_words
 from raftlab.scene.story.facts import Facts
-from raftlab.scene.story.words import (
-    CHANGE_REFUSED,
+from raftlab.scene.words import (
     entry_name,
     first_sentence_and_rest,
     is_person,
@@ -30,6 +29,15 @@ if TYPE_CHECKING:
     from raftlab.core.log import Entry
     from raftlab.scene.story.beat import Beat
     from raftlab.scene.story.walk import Walk
+
+_CHANGE_REFUSED: Final = {
+    "pending": tr("An earlier membership change isn't finished yet."),
+    "own term": tr("It must first commit an entry of its own term."),  # not translated
+    "several": tr("The leader can add or remove only one voter at a time."),
+    "leader": tr("It isn't the leader."),
+    "transferring": tr("It is transferring its leadership."),
+    "joint": tr("An earlier membership change isn't finished yet."),
+}
 
 
 class Members:
@@ -71,7 +79,7 @@ class Members:
             kind = "conf.both" if walk.cluster.parameters.config_on == "apply" else "conf.joint"
             beat = walk.note(
                 kind, node=event.node, n=len(old), need=majority(len(old)), n2=n, need2=need, old=old,
-                new=config.voters, index=event.index, list=list_or_count(config.voters, 5),
+                new=config.voters, index=event.index, who=list_or_count(config.voters, 5),
             )  # fmt: skip
             if walk.cluster.off:  # The usual reason names the majorities, and a broken rule can make them false.
                 beat.reason = tr('The entry "old+new" also lists the old voters: {old}.', old=list_or_count(old, 5))
@@ -213,8 +221,8 @@ class Members:
 
     def refuse(self, event: e.ConfigRefused) -> None:
         """Add a beat when a node refuses a membership change."""
-        if event.reason in CHANGE_REFUSED:
-            self.walk.note("conf.no", node=event.node, because=CHANGE_REFUSED[event.reason])
+        if event.reason in _CHANGE_REFUSED:
+            self.walk.note("conf.no", node=event.node, because=_CHANGE_REFUSED[event.reason])
 
     def catch_up(self, event: e.CatchUpStarted) -> None:
         """Add a beat when new nodes start to get the log. Skip nodes that already have it, or can't get it now."""
@@ -233,7 +241,7 @@ class Members:
             self.walk.returned.pop(name, None)
         for beat in self.walk.noted("conf.learner")[-1:]:
             if beat.at_us == event.at_us:  # The leader has added these learners as part of the same change.
-                self.walk.forget("conf.learner", beat)
+                self.walk.forget(beat)
         self.walk.note("conf.learn", node=event.node, up_to=event.up_to, reached=new, **subject(new))
 
     def give_up(self, event: e.CatchUpEnded) -> None:
@@ -249,7 +257,7 @@ class Members:
     def lose_catch_up(self, event: e.BecameLeader) -> None:
         """Add a beat if the leader changes while new nodes catch up. The new leader doesn't know about these nodes."""
         if self._catching_up:
-            self.walk.note("conf.lost", node=event.node, new=list_or_count(self._catching_up))
+            self.walk.note("conf.lost", node=event.node, who=list_or_count(self._catching_up))
             self._catching_up = ()
 
 
@@ -388,7 +396,7 @@ class Clients:
         """Add a beat when a node answers a read. Its reason says whether the value can be old."""
         for waits in [it for it in self.walk.noted("read.no") if it.facts.get("context") == event.context]:
             # The removed node does answer, so the beat from `wait_in_vain` was wrong.
-            self.walk.forget("read.no", waits)
+            self.walk.forget(waits)
         revision, newest = self._newest.get((event.client, event.sequence), (0, None))
         if not self.walk.timeline.header.is_simulation:
             revision = 0  # raftlab doesn't know the keys of a real cluster.
@@ -429,7 +437,7 @@ class Clients:
             walk.note("read.answer", **facts, because=because, situation=walk.situation, client=client)
             return
         for asked in [it for it in walk.noted("read.ask") if it.facts["key"] == key][-1:]:
-            walk.forget("read.ask", asked)  # The story has already shown this read with the same answer.
+            walk.forget(asked)  # The story has already shown this read with the same answer.
 
     def answer(self, event: e.ClientAnswered) -> None:
         """Add a beat if a client gets a value, a refusal or no answer."""
@@ -468,7 +476,7 @@ class Clients:
                 text = tr(
                     "{node} answers {client}: `{answer}`.", node=event.node, client=_title(event.client), answer=answer
                 )
-            self.walk.note("client.told", node=event.node, client=_title(event.client), answer=answer, text=text)
+            self.walk.note("client.told", node=event.node, client=_title(event.client), value=answer, text=text)
         elif event.outcome == "refused" and event.leader:
             if not runs(self.walk.cluster, event.leader):
                 self.walk.once("client.wrong", node=event.node, leader=event.leader, client=_title(event.client))

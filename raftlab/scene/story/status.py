@@ -20,7 +20,7 @@ from raftlab.scene.reach import (
     weakest,
 )
 from raftlab.scene.story.faults import NO_PART
-from raftlab.scene.story.words import (
+from raftlab.scene.words import (
     entry_name,
     list_or_count,
 )

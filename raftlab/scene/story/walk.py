@@ -3,13 +3,13 @@
 from __future__ import annotations
 
 from bisect import bisect_left, bisect_right
-from collections import defaultdict
 from functools import partial
 from typing import TYPE_CHECKING, Any, Final, cast
 
 from raftlab.core import events as e
 from raftlab.core.log import UNKNOWN
 from raftlab.core.model import LEADER, Cluster, Config
+from raftlab.scene.kinds import KINDS
 from raftlab.scene.story.beat import Beat
 from raftlab.scene.story.facts import Facts
 from raftlab.view.quorum import configuration, voters_of
@@ -113,7 +113,7 @@ class Walk:
         self.cluster = timeline.state(start - 1) if start else Cluster.empty()
         self.before = Before()
         self.beats: list[Beat] = []
-        self._kinds: dict[str, list[Beat]] = defaultdict(list)
+        self._kinds: dict[str, list[Beat]] = {kind: [] for kind in KINDS}
         self.position = start
         self.now_us = 0
         self.situation = 0
@@ -151,10 +151,10 @@ class Walk:
         if not self.has(kind, **{name: facts[name] for name in same}):
             self.note(kind, **facts)
 
-    def forget(self, kind: str, beat: Beat) -> None:
+    def forget(self, beat: Beat) -> None:
         """Remove a beat that has turned out to be unimportant."""
         self.beats.remove(beat)
-        self._kinds[kind].remove(beat)
+        self._kinds[beat.kind].remove(beat)
 
     def note_return(self, *names: str) -> None:
         """Remember that these nodes may have missed the entries that exist now."""

@@ -1,8 +1,7 @@
 """Decide which beats a story keeps. A run has hundreds of beats, but a viewer can follow only about 15.
 
-`words.TEXTS` gives each kind of beat a basic weight: 6 for a confirmation, 9 for a won election, 11 for a fault.
-`weigh` changes this weight, and `lift_causes` protects the causes of heavy beats.
-Then `heaviest` keeps as many beats as the story has room for.
+Each kind of beat has a basic weight in `scene.kinds`. `weigh` changes this weight, and `lift_causes` protects the
+causes of heavy beats. Then `heaviest` keeps as many beats as the story has room for.
 
 We chose the numbers by reading the stories of all scenarios. The tests keep these stories in tests/data/expected.
 So if you change a number, a diff shows its effect.
@@ -15,9 +14,6 @@ from typing import Final
 
 from raftlab.scene.story.beat import Beat
 from raftlab.scene.story.lines import WRITTEN
-from raftlab.scene.story.words import (
-    TEXTS,
-)
 
 ENOUGH: Final = 6
 """A story leaves out all beats whose weight is lower than this."""
@@ -29,8 +25,6 @@ _REPEATED_TURN: Final = 1
 """A repeated fault or win loses less, because the viewer can't follow the rest of the run without it."""
 _REPAIR: Final = 4
 """A restart or a repair loses this weight, because its results matter more. It never falls below `ENOUGH`."""
-_SETUP: Final = {"elect.win": 8, "entry.send": 6, "entry.yes": 6, "entry.commit": 7}
-"""Before the first fault or other special event, a story shows only these kinds of beats, with these weights."""
 _BY_ITSELF: Final = (
     "elect.",
     "entry.send",
@@ -42,11 +36,6 @@ _BY_ITSELF: Final = (
     "client.ask",
 )
 """These kinds of beats also occur in a normal run without any faults."""
-_NEEDED_BEATS: Final = {
-    "elect.split": "elect.two", "elect.pair": "elect.two", "elect.no": "elect.start", "elect.votes": "elect.start",
-    "entry.yes": "entry.send", "entry.send": "entry.yes", "entry.copy": "entry.old",
-}  # fmt: skip
-"""Some kinds of beats need another beat. For example, a story keeps "elect.no" only if it keeps "elect.start"."""
 
 
 def weigh(found: list[Beat], about: tuple[str, ...], *, has_setup: bool) -> None:
@@ -63,10 +52,10 @@ def weigh(found: list[Beat], about: tuple[str, ...], *, has_setup: bool) -> None
     seen: dict[str, int] = defaultdict(int)
     for beat in found:
         kind = beat.kind
-        cost = _REPEATED_TURN if kind in ("elect.win", "fault") else _REPEATED
-        beat.weight = TEXTS[kind][0] + _ON_TOPIC * beat.is_about(*about) - cost * min(2, seen[kind])
-        seen[kind] += kind != "conf.new"  # Every change of the voters is important, even a repeated one.
-        if kind == "fault":
+        cost = _REPEATED_TURN if beat.is_about("elect.win", "fault") else _REPEATED
+        beat.weight = beat.definition.weight + _ON_TOPIC * beat.is_about(*about) - cost * min(2, seen[kind])
+        seen[kind] += not beat.is_about("conf.new")  # Even a repeated change of the voters is important.
+        if beat.is_about("fault"):
             # After a fault or a repair, an election no longer counts as a repetition.
             for other in seen:
                 if not other.startswith(("fault", "entry", "read", "log")):
@@ -77,37 +66,38 @@ def weigh(found: list[Beat], about: tuple[str, ...], *, has_setup: bool) -> None
                 beat.weight = max(ENOUGH, beat.weight - _REPAIR)
         if beat.facts.get("was_committed"):
             beat.weight = WRITTEN - 1  # A story must never leave out the loss of a committed entry.
-        if (kind == "entry.more" and beat.facts["count"] < 2) or (
+        if (beat.is_about("entry.more") and beat.facts["count"] < 2) or (
             beat.is_about("elect.start", "elect.again", "pre.") and beat.facts["is_alone"]
         ):
             beat.weight = 0
         if has_setup and action is not None and beat.position < action and not contested:
-            beat.weight = _SETUP.get(kind, 0)
+            beat.weight = beat.definition.setup_weight
             seen[kind] = 0
 
 
 def lift_causes(found: list[Beat]) -> None:
     """Raise the weight of each cause to the weight of its important effect, so that the story keeps the cause."""
+    all_faults = [it for it in reversed(found) if it.is_about("fault")]
     for beat in found:
         if beat.weight < ENOUGH:
             continue
+        faults = [it for it in all_faults if it.position < beat.position]
         earlier = [it for it in reversed(found) if it.position < beat.position]
         node, nodes = beat.facts.get("node"), set(beat.facts.get("nodes", ()))
-        causes = [[it for it in earlier if it.kind == "fault" and it.facts["back"] and node in it.facts["affected"]]]
+        causes = [[it for it in faults if it.facts["back"] and node in it.facts["affected"]]]
         if beat.is_about("entry.wait", "entry.old", "log.", "read.", "snap.send", "conf."):
             causes.append([it for it in earlier if it.is_about("elect.win", "elect.many") and it.facts["node"] == node])
         if beat.is_about("log.", "snap.send"):
-            faults = (it for it in earlier if it.kind == "fault")
             causes.append([it for it in faults if it.facts["network"] or nodes & set(it.facts["affected"])])
         if beat.is_about("read.no", "read.answer"):
-            asked = [it for it in earlier if it.kind == "read.ask" and it.facts["key"] == beat.facts["key"]]
+            asked = [it for it in earlier if it.is_about("read.ask") and it.facts["key"] == beat.facts["key"]]
             # The client may have asked another node, which has forwarded the read.
             causes.append([it for it in asked if it.facts["node"] == node] or asked)
-        if beat.kind == "broken":  # For example, an old answer makes sense only after the commit that it misses.
-            causes.append([it for it in earlier if it.kind == "entry.can" and node not in (None, it.facts["node"])])
-        if beat.kind == "elect.again":  # Otherwise a leader loses its crown in this beat, and no sentence says so.
-            causes.append([it for it in found if it.kind == "down.term" and it.facts["term"] == beat.facts["term"]])
-        if beat.kind == "conf.yes":
+        if beat.is_about("broken"):  # For example, an old answer makes sense only after the commit that it misses.
+            causes.append([it for it in earlier if it.is_about("entry.can") and node not in (None, it.facts["node"])])
+        if beat.is_about("elect.again"):  # Otherwise a leader loses its crown in this beat, and no sentence says so.
+            causes.append([it for it in found if it.is_about("down.term") and it.facts["term"] == beat.facts["term"]])
+        if beat.is_about("conf.yes"):
             # If a beat says that the confirmations aren't enough, a later beat must show the missing ones.
             later = (it for it in found if it.kind == beat.kind and it.position > beat.position)
             causes.append([it for it in later if it.facts["index"] == beat.facts["index"]])
@@ -121,12 +111,12 @@ def heaviest(found: list[Beat], most: int) -> list[Beat]:
     def makes_sense(beat: Beat, among: list[Beat]) -> bool:
         if "is_written" in beat.facts:  # The author knows best.
             return True
-        cause = _NEEDED_BEATS.get(beat.kind)
-        if beat.kind == "elect.two":  # Two rival candidates are interesting only together with the result.
+        cause = beat.definition.needs
+        if beat.is_about("elect.two"):  # Two rival candidates are interesting only together with the result.
             return any(
                 it.is_about("elect.split", "elect.lost") and it.facts["term"] == beat.facts["term"] for it in among
             )
-        return cause is None or any(
+        return not cause or any(
             it.kind == cause
             and it.facts.get("term") == beat.facts.get("term")
             and (cause == "elect.two" or it.facts["node"] == beat.facts["node"])

@@ -11,7 +11,7 @@ from raftlab.language import tr
 from raftlab.scene.story.found.messages import effects_of
 from raftlab.scene.story.found.names import entry_names, list_sentence
 from raftlab.scene.story.node_step import NodeStep
-from raftlab.scene.story.words import list_or_count
+from raftlab.scene.words import list_or_count
 from raftlab.view.message_words import is_heartbeat
 from raftlab.view.quorum import voters_of
 

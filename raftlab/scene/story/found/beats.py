@@ -32,7 +32,7 @@ from raftlab.scene.story.found.names import committed_before, entry_names
 from raftlab.scene.story.found.results import LONGEST_REASON, result_beats
 from raftlab.scene.story.mistakes import add_mistakes
 from raftlab.scene.story.node_step import NodeStep
-from raftlab.scene.story.words import entry_name, list_or_count, tight
+from raftlab.scene.words import entry_name, list_or_count, tight
 from raftlab.view.message_words import is_heartbeat
 
 if TYPE_CHECKING:
@@ -194,7 +194,7 @@ def _tell(step: NodeStep, beats: list[Beat], style: _Style) -> None:
                 notes = [it for it in notes if it != told]
             beats.append(step.beat(sentence, *notes, arrivals=[step.start]))
     beats += result_beats(step)
-    sent = step.all(e.MessageSent) if beats and beats[-1].kind == "elect.win" and step.all(e.BecameLeader) else []
+    sent = step.all(e.MessageSent) if beats and beats[-1].is_about("elect.win") and step.all(e.BecameLeader) else []
     if sent and all(is_heartbeat(it.message) and it.fate != "deliver" for it in sent):
         beats[-1].facts["missing"] = [tr("Its heartbeats are lost.")]
 

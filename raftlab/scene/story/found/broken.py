@@ -15,7 +15,7 @@ from raftlab.scene.marks import Marks
 from raftlab.scene.story.beat import Beat
 from raftlab.scene.story.facts import Facts
 from raftlab.scene.story.found.names import client_label, entry_content, names_key
-from raftlab.scene.story.words import entry_name, list_or_count
+from raftlab.scene.words import entry_name, list_or_count
 
 if TYPE_CHECKING:
     from collections.abc import Iterator

@@ -10,7 +10,7 @@ from raftlab.core.model import CANDIDATE, FOLLOWER, LEADER
 from raftlab.language import tr, tr_count
 from raftlab.scene.story.found.names import entry_content, entry_names, voter_names
 from raftlab.scene.story.node_step import NodeStep
-from raftlab.scene.story.words import entry_name, list_or_count
+from raftlab.scene.words import entry_name, list_or_count
 from raftlab.view.message_words import is_heartbeat
 
 if TYPE_CHECKING:

@@ -9,7 +9,7 @@ from raftlab.core import events as e
 from raftlab.core.model import Config
 from raftlab.language import tr, tr_as
 from raftlab.scene.story.node_step import NodeStep
-from raftlab.scene.story.words import entry_name, list_or_count
+from raftlab.scene.words import entry_name, list_or_count
 
 if TYPE_CHECKING:
     from collections.abc import Iterable

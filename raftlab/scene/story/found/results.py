@@ -18,7 +18,7 @@ from raftlab.scene.story.found.names import (
     voter_names,
 )
 from raftlab.scene.story.node_step import NodeStep
-from raftlab.scene.story.words import list_or_count
+from raftlab.scene.words import list_or_count
 from raftlab.view.quorum import majority, uncounted_voters, voters_of
 
 if TYPE_CHECKING:

@@ -1,0 +1,59 @@
+"""Name the nodes, entries and clients in the captions of beats."""
+
+from __future__ import annotations
+
+import re
+from typing import TYPE_CHECKING, Any, Final
+
+from raftlab.language import LANGUAGE, listed, tr
+
+if TYPE_CHECKING:
+    from collections.abc import Sequence
+
+    from raftlab.core.log import Entry
+
+RING: Final = tr("A ring without a crown marks a candidate: a node that wants to become the leader.")
+
+
+def list_or_count(names: Sequence[str], most: int = 3) -> str:
+    """Return "n1, n2 and n3", or "4 nodes" if there are more than `most`."""
+    if len(names) > most:
+        return tr("{count} nodes", count=len(names))
+    return listed(names)
+
+
+def tight(text: str) -> str:
+    """Remove spaces between Chinese characters. They appear when a Chinese value fills a placeholder."""
+    return re.sub(r"(?<=[\u3000-\u9fff\uff00-\uffef]) (?=[\u4e00-\u9fff])", "", text)
+
+
+def as_sentence(text: str) -> str:
+    """Return the text with a capital letter for "entry", or with "Node" before a name that is only one letter."""
+    if text.startswith("entry"):
+        return text[0].upper() + text[1:]
+    if LANGUAGE == "en" and text[0].islower() and text[1:2] in (" ", ","):
+        several = text[1] == "," or text[2:].startswith("and ")
+        # In a sentence, a node with the name "a" would look like the English article.
+        return f"Node{'s' * several} {text}"
+    return text
+
+
+def subject(names: list[str]) -> dict[str, Any]:
+    """Return the facts `who` and `nodes` for a sentence such as "{who} votes for n1"."""
+    return {"who": list_or_count(names), "nodes": names}
+
+
+def first_sentence_and_rest(text: str) -> list[str]:
+    """Split a text after its first sentence. If it has only one sentence, return only this sentence."""
+    return [it for it in re.split(r"(?<=\.) |(?<=。)", text, maxsplit=1) if it]
+
+
+def entry_name(entry: Entry) -> str:
+    """Return the entry's command if it is short, such as "`x=5`". Otherwise return a name such as "entry 5"."""
+    short = entry.kind == "normal" and 0 < len(entry.text) <= 10 and "bytes" not in entry.text
+    return f"`{entry.text}`" if short else tr("entry {index}", index=entry.index)
+
+
+def is_person(client: str) -> bool:
+    """Return whether a client is a person in the story, such as "Ann". A name in small letters is a program."""
+    return client.rstrip("0123456789").isalpha() and not client[0].islower()

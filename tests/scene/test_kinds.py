@@ -1,0 +1,43 @@
+"""A kind of beat that `scene.kinds` doesn't define is an error."""
+
+from __future__ import annotations
+
+import ast
+from collections.abc import Iterator
+from pathlib import Path
+
+import pytest
+
+from raftlab.explore.random_runs import SETTINGS
+from raftlab.scene.kinds import KINDS, NAMES
+from raftlab.scene.story import Beat
+from tests.test_house import SOURCES
+from tests.texts import tree_of
+
+
+def test_a_beat_must_have_a_known_kind() -> None:
+    with pytest.raises(AssertionError, match="Add"):
+        Beat("elect.vote", 0, 0, {})
+
+
+@pytest.mark.parametrize("name", ["elect.vote", "elect", "fault."])
+def test_nobody_can_ask_for_an_unknown_kind(name: str) -> None:
+    with pytest.raises(KeyError, match=name):
+        Beat("elect.votes", 0, 0, {}).is_about("elect.", name)
+
+
+def names_in(path: Path) -> Iterator[str]:
+    """Yield the names that a file passes to `is_about`, or compares with `beat.kind`."""
+    for node in ast.walk(tree_of(path)):
+        match node:
+            case ast.Call(ast.Attribute(attr="is_about"), values) | ast.Compare(
+                ast.Attribute(ast.Name("beat"), "kind"), comparators=values
+            ):
+                yield from (it.value for value in values for it in ast.walk(value) if isinstance(it, ast.Constant))
+
+
+def test_the_code_names_only_known_kinds() -> None:
+    named = {name for path in SOURCES for name in names_in(path)}
+    named |= {it.needs for it in KINDS.values()} | {it.mistake[0] for it in SETTINGS.values()}
+
+    assert named - NAMES == {""}
