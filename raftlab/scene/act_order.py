@@ -81,7 +81,7 @@ class ActOrder:
         earlier = self._stops[-1] if self._stops else Stop(act, self._start - 1, self._start - 1)
         following = next((it for it in map(_origin, self._beats[number + 1 :]) if it is not beat), None)
         start = self._moved(act.start, earlier.shown) if act.start.position < earlier.shown else act.start
-        if (number == 0 and beat.is_about("entry.commit")) or (self._is_lecture and "resumed" in beat.facts):
+        if (number == 0 and beat.is_about("entry.commit")) or (self._is_lecture and beat.resumed is not None):
             act = _without_arrived(act, start)
         down = {row.name for row in start.rows if row.status == "crashed"}
         # A node has answered before it crashed. The answer must not fly out of the crashed node.
@@ -91,13 +91,8 @@ class ActOrder:
         still_down = down & {row.name for row in act.end.rows if row.status == "crashed"}
         arriving = (it for it in act.flights if it not in answered and (it.text == ASK or it.target not in still_down))
         act = replace(act, flights=tuple(arriving))
-        last = max(earlier.last, director.after(max(beat.position, beat.facts.get("last", 0))))
-        if (
-            beat.is_about("down.term")
-            and following
-            and following.is_about("log.drop")
-            and following.facts["start"] <= last
-        ):
+        last = max(earlier.last, director.after(max(beat.position, beat.last)))
+        if beat.is_about("down.term") and following and following.is_about("log.drop") and following.start <= last:
             # One message makes the leader step down and delete entries. The next beat shows the deletion.
             pairs = ((start.row(row.name) or row, row) for row in self._moved(act.end, last).rows)
             rows = tuple(new.with_log_of(old) for old, new in pairs)
@@ -119,8 +114,8 @@ class ActOrder:
             start = end
         if beat.is_about("entry.wait") and not self._have_entry(beat, end):
             # A later beat shows how the entry arrives, such as after a deletion. So nobody can confirm it here.
-            node = beat.facts["node"]
-            bars = director.reach_bars(self._timeline.state(beat.position), node, (node, *beat.facts["nodes"]))
+            node = beat.node
+            bars = director.reach_bars(self._timeline.state(beat.position), node, (node, *beat.nodes))
             start, end = replace(start, bars=bars), replace(end, bars=bars)
             act = replace(act, flights=tuple(it for it in act.flights if it.kind == "entry"))
         act = Act(start, end, tuple(_checked(it, start, end) for it in act.flights))
@@ -128,8 +123,8 @@ class ActOrder:
 
     def _have_entry(self, beat: Beat, picture: Picture) -> bool:
         """Return whether all nodes that the picture's bars count really have the beat's entry."""
-        nodes, index = self._timeline.state(picture.position).nodes, beat.facts["index"]
-        term = self._timeline.state(beat.position).nodes[beat.facts["node"]].log.term_at(index)
+        nodes, index = self._timeline.state(picture.position).nodes, beat.index
+        term = self._timeline.state(beat.position).nodes[beat.node].log.term_at(index)
         return all(nodes[name].log.term_at(index) == term for bar in picture.bars for name in bar.counted)
 
     def _arrival(self, beat: Beat, following: Beat | None) -> int:
@@ -158,7 +153,7 @@ class ActOrder:
 
     def _before(self, beat: Beat) -> int:
         """Return the position of the last event before a beat begins."""
-        return self._director.before(beat.facts["start"] if beat.is_about("log.drop") else beat.position)
+        return self._director.before(beat.start if beat.is_about("log.drop") else beat.position)
 
     def _moved(self, picture: Picture, position: int) -> Picture:
         """Return the picture with the nodes as they are at `position`. Keep its bars and its highlights."""
@@ -171,7 +166,7 @@ class ActOrder:
 
 def _origin(beat: Beat) -> Beat:
     """Return the beat that owns this beat's picture. An author's beat can reuse the picture of another beat."""
-    while other := beat.facts.get("of"):
+    while other := beat.of:
         beat = other
     return beat
 

@@ -65,7 +65,7 @@ def with_check(act: Act, beat: Beat, timeline: Timeline) -> Act:
     """Return the animation with the check of the beat's AppendEntries. The result appears when the message arrives."""
     if not beat.is_about("message", "log.drop", "log.catchup"):
         return act
-    position = timeline.step_start(beat.facts["start"] if beat.is_about("log.drop") else beat.position)
+    position = timeline.step_start(beat.start if beat.is_about("log.drop") else beat.position)
     event = timeline.event(position)
     if not isinstance(event, MessageReceived) or not (asked := check_in(event.message, str(event.node))):
         return act
@@ -310,7 +310,7 @@ def with_late_votes(act: Act, beat: Beat, timeline: Timeline) -> Act:
     """Return the animation of a win, with a label for each vote that the winner hasn't counted."""
     if not beat.is_about("elect.win") or not act.end.arrows():
         return act
-    name, cluster = beat.facts["node"], timeline.state(act.end.position)
+    name, cluster = beat.node, timeline.state(act.end.position)
     uncounted = [it for it in uncounted_voters(cluster, name) if not cluster.is_cut(it, name)]
     late = tuple(it.name for it in act.end.rows if it.status == "up" and it.name in uncounted)
     return replace(act, end=replace(act.end, late_voters=late))

@@ -163,18 +163,16 @@ class Show:
     def simplify_commits(self) -> None:
         """Explain entries of older terms without the word "term", for people who don't know the commit rule yet."""
         for beat in self.beats:
-            beat.facts["is_simple"], beat.reason = True, beat.facts.get("simple_reason", beat.reason)
+            beat.is_simple, beat.reason = True, beat.reason if beat.simple_reason is None else beat.simple_reason
             if beat.is_about("entry.old"):
                 text = tr("{node} can't commit entry {index} yet.")
                 reason = tr("A new leader commits older entries only together with a new entry. Lesson 11 shows why.")
-                beat.sentence, beat.reason = as_sentence(text.format(**beat.facts)), reason
-                entry = self.timeline.state(beat.position).nodes[beat.facts["node"]].log.entry(beat.facts["index"])
+                beat.sentence, beat.reason = as_sentence(beat.fill(text)), reason
+                entry = self.timeline.state(beat.position).nodes[beat.node].log.entry(beat.index)
                 if self.is_lecture and entry:
-                    beat.sentence = tr(
-                        "{node} can't commit {what} yet.", node=beat.facts["node"], what=entry_name(entry)
-                    )
+                    beat.sentence = tr("{node} can't commit {what} yet.", node=beat.node, what=entry_name(entry))
                     beat.reason = OLD_ENTRY
-            elif beat.is_about("entry.commit") and beat.facts.get("with_older"):
+            elif beat.is_about("entry.commit") and beat.with_older:
                 beat.reason = tr("A majority has a new entry. So the new entry and all entries before it are safe.")
                 if self.is_lecture:
                     beat.reason = tr(
@@ -196,9 +194,9 @@ class Show:
         self._landings.clear()
         ring = RING if explains_ring else ""
         for beat in self.beats:
-            beat.sentence = beat.facts.get("without_term", beat.sentence)
+            beat.sentence = beat.without_term or beat.sentence
             if beat.definition.without_term:
-                beat.sentence = beat.definition.without_term.format(**beat.facts)
+                beat.sentence = beat.fill(beat.definition.without_term)
             if beat.is_about("elect.start", "elect.two") and beat.reason not in self._own_reasons:
                 beat.reason, ring = ring, ""  # Explain the ring only once.
             elif re.search(rf"(?<![a-z]){tr('term')}", beat.reason):
@@ -208,7 +206,7 @@ class Show:
                 beat.reason = sentences(beat.reason, text.format(node=old[0].name))
             elif beat.is_about("elect.lost"):
                 asking = (it.name for it in self.timeline.state(beat.position).nodes.values() if it.role is CANDIDATE)
-                if rivals := [it for it in asking if it != beat.facts["node"]]:
+                if rivals := [it for it in asking if it != beat.node]:
                     text = tr_count(
                         "{nodes} asks for votes, too.", "{nodes} ask for votes, too.", len(rivals), nodes=listed(rivals)
                     )
@@ -222,18 +220,18 @@ class Show:
         for number, beat in enumerate(self.beats):
             if not beat.is_about(*_COMMITS):
                 continue
-            informed = {*reached(self.timeline.state(beat.position), beat.facts["node"]), *beat.facts["voters"]}
+            informed = {*reached(self.timeline.state(beat.position), beat.node), *beat.voters}
             before, end = self.shown_before(number), self.act(number).end
             dashed = {(row.name, it.index, it.term) for row in before.rows for it in row.log if it.state == "waiting"}
             cells = ((row.name, it) for row in end.rows for it in row.log if it.state == "committed")
             filled = [(name, it) for name, it in cells if (name, it.index, it.term) in dashed]
-            older = (it for _, it in filled if it.term < self._term(beat) and it.index != beat.facts["index"])
+            older = (it for _, it in filled if it.term < self._term(beat) and it.index != beat.index)
             if unsold := [it for it in older if buyer_without_ticket(self.timeline, it)]:
                 last = max(unsold, key=lambda it: it.index)
                 text = tr(
                     "{what} is committed, too. But nobody has told {person}, so {person} must ask again for the ticket."
                 )
-                if beat.facts.get("with_older") and all(name in informed for name, _ in filled):
+                if beat.with_older and all(name in informed for name, _ in filled):
                     text = tr(
                         "An entry of the leader's own term also commits {what}. "
                         "Nobody has told {person}, who must ask again."
@@ -242,7 +240,7 @@ class Show:
             elif uninformed := [(name, it) for name, it in filled if name not in informed]:
                 last = max((it for _, it in uninformed), key=lambda it: it.index)
                 text = tr("{what} is committed. But {who} can't know about the commit.")
-                if last.index != beat.facts["index"]:
+                if last.index != beat.index:
                     text = tr("{what} is committed, too. But {who} can't know about the commit.")
                 who = listed(sorted(name for name, it in uninformed if it.index == last.index))
                 beat.reason = text.format(what=f"`{last.text}`", who=who)
@@ -264,8 +262,9 @@ class Show:
         The question is about the future, so its picture has no bar and no buyer from an earlier sale.
         """
         beat = self.beats[number]
-        facts = {"of": beat, "only_nodes": True}
-        self.beats.insert(number + 1, replace(asked, position=beat.position, at_us=beat.at_us, facts=facts))
+        self.beats.insert(
+            number + 1, replace(asked, position=beat.position, at_us=beat.at_us, of=beat, only_nodes=True)
+        )
         self.terms = tuple(map(self._term, self.beats))
         # The later beats have new numbers now, so their stored pictures no longer fit.
         self._acts = {at: act for at, act in self._acts.items() if at <= number}
@@ -284,7 +283,7 @@ class Show:
             if beat.is_about("entry.more") and number and self.beats[number - 1].position == beat.position:
                 act = Act(act.end, act.end)  # The previous beat has already shown this commit.
             if self.is_lecture and self.beats[number].is_about("down.term"):
-                act = with_buyers_of(act, [self.beats[number].facts["node"]])
+                act = with_buyers_of(act, [self.beats[number].node])
             if self.is_lecture and self._follows_action and self.beats[number].is_about("fault"):
                 act = with_buyers_of(act, [row.name for row in act.end.rows if row.status == "crashed"])
             if self.is_lecture and beat.is_about("entry.send"):
@@ -326,9 +325,9 @@ class Show:
             act = with_late_votes(act, self.beats[number], self.timeline)
             if self.beats[number].is_about("message"):
                 act = with_check(act, self.beats[number], self.timeline)
-            elif arrival := self.beats[number].facts.get("arrival"):
+            elif arrival := self.beats[number].arrival:
                 act = with_coming_check(act, self.timeline.event(arrival))
-            elif number and "arrival" in self.beats[number - 1].facts:
+            elif number and self.beats[number - 1].arrival:
                 act = replace(act, flights=())  # The previous beat has already shown the message.
         elif self.is_lecture:
             act = replace(act, start=of_recording(act.start), end=of_recording(act.end))
@@ -374,7 +373,7 @@ class Show:
         picture = replace(with_buyers(picture, cluster, told, untold), uncollected=tuple(others), ticket_order=order)
         if self.beats[number].is_about("stays") and any(it.is_waiting for it in picture.waiting):
             picture = replace(picture, bars=())  # A bar would hide the buyer.
-        if self.beats[number].facts.get("shows_reach") and picture.waiting:  # A bar makes room only for `client`.
+        if self.beats[number].shows_reach and picture.waiting:  # A bar makes room only for `client`.
             picture = replace(picture, client=picture.waiting[0], waiting=picture.waiting[1:])
         if self.beats[number].is_about("client.told"):  # The copies on the other nodes are the reason for the answer.
             picture = picture.without_pale_nodes()
@@ -384,10 +383,10 @@ class Show:
         if self.beats[number].reason in self._own_reasons:
             picture = with_named_nodes(picture, self.beats[number])
         picture = with_groups(picture, self._groups)
-        shown = self.beats[number].facts.get("of") or self.beats[number]
+        shown = self.beats[number].of or self.beats[number]
         if self._sales and shown.is_about("read.answer"):
             picture = with_answer(picture, shown)
-        if self.beats[number].facts.get("only_nodes"):
+        if self.beats[number].only_nodes:
             picture = replace(picture, bars=(), lit=0, client=None, waiting=())
         if frames := self.beats[number].frames:
             picture = replace(picture.without_pale_nodes(), frames=frames, bars=())  # The labels need the bars' room.
@@ -399,8 +398,8 @@ class Show:
 
     def _start_us(self, number: int) -> int:
         """Return the time of the first thing that a beat shows."""
-        start = self.beats[number].facts.get("start")
-        return self.beats[number].at_us if start is None else self.timeline.time_of(start)
+        start = self.beats[number].start
+        return self.beats[number].at_us if start < 0 else self.timeline.time_of(start)
 
     def best_scene(self) -> Scene:
         """Return the final scene of the most important beat. It serves as a preview of the whole run."""
@@ -439,7 +438,7 @@ class Show:
         if self._order is not None:
             return self._order.stop(number).last
         beat, timeline = self.beats[number], self.timeline
-        last = self._director.after(max(beat.position, beat.facts.get("last", 0)))
+        last = self._director.after(max(beat.position, beat.last))
         if not self.act(number).flights:
             return last
         arrived = timeline.index_at(beat.at_us + ARRIVED_US)
@@ -472,7 +471,7 @@ class Show:
 
     def reading_ms(self, number: int, *, by_key: bool = False) -> int:
         """Return how long people can read the sentence before the first message leaves."""
-        by_key = by_key or bool(self.beats[number].facts.get("is_immediate"))
+        by_key = by_key or self.beats[number].is_immediate
         words = words_to_read(self.lead_in(number) or self.beats[number].sentence)
         return max(self.stepping_ms(number), AFTER_A_KEY_MS if by_key else max(LEAST_READING_MS, WORD_MS * words))
 
@@ -480,19 +479,19 @@ class Show:
         """Return the sentence to show while a commit's messages are on their way.
 
         Without this sentence, people would read "n1 commits" beside a bar that shows no majority yet.
-        For other beats, return their fact "lead_in", or "".
+        For other beats, return their field `lead_in`.
         """
         beat = self.beats[number]
         if not beat.is_about(*_COMMITS) or beat.question or not self.act(number).flights:
-            return str(beat.facts.get("lead_in", ""))
-        leader, index = self.timeline.state(beat.position).nodes[beat.facts["node"]], beat.facts["index"]
+            return beat.lead_in
+        leader, index = self.timeline.state(beat.position).nodes[beat.node], beat.index
         entry = leader.log.entry(index)
         if entry and entry.term != leader.current_term and not self._hides_terms:
-            if beat.facts.get("is_simple"):
+            if beat.is_simple:
                 return tr("{node} waits until a majority has a new entry.", node=leader.name)
             return tr("{node} waits until a majority has an entry of its own term.", node=leader.name)
         stored = (it for row in self.shown_before(number).rows for it in row.log)
-        is_scripted = beat.facts.get("is_written") and not self.is_lecture  # An author can skip the entry's arrival.
+        is_scripted = beat.is_written and not self.is_lecture  # An author can skip the entry's arrival.
         if entry and is_scripted and "=" in entry_name(entry) and all(it.index != index for it in stored):
             return tr("A client sends {what}. {node} waits for a majority.", node=leader.name, what=entry_name(entry))
         if entry and self.is_lecture and "=" in entry.text:  # A name alone would sound like a person.
@@ -532,7 +531,7 @@ class Show:
 
     def _slow_messages(self, number: int) -> tuple[Flying, ...]:
         """Return the new entries that an earlier beat has sent, and that are still on their way."""
-        if flight := self.beats[number].facts.get("on_its_way"):
+        if flight := self.beats[number].on_its_way:
             return (Flying(flight, STAYS_AT),)
         if not self.is_lecture:
             return ()
@@ -583,8 +582,8 @@ class Show:
         if at < self.moving_ms(number) - CHANGE_MS * beat.is_about(*_COMMITS):
             # The reason would name a number of votes or confirmations that the bar doesn't show yet.
             is_counting = any(it.kind == "vote" for it in act.flights)
-            if is_counting or self.lead_in(number) or beat.facts.get("reason_waits"):
-                sentence, reason = self.lead_in(number) or sentence, beat.facts.get("whose", "")
+            if is_counting or self.lead_in(number) or beat.reason_waits:
+                sentence, reason = self.lead_in(number) or sentence, beat.whose
         if beat.is_about("elect.win") and at_ms < 0.7 * self.stepping_ms(number) and self.shown_before(number).bars:
             # The bar doesn't show the last votes yet. After a key, the old caption would seem to be about this beat.
             sentence, reason = "" if by_key else self.beats[number - 1].caption, ""

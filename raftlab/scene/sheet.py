@@ -11,7 +11,6 @@ from raftlab.scene.acts.director import Act
 from raftlab.scene.picture import Picture
 from raftlab.scene.scene import Show
 from raftlab.scene.story.beat import Beat
-from raftlab.scene.story.facts import Facts
 
 if TYPE_CHECKING:
     from collections.abc import Sequence
@@ -53,10 +52,10 @@ class Sheet(Struct, frozen=True):
     moves: tuple[str, ...] = ()
 
 
-def _facts(sheet: Sheet) -> Facts:
-    """Return the facts of a sheet's beat. A result of Paxos must not appear before the bar has counted the answers."""
+def _beat(sheet: Sheet) -> Beat:
+    """Return a sheet's beat. A result of Paxos must not appear before the bar has counted the answers."""
     is_counting = sheet.act and sheet.act.end.has_ballots and any(it.kind == "vote" for it in sheet.act.flights)
-    return {"lead_in": tr("The nodes answer.")} if is_counting else {}
+    return Beat("sheet", 0, 0, sheet.sentence, sheet.reason, lead_in=tr("The nodes answer.") if is_counting else "")
 
 
 class SheetShow(Show):
@@ -64,6 +63,6 @@ class SheetShow(Show):
 
     def __init__(self, sheets: Sequence[Sheet]) -> None:
         self.sheets = sheets
-        self.beats = [Beat("sheet", 0, 0, _facts(it), sentence=it.sentence, reason=it.reason) for it in sheets]
+        self.beats = [_beat(it) for it in sheets]
         self._acts = {number: it.act or Act(Picture(), Picture()) for number, it in enumerate(sheets)}
         self._landings, self.terms, self.hidden, self._first_us = {}, (), (), 0

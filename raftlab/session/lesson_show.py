@@ -459,10 +459,10 @@ class LessonShow:
             if show is None:
                 continue
             for beat in show.beats:
-                beat.facts["is_compared"] = len(lanes) > 1 and beat.kind == "own"
+                beat.is_compared = len(lanes) > 1 and beat.kind == "own"
                 if beat.kind == "fault" and self.play.step.tables:
                     # The tables would contradict the caption while people read it.
-                    beat.facts["is_immediate"] = beat.facts["reason_waits"] = True
+                    beat.is_immediate = beat.reason_waits = True
                 is_open_task = self.play.allowed and self.play.verdict is None
                 if is_open_task and beat.kind == "stays" and longer_logs(show.timeline.state(beat.position)):
                     beat.reason = ""  # The reason says how to repair the logs, and this can be the task.
@@ -484,10 +484,10 @@ class LessonShow:
         shows lost elections only until the learner has seen a first result of the action.
         """
         is_brief = bool(self.play.allowed) and self.play.lesson.skips_lost_elections
-        won = {(it.facts["node"], it.facts["term"]) for it in show.beats if it.kind == "elect.win"}
+        won = {(it.node, it.term) for it in show.beats if it.kind == "elect.win"}
         has_result = False
         for place, beat in enumerate(show.beats):
-            is_lost = beat.is_about("elect.") and (beat.facts.get("node"), beat.facts.get("term")) not in won
+            is_lost = beat.is_about("elect.") and (beat.node, beat.term) not in won
             if not (is_brief and has_result and is_lost) and not (self._playlist.is_ahead and beat.kind == "stays"):
                 yield place
             has_result |= beat.is_about("elect.lost", "elect.split", "entry.wait", "entry.commit")

@@ -184,7 +184,7 @@ def _beat(show: LessonShow, cluster: int, number: int) -> Slide:
     rows = tuple(row for table in tables for row in table.rows(*moment, heading=True) if row)
     title = lane.title if len(show.players) > 1 or (show.board and show.board.sheet.act) else play.label
     if beat.kind == "log.drop" and act.end.check:  # A hall must look at the conflict, and not at the check.
-        act = replace(act, end=replace(act.end, check=None, lit=beat.facts["index"]))
+        act = replace(act, end=replace(act.end, check=None, lit=beat.index))
     elif act.flights and (check := act.end.check) and check.node == act.end.rows[-1].name:  # Its arrows have room.
         act = with_check_answer(replace(act, flights=tuple(replace(it, stays=True) for it in act.flights)))
     sheet = Sheet(beat.sentence, beat.reason, rows, act=act)

@@ -403,7 +403,7 @@ class Player:
             asked = next((at for at in lane.timeline.postings("ClientAsked") if at > given), None)
             if asked and (node := lane.timeline.event(asked).node):
                 say = request_in_words(command, node)
-                beats = [Beat("own", given, at_us, {}, sentence=say), *beats]
+                beats = [Beat("own", given, at_us, say), *beats]
         if len(beats) > len(self.show.beats):
             self.show = Show(lane.timeline, beats=beats, start=position + 1, is_lecture=is_lecture)
         if is_lecture:

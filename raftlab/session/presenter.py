@@ -388,7 +388,7 @@ class Presenter:
     def _finish_step(self) -> None:
         if self.player.finish_step():
             self._skipped = self.player.scene().sentence.replace("`", "")
-            if self.player.show.beats[self.player.beat].facts.get("with_older"):
+            if self.player.show.beats[self.player.beat].with_older:
                 self._skipped = sentences(self._skipped, tr("All entries before it are committed, too."))
             elif self.player.show.is_lecture and self.player.show.beats[self.player.beat].kind == "entry.commit":
                 self._skipped = sentences(self._skipped, tr("A majority had already confirmed it."))

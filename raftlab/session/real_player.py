@@ -35,7 +35,7 @@ _OWN_ENTRY: Final = re.compile(r"`(n\d+ addr|v\d+\.\d+)`")  # not translated
 def _show(timeline: Timeline, start: int) -> Show:
     """Return the beats from position `start` on. Leave out beats about etcd's own entries, such as `n1 addr`."""
     show = Show(timeline, start=start)
-    beats = [it for it in show.beats if not _OWN_ENTRY.fullmatch(str(it.facts.get("what")))]
+    beats = [it for it in show.beats if not _OWN_ENTRY.fullmatch(it.what)]
     return show if len(beats) == len(show.beats) else Show(timeline, start=start, beats=beats)
 
 

@@ -58,10 +58,10 @@ class Moment:
 
     def __init__(self, timeline: Timeline, beat: Beat) -> None:
         self.timeline, self.beat = timeline, beat
-        self.cluster = timeline.state(beat.facts.get("last", beat.position))
+        self.cluster = timeline.state(beat.last or beat.position)
         self.nodes = self.cluster.nodes
-        self.node: Any = self.nodes.get(beat.facts.get("node", "")) or self.cluster.leader()
-        self.term, self.index = beat.facts.get("term"), beat.facts.get("index", 0)
+        self.node: Any = self.nodes.get(beat.node) or self.cluster.leader()
+        self.term, self.index = beat.term, beat.index
         self.running = {name for name, node in self.nodes.items() if node.status is UP}
 
     def end_of_log(self, name: str) -> tuple[int, int]:
@@ -206,7 +206,7 @@ CLAIMS: dict[str, Callable[..., object]] = {
     r"gets no answers from (.*)": lambda m, who: not names(who) & m.can_answer(),
     r"(.*) (?:has a newer log|have newer logs)(.*)": lambda m, who, than: all(
         m.end_of_log(newer) > m.end_of_log(older)
-        for newer in names(who) or m.beat.facts["nodes"]
+        for newer in names(who) or m.beat.nodes
         for older in names(than) or [m.node.name]
     ),
     r"(n\d) knows no leader": lambda m, who: m.nodes[who].leader is None,

@@ -3,10 +3,12 @@
 from __future__ import annotations
 
 import ast
+import re
 from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
+from msgspec.structs import astuple
 
 from raftlab.explore.random_runs import SETTINGS
 from raftlab.scene.kinds import KINDS, NAMES
@@ -17,13 +19,13 @@ from tests.texts import tree_of
 
 def test_a_beat_must_have_a_known_kind() -> None:
     with pytest.raises(AssertionError, match="Add"):
-        Beat("elect.vote", 0, 0, {})
+        Beat("elect.vote", 0, 0)
 
 
 @pytest.mark.parametrize("name", ["elect.vote", "elect", "fault."])
 def test_nobody_can_ask_for_an_unknown_kind(name: str) -> None:
     with pytest.raises(KeyError, match=name):
-        Beat("elect.votes", 0, 0, {}).is_about("elect.", name)
+        Beat("elect.votes", 0, 0).is_about("elect.", name)
 
 
 def names_in(path: Path) -> Iterator[str]:
@@ -41,3 +43,9 @@ def test_the_code_names_only_known_kinds() -> None:
     named |= {it.needs for it in KINDS.values()} | {it.mistake[0] for it in SETTINGS.values()}
 
     assert named - NAMES == {""}
+
+
+def test_each_placeholder_is_a_field_of_a_beat() -> None:
+    texts = " ".join(str(it) for kind in KINDS.values() for it in astuple(kind))
+
+    assert set(re.findall(r"\{(\w+)\}", texts)) <= set(Beat.__struct_fields__)

@@ -93,7 +93,7 @@ def test_an_entry_disappears_only_in_a_beat_that_says_so(number: int) -> None:
         }
         assert all("delete" in words and node in words and text in words for node, text in gone), words
         if beat.kind == "log.drop":
-            assert {node for node, _ in gone} == set(beat.facts["nodes"]), words
+            assert {node for node, _ in gone} == set(beat.nodes), words
 
 
 @pytest.mark.parametrize("number", [4, 9])
@@ -424,11 +424,11 @@ def test_a_wrong_answer_is_red_beside_its_reader() -> None:
 
 def test_a_readers_words_dont_depend_on_the_wording_of_other_texts() -> None:
     show = lecture_parts(data_path("lessons", "lecture", "lecture.yaml"))[12].without.begin().show
-    picture, beat = show.act(2).end, show.beats[2].facts.get("of") or show.beats[2]
+    picture, beat = show.act(2).end, show.beats[2].of or show.beats[2]
     assert picture.client is not None
     picture = replace(picture, client=replace(picture.client, words="other words"))
 
-    client = with_answer(picture, replace(beat, facts={**beat.facts, "value": "other words"})).client
+    client = with_answer(picture, replace(beat, value="other words")).client
 
     assert client is not None
     assert client.words == "hears: y is free"

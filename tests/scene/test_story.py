@@ -28,7 +28,7 @@ def kinds(name: str) -> list[str]:
 def test_a_scenario_is_told_in_4_to_16_short_sentences(name: str) -> None:
     beats = show(name).beats
 
-    assert 4 <= len(beats) <= (21 if all(it.facts.get("is_written") for it in beats) else 16)
+    assert 4 <= len(beats) <= (21 if all(it.is_written for it in beats) else 16)
     assert [beat.sentence for beat in beats if not 0 < len(beat.sentence) <= SENTENCE] == []
     assert [beat.reason for beat in beats if len(beat.reason) > REASON] == []
     assert [beat.position for beat in beats] == sorted(beat.position for beat in beats)
@@ -61,7 +61,7 @@ def test_a_split_vote_has_no_winner_until_the_next_term() -> None:
     assert beats[7].reason.startswith("Its random timer ran out first, so it starts term 2.")
     rows = show("split-vote").act(6).end.rows
     assert all(row.timer for row in rows)
-    assert [row.name for row in rows if row.runs_out_next] == [beats[7].facts["node"]]
+    assert [row.name for row in rows if row.runs_out_next] == [beats[7].node]
 
 
 def test_a_second_candidate_has_not_got_the_request_of_the_first_one() -> None:
@@ -117,10 +117,10 @@ def test_a_follower_can_name_a_leader_that_has_crashed() -> None:
 def test_a_story_of_two_candidates_has_a_result(name: str) -> None:
     beats = show(name).beats
 
-    started = {beat.facts["term"] for beat in beats if beat.kind == "elect.two"}
+    started = {beat.term for beat in beats if beat.kind == "elect.two"}
 
     written = {term for term in started if any(it.sentence.startswith(f"Nobody wins term {term}.") for it in beats)}
-    assert started - written <= {beat.facts["term"] for beat in beats if beat.is_about("elect.split", "elect.lost")}
+    assert started - written <= {beat.term for beat in beats if beat.is_about("elect.split", "elect.lost")}
 
 
 def test_nodes_that_crash_together_are_named_in_their_order() -> None:
@@ -562,7 +562,7 @@ script:
     lane = Lane.begin(read_scenario(text, "leaving", "leaving.yaml"))
     lane.move_to(3_000_000)
 
-    assert {beat.facts["node"] for beat in Show(lane.timeline, "").beats if "only voter" in beat.reason} == {"n2"}
+    assert {beat.node for beat in Show(lane.timeline, "").beats if "only voter" in beat.reason} == {"n2"}
 
 
 @pytest.mark.parametrize(
@@ -689,7 +689,7 @@ def test_an_election_that_a_command_starts_is_not_blamed_on_the_timer(
 
     start = next(beat for beat in Show(lane.timeline).beats if beat.kind == "elect.start")
 
-    assert start.facts["node"] == "n2"
+    assert start.node == "n2"
     assert start.reason.startswith("We have forced this election.") == is_forced
 
 

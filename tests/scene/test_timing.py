@@ -27,7 +27,7 @@ def test_the_votes_are_there_as_soon_as_the_caption_names_the_winner() -> None:
 def test_the_caption_names_a_commit_only_after_its_confirmations_have_arrived() -> None:
     timeline = run("healthy-cluster")
     commit = next(beat for beat in Show(timeline).beats if beat.kind == "entry.commit")
-    commit.facts["is_told"] = False
+    commit.has_shown_confirmations = False
     show = Show(timeline, beats=[commit])
 
     scenes = [show.scene(0, at_ms) for at_ms in range(0, show.duration_ms(0), 50)]
@@ -39,7 +39,7 @@ def test_the_caption_names_a_commit_only_after_its_confirmations_have_arrived() 
 def test_an_entry_is_not_sent_again_after_a_node_has_caught_up() -> None:
     timeline = run("healthy-cluster")
     commit = next(beat for beat in Show(timeline).beats if beat.kind == "entry.commit")
-    commit.facts["is_told"] = False
+    commit.has_shown_confirmations = False
     show = Show(timeline, beats=[commit, commit])
     show.act(1)
     show.beats[0] = replace(commit, kind="log.catchup")
@@ -63,6 +63,6 @@ def test_a_candidate_has_no_empty_entry_before_it_has_the_crown() -> None:
     show = Show(lane.timeline)
     win = [beat.kind for beat in show.beats].index("elect.win")
 
-    rows = [it.row(show.beats[win].facts["node"]) for it in (show.act(win).start, show.act(win).end)]
+    rows = [it.row(show.beats[win].node) for it in (show.act(win).start, show.act(win).end)]
 
     assert [(row.role, len(row.log)) for row in rows] == [("candidate", 0), ("leader", 1)]

@@ -1339,7 +1339,7 @@ def test_after_two_restarts_the_story_has_each_vote_and_sends_each_entry_once() 
     beats = {it.kind: it for it in acted(5, 1, "2c3cw4c.........1c2r3r").player.show.beats}
 
     assert "entry.copy" not in beats
-    assert beats["log.catchup"].facts["nodes"] == ["n2", "n3"]
+    assert beats["log.catchup"].nodes == ["n2", "n3"]
     assert beats["elect.no"].reason.endswith("A yes from n2 won't be enough.")
 
 

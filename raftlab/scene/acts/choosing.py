@@ -22,7 +22,7 @@ def act_for(director: Director, beat: Beat) -> Act:
     if len(named) > 1 and act.end.lit in named:
         act = replace(act, start=replace(act.start, also_lit=named), end=replace(act.end, also_lit=named))
     names_entry = beat.is_about("elect.") and "`" in beat.sentence + beat.reason
-    if beat.marked or names_entry or beat.facts.get("compares_logs"):
+    if beat.marked or names_entry or beat.compares_logs:
         act = replace(act, start=act.start.without_pale_nodes(), end=act.end.without_pale_nodes())
     is_marked = beat.marked and beat.question is None  # A question's marks appear with its answer.
     return replace(act, end=replace(act.end, marked=beat.marked)) if is_marked else act
@@ -31,7 +31,7 @@ def act_for(director: Director, beat: Beat) -> Act:
 def _recorded(director: Director, beat: Beat) -> Act:
     """Return the animation of a recording's beat. A recording shows no messages, so only recorded votes fly."""
     if beat.is_about("entry.commit", "entry.can"):
-        node, have, index = beat.facts["node"], beat.facts["voters"], beat.facts["index"]
+        node, have, index = beat.node, beat.voters, beat.index
         (bar,) = director.entry_bars(director.state(beat.position), node, have, index)
         bars = (replace(bar, label=share_of(len(bar.counted), len(bar.voters), "have", index=index)),)
         return Act(director.show(beat.position - 1, index, bars=bars), director.show(beat.position, index, bars=bars))
@@ -47,9 +47,9 @@ def _recorded(director: Director, beat: Beat) -> Act:
 
 def show_author(director: Director, beat: Beat) -> Act:
     """Show a still picture for an author's beat or question. It can reuse the last picture of another beat."""
-    other = beat.facts.get("of")
+    other = beat.of
     if other is None:
-        return show_stays(director, beat) if beat.facts.get("shows_reach") else show_still(director, beat)
+        return show_stays(director, beat) if beat.shows_reach else show_still(director, beat)
     end = act_for(director, other).end
     # A question must show all nodes and logs clearly, but must not give away the answer. The next beat can.
     end = replace(end, bars=tuple(replace(bar, is_open=beat.question is not None) for bar in end.bars))

@@ -32,8 +32,8 @@ ROUND_TRIP_MS: Final = 1_150
 def show_ask_votes(director: Director, beat: Beat) -> Act:
     """Show how a candidate asks the other voters for their votes."""
     position = director.after(beat.position)
-    cluster, facts = director.state(position), beat.facts
-    node = facts["node"]
+    cluster = director.state(position)
+    node = beat.node
     term = cluster.nodes[node].current_term or 0
     voters = voters_of(config_of(cluster, node))
     others = [name for name in voters if name != node and not cluster.is_cut(node, name)]
@@ -53,8 +53,8 @@ def show_ask_votes(director: Director, beat: Beat) -> Act:
 def show_votes(director: Director, beat: Beat) -> Act:
     """Show how the votes reach the candidate and fill its majority bar, one by one."""
     position = director.before(beat.position + 1)
-    cluster, facts = director.state(position), beat.facts
-    node, who, term = facts["node"], facts["nodes"], facts["term"]
+    cluster = director.state(position)
+    node, who, term = beat.node, beat.nodes, beat.term
     bars = majority_bars(cluster, node, (node,), term, "votes", who)
     start = director.show(position, about=(node, *who), bars=bars)
     start = with_roles(start, {node: "candidate"})
@@ -65,8 +65,8 @@ def show_votes(director: Director, beat: Beat) -> Act:
 def show_refuse_vote(director: Director, beat: Beat) -> Act:
     """Show how some nodes refuse to vote for a candidate."""
     position = director.after(beat.position)
-    cluster, facts = director.state(position), beat.facts
-    node, who, term = facts["node"], facts["nodes"], facts["term"]
+    cluster = director.state(position)
+    node, who, term = beat.node, beat.nodes, beat.term
     votes = cluster.nodes[node].votes
     yes = (node,) if votes is UNKNOWN else tuple(name for name, granted in votes.items() if granted) or (node,)
     picture = director.show(position, about=(node, *who), bars=majority_bars(cluster, node, yes, term, "votes"))
@@ -81,13 +81,13 @@ def show_refuse_vote(director: Director, beat: Beat) -> Act:
 def show_win(director: Director, beat: Beat) -> Act:
     """Show the result of an election: the candidate's votes, and a crown if it becomes the leader."""
     position = director.after(beat.position)
-    cluster, facts = director.state(position), beat.facts
-    node, yes = facts["node"], tuple(facts["voters"])
-    bars = majority_bars(cluster, node, yes, facts["term"], "votes") if facts.get("yes") is not UNKNOWN else ()
+    cluster = director.state(position)
+    node, yes = beat.node, tuple(beat.voters)
+    bars = majority_bars(cluster, node, yes, beat.term, "votes") if beat.yes is not UNKNOWN else ()
     # If the author's caption names another candidate, people must be able to compare the votes.
-    named = re.findall(r"[a-z]+\d+", beat.reason) if "is_written" in beat.facts else ()
+    named = re.findall(r"[a-z]+\d+", beat.reason) if beat.is_written else ()
     others = (it for it in cluster.nodes.values() if it.name != node and it.name in named)
-    rivals = [it for it in others if it.role is CANDIDATE and it.current_term == facts["term"]]
+    rivals = [it for it in others if it.role is CANDIDATE and it.current_term == beat.term]
     for rival in rivals:
         votes = [name for name, granted in rival.votes.items() if granted]
         bars += majority_bars(cluster, rival.name, votes, rival.current_term, "votes")
@@ -108,14 +108,14 @@ def show_win(director: Director, beat: Beat) -> Act:
         # Only a leader adds the empty entry of its term.
         log = tuple(it for row in start.rows if row.name == node for it in row.log if it.index <= last)
         start = with_changed_rows(start, (node,), lambda row: replace(row, log=log))
-    return Act(start, with_roles(start, {node: role}) if facts.get("stores_later") else end)
+    return Act(start, with_roles(start, {node: role}) if beat.stores_later else end)
 
 
 def show_rivals(director: Director, beat: Beat) -> Act:
     """Show several candidates that ask for votes or count votes in the same term."""
     position = director.after(beat.position)
-    cluster, facts = director.state(position), beat.facts
-    term, counted = facts["term"], facts["candidates"]
+    cluster = director.state(position)
+    term, counted = beat.term, beat.candidates
     empty = tuple(bar for node in counted for bar in majority_bars(cluster, node, (node,), term, "votes"))
     full = tuple(bar for node, yes in counted.items() for bar in majority_bars(cluster, node, yes, term, "votes"))
     start = director.show(position, bars=empty)
@@ -132,7 +132,7 @@ def show_rivals(director: Director, beat: Beat) -> Act:
         return Act(start, _asked(start, flights), tuple(flights))
     end = replace(start, bars=full)
     if beat.is_about("elect.split"):
-        end = replace(end, refused=facts.get("refused", ()))
+        end = replace(end, refused=beat.refused)
         return Act(end, end)
     votes = [
         Flight("vote", name, node, name, term, back=True, after_ms=place * APART_MS)
@@ -149,7 +149,7 @@ def show_step_down(director: Director, beat: Beat) -> Act:
 
     If this message is an answer, first animate the leader's own message.
     """
-    node, sender = beat.facts["node"], beat.facts.get("by") if beat.is_about("down.term") else None
+    node, sender = beat.node, beat.by if beat.is_about("down.term") else None
     start = director.show(director.before(beat.position), about=(node, sender) if sender else (node,))
     end = director.show(director.after(beat.position), about=(node, sender) if sender else (node,))
     if beat.is_about("down.quorum"):
@@ -169,10 +169,10 @@ def show_step_down(director: Director, beat: Beat) -> Act:
     pairs = ((start.row(new.name) or new, new) for new in end.rows)
     rows = tuple(new.with_log_of(old) for old, new in pairs)
     end = replace(end, rows=rows, columns=start.columns)
-    term = beat.facts["term"]
+    term = beat.term
     text = tr("term {term}", term=term)
     higher = Flight("term", sender, node, text, term, back=is_forward(start, node), stays=True)
-    request = beat.facts.get("request")
+    request = beat.request
     if request is None or request.message is None or (request.sender, request.node) != (node, sender):
         return Act(start, end, (higher,))
     text = look_of(request.message, node, sender).flight.text
@@ -183,7 +183,7 @@ def show_step_down(director: Director, beat: Beat) -> Act:
 
 def show_transfer(director: Director, beat: Beat) -> Act:
     """Show how a leader asks another node to become the leader."""
-    node, target = beat.facts["node"], beat.facts["target"]
+    node, target = beat.node, beat.target
     position = director.after(beat.position)
     picture = director.show(position, about=(node, target))
     term = director.state(position).nodes[node].current_term

@@ -23,9 +23,8 @@ if TYPE_CHECKING:
 
 def show_send_entry(director: Director, beat: Beat) -> Act:
     """Show how a leader stores an entry and sends it to the other nodes."""
-    facts = beat.facts
-    node, index = facts["node"], facts["index"]
-    position = director.after(facts.get("start", beat.position))
+    node, index = beat.node, beat.index
+    position = director.after(beat.position)
     cluster = director.state(position)
     near = [name for name in reached(cluster, node) if name != node]
     own = own_copy(cluster.nodes[node], index)
@@ -36,12 +35,12 @@ def show_send_entry(director: Director, beat: Beat) -> Act:
     end = with_copied_log(start, node, set(near) - late)
     flights = tuple(replace(it, is_late=it.target in late) for it in director.entries(cluster, node, near, index))
     if beat.is_about("entry.wait"):
-        flights = tuple(replace(it, text=entries_label(facts["entries"])) for it in flights)
+        flights = tuple(replace(it, text=entries_label(beat.entries)) for it in flights)
         # No later beat shows the confirmations, so this beat shows them.
         near = [it for it in near if cluster.nodes[it].stalled_us <= beat.at_us]
         end = replace(end, bars=director.entry_bars(cluster, node, (node, *near), index))
         flights += answer_flights(near, node, end.bars[0].term, ROUND_TRIP_MS)
-        if facts["client"] and len(end.bars) == 1:  # Two bars leave no room for the client.
+        if beat.client and len(end.bars) == 1:  # Two bars leave no room for the client.
             client = client_of(beat, tr_as("client", "waits"))
             start, end = replace(start, client=client), replace(end, client=client)
     return Act(start, end, flights)
@@ -49,8 +48,7 @@ def show_send_entry(director: Director, beat: Beat) -> Act:
 
 def show_confirm(director: Director, beat: Beat) -> Act:
     """Show how followers confirm an entry to the leader."""
-    facts = beat.facts
-    node, index, have = facts["node"], facts["index"], tuple(facts["voters"])
+    node, index, have = beat.node, beat.index, tuple(beat.voters)
     position = director.before(beat.position + 1)
     cluster = director.state(position)
     who = [name for name in have if name != node]
@@ -63,16 +61,15 @@ def show_confirm(director: Director, beat: Beat) -> Act:
 
 def show_commit(director: Director, beat: Beat) -> Act:
     """Show all steps of a commit: the leader sends an entry, a majority confirms it, and the leader commits it."""
-    facts = beat.facts
-    node, index = facts["node"], _counted_index(director, beat)
-    who = [name for name in facts["voters"] if name != node]
+    node, index = beat.node, _counted_index(director, beat)
+    who = [name for name in beat.voters if name != node]
     # The leader counts itself only after it has saved the entry.
-    own: tuple[str, ...] = (node,) if node in facts["voters"] else ()
-    position = director.after(facts.get("resumed", facts["start"]))
+    own: tuple[str, ...] = (node,) if node in beat.voters else ()
+    position = director.after(beat.start if beat.resumed is None else beat.resumed)
     cluster = director.state(position)
     done = director.after(beat.position)
     leader = cluster.nodes[node]
-    if "resumed" in facts and leader.current_term == director.state(done).nodes[node].current_term:
+    if beat.resumed is not None and leader.current_term == director.state(done).nodes[node].current_term:
         matches = {name: it.match_index for name, it in leader.progress.items() if it.match_index is not UNKNOWN}
         own += tuple(name for name in who if matches.get(name, 0) >= index)
         who = [name for name in who if name not in own]
@@ -87,7 +84,7 @@ def show_commit(director: Director, beat: Beat) -> Act:
 
 def _counted_index(director: Director, beat: Beat) -> int:
     """Return the index of the entry whose copies decide a commit. An older entry needs one of the leader's term."""
-    leader, index = director.state(director.after(beat.position)).nodes[beat.facts["node"]], int(beat.facts["index"])
+    leader, index = director.state(director.after(beat.position)).nodes[beat.node], beat.index
     newer = leader.log.between(index, leader.commit_index or index)
     return next((it.index for it in newer if it.term == leader.current_term), index)
 
@@ -97,13 +94,12 @@ def show_first_commit(director: Director, beat: Beat) -> Act:
 
     If no earlier beat has shown the confirmations, also show how the entry reached a majority.
     """
-    return show_committed(director, beat) if beat.facts["is_told"] else show_commit(director, beat)
+    return show_committed(director, beat) if beat.has_shown_confirmations else show_commit(director, beat)
 
 
 def show_committed(director: Director, beat: Beat) -> Act:
     """Show only the moment of a commit: the majority bar is already full, and the entry becomes committed."""
-    facts = beat.facts
-    node, index, have = facts["node"], facts["index"], tuple(facts["voters"])
+    node, index, have = beat.node, beat.index, tuple(beat.voters)
     before, after = director.before(beat.position), director.after(beat.position)
     bars = director.entry_bars(director.state(before), node, have, index)
     return Act(director.show(before, index, about=have, bars=bars), director.show(after, index, about=have, bars=bars))
@@ -111,9 +107,9 @@ def show_committed(director: Director, beat: Beat) -> Act:
 
 def show_copy_entry(director: Director, beat: Beat) -> Act:
     """Show how a leader sends an entry of an older term to more nodes."""
-    node, to, index = beat.facts["node"], beat.facts["nodes"], beat.facts["index"]
+    node, to, index = beat.node, beat.nodes, beat.index
     start, end = (
-        director.show(director.before(beat.facts["start"]), index),
+        director.show(director.before(beat.start), index),
         director.show(director.after(beat.position), index),
     )
     return Act(start, end, director.entries(director.state(beat.position), node, to, index))
@@ -121,39 +117,36 @@ def show_copy_entry(director: Director, beat: Beat) -> Act:
 
 def show_old_entry(director: Director, beat: Beat) -> Act:
     """Show an entry of an older term that is on a majority, but isn't committed (Figure 8)."""
-    facts = beat.facts
     position = director.after(beat.position)
-    node, old = facts["node"], facts["entry_term"]
+    node, old = beat.node, beat.entry_term
     title = tr("the entry is too old")
     bars = tuple(
-        replace(bar, blocked=facts["term"], title=title)
-        for bar in majority_bars(director.state(position), node, facts["voters"], old, "old-term")
+        replace(bar, blocked=beat.term, title=title)
+        for bar in majority_bars(director.state(position), node, beat.voters, old, "old-term")
     )
-    picture = director.show(position, facts["index"], bars=() if facts.get("is_simple") else bars)
+    picture = director.show(position, beat.index, bars=() if beat.is_simple else bars)
     return Act(picture, picture)
 
 
 def show_refuse_entries(director: Director, beat: Beat) -> Act:
     """Show how a follower refuses the leader's entries."""
-    who, node = beat.facts["nodes"], beat.facts["node"]
+    who, node = beat.nodes, beat.node
     picture = director.show(director.after(beat.position), about=(*who, node))
     return Act(picture, picture, tuple(Flight("no", name, node, NO, back=True) for name in who))
 
 
 def show_delete(director: Director, beat: Beat) -> Act:
     """Show how followers delete their conflicting entries and store the leader's entries instead."""
-    facts = beat.facts
-    node, who, index = facts["node"], (*facts["nodes"], *facts["only_store"]), facts["index"]
-    lost = tuple((index, term) for index, term, _ in facts["lost"])
+    node, who, index, lost = beat.node, (*beat.nodes, *beat.only_store), beat.index, beat.lost
     # The columns end one entry after `near`. They must include as many deleted entries as possible.
     last = min(max((at for at, _ in lost), default=index), index + director.stage.width - 1)
     near = max(index, last - 1)
-    start = director.show(director.before(facts["start"]), index, near=near, about=(node, *who))
+    start = director.show(director.before(beat.start), index, near=near, about=(node, *who))
     end = director.show(director.after(beat.position), index, near=near, about=(node, *who))
     if end.row(node) is None:
         return Act(crossed_out(start, who, lost), end)
     flights = director.entries(director.state(beat.position), node, who, index)
-    arrival = director.timeline.event(director.timeline.step_start(facts["start"]))
+    arrival = director.timeline.event(director.timeline.step_start(beat.start))
     if isinstance(arrival, e.MessageReceived) and isinstance(sent := arrival.message, m.AppendEntries):
         text = entries_label(tuple(it for it in sent.entries if it.index >= index))
         flights = tuple(replace(it, text=text or it.text) for it in flights)
@@ -164,20 +157,19 @@ def show_delete(director: Director, beat: Beat) -> Act:
 
 def show_catch_up(director: Director, beat: Beat) -> Act:
     """Show how nodes get many missing entries at once."""
-    facts = beat.facts
-    node, who = facts["node"], facts["nodes"]
+    node, who = beat.node, beat.nodes
     end = director.show(director.after(beat.position), about=(node, *who))
-    start = director.show(facts["start"], about=(node, *who))
+    start = director.show(beat.start, about=(node, *who))
     leader = end.row(node)
     term = 1 if leader is None else leader.term or 0
-    return Act(start, end, tuple(Flight("entry", node, name, amount(facts["counts"][name]), term) for name in who))
+    return Act(start, end, tuple(Flight("entry", node, name, amount(beat.counts[name]), term) for name in who))
 
 
 def show_snapshot(director: Director, beat: Beat) -> Act:
     """Show how a leader sends a snapshot to a node."""
-    node, target = beat.facts["node"], beat.facts["target"]
-    near = director.stage.near_snapshot(beat.facts["index"])
+    node, target = beat.node, beat.target
+    near = director.stage.near_snapshot(beat.index)
     picture = director.show(director.after(beat.position), near=near, about=(node, target))
     leader = picture.row(node)
     term = 1 if leader is None else leader.term or 0
-    return Act(picture, picture, (Flight("snapshot", node, target, snapshot_text(beat.facts["index"]), term),))
+    return Act(picture, picture, (Flight("snapshot", node, target, snapshot_text(beat.index), term),))

@@ -35,7 +35,7 @@ def show_still(director: Director, beat: Beat) -> Act:
     In a comparison of two clusters, the leader has a bar, too. It counts for the last entry, or else the votes.
     """
     position = director.after(beat.position)
-    picture, cluster = director.show(position, beat.facts.get("lit", 0)), director.state(position)
+    picture, cluster = director.show(position, beat.lit), director.state(position)
     bars = list[Bar]()
     for row in picture.rows:
         votes = cluster.nodes[row.name].votes
@@ -43,7 +43,7 @@ def show_still(director: Director, beat: Beat) -> Act:
             yes = tuple(name for name, granted in votes.items() if granted)
             bars += majority_bars(cluster, row.name, yes, row.term or 0, "votes")
     picture = _with_client(replace(picture, bars=tuple(bars)), beat)
-    if beat.facts.get("is_compared") and (leader := cluster.leader()):
+    if beat.is_compared and (leader := cluster.leader()):
         name, term = leader.name, leader.current_term
         if leader.log.last_index:
             picture = _with_confirmations(director, picture, position, name, leader.log.last_index)
@@ -55,7 +55,7 @@ def show_still(director: Director, beat: Beat) -> Act:
 
 def show_broken(director: Director, beat: Beat) -> Act:
     """Show a broken guarantee. If a leader has just committed an older term's entry, a bar counts the copies."""
-    picture, name = show_still(director, beat).end, beat.facts.get("node")
+    picture, name = show_still(director, beat).end, beat.node
     old, node = (director.state(it).nodes.get(name or "") for it in (director.before(beat.position), picture.position))
     if old and node and node.role is LEADER and not director.stage.is_recording:
         index = node.commit_index
@@ -66,7 +66,8 @@ def show_broken(director: Director, beat: Beat) -> Act:
 
 def show_proof(director: Director, beat: Beat) -> Act:
     """Show a recorded event that is proof of a broken rule. If a node votes twice, animate its second vote."""
-    end = evidence(director.stage, beat.facts["broken"], beat.position)
+    assert beat.broken is not None
+    end = evidence(director.stage, beat.broken, beat.position)
     bar = end.bars[-1] if end.bars else None
     if bar is None or bar.twice in ("", bar.node) or not beat.is_about("proof") or end.row(bar.node) is None:
         return Act(end, end)
@@ -111,16 +112,16 @@ def _with_confirmations(director: Director, picture: Picture, position: int, nod
 
 def show_found(director: Director, beat: Beat) -> Act:
     """Show one step of a run that a search has found. Animate only the messages that arrive."""
-    acts = [show_message(director, replace(beat, position=position)) for position in beat.facts["arrivals"]]
+    acts = [show_message(director, replace(beat, position=position)) for position in beat.arrivals]
     if not acts:
-        acts = [Act(director.show(director.before(beat.facts["start"])), director.show(beat.position))]
+        acts = [Act(director.show(director.before(beat.start)), director.show(beat.position))]
     flights = {flight.name: flight for act in acts for flight in act.flights}
     return Act(_with_client(acts[0].start, beat), _with_client(acts[-1].end, beat), tuple(flights.values()))
 
 
 def show_mistake(director: Director, beat: Beat) -> Act:
     """Dim all nodes except the node that breaks a rule."""
-    picture = director.with_candidates(director.show(beat.position, about=(beat.facts["node"],)), beat.position)
+    picture = director.with_candidates(director.show(beat.position, about=(beat.node,)), beat.position)
     return Act(picture, picture)
 
 
@@ -132,10 +133,10 @@ def show_found_still(director: Director, beat: Beat) -> Act:
 
 def show_fault(director: Director, beat: Beat) -> Act:
     """Show the cluster before and after a fault or a repair, such as a crash or a restart."""
-    last = director.after(max(beat.position, beat.facts["last"]))
+    last = director.after(max(beat.position, beat.last))
     end = director.show(last)
     cluster = director.state(last)
-    if beat.facts["network"]:
+    if beat.network:
         end = replace(end, bars=leader_bars(director, cluster, end))
     return Act(director.show(director.before(beat.position)), end)
 
@@ -165,7 +166,7 @@ def leader_bars(director: Director, cluster: Cluster, picture: Picture) -> tuple
 
 def show_change(director: Director, beat: Beat) -> Act:
     """Show how a snapshot replaces the entries of one node."""
-    about, near = (beat.facts["node"],), beat.facts["index"]
+    about, near = (beat.node,), beat.index
     near = director.stage.near_snapshot(near) if beat.is_about("snap.") else near
     before, after = director.before(beat.position), director.after(beat.position)
     return Act(director.show(before, near=near, about=about), director.show(after, near=near, about=about))
@@ -173,15 +174,14 @@ def show_change(director: Director, beat: Beat) -> Act:
 
 def _with_client(picture: Picture, beat: Beat) -> Picture:
     """Return the picture with the beat's client, if the beat has one. A bar leaves no room for the client."""
-    has_client = "client_words" in beat.facts and not picture.bars
-    return replace(picture, client=client_of(beat, beat.facts["client_words"])) if has_client else picture
+    has_client = beat.client_words and not picture.bars
+    return replace(picture, client=client_of(beat, beat.client_words)) if has_client else picture
 
 
 def client_of(beat: Beat, words: str) -> Client:
     """Return the client of a beat. A person such as "Ann" keeps the name, and every other client is called "client"."""
-    who = str(beat.facts.get("client", ""))
     has_answer = beat.is_about("read.answer", "client.told")
-    return Client(who if is_person(who) else tr("client"), words, beat.facts["node"], has_answer)
+    return Client(beat.client if is_person(beat.client) else tr("client"), words, beat.node, has_answer)
 
 
 def _reaches_higher_term(cluster: Cluster, leader: str) -> bool:

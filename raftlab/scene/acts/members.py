@@ -19,7 +19,7 @@ if TYPE_CHECKING:
 
 def show_learn(director: Director, beat: Beat) -> Act:
     """Show how the leader sends its log to new nodes."""
-    node, who, reached = beat.facts["node"], beat.facts["nodes"], beat.facts["reached"]
+    node, who, reached = beat.node, beat.nodes, beat.reached
     position = director.after(beat.position)
     picture = director.show(position, about=(node, *who))
     term = director.state(position).nodes[node].current_term
@@ -34,20 +34,19 @@ def show_learn(director: Director, beat: Beat) -> Act:
 
 def show_joint(director: Director, beat: Beat) -> Act:
     """Show how the leader sends a joint configuration, or how the old and new voters confirm it."""
-    facts = beat.facts
-    node, index = facts["node"], facts["index"]
+    node, index = beat.node, beat.index
     confirmed = beat.is_about("conf.yes")
     position = director.before(beat.position + 1) if confirmed else director.after(beat.position)
     cluster = director.state(position)
     term = cluster.nodes[node].current_term
-    own = facts.get("own", own_copy(cluster.nodes[node], index))
-    who, already = facts.get("nodes", ()), (*own, *facts.get("counted", ()))
+    own = beat.own if confirmed else own_copy(cluster.nodes[node], index)
+    who, already = beat.nodes, (*own, *beat.counted)
     about = (node, *already, *who) if confirmed else ()
     start = director.show(
         position, index, about=about, bars=majority_bars(cluster, node, already, term, "confirmed", who)
     )
     if not confirmed:
-        voters = dict.fromkeys((*facts["old"], *facts["new"]))
+        voters = dict.fromkeys((*beat.old, *beat.new))
         others = [name for name in voters if name != node and not cluster.is_cut(node, name)]
         soon = director.state(director.timeline.index_at(beat.at_us + SOON_US)).nodes
         have = [name for name in others if name in soon and soon[name].log.term_at(index) == term]
@@ -59,15 +58,14 @@ def show_joint(director: Director, beat: Beat) -> Act:
 
 def show_new_members(director: Director, beat: Beat) -> Act:
     """Show the new list of voters, and how many of them are a majority."""
-    facts = beat.facts
     position = director.after(beat.position)
-    term = director.state(position).nodes[facts["node"]].current_term
+    term = director.state(position).nodes[beat.node].current_term
     bar = Bar(
-        facts["node"],
-        tuple(facts["voters"]),
-        (facts["node"],) if facts["node"] in facts["voters"] else (),
+        beat.node,
+        tuple(beat.voters),
+        (beat.node,) if beat.node in beat.voters else (),
         term,
-        tr("{need} of {n} must confirm", need=facts["need"], n=facts["n"]),
+        tr("{need} of {n} must confirm", need=beat.need, n=beat.n),
     )
-    start = director.show(director.before(beat.position), facts["index"])
-    return Act(start, director.show(position, facts["index"], about=(facts["node"], *facts["voters"]), bars=(bar,)))
+    start = director.show(director.before(beat.position), beat.index)
+    return Act(start, director.show(position, beat.index, about=(beat.node, *beat.voters), bars=(bar,)))

@@ -73,7 +73,7 @@ def name_own_entry(beats: list[Beat], command: str) -> None:
     """Say that `command` is the user's, in the first caption that names it."""
     if beat := next((it for it in beats if f"`{command}`" in it.sentence), None):
         yours = tr("`{command}` is the entry that you have added.", command=command)
-        beat.facts["whose"] = sentences(yours, beat.facts.get("whose", ""))
+        beat.whose = sentences(yours, beat.whose)
         beat.reason = sentences(yours, beat.reason)
 
 
@@ -96,17 +96,17 @@ def name_other_client(timeline: Timeline, beats: list[Beat], own: list[str], see
     writers = {name for name, it in timeline.state(0).clients.items() if it.workload and not it.workload.reads}
     requests = map(timeline.event, timeline.postings("ClientAsked"))
     sent = {it.text for it in requests if isinstance(it, ClientAsked) and it.client in writers} - set(own)
-    unnamed = {it for it in sent if not any(f"`{it}`" in beat.sentence + beat.facts.get("whose", "") for beat in seen)}
+    unnamed = {it for it in sent if not any(f"`{it}`" in beat.sentence + beat.whose for beat in seen)}
     for beat in beats:
         if new := [it for it in dict.fromkeys(f"{beat.sentence} {beat.reason}".split("`")[1::2]) if it in unnamed]:
             unnamed -= set(new)
-            beat.facts["whose"] = tr("An automatic client sent {what}.", what=listed([f"`{it}`" for it in new]))
-            beat.reason = sentences(beat.facts["whose"], beat.reason)
+            beat.whose = tr("An automatic client sent {what}.", what=listed([f"`{it}`" for it in new]))
+            beat.reason = sentences(beat.whose, beat.reason)
         if own and beat.is_about("entry.commit", "entry.can"):
-            leader = timeline.state(beat.position).nodes[beat.facts["node"]]
-            entry = leader.log.entry(beat.facts["index"])
+            leader = timeline.state(beat.position).nodes[beat.node]
+            entry = leader.log.entry(beat.index)
             is_missing = not leader.log.snapshot_index and all(it.text != own[-1] for it in leader.log)
             if is_missing and entry and entry.text in sent:
                 text = tr("An automatic client sent {what}. Your `{command}` is not in {leader}'s log.")
-                beat.reason = text.format(what=beat.facts["what"], command=own[-1], leader=leader.name)
-                beat.facts["compares_logs"] = True
+                beat.reason = text.format(what=beat.what, command=own[-1], leader=leader.name)
+                beat.compares_logs = True

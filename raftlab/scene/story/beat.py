@@ -2,14 +2,22 @@
 
 from __future__ import annotations
 
-from typing import Final
+from typing import TYPE_CHECKING, Final
 
 from msgspec import Struct
+from msgspec.structs import asdict
 
 from raftlab.language import tr
 from raftlab.scene.kinds import KINDS, Kind, kinds_named
 from raftlab.scene.marks import Marks
-from raftlab.scene.story.facts import Facts
+
+if TYPE_CHECKING:
+    from collections.abc import Sequence
+
+    from raftlab.core.events import InvariantBroken, MessageReceived
+    from raftlab.core.log import Entry
+    from raftlab.scene.acts.director import Flight
+    from raftlab.scene.picture import Bar, Check
 
 LETTERS: Final = "ABCDEFGHIJKLMNOPQRSTUVWXYZ"
 """These letters label the options of a question."""
@@ -24,28 +32,130 @@ class Question(Struct, frozen=True):
 
 
 class Beat(Struct):
-    """One important moment in the story of a run.
+    """One important moment in the story of a run. A position is the number of an event in the timeline.
 
-    Attributes:
-        kind: This name, such as "elect.win", picks the act, the weight and the sentence in `KINDS`.
-        position: The beat is about the event at this position.
-        facts: These values fill the placeholders of the sentence. The picture uses them, too.
-        weight: The higher the weight, the more important the beat is.
-        frames: A lecture's picture has these frames. Each pair is a label and the nodes in the frame.
-        has_timers: If true, the picture shows the election timers.
+    Each kind of beat sets only a few of the fields. They fill the placeholders of its sentence, and its act uses them.
     """
 
-    kind: str
-    position: int
+    kind: str  # This name, such as "elect.win", picks the act, the weight and the sentence in `KINDS`.
+    position: int  # The beat is about the event at this position.
     at_us: int
-    facts: Facts
-    weight: int = 0
     sentence: str = ""
     reason: str = ""
+    weight: int = 0  # The higher the weight, the more important the beat is.
     question: Question | None = None
+
+    # Most beats
+    node: str = ""  # This node acts.
+    nodes: list[str] = []  # The action concerns these nodes.
+    target: str = ""  # This node receives a snapshot or the leadership.
+    leader: str = ""
+    term: int = 0
+    index: int = 0
+    count: int = 0  # the number of entries or of elections
+    start: int = -1  # If this isn't -1, the action begins at this position.
+    situation: int = -1  # `Walk.situation`, for a beat that can occur only once in a situation
+
+    # Finished words, for the placeholders in `KINDS`
+    text: str = ""  # the sentence
+    because: str = ""  # the reason
+    what: str = ""  # the name of an entry
+    who: str = ""  # the names of some nodes
+    needs: str = ""  # the votes or copies that a majority needs, such as "2 of 3"
+    share: str = ""  # the votes that the node has
+    copies: str = ""  # the copies that an entry has
+
+    # Elections
+    voters: Sequence[str] = ()  # These nodes have voted, or have confirmed an entry.
+    yes: int = 0  # the number of votes, or UNKNOWN if the trace doesn't show it
+    n: int = 0  # the number of all voters
+    need: int = 0  # the size of a majority
+    time: int = 0  # Many elections have taken this many seconds.
+    is_alone: bool = False  # The node is the only voter.
+    candidates: dict[str, list[str]] = {}  # the votes of each candidate
+    tries: Sequence[int] = ()  # The node starts its elections at these positions.
+    refused: tuple[str, ...] = ()  # These nodes have refused to vote.
+    refusal: str = ""  # the reason of their `VoteRefused`
+    compares_logs: bool = False  # The logs decide this election, so the picture shows them.
+    by: str | None = None  # This node's message makes the leader step down.
+    request: MessageReceived | None = None  # This message of the old leader has caused the answer with the higher term.
+
+    # Entries
+    entries: list[Entry] = []
+    entry_term: int = 0  # the term of the entry at `index`
+    first: int = 1  # the index of the first entry
+    counts: dict[str, int] = {}  # how many entries each follower gets
+    own: Sequence[str] = ()  # the leader, if its own copy counts
+    counted: Sequence[str] = ()  # These nodes had confirmed the entry before the beat.
+    is_enough: bool = False  # The copies are a majority.
+    with_older: bool = False  # The commit includes entries of older terms.
+    has_shown_confirmations: bool = False  # An earlier beat has shown how the entry reached a majority.
+    resumed: int | None = None  # After a pause or a fault, the copying goes on at this position.
+    lost: tuple[tuple[int, int], ...] = ()  # the index and the term of each deleted entry
+    was_committed: bool = False  # A deleted entry was committed.
+    only_store: list[str] = []  # These nodes store the new entry, but delete nothing.
+
+    # Clients
+    client: str = ""
+    client_words: str = ""  # the label beside the client
+    whose: str = ""  # This sentence says who has sent the command.
+    key: str = ""
+    value: str = ""  # the answer that the client gets
+    is_missing: bool = False  # The key doesn't exist.
+    context: str | None = None  # the engine's name for a read
+
+    # Membership changes
+    old: Sequence[str] = ()
+    new: Sequence[str] = ()
+    n2: int = 0  # the number of new voters, if `n` counts the old voters
+    need2: int = 0
+    up_to: int = 0  # A learner must catch up to this index.
+    reached: Sequence[str] = ()  # These learners have caught up.
+
+    # Faults and broken rules
+    last: int = 0  # The last of several faults or heartbeats has this position.
+    affected: Sequence[str] = ()  # The fault concerns these nodes.
+    back: bool = False  # A node runs again.
+    network: bool = False  # Links have changed.
+    change: tuple[str, float] | None = None  # the setting that has changed on all `links`, and its new value
+    links: list[tuple[str, str]] = []
+    broken: InvariantBroken | None = None
+
+    # Runs that a search has found
+    arrivals: list[int] = []  # Messages arrive at these positions.
+    sends: Sequence[int] = ()  # The node sends its messages at these positions.
+    notes: list[str] = []  # the sentences of the reason
+    missing: Sequence[str] = ()  # sentences about messages that don't arrive
+    left_out: Sequence[str] = ()  # Only a printed story has room for these sentences.
+    misses_leader: bool = False  # A message to a leader is lost.
+    is_commit: bool = False
+    stores_later: bool = False  # The next beat shows the new leader's empty entry.
+
+    # Changes to the caption
+    is_written: bool = False  # The author of a lesson or lecture has written the caption.
+    is_recorded: bool = False  # The beat comes from a recording of your own Raft.
+    is_summary: bool = False
+    is_simple: bool = False  # The lesson hasn't explained majorities yet.
+    simple_reason: str | None = None  # the reason for such a lesson
+    without_term: str = ""  # the sentence for a lesson that hides terms
+    lead_in: str = ""  # This sentence appears while the picture moves.
+    reason_waits: bool = False  # The reason appears only at the end of the motion.
+    is_immediate: bool = False  # The motion begins without time for reading.
+
+    # Changes to the picture
     marked: Marks = Marks()
-    frames: tuple[tuple[str, tuple[str, ...]], ...] = ()
-    has_timers: bool = False
+    frames: tuple[tuple[str, tuple[str, ...]], ...] = ()  # the label and the nodes of each frame in a lecture
+    has_timers: bool = False  # The picture shows the election timers.
+    of: Beat | None = None  # The beat shows this other beat's picture.
+    only_nodes: bool = False
+    lit: int = 0  # This index is highlighted.
+    compared: int = 0  # A follower compares the entry with this index.
+    check: Check | None = None
+    bars: tuple[Bar, ...] = ()
+    shows_reach: bool = False  # A bar shows how many nodes the leader reaches.
+    is_compared: bool = False  # The picture appears beside another cluster's picture.
+    arrival: int = 0  # The picture shows the message that will arrive at this position.
+    on_its_way: Flight | None = None
 
     def __post_init__(self) -> None:
         assert self.kind in KINDS, f"Add {self.kind!r} to scene.kinds."
@@ -58,7 +168,11 @@ class Beat(Struct):
     @property
     def caption(self) -> str:
         """Return the sentence for the screen. A summary gets a label, so that it doesn't look like a new event."""
-        return tr("Summary: {sentence}", sentence=self.sentence) if self.facts.get("is_summary") else self.sentence
+        return tr("Summary: {sentence}", sentence=self.sentence) if self.is_summary else self.sentence
+
+    def fill(self, text: str) -> str:
+        """Return the text with the beat's fields in its placeholders."""
+        return text.format_map(asdict(self))
 
     def is_about(self, *kinds: str) -> bool:
         """Return whether the beat has one of these kinds. "elect." matches all kinds that begin with "elect."."""

@@ -7,6 +7,7 @@ from itertools import dropwhile, takewhile
 from typing import TYPE_CHECKING, Any, Final
 
 from msgspec import Struct
+from msgspec.structs import replace
 
 from raftlab.core import events as e
 from raftlab.core.commands import SetTimer
@@ -22,7 +23,6 @@ from raftlab.scene.reach import (
 from raftlab.scene.story.beat import Beat
 from raftlab.scene.story.elections import Elections
 from raftlab.scene.story.entries import Entries
-from raftlab.scene.story.facts import Facts
 from raftlab.scene.story.faults import Faults
 from raftlab.scene.story.found.beats import found_beats, is_found
 from raftlab.scene.story.lines import WRITTEN, add_lines, follow
@@ -80,7 +80,7 @@ def recite(timeline: Timeline, lines: Sequence[StoryLine]) -> Story:
         ScenarioError: A line names a beat that doesn't exist, or its `check` is false.
     """
     found, walk, cluster, end = _find(timeline, 0, len(timeline))
-    found.append(Beat("stays", end, timeline.time_of(end), {"text": status(cluster), "because": ""}, 99))
+    found.append(Beat("stays", end, timeline.time_of(end), weight=99, text=status(cluster)))
     return Story(_written(follow(found, lines, timeline), cluster), walk.commits)
 
 
@@ -133,11 +133,13 @@ def tell(
         rest = [why_it_leads(cluster)]
     elif not teaches and timeline.header.is_simulation:
         rest = [no_majority(cluster) or why_logs_differ(cluster)]
-    facts: Facts = {"text": text, "because": "".join(rest), "is_summary": bool(teaches) and not cluster.off}
+    because, is_summary = "".join(rest), bool(teaches) and not cluster.off
     # The usual last sentence could hide that a guarantee is broken. So we replace it, unless it names rival leaders.
     if not rival_leaders(cluster) and (damage := damage_in(timeline, end)) is not None:
-        facts = _damage_facts(timeline, found, damage, end)
-    found.append(Beat("stays", end, timeline.time_of(end), facts, 99))
+        (text, because), is_summary = _damage_words(timeline, found, damage, end), False
+    found.append(
+        Beat("stays", end, timeline.time_of(end), weight=99, text=text, because=because, is_summary=is_summary)
+    )
     if lines:
         found = add_lines(found, lines, timeline)
     beats = heaviest(found, max(most + 1, sum(it.weight >= WRITTEN for it in found)))
@@ -165,19 +167,19 @@ def damage_in(timeline: Timeline, end: int) -> int | None:
     return max(first.values(), default=None)
 
 
-def _damage_facts(timeline: Timeline, found: list[Beat], damage: int, end: int) -> Facts:
-    """Return the facts of the last beat of a run that breaks a guarantee. They say what has happened."""
+def _damage_words(timeline: Timeline, found: list[Beat], damage: int, end: int) -> tuple[str, str]:
+    """Return the sentence and the reason for the last beat of a run that breaks a guarantee."""
     broken = timeline.event(damage)
     assert isinstance(broken, e.InvariantBroken)
-    told = (it.facts["text"] for it in found if it.is_about("broken") and it.position == damage)
+    told = (it.text for it in found if it.is_about("broken") and it.position == damage)
     what = next(told, tr("{sentence}.", sentence=shown(broken.text)))
     verdict = tr("This run breaks {invariant}.", invariant=shown(broken.invariant))
     if broken.invariant == "Liveness" or timeline.header.scenario == RANDOM_RUN:  # An earlier beat has the details.
-        return {"text": verdict, "because": ""}
+        return verdict, ""
     if timeline.time_of(end) == broken.at_us:
         first, *rest = first_sentence_and_rest(what)
-        return {"text": first, "because": sentences(*rest, verdict)}
-    return {"text": verdict, "because": tr("This is what went wrong: {sentence}", sentence=what)}
+        return first, sentences(*rest, verdict)
+    return verdict, tr("This is what went wrong: {sentence}", sentence=what)
 
 
 def _whole_elections(found: list[Beat], kept: list[Beat]) -> list[Beat]:
@@ -188,14 +190,14 @@ def _whole_elections(found: list[Beat], kept: list[Beat]) -> list[Beat]:
     told = [it for it in kept if it.is_about("elect.start", "elect.win")]
     behind: dict[str, Beat] = {}
     for beat in found:
-        if beat.facts.get("refusal") == "log":
-            behind[beat.facts["node"]] = beat
+        if beat.refusal == "log":
+            behind[beat.node] = beat
         elif beat.is_about("elect.win"):
             told += behind.values() if beat in kept else []
             behind = {}
-    tries = {(it.facts["node"], it.facts["term"]) for it in told if not it.facts.get("is_alone")}
+    tries = {(it.node, it.term) for it in told if not it.is_alone}
     parts = ("elect.start", "elect.no", "elect.lost", "elect.win")
-    return [it for it in found if it in kept or (it.is_about(*parts) and (it.facts["node"], it.facts["term"]) in tries)]
+    return [it for it in found if it in kept or (it.is_about(*parts) and (it.node, it.term) in tries)]
 
 
 def _without_repeated_elections(beats: list[Beat]) -> list[Beat]:
@@ -212,7 +214,7 @@ def _explain_terms(beats: list[Beat], timeline: Timeline) -> list[Beat]:
     """Explain in some beats what a Raft term means. Perhaps a user of `etcd up` hasn't done the lessons."""
     for number, win in enumerate(it for it in beats if it.is_about("elect.win")):
         leaders = timeline.state(win.position).leaders()
-        if old := next((it for it in leaders if it.current_term < win.facts["term"]), None):
+        if old := next((it for it in leaders if it.current_term < win.term), None):
             text = tr(
                 "{old} is still the leader of the older term {term}. "
                 "This is safe: without a majority, {old} can't commit new entries."
@@ -221,8 +223,8 @@ def _explain_terms(beats: list[Beat], timeline: Timeline) -> list[Beat]:
         elif number == 0:
             win.reason = sentences(win.reason, tr("A term is the number of an election period."))
     for beat in beats:
-        if beat.facts.get("refusal") == "log":
-            beat.reason = tr("{node}'s log is behind. A high term isn't enough to get a vote.", node=beat.facts["node"])
+        if beat.refusal == "log":
+            beat.reason = tr("{node}'s log is behind. A high term isn't enough to get a vote.", node=beat.node)
     return beats
 
 
@@ -248,10 +250,10 @@ def _way_to_broken_rule(timeline: Timeline, start: int, position: int, broken: e
     for at, text in broken.proofs:
         origin = timeline.origin(at)
         reason = tr("This is line {line} of the recording.", line=origin.line) if origin else ""
-        beats.append(Beat("proof", at, timeline.time_of(at), {"broken": broken}, 99 + len(beats), shown(text), reason))
+        beats.append(Beat("proof", at, timeline.time_of(at), shown(text), reason, 99 + len(beats), broken=broken))
     sentence = tr("{sentence}.", sentence=shown(broken.text))
     reason = tr("This breaks the rule {invariant}.", invariant=shown(broken.invariant))
-    beats.append(Beat("proven", position, broken.at_us, {"broken": broken}, 99, sentence, reason))
+    beats.append(Beat("proven", position, broken.at_us, sentence, reason, 99, broken=broken))
     return Story(sorted(beats, key=lambda it: it.position), walk.commits)
 
 
@@ -281,7 +283,7 @@ def _find(timeline: Timeline, start: int, stop: int) -> tuple[list[Beat], Walk, 
     if timeline.header.source == OWN_RAFT:
         found = [it for it in found if not it.is_about(*_NOT_RECORDED)]
         for beat in found:
-            beat.facts["is_recorded"] = True
+            beat.is_recorded = True
     return found, walk, cluster, end
 
 
@@ -305,7 +307,7 @@ def _without_roles(walk: Walk) -> None:
         if event.index is UNKNOWN or event.index <= committed:
             return
         last = last or walk.note("entry.seen", first=committed + 1, index=event.index)
-        last.facts["index"] = committed = event.index
+        last.index = committed = event.index
         last.position, last.at_us = walk.position, walk.now_us
 
     walk.run({e.VoteGranted: [vote], e.CommitAdvanced: [commit]}, lambda at_us: None)
@@ -340,27 +342,26 @@ def _merge_unrest(found: list[Beat], actions: Sequence[int]) -> list[Beat]:
             or not beat.is_about("elect.", "down.", "entry.", "log.", "pre.")
         ]
         seconds = max(1, round((last.at_us - first.at_us) / 1e6))
-        facts: Facts = {**last.facts, "count": len(wins) - 2, "time": seconds}
-        found.append(Beat("elect.many", last.position, last.at_us, facts))
+        found.append(replace(last, kind="elect.many", reason="", count=len(wins) - 2, time=seconds))
     return sorted(found, key=lambda beat: beat.position)
 
 
 def _written(beats: list[Beat], cluster: Cluster) -> list[Beat]:
     """Write the sentence and the reason of each beat that has no sentence yet. Return the beats."""
-    told = {beat.facts["index"] for beat in beats if beat.is_about("entry.yes")}
+    told = {beat.index for beat in beats if beat.is_about("entry.yes")}
     reasons: set[str] = set()
-    won = {(it.facts["node"], it.facts["term"]) for it in beats if it.is_about("elect.win")}
-    lost = [it for it in beats if it.is_about("elect.start") and (it.facts["node"], it.facts["term"]) not in won]
-    texts = [it.facts["text"] for it in lost]
+    won = {(it.node, it.term) for it in beats if it.is_about("elect.win")}
+    lost = [it for it in beats if it.is_about("elect.start") and (it.node, it.term) not in won]
+    texts = [it.text for it in lost]
     for beat, text in zip(lost, texts, strict=True):
         if texts.count(text) > 1 and not beat.sentence:  # Only the term shows that these are different elections.
-            named = tr("{node} asks for votes in term {term}.", node=beat.facts["node"], term=beat.facts["term"])
-            beat.facts |= {"text": named, "without_term": text}
+            named = tr("{node} asks for votes in term {term}.", node=beat.node, term=beat.term)
+            beat.text, beat.without_term = named, text
     for beat in beats:
         if beat.is_about("entry.commit"):
-            beat.facts["is_told"] = beat.facts["index"] in told
+            beat.has_shown_confirmations = beat.index in told
         if beat.is_about("elect.again"):
-            beat.facts["text"] = _times(beat, beats)
+            beat.text = _times(beat, beats)
         if beat.definition.sentence and not beat.sentence:
             _write(beat, cluster)
             if beat.reason in reasons:
@@ -375,14 +376,10 @@ def _times(again: Beat, beats: list[Beat]) -> str:
 
     If the node has tried several times since its last beat, say "again and again".
     """
-    node = again.facts["node"]
-    told = [
-        beat.position
-        for beat in beats
-        if beat.is_about("elect.") and node in (beat.facts["node"], *beat.facts.get("candidates", ()))
-    ]
+    node = again.node
+    told = [beat.position for beat in beats if beat.is_about("elect.") and node in (beat.node, *beat.candidates)]
     since = max((position for position in told if position < again.position), default=0)
-    more = sum(since < position <= again.position for position, _ in again.facts["tries"])
+    more = sum(since < position <= again.position for position in again.tries)
     return (
         tr("{node} asks for votes again and again.", node=node)
         if more > 1
@@ -391,21 +388,21 @@ def _times(again: Beat, beats: list[Beat]) -> str:
 
 
 def _write(beat: Beat, cluster: Cluster) -> None:
-    kind, facts = beat.definition, beat.facts
+    kind = beat.definition
     sentence, reason = kind.sentence, kind.reason
-    if kind.one_entry and facts["index"] == facts.get("first", 1):
+    if kind.one_entry and beat.index == beat.first:
         sentence, reason = kind.one_entry, ""
-    if len(facts.get("nodes", ())) > 1:
+    if len(beat.nodes) > 1:
         sentence = kind.several or sentence
-    if facts.get("is_recorded"):
+    if beat.is_recorded:
         sentence, reason = kind.recorded or sentence, reason if kind.recorded_reason is None else kind.recorded_reason
-    if facts.get("is_alone"):
+    if beat.is_alone:
         sentence = KINDS["entry.commit"].sentence if beat.is_about("entry.can") else sentence
         reason = tr("It is the only voter.")
-    beat.sentence = as_sentence(tight(sentence.format(**facts)))
+    beat.sentence = as_sentence(tight(beat.fill(sentence)))
     # A reason that relies on a rule can be false when a rule is off.
     unsure = bool(cluster.off) and beat.is_about(*_BY_RULES)
-    if beat.reason or unsure or facts.get("yes") is UNKNOWN:
+    if beat.reason or unsure or beat.yes is UNKNOWN:
         return
-    if not beat.is_about("entry.commit") or facts["is_enough"]:
-        beat.reason = tight(reason.format_map({"because": "", **facts}).strip())
+    if not beat.is_about("entry.commit") or beat.is_enough:
+        beat.reason = tight(beat.fill(reason).strip())

@@ -82,8 +82,8 @@ class Elections:
         self.walk = walk
         self._all: list[Election] = []
         self._running: dict[str, Election] = {}
-        # For each node, `_starts` has the position and the term of each election that it starts.
-        self._starts: dict[str, list[tuple[int, int]]] = defaultdict(list)
+        # For each node, `_starts` has the position of each election that it starts.
+        self._starts: dict[str, list[int]] = defaultdict(list)
         self._votes: dict[tuple[str, int], list[e.MessageSent]] = defaultdict(list)  # by candidate and term
         self._leads: dict[str, int] = {
             name: node.current_term for name, node in walk.cluster.nodes.items() if node.role is LEADER
@@ -203,7 +203,7 @@ class Elections:
         elif walk.timeline.header.is_simulation:
             self._win_with_earlier_votes(name)
         else:
-            walk.note("elect.win", node=name, term=self._leads[name], yes=UNKNOWN, n=len(walk.voters), voters=[name])
+            walk.note("elect.win", node=name, term=self._leads[name], yes=UNKNOWN, voters=[name])
         walk.situation += 1
 
     def _win_with_earlier_votes(self, name: str) -> None:
@@ -306,7 +306,7 @@ class Elections:
         for election in self._all:
             if not election.is_pre_vote and not election.is_held:
                 terms[election.term].append(election)
-                self._starts[election.node].append((election.position, election.term))
+                self._starts[election.node].append(election.position)
         last_beats: dict[str, Beat] = {}  # This has the beat of each node's last lost election since the last win.
         behind: set[str] = set()  # Since the last win, voters have refused these nodes because of their logs.
         split_term = 0  # This is the term of the last split vote, or 0.
@@ -384,7 +384,7 @@ class Elections:
         last = tries.get(election.node)
         if later is not None and not later.is_pre_vote:
             self._note("pre.ask", election.position, election)
-        elif last is not None and last.is_about("pre.") and last.facts["term"] == election.term:
+        elif last is not None and last.is_about("pre.") and last.term == election.term:
             last.kind = "pre.again"
         else:
             tries[election.node] = self._note(
@@ -395,7 +395,7 @@ class Elections:
         """Return the "asks again" beat for a repeated election without a winner. Reuse `last` if it is such a beat."""
         if not last.is_about("elect.again"):
             last = self._note("elect.again", election.position, election, tries=self._starts[election.node])
-        last.facts["term"] = election.term
+        last.term = election.term
         last.position, last.at_us = election.position, election.at_us
         return last
 
@@ -459,7 +459,7 @@ class Elections:
             text = _SPLIT[title].format(yes=yes, n=n, need=majority(n))
             split = self._note("elect.split", end + 1, first, text=text, candidates=counted, because=cause or wait)
             if len(losers) == len(group):  # A "no" in the picture doesn't show which candidate gets it.
-                split.facts |= {"refused": tuple(who), "compares_logs": True}
+                split.refused, split.compares_logs = tuple(who), True
         else:
             self._lost(end + 1, max(group, key=lambda it: len(it.yes)), cause)
 

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any, Final, cast
+from typing import TYPE_CHECKING, Any, Final
 
 from raftlab.core import events as e
 from raftlab.core import messages as m
@@ -21,7 +21,6 @@ from raftlab.scene.reach import (
     share_in_words,
     weakest,
 )
-from raftlab.scene.story.facts import Facts
 from raftlab.scene.words import entry_name, list_or_count, subject
 from raftlab.view.message_words import indices
 from raftlab.view.quorum import count_words, is_quorum, need_words, voters_of
@@ -101,15 +100,10 @@ class Entries:
         """
         walk = self.walk
         drop = walk.beats[-1] if walk.beats else None
-        if (
-            drop is None
-            or not drop.is_about("log.drop")
-            or drop.at_us != walk.now_us
-            or node.name in drop.facts["nodes"]
-        ):
+        if drop is None or not drop.is_about("log.drop") or drop.at_us != walk.now_us or node.name in drop.nodes:
             return
-        if node.leader == drop.facts["node"] and [it.index for it in entries] == [drop.facts["index"]]:
-            drop.facts["only_store"].append(node.name)
+        if node.leader == drop.node and [it.index for it in entries] == [drop.index]:
+            drop.only_store.append(node.name)
             drop.position = walk.position
 
     def _blocked(self, leader: Node, entry: Entry) -> None:
@@ -124,23 +118,24 @@ class Entries:
         parameters = walk.cluster.parameters
         # When the leader sends a new entry, this can add beats about its older entries. They show no new event.
         last = next((it for it in reversed(walk.beats) if not it.is_about("entry.old", "entry.copy")), None)
-        if last is not None and last.is_about("entry.wait") and last.facts["node"] == name:
-            last.facts["entries"].append(entry)
-            last.facts.update(cast("Facts", _wait_words(name, last.facts["entries"], near, config, parameters)))
+        if last is not None and last.is_about("entry.wait") and last.node == name:
+            last.entries.append(entry)
+            last.text, last.because = _wait_words(name, last.entries, near, config, parameters)
             last.position, last.at_us = walk.position, walk.now_us
         elif not walk.has("entry.wait", node=name, situation=walk.situation):
             others = [other for other in near if other != name]
-            words = _wait_words(name, [entry], near, config, parameters)
-            asked = [it.facts for it in walk.noted("client.ask")[-1:] if it.at_us == walk.now_us]
+            text, because = _wait_words(name, [entry], near, config, parameters)
+            asked = [it for it in walk.noted("client.ask")[-1:] if it.at_us == walk.now_us]
             walk.note(
                 "entry.wait",
-                client=asked[0]["client"] if asked and asked[0]["node"] == name else "",
+                client=asked[0].client if asked and asked[0].node == name else "",
                 node=name,
                 entries=[entry],
                 nodes=others,
                 situation=walk.situation,
                 index=entry.index,
-                **words,
+                text=text,
+                because=because,
             )
 
     def _catch_up(self, node: Node) -> None:
@@ -161,13 +156,13 @@ class Entries:
         del walk.returned[node.name]
         if sender != leader.name:  # Two different leaders have sent the entries.
             return
-        replaced = [beat for beat in walk.noted("log.drop")[-4:] if node.name in beat.facts["nodes"]]
+        replaced = [beat for beat in walk.noted("log.drop")[-4:] if node.name in beat.nodes]
         if count < 2 or last_index >= missed or any(walk.now_us - beat.at_us < 200_000 for beat in replaced):
             return
-        beats = [beat for beat in walk.beats[-3:] if beat.is_about("log.catchup") and beat.facts["node"] == leader.name]
+        beats = [beat for beat in walk.beats[-3:] if beat.is_about("log.catchup") and beat.node == leader.name]
         if beats:
             _add_node(beats[0], node.name, walk.position)
-            beats[0].facts["counts"][node.name] = count
+            beats[0].counts[node.name] = count
         else:
             walk.note(
                 "log.catchup", node=leader.name, who=node.name, nodes=[node.name], start=start,
@@ -180,8 +175,8 @@ class Entries:
         leader = walk.cluster.nodes[event.node]
         if event.index is UNKNOWN or walk.before.role is not LEADER:
             return
-        for beat in [it for it in walk.noted("entry.old") if it.facts["node"] == leader.name]:
-            if beat.facts["index"] <= event.index:
+        for beat in [it for it in walk.noted("entry.old") if it.node == leader.name]:
+            if beat.index <= event.index:
                 walk.forget(beat)
         done = [key for key in self._waiting if key[0] <= event.index and leader.log.term_at(key[0]) == key[1]]
         for key in sorted(done):
@@ -269,12 +264,8 @@ class Entries:
         elif not is_own:
             return  # An entry of an older term isn't committed "in the same way" (5.4.2).
         elif self._more is not None:
-            count = self._more.facts["count"] + 1
-            self._more.facts |= {
-                "count": count,
-                "text": tr("The leader commits {count} more entries in the same way.", count=count),
-                "index": entry.index,
-            }
+            self._more.count, self._more.index = self._more.count + 1, entry.index
+            self._more.text = tr("The leader commits {count} more entries in the same way.", count=self._more.count)
             self._more.position, self._more.at_us = walk.position, walk.now_us
         else:
             self._more = walk.note(
@@ -285,7 +276,7 @@ class Entries:
         """Return whether this is the user's new entry, and all commit beats so far are about entries before it."""
         walk = self.walk
         told = [*walk.noted("entry.commit"), *walk.noted("entry.can")]
-        if stored_at < walk.start or any(it.facts["start"] >= walk.start for it in told):
+        if stored_at < walk.start or any(it.start >= walk.start for it in told):
             return False
         asked = (walk.timeline.event(at) for at in walk.timeline.postings("ClientAsked") if walk.start <= at)
         return any(isinstance(it, e.ClientAsked) and (it.client, it.text) == ("you", entry.text) for it in asked)
@@ -325,11 +316,9 @@ class Entries:
                 name for name, log in logs.items() if log.last_index is not UNKNOWN and log.term_at(index) == entry.term
             ]
             stored_at, term, sent = self._stored.get(event.peer, (0, 0, ()))
-            dropped = any(
-                event.peer in it.facts["nodes"] and it.facts["index"] <= index for it in walk.noted("log.drop")
-            )
-            dropped |= any(it.facts["start"] <= stored_at <= it.position for it in walk.noted("log.drop"))
-            dropped |= any(it.facts["start"] <= stored_at <= it.position for it in walk.noted("log.catchup"))
+            dropped = any(event.peer in it.nodes and it.index <= index for it in walk.noted("log.drop"))
+            dropped |= any(it.start <= stored_at <= it.position for it in walk.noted("log.drop"))
+            dropped |= any(it.start <= stored_at <= it.position for it in walk.noted("log.catchup"))
             if term == leader.current_term and not dropped:  # Another beat already shows the entry's arrival.
                 what = indices(sent[0].index, sent[-1].index) if len(sent) > 3 else listed(map(entry_name, sent))
                 # Other nodes can get the same entries, with no beat in between.
@@ -356,7 +345,7 @@ class Entries:
             if config.learners:
                 text = tr("{copies} voters have {what}. It is still not committed.")
             walk.note(
-                "entry.old", node=leader.name, index=index, copies=copies, voters=have, term=leader.current_term,
+                "entry.old", node=leader.name, index=index, voters=have, term=leader.current_term,
                 entry_term=entry.term, because=because, text=text.format(what=entry_name(entry), copies=copies),
             )  # fmt: skip
 
@@ -394,7 +383,7 @@ class Entries:
         else:
             what = list_or_count([entry_name(it) for it in lost])
         walk.note_return(name)
-        beats = [beat for beat in walk.beats[-4:] if beat.is_about("log.drop") and beat.facts["what"] == what]
+        beats = [beat for beat in walk.beats[-4:] if beat.is_about("log.drop") and beat.what == what]
         beats = [beat for beat in beats if beat.position > max(walk.actions[-1:], default=0)]
         if beats:
             _add_node(beats[0], name, walk.position)
@@ -417,11 +406,10 @@ class Entries:
                 "No leader has committed the deleted entry.", "No leader has committed the deleted entries.", len(lost)
             )
             because = sentences(was, tr("But {leader} has another copy of {what}.", leader=leader, what=copies))
-        crossed_out = [entry for entry in deleted if entry.kind in ("normal", "config")]
+        crossed_out = tuple((it.index, it.term) for it in deleted if it.kind in ("normal", "config"))
         beat = walk.note(
             "log.drop", who=name, nodes=[name], what=what, because=because, node=leader, start=walk.position,
-            index=event.from_index, lost=[(entry.index, entry.term, entry.text) for entry in crossed_out],
-            was_committed=is_committed, only_store=[],
+            index=event.from_index, lost=crossed_out, was_committed=is_committed,
         )  # fmt: skip
         if walk.cluster.off:  # Perhaps there are two leaders. So say only whether the entries were committed.
             beat.reason = was
@@ -436,8 +424,15 @@ class Entries:
         """Add a beat if the message is a snapshot for a running node."""
         walk, message = self.walk, event.message
         if isinstance(message, m.InstallSnapshot) and runs(walk.cluster, event.to):
-            facts: dict[str, Any] = {"node": event.node, "target": event.to, "index": message.last_index}
-            walk.once("snap.send", "target", "situation", **facts, situation=walk.situation)
+            walk.once(
+                "snap.send",
+                "target",
+                "situation",
+                node=event.node,
+                target=event.to,
+                index=message.last_index,
+                situation=walk.situation,
+            )
 
     def install_snapshot(self, event: e.SnapshotInstalled) -> None:
         """Add a beat when a follower installs a snapshot."""
@@ -447,7 +442,7 @@ class Entries:
 
 def _wait_words(
     leader: str, entries: list[Entry], near: list[str], config: Config, parameters: Parameters
-) -> dict[str, Any]:
+) -> tuple[str, str]:
     """Return the sentence and the reason for a leader that reaches too few nodes to commit its entries."""
     what = (
         tr("{count} entries", count=len(entries))
@@ -480,7 +475,7 @@ def _wait_words(
             share=share,
             leader=leader,
         )
-    return {"text": text, "because": because}
+    return text, because
 
 
 def _other_copies(lost: list[Entry], leader: Node | None) -> str:
@@ -500,7 +495,7 @@ def _matches(match_index: int, index: int) -> bool:
 
 def _add_node(beat: Beat, name: str, position: int) -> None:
     """Add a node to the nodes that a beat is about, and move the beat to `position`."""
-    if name not in beat.facts["nodes"]:
-        beat.facts["nodes"].append(name)
+    if name not in beat.nodes:
+        beat.nodes.append(name)
     beat.position = position
-    beat.facts["who"] = list_or_count(beat.facts["nodes"])
+    beat.who = list_or_count(beat.nodes)

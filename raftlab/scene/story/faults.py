@@ -363,10 +363,10 @@ class Faults:
         else:
             return
         last = self.walk.beats[-1] if self.walk.beats else None
-        if last is None or last.at_us != event.at_us or last.facts.get("change") != what:
-            last = self.walk.note("link", change=what, links=[])
-        last.facts["links"].append((event.source, event.target))
-        last.facts["text"] = _on_links(last.facts["links"], *what)
+        if last is None or last.at_us != event.at_us or last.change != what:
+            last = self.walk.note("link", change=what)
+        last.links.append((event.source, event.target))
+        last.text = _on_links(last.links, *what)
 
 
 def _done_to(kind: type[e.Event], who: list[str]) -> str:

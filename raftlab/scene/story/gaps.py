@@ -14,7 +14,6 @@ from raftlab.scene.colours import TERMS
 from raftlab.scene.marks import Marks
 from raftlab.scene.reach import config_of, has_majority, members, runs, sides
 from raftlab.scene.story.beat import Beat
-from raftlab.scene.story.facts import Facts
 from raftlab.scene.words import as_sentence, entry_name, is_person, list_or_count
 from raftlab.view.quorum import count_words, uncounted_voters, voters_of
 
@@ -33,7 +32,7 @@ def explain_gaps(timeline: Timeline, beats: list[Beat]) -> None:
             won = max((term for at, term in wins.items() if at < beat.position), default=0)
             explain = _why_it_wins if beat.is_about("elect.win") else _why_this_term
             beat.reason = sentences(explain(timeline, beat, won) or beat.reason, _empty_entry(timeline, beat))
-        elif beat.is_about("elect.no") and beat.facts["term"] not in wins.values():
+        elif beat.is_about("elect.no") and beat.term not in wins.values():
             beat.reason = sentences(beat.reason, _other_votes(timeline, beat))
         elif beat.is_about("entry.copy") and not beat.reason:
             beat.reason = tr("A leader also copies its entries from older terms.")
@@ -43,7 +42,7 @@ def explain_gaps(timeline: Timeline, beats: list[Beat]) -> None:
 
 def _other_votes(timeline: Timeline, refusal: Beat) -> str:
     """Name the nodes that have voted for a refused candidate, if it hasn't counted them yet. Otherwise return ""."""
-    late = uncounted_voters(timeline.state(timeline.index_at(refusal.at_us)), refusal.facts["node"])
+    late = uncounted_voters(timeline.state(timeline.index_at(refusal.at_us)), refusal.node)
     return tr("A yes from {nodes} won't be enough.", nodes=listed(late)) if late else ""
 
 
@@ -79,7 +78,7 @@ def with_late_entries(timeline: Timeline, beats: list[Beat]) -> list[Beat]:
     """Return the beats, and one more beat wherever nodes get an entry from a node that has crashed or paused."""
     found = beats[:1]
     for before, beat in pairwise(beats):
-        stop = timeline.step_start(beat.facts["start"] if beat.is_about("log.drop") else beat.position)
+        stop = timeline.step_start(beat.start if beat.is_about("log.drop") else beat.position)
         late: dict[tuple[str, str], dict[str, int]] = {}  # For a sender and an entry: each receiver and its position.
         for at, event in enumerate(timeline.events(before.position, max(before.position, stop)), before.position):
             if (entries := appended_by(event)) and at > before.position:
@@ -91,7 +90,7 @@ def with_late_entries(timeline: Timeline, beats: list[Beat]) -> list[Beat]:
             at, nodes = max(who.values()), list_or_count(sorted(who), 4)
             sentence = tr_count("{nodes} gets {what}.", "{nodes} get {what}.", len(who), nodes=nodes, what=what)
             reason = tr("{node}'s message was already on its way.", node=sender)
-            found.append(Beat("own", at, timeline.time_of(at), {}, sentence=sentence, reason=reason))
+            found.append(Beat("own", at, timeline.time_of(at), sentence, reason))
         found.append(beat)
     return found
 
@@ -106,7 +105,7 @@ def with_open_election(timeline: Timeline, beats: list[Beat], action: int, seen:
     end = timeline.step_start(next(later, 0)) - 1
     is_won = any(_term_at(timeline, at) == term for at in timeline.postings("BecameLeader"))
     results = [it for it in seen if it.is_about("elect.lost", "elect.split", "own")]
-    is_told = any(it.facts.get("term") == term for it in (*results, *(it for it in beats if it.is_about("elect."))))
+    is_told = any(it.term == term for it in (*results, *(it for it in beats if it.is_about("elect."))))
     # A beat about another election would be cut in two.
     is_interrupted = any(it.is_about("elect.") and it.position <= end for it in beats)
     if is_won or is_told or is_interrupted or not beats[0].position <= end < beats[-1].position:
@@ -130,10 +129,10 @@ def with_open_election(timeline: Timeline, beats: list[Beat], action: int, seen:
         nodes = list_or_count(sorted({str(it.node) for it in newer}))
         why = tr("{nodes} refused because of {candidate}'s older log.", nodes=nodes, candidate=newer[0].candidate)
     sentence, reason = tr("Nobody wins term {term}.", term=term), sentences(*counts, why)
-    if not counts or any(it.sentence.startswith(sentence) for it in seen):  # An author's beat has no facts.
+    if not counts or any(it.sentence.startswith(sentence) for it in seen):  # An author's beat has no term.
         return beats
-    facts: Facts = {"term": term, "without_term": tr("Nobody wins this election.")}
-    lost = Beat("own", end, timeline.time_of(end), facts, sentence=sentence, reason=reason)
+    without_term = tr("Nobody wins this election.")
+    lost = Beat("own", end, timeline.time_of(end), sentence, reason, term=term, without_term=without_term)
     return sorted([*beats, lost], key=lambda it: it.position)
 
 
@@ -150,7 +149,7 @@ def name_skipped_elections(timeline: Timeline, beats: list[Beat], action: int) -
     tries = [(at, _term_at(timeline, at)) for at in timeline.postings("BecameCandidate") if at > action]
     told = max(it.current_term for it in timeline.state(action).nodes.values())
     for beat in (it for it in beats if it.is_about("elect.")):
-        term = beat.facts["term"]
+        term = beat.term
         first, last = max([told, *(it for it in won if it < term)]) + 1, term - 1
         losers = {str(timeline.event(at).node) for at, it in tries if first <= it <= last and at < beat.position}
         if losers and beat.is_about("elect.start", "elect.two", "elect.win"):
@@ -160,7 +159,7 @@ def name_skipped_elections(timeline: Timeline, beats: list[Beat], action: int) -
             nodes = list_or_count(sorted(losers))
             beat.reason = sentences(beat.reason, text.format(first=first, last=last, nodes=nodes))
         elif beat.is_about("elect.lost") and term > told and any(it == term and at < beat.position for at, it in tries):
-            start = tr("{node} has started term {term}.", node=beat.facts["node"], term=term)
+            start = tr("{node} has started term {term}.", node=beat.node, term=term)
             beat.reason = sentences(start, beat.reason)
         told = max(told, term)
 
@@ -177,15 +176,15 @@ def explain_surprises(timeline: Timeline, beats: list[Beat], action: int, seen: 
     if request := _request_after_restart(timeline.state(action), timeline.state(beats[0].position)):
         beats[0].reason = request
     for beat, following in pairwise(beats):
-        if following.is_about("entry.more") and following.position == beat.position and following.facts["count"] == 1:
+        if following.is_about("entry.more") and following.position == beat.position and following.count == 1:
             text = tr("{node} commits {what} at the same time.")
-            beat.reason = sentences(beat.reason, text.format(**following.facts))
+            beat.reason = sentences(beat.reason, following.fill(text))
     for beat in beats:
         if beat.is_about("elect.win"):
             _explain_shorter_log(timeline, beat)
         elif beat.is_about("elect.start"):
             cluster = timeline.state(beat.position)
-            beat.reason = _why_term_is_old(cluster, beat.facts["node"], beat.facts["term"]) or beat.reason
+            beat.reason = _why_term_is_old(cluster, beat.node, beat.term) or beat.reason
         elif beat.is_about("fault"):
             _explain_unknown_commit(timeline, beat)
         elif beat.is_about("entry.commit", "entry.can"):
@@ -195,14 +194,14 @@ def explain_surprises(timeline: Timeline, beats: list[Beat], action: int, seen: 
         return
     # These beats have room for a third sentence.
     short = (it for it in beats if sentence_count(it.reason) < 3)
-    if high := next((it for it in short if it.is_about("elect.") and it.facts["term"] > len(TERMS)), None):
+    if high := next((it for it in short if it.is_about("elect.") and it.term > len(TERMS)), None):
         high.reason = sentences(high.reason, colours)
 
 
 def _old_confirmations(cluster: Cluster, commit: Beat) -> str:
     """If a leader counts nodes that are now in a higher term, say why it can do that. Otherwise return ""."""
-    term = cluster.nodes[commit.facts["node"]].current_term
-    if not (ahead := [it for it in commit.facts["voters"] if cluster.nodes[it].current_term > term]):
+    term = cluster.nodes[commit.node].current_term
+    if not (ahead := [it for it in commit.voters if cluster.nodes[it].current_term > term]):
         return ""
     text = tr("{nodes} confirmed the entry in term {term}, before the new election. A late confirmation still counts.")
     return text.format(nodes=list_or_count(ahead), term=term)
@@ -215,7 +214,7 @@ def _nodes_before(timeline: Timeline, beat: Beat) -> dict[str, Node]:
 def explain_late_votes(timeline: Timeline, beats: list[Beat]) -> None:
     """If a winner hasn't counted a vote yet, say so. Otherwise the missing arrow would look like a refusal."""
     for win in (it for it in beats if it.is_about("elect.win") and sentence_count(it.reason) < 2):
-        name = win.facts["node"]
+        name = win.node
         if late := uncounted_voters(timeline.state(win.position), name):
             text = tr_count(
                 "{late} has voted for {node}, too, but this vote hasn't arrived.",
@@ -229,9 +228,9 @@ def explain_results(timeline: Timeline, beats: list[Beat]) -> None:
     """At the commit of a transaction, say whether its check succeeds. At the end of a lease, say what this means."""
     applied = map(timeline.event, timeline.postings("EntryApplied"))
     outcomes = {it.index: it.result.outcome for it in applied if isinstance(it, e.EntryApplied)}
-    for beat in (it for it in beats if it.is_about("entry.commit", "entry.can") and not it.facts.get("is_written")):
-        entry = timeline.state(beat.position).nodes[beat.facts["node"]].log.entry(beat.facts["index"])
-        text, outcome = entry.text if entry else "", outcomes.get(beat.facts["index"])
+    for beat in (it for it in beats if it.is_about("entry.commit", "entry.can") and not it.is_written):
+        entry = timeline.state(beat.position).nodes[beat.node].log.entry(beat.index)
+        text, outcome = entry.text if entry else "", outcomes.get(beat.index)
         if outcome == "else":
             beat.reason = tr("But the check in `{text}` fails.", text=text)
         elif outcome == "ok" and text.startswith("if "):
@@ -242,9 +241,9 @@ def explain_results(timeline: Timeline, beats: list[Beat]) -> None:
 
 def name_old_candidates(timeline: Timeline, beats: list[Beat]) -> None:
     """In a split vote, explain the ring of a node that is still a candidate in a lower term."""
-    for beat in (it for it in beats if it.is_about("elect.two", "elect.split") and not it.facts.get("is_written")):
+    for beat in (it for it in beats if it.is_about("elect.two", "elect.split") and not it.is_written):
         candidates = (it for it in timeline.state(beat.position).nodes.values() if it.role is CANDIDATE)
-        if old := [it.name for it in candidates if it.current_term < beat.facts["term"]]:
+        if old := [it.name for it in candidates if it.current_term < beat.term]:
             text = tr_count(
                 "{nodes} is still a candidate in a lower term.",
                 "{nodes} are still candidates in lower terms.",
@@ -257,8 +256,8 @@ def name_old_candidates(timeline: Timeline, beats: list[Beat]) -> None:
 def _explain_shorter_log(timeline: Timeline, win: Beat) -> None:
     """If a node with more entries has voted for the winner, say why, and mark the last entries of both nodes."""
     nodes = _nodes_before(timeline, win)
-    winner = nodes[win.facts["node"]]
-    longer = (nodes[name] for name in win.facts["voters"] if nodes[name].log.last_index > winner.log.last_index)
+    winner = nodes[win.node]
+    longer = (nodes[name] for name in win.voters if nodes[name].log.last_index > winner.log.last_index)
     if voter := next((it for it in longer if it.log.last_term < winner.log.last_term), None):
         text = tr("{voter} has more entries. But {node}'s log is newer, because its last entry has a higher term.")
         win.reason = text.format(voter=voter.name, node=winner.name)
@@ -281,7 +280,7 @@ def _explain_unknown_commit(timeline: Timeline, fault: Beat) -> None:
         text = tr("{what} stays filled: it is committed, so it is safe.")
         if entry.index > 1:
             text = tr("All committed entries stay filled, because they are safe.")
-        fault.facts["simple_reason"] = fault.reason
+        fault.simple_reason = fault.reason
         fault.reason = sentences(problem, text.format(what=entry_name(entry)))
 
 
@@ -348,14 +347,14 @@ def _why_this_term(timeline: Timeline, beat: Beat, won: int) -> str:
 
     If the running nodes use different lists of voters, also name the candidate's list.
     """
-    cluster, node, term = timeline.state(beat.position), beat.facts["node"], beat.facts["term"]
+    cluster, node, term = timeline.state(beat.position), beat.node, beat.term
     if term <= won + 1:
         return _own_list(cluster, node)
     terms = [str(it) for it in range(won + 1, term)]
     failed = tr_count("Nobody has won term {terms}.", "Nobody has won terms {terms}.", len(terms), terms=listed(terms))
     if len(terms) > 3:
         failed = tr("Nobody has won terms {first} to {last}.", first=terms[0], last=terms[-1])
-    text = tr("In term {term}, a candidate again needs {needs} votes.", term=term, needs=beat.facts["needs"])
+    text = tr("In term {term}, a candidate again needs {needs} votes.", term=term, needs=beat.needs)
     return sentences(failed, _own_list(cluster, node) or text)
 
 
@@ -376,7 +375,7 @@ def _own_list(cluster: Cluster, node: str) -> str:
 
 def _former_voter(timeline: Timeline, beat: Beat) -> str:
     """If a leader steps down because of a node that is a voter only in its own list, say so. Otherwise return ""."""
-    cluster, leader, node = timeline.state(beat.position), beat.facts.get("node", ""), beat.facts.get("by")
+    cluster, leader, node = timeline.state(beat.position), beat.node, beat.by
     if node and node in {*voters_of(config_of(cluster, node))} - {*voters_of(config_of(cluster, leader))}:
         return tr("{node} is a voter in its own list, but not in {leader}'s list.", node=node, leader=leader)
     return ""
@@ -384,8 +383,8 @@ def _former_voter(timeline: Timeline, beat: Beat) -> str:
 
 def _empty_entry(timeline: Timeline, beat: Beat) -> str:
     """If the winner of an election begins its term with an empty entry, say so. Otherwise return ""."""
-    node = timeline.state(timeline.index_at(beat.at_us)).nodes[beat.facts["node"]]
-    if beat.is_about("elect.win") and any(it.kind == "noop" and it.term == beat.facts["term"] for it in node.log):
+    node = timeline.state(timeline.index_at(beat.at_us)).nodes[beat.node]
+    if beat.is_about("elect.win") and any(it.kind == "noop" and it.term == beat.term for it in node.log):
         return tr("{node} adds an empty entry (–).", node=node.name)
     return ""
 
@@ -395,21 +394,17 @@ def _why_it_wins(timeline: Timeline, beat: Beat, won: int) -> str:
     refusals = (timeline.event(at) for at in timeline.postings("VoteRefused") if at < beat.position)
     behind = {it.candidate for it in refusals if isinstance(it, e.VoteRefused) and it.reason == "log" and it.term > won}
     logs = {name: (it.log.last_term, it.log.last_index) for name, it in timeline.state(beat.position).nodes.items()}
-    node = beat.facts["node"]
+    node = beat.node
     if not (older := sorted(it for it in behind if logs[it] < logs[node])):
         return ""
     text = tr("{node} has a newer log than {nodes}, and gets {count} votes. That is a majority.")
-    return text.format(node=node, count=beat.facts["share"], nodes=list_or_count(older))
+    return text.format(node=node, count=beat.share, nodes=list_or_count(older))
 
 
 def _left_waiting(timeline: Timeline, before: int, beat: Beat) -> str:
     """If a leader crashes or steps down in this beat, say what follows for the first person who waits."""
     cluster = timeline.state(beat.position)
-    gone = (
-        [it for it in beat.facts["affected"] if not runs(cluster, it)]
-        if beat.is_about("fault")
-        else [beat.facts["node"]]
-    )
+    gone = [it for it in beat.affected if not runs(cluster, it)] if beat.is_about("fault") else [beat.node]
     for node in timeline.state(before).leaders():
         readers = [it.client for it in node.reads.values() if is_person(it.client)]
         if readers and node.name in gone and not (beat.is_about("fault") and cluster.nodes[node.name].reads):

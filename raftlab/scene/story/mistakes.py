@@ -36,7 +36,7 @@ def add_timing_mistake(beats: list[Beat], variant: str) -> None:
     if kind == "elect.lost" and any(it.kind == kind for it in beats):  # A split vote would suggest another cause.
         beats[:] = [it for it in beats if not it.is_about("elect.two", "elect.split")]
     for beat in [it for it in beats if it.kind == kind][:1]:
-        name = beat.facts["nodes"][0] if kind == "elect.no" else beat.facts["node"]
+        name = beat.nodes[0] if kind == "elect.no" else beat.node
         mistake = _beat(beat, name, _corrected(name, correction), variant)
         for it in beats:
             it.reason = "" if it.reason == mistake.reason else it.reason
@@ -47,7 +47,7 @@ def add_timing_mistake(beats: list[Beat], variant: str) -> None:
 
 def _beat(cause: Beat, name: str, sentence: str, variant: str) -> Beat:
     reason = tr("A rule is off, so this happens: {sentence}", sentence=_VARIANTS[variant].sentence)
-    return Beat("found.mistake", cause.position, cause.at_us, {"node": name}, 99, sentence, reason)
+    return Beat("found.mistake", cause.position, cause.at_us, sentence, reason, 99, node=name)
 
 
 def _corrected(name: str, correction: str) -> str:
@@ -59,16 +59,16 @@ def add_mistakes(steps: list[NodeStep], beats: list[Beat]) -> None:
     off = steps[0].timeline.header.modified if steps else ()
     for variant in [it for it in _VARIANTS if it in off]:
         for step, (right, correct) in _wrong_steps(steps, off, variant).items():
-            own = [it for it in beats if it.facts["start"] <= step.start <= it.position]
+            own = [it for it in beats if it.start <= step.start <= it.position]
             # Show the mistake before the beats that follow from it.
             place = next((beats.index(it) + 1 for it in own if _is_wrong(it, step, correct)), len(beats))
             cause = (own or [step.beat("")])[-1 if _applies_twice(step) else 0]  # Applying comes after the commit.
             mistake = _beat(cause, step.name, _mistake(step, right, correct), variant)
-            mistake.facts["start"] = step.start
+            mistake.start = step.start
             beats.insert(place, mistake)
     for first, second in pairwise([it for it in beats if it.is_about("found.mistake")]):
-        if first.facts["start"] == second.facts["start"]:
-            second.sentence = tr("In the same step, {name} breaks another rule.", name=second.facts["node"])
+        if first.start == second.start:
+            second.sentence = tr("In the same step, {name} breaks another rule.", name=second.node)
 
 
 def _is_wrong(beat: Beat, step: NodeStep, correct: list[e.Event]) -> bool:
@@ -78,7 +78,7 @@ def _is_wrong(beat: Beat, step: NodeStep, correct: list[e.Event]) -> bool:
     if any(it.match_index not in right for it in step.all(e.ProgressChanged)):
         return True
     kinds = set(map(type, correct))
-    is_wrong_commit = "is_commit" in beat.facts and e.CommitAdvanced not in kinds
+    is_wrong_commit = beat.is_commit and e.CommitAdvanced not in kinds
     return beat.is_about("elect.win") or is_wrong_commit or e.ConfigRefused in kinds
 
 

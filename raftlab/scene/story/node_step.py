@@ -2,12 +2,11 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any, TypeVar, cast
+from typing import TYPE_CHECKING, Any, TypeVar
 
 from raftlab.core import events as e
 from raftlab.core.model import LEADER
 from raftlab.scene.story.beat import Beat
-from raftlab.scene.story.facts import Facts
 from raftlab.scene.words import tight
 
 if TYPE_CHECKING:
@@ -53,5 +52,6 @@ class NodeStep:
 
     def beat(self, sentence: str, *notes: str, kind: str = "found", **facts: Any) -> Beat:
         """Return a beat about this step. Later, `found.beats` builds its reason from the `notes`."""
-        facts = {"node": self.name, "start": self.start, "arrivals": [], "notes": list(notes), **facts}
-        return Beat(kind, self.last, self.at_us, cast("Facts", facts), 99, tight(sentence))
+        beat = Beat(kind, self.last, self.at_us, tight(sentence), weight=99, **facts)
+        beat.node, beat.start, beat.notes = self.name, self.start, list(notes)
+        return beat

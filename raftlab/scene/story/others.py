@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from itertools import islice
-from typing import TYPE_CHECKING, Any, Final, cast
+from typing import TYPE_CHECKING, Any, Final
 
 from raftlab.core import events as e
 from raftlab.core import messages as m
@@ -12,7 +12,6 @@ from raftlab.core.model import LEADER, Config
 from raftlab.core.rulebook import RULES
 from raftlab.language import sentences, shown, tr, tr_count
 from raftlab.scene.reach import config_of, groups, has_stopped_leading, own_copy, runs, share_in_words
-from raftlab.scene.story.facts import Facts
 from raftlab.scene.words import (
     entry_name,
     first_sentence_and_rest,
@@ -140,18 +139,17 @@ class Members:
         if not timeline.header.is_simulation:
             return  # Log files don't show every commit.
         for beat in walk.noted("conf.learn"):
-            facts, nodes = beat.facts, timeline.state(self._end_of(beat)).nodes
-            facts["reached"] = [name for name in facts["nodes"] if nodes[name].log.last_index >= facts["up_to"]]
+            nodes = timeline.state(self._end_of(beat)).nodes
+            beat.reached = [name for name in beat.nodes if nodes[name].log.last_index >= beat.up_to]
         for beat in walk.noted("conf.new"):
-            facts = beat.facts
             soon = timeline.index_at(beat.at_us + walk.cluster.parameters.election_timeout_max_us)
-            if not walk.commits.has(facts["index"], facts["entry_term"], min(soon, self._end_of(beat))):
-                facts["text"] = tr(
+            if not walk.commits.has(beat.index, beat.entry_term, min(soon, self._end_of(beat))):
+                beat.text = tr(
                     "{node} tries to change the voters to {voters}.",
-                    node=facts["node"],
-                    voters=list_or_count(facts["voters"], 5),
+                    node=beat.node,
+                    voters=list_or_count(beat.voters, 5),
                 )
-                facts["because"] = tr("This change isn't committed yet. Nodes without this entry use an older list.")
+                beat.because = tr("This change isn't committed yet. Nodes without this entry use an older list.")
 
     def _end_of(self, beat: Beat) -> int:
         """Return the position of the next fault, new leader or membership change after a beat, or the last position."""
@@ -173,8 +171,8 @@ class Members:
             if self._half is None:
                 self._half = self._confirm(self._counted[1:], because)
             else:
-                self._half.facts.update(cast("Facts", _confirming(self._counted[1:])))
-                self._half.facts |= {"because": because, "own": self._own}
+                self._half.nodes, self._half.own = self._counted[1:], self._own
+                self._half.text, self._half.because = _confirming(self._half.nodes), because
                 self._half.position, self._half.at_us = self.walk.position, self.walk.now_us
 
     def _leads_with(self, name: str, config: Config) -> bool:
@@ -185,7 +183,7 @@ class Members:
         index, config = self._joint
         return self.walk.note(
             "conf.yes", node=self._counted[0], index=index, old=config.outgoing, new=config.voters, because=because,
-            own=self._own, counted=counted, **_confirming(who, too=bool(counted)),
+            own=self._own, counted=counted, nodes=who, text=_confirming(who, too=bool(counted)),
         )  # fmt: skip
 
     def commit(self, event: e.CommitAdvanced) -> None:
@@ -194,12 +192,12 @@ class Members:
         joint = self._joint
         if joint is None or joint[0] > event.index or not self._leads_with(str(event.node), joint[1]):
             return
-        before = () if self._half is None else self._half.facts["nodes"]
+        before = () if self._half is None else self._half.nodes
         who = [name for name in self._counted[1:] if name not in before]
         because = tr("Now majorities of the old voters and of the new voters have sent a confirmation.")
         if self._counted and not self._own and not is_quorum(joint[1], self._counted[1:]):
             beat = self._confirm(self._counted[:1], because, self._counted[1:])
-            beat.facts["text"] = tr("{node} has saved the new list on its own disk.", node=event.node)
+            beat.text = tr("{node} has saved the new list on its own disk.", node=event.node)
             beat.position -= 1
         elif who:
             self._confirm(who, because, before).position -= 1
@@ -266,14 +264,14 @@ def _has_two_lists(config: Config) -> bool:
     return bool(config.outgoing) and set(config.outgoing) != set(config.voters)
 
 
-def _confirming(who: list[str], *, too: bool = False) -> dict[str, Any]:
-    """Return the facts of a beat in which nodes confirm a joint configuration."""
+def _confirming(who: list[str], *, too: bool = False) -> str:
+    """Return the sentence of a beat in which nodes confirm a joint configuration."""
     text = tr_count('{nodes} confirms "old+new".', '{nodes} confirm "old+new".', len(who), nodes=list_or_count(who))
     if too:
         text = tr_count(
             '{nodes} confirms "old+new", too.', '{nodes} confirm "old+new", too.', len(who), nodes=list_or_count(who)
         )
-    return {"nodes": who, "text": text}
+    return text
 
 
 def _half_confirmed(config: Config, counted: list[str]) -> str:
@@ -358,9 +356,11 @@ class Clients:
         elif "read-at-once" in cluster.off:
             return  # With this broken rule, the leader asks no other node.
         elif cluster.parameters.read_mode == "read_index" and not is_quorum(config_of(cluster, node.name), [node.name]):
-            asked = [it.facts for it in self.walk.noted("read.ask")[-1:] if it.at_us == self.walk.now_us]
-            client = {"client": asked[0]["client"]} if asked and asked[0]["node"] == event.node else {}
-            self.walk.once("read.proof", "situation", "node", node=event.node, situation=self.walk.situation, **client)
+            asked = [it for it in self.walk.noted("read.ask")[-1:] if it.at_us == self.walk.now_us]
+            client = asked[0].client if asked and asked[0].node == event.node else ""
+            self.walk.once(
+                "read.proof", "situation", "node", node=event.node, situation=self.walk.situation, client=client
+            )
 
     def store_read(self, event: e.RequestAccepted) -> None:
         """Add a beat if a leader stores a read as an entry in its log."""
@@ -394,7 +394,7 @@ class Clients:
 
     def answer_read(self, event: e.ReadAnswered) -> None:
         """Add a beat when a node answers a read. Its reason says whether the value can be old."""
-        for waits in [it for it in self.walk.noted("read.no") if it.facts.get("context") == event.context]:
+        for waits in [it for it in self.walk.noted("read.no") if it.context == event.context]:
             # The removed node does answer, so the beat from `wait_in_vain` was wrong.
             self.walk.forget(waits)
         revision, newest = self._newest.get((event.client, event.sequence), (0, None))
@@ -436,7 +436,7 @@ class Clients:
             client = _title(getattr(event, "client", ""))
             walk.note("read.answer", **facts, because=because, situation=walk.situation, client=client)
             return
-        for asked in [it for it in walk.noted("read.ask") if it.facts["key"] == key][-1:]:
+        for asked in [it for it in walk.noted("read.ask") if it.key == key][-1:]:
             walk.forget(asked)  # The story has already shown this read with the same answer.
 
     def answer(self, event: e.ClientAnswered) -> None:

@@ -4,14 +4,14 @@ from __future__ import annotations
 
 from bisect import bisect_left, bisect_right
 from functools import partial
-from typing import TYPE_CHECKING, Any, Final, cast
+from operator import attrgetter
+from typing import TYPE_CHECKING, Any, Final
 
 from raftlab.core import events as e
 from raftlab.core.log import UNKNOWN
 from raftlab.core.model import LEADER, Cluster, Config
 from raftlab.scene.kinds import KINDS
 from raftlab.scene.story.beat import Beat
-from raftlab.scene.story.facts import Facts
 from raftlab.view.quorum import configuration, voters_of
 
 if TYPE_CHECKING:
@@ -141,7 +141,7 @@ class Walk:
     def note(self, kind: str, position: int | None = None, **facts: Any) -> Beat:
         """Add a beat about the current event, or about an earlier one."""
         at_us = self.now_us if position is None else self.timeline.time_of(position)
-        beat = Beat(kind, self.position if position is None else position, at_us, cast("Facts", facts))
+        beat = Beat(kind, self.position if position is None else position, at_us, **facts)
         self.beats.append(beat)
         self._kinds[kind].append(beat)
         return beat
@@ -167,7 +167,8 @@ class Walk:
 
     def has(self, kind: str, **facts: Any) -> bool:
         """Return whether there is already a beat of this kind with these facts."""
-        return any(facts.items() <= beat.facts.items() for beat in reversed(self._kinds[kind]))
+        beats = self._kinds[kind]
+        return (kind, *facts.values()) in map(attrgetter("kind", *facts), reversed(beats)) if facts else bool(beats)
 
     @property
     def voters(self) -> tuple[str, ...]:

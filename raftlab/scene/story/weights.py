@@ -62,12 +62,12 @@ def weigh(found: list[Beat], about: tuple[str, ...], *, has_setup: bool) -> None
                     seen[other] = 0
                 elif other != "fault":
                     seen[other] = min(1, seen[other])
-            if beat.facts["back"]:
+            if beat.back:
                 beat.weight = max(ENOUGH, beat.weight - _REPAIR)
-        if beat.facts.get("was_committed"):
+        if beat.was_committed:
             beat.weight = WRITTEN - 1  # A story must never leave out the loss of a committed entry.
-        if (beat.is_about("entry.more") and beat.facts["count"] < 2) or (
-            beat.is_about("elect.start", "elect.again", "pre.") and beat.facts["is_alone"]
+        if (beat.is_about("entry.more") and beat.count < 2) or (
+            beat.is_about("elect.start", "elect.again", "pre.") and beat.is_alone
         ):
             beat.weight = 0
         if has_setup and action is not None and beat.position < action and not contested:
@@ -83,24 +83,24 @@ def lift_causes(found: list[Beat]) -> None:
             continue
         faults = [it for it in all_faults if it.position < beat.position]
         earlier = [it for it in reversed(found) if it.position < beat.position]
-        node, nodes = beat.facts.get("node"), set(beat.facts.get("nodes", ()))
-        causes = [[it for it in faults if it.facts["back"] and node in it.facts["affected"]]]
+        node, nodes = beat.node, set(beat.nodes)
+        causes = [[it for it in faults if it.back and node in it.affected]]
         if beat.is_about("entry.wait", "entry.old", "log.", "read.", "snap.send", "conf."):
-            causes.append([it for it in earlier if it.is_about("elect.win", "elect.many") and it.facts["node"] == node])
+            causes.append([it for it in earlier if it.is_about("elect.win", "elect.many") and it.node == node])
         if beat.is_about("log.", "snap.send"):
-            causes.append([it for it in faults if it.facts["network"] or nodes & set(it.facts["affected"])])
+            causes.append([it for it in faults if it.network or nodes & set(it.affected)])
         if beat.is_about("read.no", "read.answer"):
-            asked = [it for it in earlier if it.is_about("read.ask") and it.facts["key"] == beat.facts["key"]]
+            asked = [it for it in earlier if it.is_about("read.ask") and it.key == beat.key]
             # The client may have asked another node, which has forwarded the read.
-            causes.append([it for it in asked if it.facts["node"] == node] or asked)
+            causes.append([it for it in asked if it.node == node] or asked)
         if beat.is_about("broken"):  # For example, an old answer makes sense only after the commit that it misses.
-            causes.append([it for it in earlier if it.is_about("entry.can") and node not in (None, it.facts["node"])])
+            causes.append([it for it in earlier if it.is_about("entry.can") and node and it.node != node])
         if beat.is_about("elect.again"):  # Otherwise a leader loses its crown in this beat, and no sentence says so.
-            causes.append([it for it in found if it.is_about("down.term") and it.facts["term"] == beat.facts["term"]])
+            causes.append([it for it in found if it.is_about("down.term") and it.term == beat.term])
         if beat.is_about("conf.yes"):
             # If a beat says that the confirmations aren't enough, a later beat must show the missing ones.
             later = (it for it in found if it.kind == beat.kind and it.position > beat.position)
-            causes.append([it for it in later if it.facts["index"] == beat.facts["index"]])
+            causes.append([it for it in later if it.index == beat.index])
         for latest, *_ in filter(None, causes):
             latest.weight = max(latest.weight, beat.weight)
 
@@ -109,18 +109,13 @@ def heaviest(found: list[Beat], most: int) -> list[Beat]:
     """Return the `most` beats with the highest weights, in their original order. Drop beats that lack their cause."""
 
     def makes_sense(beat: Beat, among: list[Beat]) -> bool:
-        if "is_written" in beat.facts:  # The author knows best.
+        if beat.is_written:  # The author knows best.
             return True
         cause = beat.definition.needs
         if beat.is_about("elect.two"):  # Two rival candidates are interesting only together with the result.
-            return any(
-                it.is_about("elect.split", "elect.lost") and it.facts["term"] == beat.facts["term"] for it in among
-            )
+            return any(it.is_about("elect.split", "elect.lost") and it.term == beat.term for it in among)
         return not cause or any(
-            it.kind == cause
-            and it.facts.get("term") == beat.facts.get("term")
-            and (cause == "elect.two" or it.facts["node"] == beat.facts["node"])
-            for it in among
+            it.kind == cause and it.term == beat.term and (cause == "elect.two" or it.node == beat.node) for it in among
         )
 
     best = sorted((beat for beat in found if beat.weight >= ENOUGH), key=lambda beat: -beat.weight)

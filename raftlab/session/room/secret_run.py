@@ -41,7 +41,6 @@ from raftlab.scene.marks import Marks
 from raftlab.scene.picture import Picture, Row, shortened
 from raftlab.scene.scene import Show
 from raftlab.scene.story import Beat
-from raftlab.scene.story.facts import Facts
 from raftlab.scene.story.found.beats import step_beats
 from raftlab.scene.story.found.broken import broken_beat, missed_commands
 from raftlab.session.lane import Lane
@@ -127,7 +126,7 @@ class SecretRun:
             if told and is_solved and isinstance(command, Restart):
                 told[0].reason = _vote_after_restart(timeline, start, command.node) or told[0].reason
             told = [it for beat in told for it in (*_on_its_way(timeline, beat), beat)]
-            if is_paused and (checks := [at for at, it in enumerate(told) if "check" in it.facts]):
+            if is_paused and (checks := [at for at, it in enumerate(told) if it.check]):
                 beats += told[: checks[0] + 1]
                 break
             before = timeline.state(start - 1)
@@ -147,7 +146,7 @@ class SecretRun:
             # break-raft.yaml has one note for each beat after the first problem.
             beats.insert(len(beats) - len(experiment.damage_notes), first)
         for beat in beats:  # The reason says what the receivers do, so it must not appear before the messages arrive.
-            beat.facts["reason_waits"] = bool(beat.facts.get("arrivals"))
+            beat.reason_waits = bool(beat.arrivals)
         show = Show(timeline, beats=beats)
         show.add_detail(_for_players)
         if self.shows_damage:
@@ -204,14 +203,14 @@ def _problem_beat(timeline: Timeline, position: int, event: InvariantBroken) -> 
         beat.sentence, beat.reason = beat.reason, _NEVER_HAPPENS
         leader = cluster.leader()
         right = {it.text for it in leader.log.between(1, leader.log.last_index)} if leader else set()
-        beat.marked = Marks(commands=tuple(it for it in _commands_at(cluster, beat.facts["lit"]) if it not in right))
+        beat.marked = Marks(commands=tuple(it for it in _commands_at(cluster, beat.lit) if it not in right))
     elif event.invariant == DIFFERENT_DATA:
-        index = beat.facts["lit"]
+        index = beat.lit
         beat.marked = Marks(
             entries=tuple((it.name, index) for it in cluster.nodes.values() if it.commit_index >= index)
         )
     elif event.invariant == "Election Safety":  # not translated
-        beat.facts["bars"] = double_vote_bars(timeline, position, cluster.nodes[str(event.node)].current_term)
+        beat.bars = double_vote_bars(timeline, position, cluster.nodes[str(event.node)].current_term)
     return beat
 
 
@@ -226,7 +225,7 @@ def _on_its_way(timeline: Timeline, beat: Beat) -> Iterator[Beat]:
 
     The picture of `beat` then highlights this different entry.
     """
-    if beat.facts.get("arrivals") != [start := beat.facts.get("start")] or start is None:
+    if beat.arrivals != [start := beat.start]:
         return
     event = timeline.event(start)
     if not isinstance(event, MessageReceived) or not isinstance(message := event.message, AppendEntries):
@@ -237,18 +236,20 @@ def _on_its_way(timeline: Timeline, beat: Beat) -> Iterator[Beat]:
     if timeline.state(start - 1).nodes[name].log.term_at(check.index) in (None, check.term):
         return
     flight, entry = replace(look_of(message, event.sender, name).flight, stays=True), message.entries[0]
-    beat.facts["compared"] = check.index
+    beat.compared = check.index
     if any(isinstance(it, AppendRefused) and it.reason == "log" for it in timeline.events(start, beat.position + 1)):
-        beat.facts["check"] = replace(check, matches=False)
+        beat.check = replace(check, matches=False)
     what = tr("the empty entry") if entry.kind == "noop" else f"`{shortened(entry.text)}`"
     own = partial(Beat, "own", start - 1, beat.at_us)
     yield own(
-        {"on_its_way": flight},
+        on_its_way=flight,
         sentence=tr("{leader}'s message is on its way to {name}.", leader=event.sender, name=name),
         reason=tr("The message says: “Store {entry} as entry {index}.”", entry=what, index=entry.index),
     )
     yield own(
-        {"on_its_way": flight, "check": check, "lit": check.index},
+        on_its_way=flight,
+        check=check,
+        lit=check.index,
         sentence=tr("The message also asks: “Is your entry {index} from term {term}, like mine?”").format(
             index=check.index, term=check.term
         ),
@@ -264,7 +265,7 @@ def _commit_news(timeline: Timeline, start: int) -> Iterator[Beat]:
     if told and (leader := told[max(told)].leader):
         names = listed(sorted({it.name for it in told.values()}))
         sentence = tr("{leader} tells {names} of the commit.", leader=leader, names=names)
-        yield Beat("own", max(told), timeline.time_of(max(told)), {}, sentence=sentence)
+        yield Beat("own", max(told), timeline.time_of(max(told)), sentence)
 
 
 def _tell_lost_election(beat: Beat, events: list[Event]) -> None:
@@ -272,7 +273,7 @@ def _tell_lost_election(beat: Beat, events: list[Event]) -> None:
     winners = {it.node for it in events if isinstance(it, BecameLeader)}
     for it in events:
         if isinstance(it, BecameCandidate) and it.node not in winners:
-            beat.facts["lead_in"] = beat.sentence
+            beat.lead_in = beat.sentence
             beat.sentence = tr("{name} starts an election in term {term}, but doesn't win.", name=it.node, term=it.term)
 
 
@@ -306,9 +307,9 @@ def _stop_note(command: AnyCommand, timeline: Timeline, start: int, stop: int) -
 
 def _for_players(act: Act, beat: Beat, timeline: Timeline) -> Act:
     """Return the act with its own bars, check and message."""
-    end = replace(act.end, bars=beat.facts.get("bars") or act.end.bars, check=beat.facts.get("check"))
+    end = replace(act.end, bars=beat.bars or act.end.bars, check=beat.check)
     # A highlight helps only if the caption picks one of several entries.
-    lit = beat.facts.get("compared", beat.facts.get("lit", 0)) if any(len(it.log) > 1 for it in end.rows) else 0
+    lit = (beat.compared or beat.lit) if any(len(it.log) > 1 for it in end.rows) else 0
     end = replace(end, lit=lit)
     flights = act.flights
     if not end.bars:  # A confirmation has its sender's name only so that it can land in a bar.
@@ -334,7 +335,7 @@ def with_labels(act: Act, beat: Beat, timeline: Timeline) -> Act:
     if reasons := dict(_refusals(timeline, beat)):  # A "no" gets no beat of its own.
         end = replace(end, refused=tuple(reasons), reasons=tuple(reasons.items()))
     if beat.kind == "found.mistake":
-        rows = (replace(it, remark=tr("makes the mistake")) if it.name == beat.facts["node"] else it for it in end.rows)
+        rows = (replace(it, remark=tr("makes the mistake")) if it.name == beat.node else it for it in end.rows)
         start = end = replace(end, rows=tuple(rows))
     return with_own_commits(Act(start, _with_deletions(start, end), act.flights), beat, timeline)
 
@@ -422,15 +423,15 @@ def _votes(row: Row, timeline: Timeline, position: int) -> str:
 
 def _refusals(timeline: Timeline, beat: Beat) -> Iterator[tuple[str, str]]:
     """Yield each node that refuses to vote when a message of the beat arrives, and the label of its answer."""
-    for start in beat.facts.get("arrivals", ()):
+    for start in beat.arrivals:
         for at, it in takewhile(lambda it: not it[1].starts_step, enumerate(timeline.events(start + 1), start + 1)):
             if isinstance(it, VoteRefused):
                 yield str(it.node), refusal_words(it, timeline.state(at))
 
 
 def _beat(lane: Lane, sentence: str, reason: str = "", client_waits_at: str = "") -> Beat:
-    facts: Facts = {"node": client_waits_at, "client_words": tr_as("client", "waits")} if client_waits_at else {}
-    return Beat("own", lane.position, lane.now_us, facts, 0, sentence, reason)
+    words = tr_as("client", "waits") if client_waits_at else ""
+    return Beat("own", lane.position, lane.now_us, sentence, reason, node=client_waits_at, client_words=words)
 
 
 def _quiet_reason(command: AnyCommand, before: Cluster) -> str:

@@ -89,7 +89,7 @@ def found_beats(timeline: Timeline, stop: int) -> list[Beat]:
         last = broken_beat(timeline, stop - 1, broken)
         others = {it.invariant for it in findings} - {broken.invariant}
         notes = [tr("The run also breaks “{name}”.", name=shown(it)) for it in GUARANTEES if it in others]
-        last.facts["left_out"] = [] if is_reach else notes
+        last.left_out = [] if is_reach else notes
         beats.append(replace(last, reason=sentences(last.reason, *notes)) if is_reach else last)
     return sorted(beats, key=lambda beat: beat.position)
 
@@ -120,16 +120,16 @@ def _told(steps: list[NodeStep], style: _Style) -> list[Beat]:
     for step in steps:
         _tell(step, beats, style)
     for beat in beats:
-        missing = beat.facts.get("missing", [])
+        missing = beat.missing
         # Without one of these notes, the story can be false. So keep them all, but say each note only once.
-        notes = list(dict.fromkeys(beat.facts["notes"]))
-        if style.tells_missed_leader and beat.facts.get("misses_leader"):
+        notes = list(dict.fromkeys(beat.notes))
+        if style.tells_missed_leader and beat.misses_leader:
             notes.append(missing[0])  # Otherwise the reader wonders why the old leader doesn't step down.
         votes = _votes_on_their_way(beat, steps)
         for note in [it for it in (*missing, *votes) if it not in notes]:
             if style.has_details or not notes or cells(tight(sentences(*notes, note))) <= LONGEST_REASON:
                 notes.append(note)
-        beat.facts["left_out"] = [it for it in missing if it not in notes]  # A printed story has room for these.
+        beat.left_out = [it for it in missing if it not in notes]  # A printed story has room for these.
         # Lost messages come last. Otherwise "The votes haven't arrived yet" seems to be about a lost message.
         beat.reason = tight(sentences(*sorted(notes, key=lambda note: note in missing)))
     return beats
@@ -137,7 +137,7 @@ def _told(steps: list[NodeStep], style: _Style) -> list[Beat]:
 
 def _votes_on_their_way(beat: Beat, steps: list[NodeStep]) -> Iterator[str]:
     """Yield a sentence if all votes of a beat are still in the network. It explains why the bar lacks them."""
-    voters = [it for it in steps if it.start in beat.facts["arrivals"] and it.all(e.VoteGranted)]
+    voters = [it for it in steps if it.start in beat.arrivals and it.all(e.VoteGranted)]
     votes = [it for step in voters for it in step.all(e.MessageSent) if isinstance(it.message, m.RequestVoteReply)]
     if voters and sum(it.fate == "deliver" and (it.due_us or 0) > beat.at_us for it in votes) == len(voters):
         one = tr("{name}'s vote hasn't arrived yet.", name=voters[0].name)
@@ -175,16 +175,16 @@ def _tell(step: NodeStep, beats: list[Beat], style: _Style) -> None:
                 why = sentences(why, tr("It sends several entries at once."))
             beats.append(step.beat(sentence, why, *notes[1:], arrivals=[step.start]))  # Note 0 is the step-down.
         elif style.stresses_step_down and step.leads_on() and isinstance(first.message, m.AppendEntries):
-            beats += (step.beat(it.sentence, *it.facts["notes"], arrivals=[step.start]) for it in result_beats(step))
+            beats += (step.beat(it.sentence, *it.notes, arrivals=[step.start]) for it in result_beats(step))
             return
         elif again := sent_again(step, first):
             text = tr("{sender} tries again, and now sends {entries} to {name}.")
             sentence = text.format(sender=first.sender, name=step.name, entries=entry_names(again))
             beats.append(step.beat(sentence, *notes, arrivals=[step.start]))
-        elif beats and cause in beats[-1].facts.get("sends", ()) and not is_copy and not step.leads_on():
+        elif beats and cause in beats[-1].sends and not is_copy and not step.leads_on():
             beats[-1].position, beats[-1].at_us = step.last, step.at_us
-            beats[-1].facts["arrivals"].append(step.start)
-            beats[-1].facts["notes"] += notes
+            beats[-1].arrivals.append(step.start)
+            beats[-1].notes += notes
         elif notes or is_copy or (isinstance(first.message, REQUESTS) and style.tells_every_request):
             sentence = arrival_sentence(step, first, is_copy=is_copy, is_late=is_late)
             if is_late and isinstance(first.message, m.AppendEntries) and first.message.entries:
@@ -196,7 +196,7 @@ def _tell(step: NodeStep, beats: list[Beat], style: _Style) -> None:
     beats += result_beats(step)
     sent = step.all(e.MessageSent) if beats and beats[-1].is_about("elect.win") and step.all(e.BecameLeader) else []
     if sent and all(is_heartbeat(it.message) and it.fate != "deliver" for it in sent):
-        beats[-1].facts["missing"] = [tr("Its heartbeats are lost.")]
+        beats[-1].missing = [tr("Its heartbeats are lost.")]
 
 
 def _action_beats(step: NodeStep, style: _Style) -> list[Beat]:
@@ -212,5 +212,5 @@ def _action_beats(step: NodeStep, style: _Style) -> list[Beat]:
     if results := [*step.all(e.BecameLeader), *commits]:
         beat.position = step.start + step.events.index(results[0]) - 1  # The next beat shows the result.
     if any(it.reads for it in step.all(e.ClientAsked)):
-        beat.facts["client_words"] = tr_as("client", "asks")
+        beat.client_words = tr_as("client", "asks")
     return [beat]

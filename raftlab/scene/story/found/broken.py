@@ -13,7 +13,6 @@ from raftlab.core.rulebook.rule import GUARANTEES
 from raftlab.language import sentences, shown, tr
 from raftlab.scene.marks import Marks
 from raftlab.scene.story.beat import Beat
-from raftlab.scene.story.facts import Facts
 from raftlab.scene.story.found.names import client_label, entry_content, names_key
 from raftlab.scene.words import entry_name, list_or_count
 
@@ -25,11 +24,11 @@ if TYPE_CHECKING:
     from raftlab.trace import Timeline
 
 
-def broken_sentence(broken: e.InvariantBroken, *, is_found: bool = False) -> str:
+def _broken_sentence(broken: e.InvariantBroken) -> str:
     """Return a sentence that names the broken invariant. Only some invariants are guarantees of Raft."""
     if broken.invariant in GUARANTEES:
         return tr("This run breaks the guarantee “{name}”.", name=shown(broken.invariant))
-    if is_found and broken.invariant != "Liveness":
+    if broken.invariant != "Liveness":
         return tr("This run fails raftlab's extra check “{name}”.", name=shown(broken.invariant))
     return tr("This run breaks {invariant}.", invariant=shown(broken.invariant))
 
@@ -38,11 +37,11 @@ def broken_beat(timeline: Timeline, position: int, broken: e.InvariantBroken) ->
     """Return the beat that explains how an invariant broke. It names no revision, as the picture shows none."""
     found: list[tuple[Entry, str]] = []
     reason = tr("{sentence}.", sentence=shown(broken.text))
-    facts: Facts = {"node": broken.node or ""}
+    node, client_words = broken.node or "", ""
     if broken.invariant == "Linearizable Read":
         reason = _old_answer(timeline, position)
         if read := _last_read(timeline, position):
-            facts = {"node": read.node or "", "client_words": client_label(read)}
+            node, client_words = read.node or "", client_label(read)
     elif broken.invariant == "Election Safety":
         reason = _several_leaders(timeline.state(position), broken.node) or reason
     elif broken.invariant == "At Most Once":  # The checker's text names the client, but the story doesn't.
@@ -55,18 +54,12 @@ def broken_beat(timeline: Timeline, position: int, broken: e.InvariantBroken) ->
     elif broken.invariant == "State Machine Safety":
         found = list(_applied_differences(timeline, position))
     lit, reason = next(((entry.index, sentence) for entry, sentence in found), (0, reason))
-    facts["lit"] = lit
-    marked = Marks(clients=(tr("client"),) if "client_words" in facts else ())
-    return Beat(
-        "broken",
-        position,
-        timeline.time_of(position),
-        facts,
-        99,
-        broken_sentence(broken, is_found=True),
-        reason,
-        marked=marked,
+    beat = Beat(
+        "broken", position, timeline.time_of(position), _broken_sentence(broken), reason, 99, node=node, lit=lit
     )
+    if client_words:
+        beat.client_words, beat.marked = client_words, Marks(clients=(tr("client"),))
+    return beat
 
 
 def _several_leaders(cluster: Cluster, name: str | None) -> str:
