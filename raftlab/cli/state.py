@@ -209,7 +209,7 @@ def _print_text(found: dict[str, Any], opened: Opened) -> None:
 
 def _members(config: dict[str, Any]) -> str:
     """Return a text that names the voters and learners. During joint consensus, it names the old voters, too."""
-    from raftlab.view.describe import config_text
+    from raftlab.view.message_words import config_text
 
     return config_text(Config(tuple(config["voters"]), tuple(config["outgoing"]), tuple(config["learners"])))
 

@@ -63,7 +63,7 @@ def page(
     clocks = [_clock(show, show.clock_us(number), when) for number in range(len(show.beats))]
     beats = [_beat(show, number, colours, clocks[number]) for number in range(len(show.beats))]
     data = {
-        "colours": colours.pairs, "layouts": layouts, "beats": beats, "flight": FLIGHT_MS, "change": CHANGE_MS,
+        "colours": list(colours.places), "layouts": layouts, "beats": beats, "flight": FLIGHT_MS, "change": CHANGE_MS,
         "words": _WORDS, "start": len(beats) if opens_at_end else 1,
     }  # fmt: skip
     script = "\n".join((_PAGE / name).read_text("utf-8") for name in ("painter.js", "page.js"))
@@ -102,17 +102,11 @@ class _Colours:
     """A list of colour pairs. Each pair has one colour for the dark theme and one for the light theme."""
 
     def __init__(self) -> None:
-        self.pairs: list[tuple[str, str]] = []
-        self._places: dict[tuple[str, str], int] = {}
+        self.places: dict[tuple[str, str], int] = {}
 
     def place(self, dark: str, light: str) -> int:
         """Return the index of a pair in the list, and add the pair if it is new. Return -1 for no colour."""
-        if not dark:
-            return -1
-        place = self._places.setdefault((dark, light), len(self.pairs))
-        if place == len(self.pairs):
-            self.pairs.append((dark, light))
-        return place
+        return self.places.setdefault((dark, light), len(self.places)) if dark else -1
 
 
 class _Shapes:

@@ -73,7 +73,7 @@ def space_time_svg(timeline: Timeline, start: int, stop: int) -> str:
                 most_events=MOST_EVENTS,
             )
         )
-    window = window_between(timeline, start, stop, 1)
+    window = window_between(timeline, start, stop)
     rows = window.rows()
     if len(rows) > MOST_ROWS:
         raise TraceError(

@@ -102,7 +102,7 @@ class ActOrder:
             last = max(last, self._arrival(beat, following))
         elif beat.is_about("elect.no") and following is not None and following.position > last:
             # Other voters get the same request at the same time. They must not keep their old term in the picture.
-            last = max(last, min(self._timeline.index_at(beat.at_us), self._before(following)))
+            last = max(last, min(self._timeline.index_at(beat.at_us), director.before(following.first_position)))
         elif following is not None and following.position <= last:
             # Here one step of a node is split into two beats, such as the last vote and the win.
             shown = max(earlier.shown, min(act.end.position, director.before(beat.position)))
@@ -134,7 +134,9 @@ class ActOrder:
         if following is not None:
             # A refused request changes no picture. So all requests of that moment can arrive before the refusal's beat.
             is_refusal = following.is_about("elect.no")
-            limit = min(limit, timeline.index_at(following.at_us) if is_refusal else self._before(following))
+            limit = min(
+                limit, timeline.index_at(following.at_us) if is_refusal else director.before(following.first_position)
+            )
         flights = [it for it in act_for(director, beat).flights if not it.is_late]
         answers = {(it.source, it.target) for it in flights if it.after_ms}
         unsent = {(it.source, it.target) for it in flights if not it.after_ms}
@@ -150,10 +152,6 @@ class ActOrder:
             elif isinstance(event, e.MessageDropped) and event.cause in flying and event.reason == "down":
                 last = position  # Otherwise a restart after this beat would let the node get the message.
         return director.after(last)
-
-    def _before(self, beat: Beat) -> int:
-        """Return the position of the last event before a beat begins."""
-        return self._director.before(beat.start if beat.is_about("log.drop") else beat.position)
 
     def _moved(self, picture: Picture, position: int) -> Picture:
         """Return the picture with the nodes as they are at `position`. Keep its bars and its highlights."""

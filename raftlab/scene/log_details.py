@@ -16,7 +16,7 @@ from raftlab.language import tr, tr_as
 from raftlab.scene.acts.director import Act, Flight
 from raftlab.scene.acts.elections import ROUND_TRIP_MS
 from raftlab.scene.acts.messages import look_of
-from raftlab.scene.picture import NO, YES, Check, is_beyond_commit
+from raftlab.scene.picture import NO, YES, Check, Picture, is_beyond_commit
 from raftlab.view.quorum import lease_age_us, uncounted_voters, voters_of
 
 if TYPE_CHECKING:
@@ -24,7 +24,7 @@ if TYPE_CHECKING:
 
     from raftlab.core.log import Log
     from raftlab.core.model import Cluster, Config, Node
-    from raftlab.scene.picture import Cell, Picture, Row
+    from raftlab.scene.picture import Cell, Row
     from raftlab.scene.story import Beat
     from raftlab.trace import Timeline
 
@@ -65,7 +65,7 @@ def with_check(act: Act, beat: Beat, timeline: Timeline) -> Act:
     """Return the animation with the check of the beat's AppendEntries. The result appears when the message arrives."""
     if not beat.is_about("message", "log.drop", "log.catchup"):
         return act
-    position = timeline.step_start(beat.start if beat.is_about("log.drop") else beat.position)
+    position = timeline.step_start(beat.first_position)
     event = timeline.event(position)
     if not isinstance(event, MessageReceived) or not (asked := check_in(event.message, str(event.node))):
         return act
@@ -118,7 +118,7 @@ def with_commit_indices(act: Act, beat: Beat, timeline: Timeline) -> Act:
             picture, rows=tuple(replace(it, commit_index=nodes[it.name].commit_index) for it in picture.rows)
         )
 
-    return replace(act, start=marked(act.start), end=marked(act.end))
+    return act.changed(marked)
 
 
 def with_removed_nodes(act: Act, beat: Beat, timeline: Timeline) -> Act:
@@ -137,7 +137,7 @@ def with_removed_nodes(act: Act, beat: Beat, timeline: Timeline) -> Act:
         rows = (replace(it, group=tr("removed")) if it.name in removed and it.log else it for it in picture.rows)
         return replace(picture, rows=tuple(rows))
 
-    return replace(act, start=labelled(act.start), end=labelled(act.end))
+    return act.changed(labelled)
 
 
 def with_voter_roles(act: Act, beat: Beat, timeline: Timeline) -> Act:
@@ -155,12 +155,12 @@ def with_voter_roles(act: Act, beat: Beat, timeline: Timeline) -> Act:
             picture, rows=tuple(replace(it, group=it.group or label(it, picture.config)) for it in picture.rows)
         )
 
-    return replace(act, start=labelled(act.start), end=labelled(act.end))
+    return act.changed(labelled)
 
 
 def without_pale_nodes(act: Act, beat: Beat, timeline: Timeline) -> Act:
     """Show all nodes in their full colours. A pale node can look broken."""
-    return replace(act, start=act.start.without_pale_nodes(), end=act.end.without_pale_nodes())
+    return act.changed(Picture.without_pale_nodes)
 
 
 def with_leases(act: Act, beat: Beat, timeline: Timeline) -> Act:
@@ -190,7 +190,7 @@ def with_snapshot_terms(act: Act, beat: Beat, timeline: Timeline) -> Act:
         )
         return replace(picture, rows=tuple(rows))
 
-    return replace(act, start=labelled(act.start), end=labelled(act.end))
+    return act.changed(labelled)
 
 
 def with_unsaved_entries(act: Act, beat: Beat, timeline: Timeline) -> Act:
@@ -217,7 +217,7 @@ def _with_remarks(act: Act, timeline: Timeline, remark: Callable[[Node, Cluster]
             rows=tuple(replace(it, remark=it.remark or remark(cluster.nodes[it.name], cluster)) for it in picture.rows),
         )
 
-    return replace(act, start=labelled(act.start), end=labelled(act.end))
+    return act.changed(labelled)
 
 
 def with_conflict(act: Act, beat: Beat, timeline: Timeline) -> Act:
@@ -230,8 +230,7 @@ def with_conflict(act: Act, beat: Beat, timeline: Timeline) -> Act:
 
 def with_own_commits(act: Act, beat: Beat, timeline: Timeline) -> Act:
     """Fill only the entries that their own node counts as committed. Also add the labels of `with_commit_news`."""
-    act = with_commit_news(act, beat, timeline)
-    return replace(act, start=_as_each_node_knows(act.start, timeline), end=_as_each_node_knows(act.end, timeline))
+    return with_commit_news(act, beat, timeline).changed(lambda it: _as_each_node_knows(it, timeline))
 
 
 def with_commit_news(act: Act, beat: Beat, timeline: Timeline) -> Act:
@@ -303,7 +302,7 @@ def with_broken_links(act: Act, beat: Beat, timeline: Timeline) -> Act:
         one_way = tuple((a, b) for it in others for a, b in (it, it[::-1]) if not is_cut(b, a))
         return replace(picture, broken=others, one_way=one_way)
 
-    return replace(act, start=marked(act.start), end=marked(act.end))
+    return act.changed(marked)
 
 
 def with_late_votes(act: Act, beat: Beat, timeline: Timeline) -> Act:
@@ -349,4 +348,4 @@ def _with_labels(act: Act, labelled: Callable[[Cell], Cell]) -> Act:
         )
         return replace(picture, rows=rows, longest=_LONGEST_LABEL)
 
-    return replace(act, start=marked(act.start), end=marked(act.end))
+    return act.changed(marked)

@@ -23,7 +23,7 @@ from raftlab.scene.picture import ASK, NO, UNTOLD, Bar, Picture, Row, Stage, sid
 from raftlab.scene.reach import config_of, groups, own_copy, share_of, sides
 from raftlab.scene.scene import Flying, Scene
 from raftlab.view.new_ids import id_label
-from raftlab.view.quorum import committed_index, voters_of
+from raftlab.view.quorum import committed_index, counted_voters, voters_of
 
 if TYPE_CHECKING:
     from collections.abc import Collection, Sequence
@@ -202,7 +202,7 @@ def _votes(cluster: Cluster, event: Event, *, given: bool) -> tuple[Bar, ...]:
 
 def _vote_bar(cluster: Cluster, node: Node, *, given: bool) -> Bar:
     voters = tuple(voters_of(config_of(cluster, node.name)))
-    yes = tuple(name for name, granted in node.votes.items() if granted and name in voters)
+    yes = tuple(name for name in counted_voters(node) if name in voters)
     if given and node.role is CANDIDATE:
         vote = (node.current_term, node.name)
         nodes = sorted(cluster.nodes.values(), key=lambda it: it is not node)

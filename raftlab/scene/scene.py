@@ -282,9 +282,9 @@ class Show:
             act, beat = self._whole_act(number), self.beats[number]
             if beat.is_about("entry.more") and number and self.beats[number - 1].position == beat.position:
                 act = Act(act.end, act.end)  # The previous beat has already shown this commit.
-            if self.is_lecture and self.beats[number].is_about("down.term"):
-                act = with_buyers_of(act, [self.beats[number].node])
-            if self.is_lecture and self._follows_action and self.beats[number].is_about("fault"):
+            if self.is_lecture and beat.is_about("down.term"):
+                act = with_buyers_of(act, [beat.node])
+            if self.is_lecture and self._follows_action and beat.is_about("fault"):
                 act = with_buyers_of(act, [row.name for row in act.end.rows if row.status == "crashed"])
             if self.is_lecture and beat.is_about("entry.send"):
                 # A slow message that vanishes would look like a lost message.
@@ -293,15 +293,14 @@ class Show:
             if self._groups:
                 act = without_covered_groups(act)
             if self.hidden:
-                act = Act(act.start.without(self.hidden), act.end.without(self.hidden), act.flights)
+                act = act.changed(lambda it: it.without(self.hidden))
             if self._hides_terms:
                 flights = (
                     replace(it, term=1, replaces=tuple((index, 1) for index, _ in it.replaces))
                     for it in act.flights
                     if it.kind != "term"
                 )
-                start, end = (_for_beginners(it) for it in (act.start, act.end))
-                act = Act(start, end, tuple(flights))
+                act = replace(act, flights=tuple(flights)).changed(_for_beginners)
             if self._cuts:
                 act = self._with_cuts(act, number)
             self._acts[number] = act
@@ -315,36 +314,39 @@ class Show:
         flights = tuple(it for it in act.flights if len({side.get(it.source), side.get(it.target)} - {None}) < 2)
         return Act(replace(act.start, cuts=cuts), replace(act.end, cuts=cuts), flights)
 
+    def _plain_act(self, number: int) -> Act:
+        """Return the pictures and messages of a beat, without the details of a lesson or a lecture."""
+        return act_for(self._director, self.beats[number]) if self._order is None else self._order.stop(number).act
+
     def _whole_act(self, number: int) -> Act:
         """Return the pictures and messages of a beat, before `act` removes the hidden details."""
-        act = act_for(self._director, self.beats[number]) if self._order is None else self._order.stop(number).act
+        act, beat = self._plain_act(number), self.beats[number]
         if self.is_lecture and self._order is not None:
             act = Act(
                 self._detailed(act.start, number, number), self._detailed(act.end, number, number + 1), act.flights
             )
-            act = with_late_votes(act, self.beats[number], self.timeline)
-            if self.beats[number].is_about("message"):
-                act = with_check(act, self.beats[number], self.timeline)
-            elif arrival := self.beats[number].arrival:
+            act = with_late_votes(act, beat, self.timeline)
+            if beat.is_about("message"):
+                act = with_check(act, beat, self.timeline)
+            elif arrival := beat.arrival:
                 act = with_coming_check(act, self.timeline.event(arrival))
             elif number and self.beats[number - 1].arrival:
                 act = replace(act, flights=())  # The previous beat has already shown the message.
         elif self.is_lecture:
-            act = replace(act, start=of_recording(act.start), end=of_recording(act.end))
-        elif self.beats[number].has_timers:
-            act = replace(act, start=with_timers(act.start, self.timeline), end=with_timers(act.end, self.timeline))
-        if number and self.beats[number - 1].has_timers and self.beats[number].is_about("elect.start", "elect.two"):
+            act = act.changed(of_recording)
+        elif beat.has_timers:
+            act = act.changed(lambda it: with_timers(it, self.timeline))
+        if number and self.beats[number - 1].has_timers and beat.is_about("elect.start", "elect.two"):
             act = replace(act, start=after_timeout(act.start, self.act(number - 1).end))
         for detail in self._details:
-            act = detail(act, self.beats[number], self.timeline)
-        if self.is_lecture and self.beats[number].is_about("message"):
+            act = detail(act, beat, self.timeline)
+        if self.is_lecture and beat.is_about("message"):
             act = with_check_answer(act)
-        if self._details and number and self.beats[number].is_about("entry.yes", "stays", *_COMMITS):
+        if self._details and number and beat.is_about("entry.yes", "stays", *_COMMITS):
             # A lesson's text can be about a deletion, so the last picture must still show it.
-            start, end = (replace(it, deleted=self.act(number - 1).end.deleted) for it in (act.start, act.end))
-            act = Act(start, end, act.flights)
+            act = act.changed(lambda it: replace(it, deleted=self.act(number - 1).end.deleted))
         # Two pictures that look the same must be equal, or the animation would wait for a change.
-        act = replace(act, start=replace(act.start, position=0), end=replace(act.end, position=0))
+        act = act.changed(lambda it: replace(it, position=0))
         if self._director.stage.is_recording:  # In a recording, a bug can really make a term or a commit index go down.
             return act
         if number and self._start_us(number) - self.beats[number - 1].at_us < SOON_US:
@@ -358,39 +360,37 @@ class Show:
 
         A script can change timers, so only its author knows when to show them.
         """
-        cluster = self.timeline.state(picture.position)
+        beat, cluster = self.beats[number], self.timeline.state(picture.position)
         later = {it.position for it in self.beats[ended:] if it.is_about("client.told")}
         sales = [it for it in self._sales if it.position <= picture.position]
         untold = [it for it in sales if it.position in later]
-        if self.beats[number].is_about("fault") and all(len(it.counted) == len(it.voters) for it in picture.bars):
+        if beat.is_about("fault") and all(len(it.counted) == len(it.voters) for it in picture.bars):
             picture = replace(picture, bars=())  # The leader reaches every voter, so there is nothing to count.
-        told, others = (
-            [it for it in sales if it not in untold],
-            uncollected(self.timeline, picture.position, self._sales),
-        )
-        indexes = {it.command: it.index for it in told} | others
+        sold = [it for it in sales if it not in untold]
+        others = uncollected(self.timeline, picture.position, self._sales)
+        indexes = {it.command: it.index for it in sold} | others
         order = tuple(sorted(indexes, key=indexes.__getitem__))
-        picture = replace(with_buyers(picture, cluster, told, untold), uncollected=tuple(others), ticket_order=order)
-        if self.beats[number].is_about("stays") and any(it.is_waiting for it in picture.waiting):
+        picture = replace(with_buyers(picture, cluster, sold, untold), uncollected=tuple(others), ticket_order=order)
+        if beat.is_about("stays") and any(it.is_waiting for it in picture.waiting):
             picture = replace(picture, bars=())  # A bar would hide the buyer.
-        if self.beats[number].shows_reach and picture.waiting:  # A bar makes room only for `client`.
+        if beat.shows_reach and picture.waiting:  # A bar makes room only for `client`.
             picture = replace(picture, client=picture.waiting[0], waiting=picture.waiting[1:])
-        if self.beats[number].is_about("client.told"):  # The copies on the other nodes are the reason for the answer.
+        if beat.is_about("client.told"):  # The copies on the other nodes are the reason for the answer.
             picture = picture.without_pale_nodes()
         if any(it.is_about("read.ask") for it in self.beats):
             # A node has room for only one client. So a buyer would seem to turn into the reader.
             picture = replace(picture, waiting=())
-        if self.beats[number].reason in self._own_reasons:
-            picture = with_named_nodes(picture, self.beats[number])
+        if beat.reason in self._own_reasons:
+            picture = with_named_nodes(picture, beat)
         picture = with_groups(picture, self._groups)
-        shown = self.beats[number].of or self.beats[number]
+        shown = beat.of or beat
         if self._sales and shown.is_about("read.answer"):
             picture = with_answer(picture, shown)
-        if self.beats[number].only_nodes:
+        if beat.only_nodes:
             picture = replace(picture, bars=(), lit=0, client=None, waiting=())
-        if frames := self.beats[number].frames:
+        if frames := beat.frames:
             picture = replace(picture.without_pale_nodes(), frames=frames, bars=())  # The labels need the bars' room.
-        if self.beats[number].has_timers:
+        if beat.has_timers:
             return with_timers(picture, self.timeline)
         is_race = self._follows_action and shown.is_about("fault")  # Later, clocks would come and go.
         timed = racing_followers(picture, self.timeline) if is_race else []
@@ -430,8 +430,7 @@ class Show:
 
     def first_of(self, number: int) -> int:
         """Return the position of the state in a beat's first picture."""
-        act = act_for(self._director, self.beats[number]) if self._order is None else self._order.stop(number).act
-        return act.start.position
+        return self._plain_act(number).start.position
 
     def last_of(self, number: int) -> int:
         """Return the position of the last event that a beat shows. This includes the arrival of its messages."""

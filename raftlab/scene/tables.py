@@ -152,10 +152,7 @@ def _timers(table: Table, timeline: Timeline, position: int) -> Iterator[tuple[B
         return None if timer is None else max(0, timer.due_us - cluster.now_us)
 
     # A beat can stop inside a node's step: the old timer has run out, and the new one starts a few events later.
-    last = position
-    while last + 1 < len(timeline) and not timeline.event(last + 1).starts_step:
-        last += 1
-    cluster, after_step = timeline.state(position), timeline.state(last)
+    cluster, after_step = timeline.state(position), timeline.state(timeline.step_end(position))
     event = timeline.event(position) if position >= 0 else None
     return _times(table, cluster, left_us, table.full_us or cluster.parameters.election_timeout_max_us)
 

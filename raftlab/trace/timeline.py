@@ -336,6 +336,12 @@ class Timeline:
 
     # -- searching -------------------------------------------------------------------------------------------
 
+    def step_end(self, position: int) -> int:
+        """Return the position of the last event in the step that contains `position`."""
+        while position + 1 < len(self) and not self.event(position + 1).starts_step:
+            position += 1
+        return position
+
     def next(self, query: Query | str, position: int) -> int | None:
         """Return the first match after `position`, or None. `query` can also be an index key such as "node:n1"."""
         return nearest(self, _matcher(query), position + 1, len(self), 1)

@@ -9,11 +9,7 @@ from raftlab.core.log import UNKNOWN
 from raftlab.core.settings import CHOICES
 from raftlab.core.times import format_span
 from raftlab.language import tr, tr_as, tr_count
-from raftlab.view.clauses import (
-    close_gaps,
-    with_commas,
-    with_semicolons,
-)
+from raftlab.view.clauses import close_gaps, with_commas, with_semicolons
 from raftlab.view.message_words import code
 
 if TYPE_CHECKING:

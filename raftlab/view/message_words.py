@@ -12,11 +12,7 @@ from raftlab.core import messages as m
 from raftlab.core.log import UNKNOWN
 from raftlab.core.model import Config
 from raftlab.language import tr, tr_as, tr_count
-from raftlab.view.clauses import (
-    by_term,
-    followed_by,
-    with_semicolons,
-)
+from raftlab.view.clauses import by_term, followed_by, with_semicolons
 
 if TYPE_CHECKING:
     from collections.abc import Callable

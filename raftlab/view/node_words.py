@@ -10,14 +10,11 @@ from raftlab.core.model import CRASHED, LEADER, PRE_CANDIDATE, REMOVED, is_etcd_
 from raftlab.core.origin import OWN_RAFT
 from raftlab.core.times import format_span, format_us
 from raftlab.language import tr, tr_as, tr_count
-from raftlab.view.clauses import (
-    with_commas,
-)
+from raftlab.view.clauses import with_commas
 from raftlab.view.command_words import CLOCK_FIELD, clock_text, timer_name
-from raftlab.view.describe import config_text
 from raftlab.view.describe.phrases import read_name
 from raftlab.view.looks import Look, look_of, state_word
-from raftlab.view.message_words import entry_text
+from raftlab.view.message_words import config_text, entry_text
 from raftlab.view.quorum import need_words
 
 if TYPE_CHECKING:
@@ -222,12 +219,10 @@ def _add_clients(found: Facts, node: Node, now_us: int | None) -> None:
 
 def _add_timers(found: Facts, node: Node, now_us: int | None) -> None:
     for name, timer in (node.timers or {}).items():
-        left = (
-            format_span(max(0, timer.due_us - now_us))
-            if now_us is not None
-            else tr("due {due:.3f} s", due=timer.due_us / 1000000.0)
-        )
-        found[timer_name(name)] = tr("{left} left", left=left) if now_us is not None else left
+        if now_us is None:
+            found[timer_name(name)] = tr("due {due:.3f} s", due=timer.due_us / 1e6)
+        else:
+            found[timer_name(name)] = tr("{left} left", left=format_span(max(0, timer.due_us - now_us)))
     if node.clock_rate_ppm != 1_000_000:
         found[tr_as("field", "clock")] = clock_text(CLOCK_FIELD, node.name, node.clock_rate_ppm)
 

@@ -66,6 +66,11 @@ def voters_of(config: Config) -> tuple[str, ...]:
     return tuple(dict.fromkeys(config.voters + config.outgoing))
 
 
+def counted_voters(node: Node) -> tuple[str, ...]:
+    """Return the nodes whose votes or pre-votes this node has counted."""
+    return tuple(name for name, granted in node.votes.items() if granted)
+
+
 def uncounted_voters(cluster: Cluster, name: str) -> list[str]:
     """Return the other nodes that have voted for `name` in its term, if `name` hasn't counted their votes."""
     own = cluster.nodes[name]

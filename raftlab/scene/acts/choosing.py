@@ -8,6 +8,7 @@ from msgspec.structs import replace
 
 from raftlab.scene.acts.director import Act, Director
 from raftlab.scene.acts.general import show_change, show_stays, show_still
+from raftlab.scene.picture import Picture
 from raftlab.scene.reach import share_of
 
 if TYPE_CHECKING:
@@ -20,10 +21,10 @@ def act_for(director: Director, beat: Beat) -> Act:
     cells = (it for picture in (act.start, act.end) for row in picture.rows for it in row.log)
     named = tuple(sorted({it.index for it in cells if it.command and f"`{it.command}`" in beat.sentence}))
     if len(named) > 1 and act.end.lit in named:
-        act = replace(act, start=replace(act.start, also_lit=named), end=replace(act.end, also_lit=named))
+        act = act.changed(lambda it: replace(it, also_lit=named))
     names_entry = beat.is_about("elect.") and "`" in beat.sentence + beat.reason
     if beat.marked or names_entry or beat.compares_logs:
-        act = replace(act, start=act.start.without_pale_nodes(), end=act.end.without_pale_nodes())
+        act = act.changed(Picture.without_pale_nodes)
     is_marked = beat.marked and beat.question is None  # A question's marks appear with its answer.
     return replace(act, end=replace(act.end, marked=beat.marked)) if is_marked else act
 

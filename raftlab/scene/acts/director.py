@@ -15,7 +15,7 @@ from raftlab.core.model import CANDIDATE, PRE_CANDIDATE
 from raftlab.scene.marks import Marks
 from raftlab.scene.picture import HAS_VOTED, LONGEST, NEWER_LOG, NO, Bar, Picture, Row
 from raftlab.scene.reach import config_of, groups, share_of
-from raftlab.view.quorum import configuration
+from raftlab.view.quorum import configuration, counted_voters
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Collection, Sequence
@@ -64,6 +64,10 @@ class Act(Struct, frozen=True):
     start: Picture
     end: Picture
     flights: tuple[Flight, ...] = ()
+
+    def changed(self, change: Callable[[Picture], Picture]) -> Act:
+        """Return the animation with the same change in both pictures."""
+        return Act(change(self.start), change(self.end), self.flights)
 
 
 class Director:
@@ -116,7 +120,7 @@ class Director:
     def with_votes(self, picture: Picture, position: int, node: str) -> Picture:
         """Return the picture with the votes and refusals that a candidate has counted."""
         cluster = self.state(position)
-        yes = tuple(name for name, granted in cluster.nodes[node].votes.items() if granted)
+        yes = counted_voters(cluster.nodes[node])
         no = tuple(name for name in cluster.nodes[node].votes if name not in yes)
         is_pre = cluster.nodes[node].role is PRE_CANDIDATE
         return asking(replace(picture, refused=no), cluster, node, yes, is_pre=is_pre)
@@ -127,11 +131,8 @@ class Director:
         for it in cluster.nodes.values():
             is_rival = it.role is CANDIDATE and it.current_term == cluster.nodes[candidate].current_term
             if is_rival and it.name != candidate and it.votes is not UNKNOWN:
-                yes = [name for name, granted in it.votes.items() if granted]
-                bars += tuple(
-                    replace(bar, has_votes=False)
-                    for bar in majority_bars(cluster, it.name, yes, it.current_term, "votes")
-                )
+                own = majority_bars(cluster, it.name, counted_voters(it), it.current_term, "votes")
+                bars += tuple(replace(bar, has_votes=False) for bar in own)
         return replace(picture, bars=bars)
 
     def with_reasons(self, picture: Picture, candidate: str) -> Picture:
@@ -153,10 +154,6 @@ class Director:
         bars = majority_bars(cluster, node, near, cluster.nodes[node].current_term or 0, "reaches")
         return tuple(replace(it, title="") for it in bars)
 
-    # Elections
-
-    # Entries
-
     def entry_bars(
         self, cluster: Cluster, node: str, have: Sequence[str], index: int, coming: Collection[str] = ()
     ) -> tuple[Bar, ...]:
@@ -168,12 +165,6 @@ class Director:
         text = f"#{index}" if entry is None else short_entry(entry)
         term = cluster.nodes[node].current_term if entry is None else entry.term
         return tuple(Flight("entry", node, name, text, term) for name in to)
-
-    # Logs
-
-    # Members
-
-    # Reads and clients
 
 
 def short_entry(entry: Entry) -> str:

@@ -16,7 +16,7 @@ from raftlab.scene.acts.general import APART_MS, answer_flights, is_forward, lea
 from raftlab.scene.acts.messages import look_of
 from raftlab.scene.picture import ASK, NO, Picture
 from raftlab.scene.reach import config_of, runs
-from raftlab.view.quorum import voters_of
+from raftlab.view.quorum import counted_voters, voters_of
 
 if TYPE_CHECKING:
     from collections.abc import Collection
@@ -67,8 +67,7 @@ def show_refuse_vote(director: Director, beat: Beat) -> Act:
     position = director.after(beat.position)
     cluster = director.state(position)
     node, who, term = beat.node, beat.nodes, beat.term
-    votes = cluster.nodes[node].votes
-    yes = (node,) if votes is UNKNOWN else tuple(name for name, granted in votes.items() if granted) or (node,)
+    yes = (node,) if cluster.nodes[node].votes is UNKNOWN else counted_voters(cluster.nodes[node]) or (node,)
     picture = director.show(position, about=(node, *who), bars=majority_bars(cluster, node, yes, term, "votes"))
     picture = with_roles(picture, {node: "candidate"})
     refusal = director.timeline.event(beat.position)
@@ -89,8 +88,7 @@ def show_win(director: Director, beat: Beat) -> Act:
     others = (it for it in cluster.nodes.values() if it.name != node and it.name in named)
     rivals = [it for it in others if it.role is CANDIDATE and it.current_term == beat.term]
     for rival in rivals:
-        votes = [name for name, granted in rival.votes.items() if granted]
-        bars += majority_bars(cluster, rival.name, votes, rival.current_term, "votes")
+        bars += majority_bars(cluster, rival.name, counted_voters(rival), rival.current_term, "votes")
     about = (node, *yes, *(it.name for it in cluster.leaders()), *(name for bar in bars for name in bar.counted))
     end = with_roles(director.show(position, about=about, bars=bars), {it.name: "candidate" for it in rivals})
     role = "candidate" if beat.is_about("elect.lost", "elect.seen") else "leader"

@@ -17,7 +17,7 @@ from raftlab.scene.evidence import evidence
 from raftlab.scene.picture import Bar, Client, Picture
 from raftlab.scene.reach import config_of, own_copy, reached, share_of
 from raftlab.scene.words import is_person
-from raftlab.view.quorum import is_quorum
+from raftlab.view.quorum import counted_voters, is_quorum
 
 if TYPE_CHECKING:
     from collections.abc import Sequence
@@ -38,10 +38,9 @@ def show_still(director: Director, beat: Beat) -> Act:
     picture, cluster = director.show(position, beat.lit), director.state(position)
     bars = list[Bar]()
     for row in picture.rows:
-        votes = cluster.nodes[row.name].votes
-        if row.role == "candidate" and votes is not UNKNOWN:
-            yes = tuple(name for name, granted in votes.items() if granted)
-            bars += majority_bars(cluster, row.name, yes, row.term or 0, "votes")
+        node = cluster.nodes[row.name]
+        if row.role == "candidate" and node.votes is not UNKNOWN:
+            bars += majority_bars(cluster, row.name, counted_voters(node), row.term or 0, "votes")
     picture = _with_client(replace(picture, bars=tuple(bars)), beat)
     if beat.is_compared and (leader := cluster.leader()):
         name, term = leader.name, leader.current_term

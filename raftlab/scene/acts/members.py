@@ -59,13 +59,9 @@ def show_joint(director: Director, beat: Beat) -> Act:
 def show_new_members(director: Director, beat: Beat) -> Act:
     """Show the new list of voters, and how many of them are a majority."""
     position = director.after(beat.position)
-    term = director.state(position).nodes[beat.node].current_term
-    bar = Bar(
-        beat.node,
-        tuple(beat.voters),
-        (beat.node,) if beat.node in beat.voters else (),
-        term,
-        tr("{need} of {n} must confirm", need=beat.need, n=beat.n),
-    )
+    node, voters = beat.node, tuple(beat.voters)
+    term = director.state(position).nodes[node].current_term
+    label = tr("{need} of {n} must confirm", need=beat.need, n=beat.n)
+    bar = Bar(node, voters, (node,) if node in voters else (), term, label)
     start = director.show(director.before(beat.position), beat.index)
-    return Act(start, director.show(position, beat.index, about=(beat.node, *beat.voters), bars=(bar,)))
+    return Act(start, director.show(position, beat.index, about=(node, *voters), bars=(bar,)))

@@ -170,6 +170,11 @@ class Beat(Struct):
         """Return the sentence for the screen. A summary gets a label, so that it doesn't look like a new event."""
         return tr("Summary: {sentence}", sentence=self.sentence) if self.is_summary else self.sentence
 
+    @property
+    def first_position(self) -> int:
+        """Return the position at which the beat begins. A beat about deletions can cover the steps of several nodes."""
+        return self.start if self.is_about("log.drop") else self.position
+
     def fill(self, text: str) -> str:
         """Return the text with the beat's fields in its placeholders."""
         return text.format_map(asdict(self))

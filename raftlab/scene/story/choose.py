@@ -16,10 +16,7 @@ from raftlab.core.origin import LIVE_ETCD, OWN_RAFT, RANDOM_RUN
 from raftlab.language import sentences, shown, tr
 from raftlab.scene.evidence import first_proven
 from raftlab.scene.kinds import KINDS
-from raftlab.scene.reach import (
-    has_majority,
-    runs,
-)
+from raftlab.scene.reach import has_majority, runs
 from raftlab.scene.story.beat import Beat
 from raftlab.scene.story.elections import Elections
 from raftlab.scene.story.entries import Entries
@@ -31,11 +28,7 @@ from raftlab.scene.story.others import Clients, Members, Others
 from raftlab.scene.story.status import no_majority, rival_leaders, status, why_it_leads, why_logs_differ
 from raftlab.scene.story.walk import Commits, Walk
 from raftlab.scene.story.weights import heaviest, lift_causes, weigh
-from raftlab.scene.words import (
-    as_sentence,
-    first_sentence_and_rest,
-    tight,
-)
+from raftlab.scene.words import as_sentence, first_sentence_and_rest, tight
 from raftlab.view.quorum import majority
 
 if TYPE_CHECKING:

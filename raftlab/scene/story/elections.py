@@ -23,7 +23,15 @@ from raftlab.core.origin import LIVE_ETCD, OWN_RAFT
 from raftlab.language import listed, sentences, tr, tr_count
 from raftlab.scene.reach import config_of, enough, reached, runs, weakest
 from raftlab.scene.words import list_or_count, subject
-from raftlab.view.quorum import count_words, is_quorum, majority, missed_configuration, need_words, voters_of
+from raftlab.view.quorum import (
+    count_words,
+    counted_voters,
+    is_quorum,
+    majority,
+    missed_configuration,
+    need_words,
+    voters_of,
+)
 
 if TYPE_CHECKING:
     from raftlab.core.model import Config, Node
@@ -209,7 +217,7 @@ class Elections:
     def _win_with_earlier_votes(self, name: str) -> None:
         """Add the beat for the win of an election that began before this story. No other beat names its voters."""
         cluster = self.walk.cluster
-        yes = [voter for voter, granted in cluster.nodes[name].votes.items() if granted]
+        yes = counted_voters(cluster.nodes[name])
         others, count = [it for it in yes if it != name], count_words(config_of(cluster, name), yes)
         win = self.walk.note("elect.win", node=name, term=self._leads[name], share=count, voters=yes)
         if gone := [it for it in others if not runs(cluster, it) or cluster.is_cut(it, name)]:

@@ -362,9 +362,8 @@ class Entries:
     def refuse(self, event: e.AppendRefused) -> None:
         """Add a beat if a follower refuses entries because its log doesn't match the leader's log."""
         walk = self.walk
-        if event.reason == "log":
-            who = subject([str(event.node)])
-            walk.once("log.refuse", "situation", **who, node=event.leader, situation=walk.situation)
+        if event.reason == "log" and not walk.has("log.refuse", situation=walk.situation):
+            walk.note("log.refuse", **subject([str(event.node)]), node=event.leader, situation=walk.situation)
 
     def delete(self, event: e.LogTruncated) -> None:
         """Add a beat when a follower deletes entries that conflict with the leader's log."""
@@ -423,16 +422,10 @@ class Entries:
     def send(self, event: e.MessageSent) -> None:
         """Add a beat if the message is a snapshot for a running node."""
         walk, message = self.walk, event.message
-        if isinstance(message, m.InstallSnapshot) and runs(walk.cluster, event.to):
-            walk.once(
-                "snap.send",
-                "target",
-                "situation",
-                node=event.node,
-                target=event.to,
-                index=message.last_index,
-                situation=walk.situation,
-            )
+        if not (isinstance(message, m.InstallSnapshot) and runs(walk.cluster, event.to)):
+            return
+        if not walk.has("snap.send", target=event.to, situation=walk.situation):
+            walk.note("snap.send", node=event.node, target=event.to, index=message.last_index, situation=walk.situation)
 
     def install_snapshot(self, event: e.SnapshotInstalled) -> None:
         """Add a beat when a follower installs a snapshot."""

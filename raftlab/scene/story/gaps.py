@@ -15,7 +15,7 @@ from raftlab.scene.marks import Marks
 from raftlab.scene.reach import config_of, has_majority, members, runs, sides
 from raftlab.scene.story.beat import Beat
 from raftlab.scene.words import as_sentence, entry_name, is_person, list_or_count
-from raftlab.view.quorum import count_words, uncounted_voters, voters_of
+from raftlab.view.quorum import count_words, counted_voters, uncounted_voters, voters_of
 
 if TYPE_CHECKING:
     from raftlab.core.model import Cluster, Node
@@ -78,7 +78,7 @@ def with_late_entries(timeline: Timeline, beats: list[Beat]) -> list[Beat]:
     """Return the beats, and one more beat wherever nodes get an entry from a node that has crashed or paused."""
     found = beats[:1]
     for before, beat in pairwise(beats):
-        stop = timeline.step_start(beat.start if beat.is_about("log.drop") else beat.position)
+        stop = timeline.step_start(beat.first_position)
         late: dict[tuple[str, str], dict[str, int]] = {}  # For a sender and an entry: each receiver and its position.
         for at, event in enumerate(timeline.events(before.position, max(before.position, stop)), before.position):
             if (entries := appended_by(event)) and at > before.position:
@@ -112,7 +112,7 @@ def with_open_election(timeline: Timeline, beats: list[Beat], action: int, seen:
         return beats
     cluster = timeline.state(end)
     counts = [
-        tr("{node} has {count} votes.", node=name, count=count_words(config_of(cluster, name), _yes(node)))
+        tr("{node} has {count} votes.", node=name, count=count_words(config_of(cluster, name), counted_voters(node)))
         for name, node in cluster.nodes.items()
         if node.role is CANDIDATE and node.current_term == term
     ]
@@ -134,10 +134,6 @@ def with_open_election(timeline: Timeline, beats: list[Beat], action: int, seen:
     without_term = tr("Nobody wins this election.")
     lost = Beat("own", end, timeline.time_of(end), sentence, reason, term=term, without_term=without_term)
     return sorted([*beats, lost], key=lambda it: it.position)
-
-
-def _yes(candidate: Node) -> list[str]:
-    return [name for name, granted in candidate.votes.items() if granted]
 
 
 def name_skipped_elections(timeline: Timeline, beats: list[Beat], action: int) -> None:

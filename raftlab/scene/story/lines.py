@@ -102,7 +102,7 @@ def follow(found: Sequence[Beat], lines: Sequence[StoryLine], timeline: Timeline
         beat.is_written = True
         beat.marked, beat.has_timers = _marks(line.mark, timeline), line.timers
         beat.frames = tuple((tr(label), nodes) for label, nodes in line.frames)
-        if line.check and not Query(line.check).holds(timeline.state(_end_of_step(timeline, position))):
+        if line.check and not Query(line.check).holds(timeline.state(timeline.step_end(position))):
             raise ScenarioError(
                 tr(
                     "the check `{check}` isn't true at {time}. Correct this check, or the time of its beat",
@@ -126,12 +126,6 @@ def _next_message(timeline: Timeline, way: tuple[str, ...], start: int) -> int:
             time=_seconds(timeline, start - 1),
         )
     )
-
-
-def _end_of_step(timeline: Timeline, position: int) -> int:
-    while position + 1 < len(timeline) and not timeline.event(position + 1).starts_step:
-        position += 1
-    return position
 
 
 def _seconds(timeline: Timeline, position: int) -> str:

@@ -12,13 +12,7 @@ from raftlab.core.model import LEADER, Config
 from raftlab.core.rulebook import RULES
 from raftlab.language import sentences, shown, tr, tr_count
 from raftlab.scene.reach import config_of, groups, has_stopped_leading, own_copy, runs, share_in_words
-from raftlab.scene.words import (
-    entry_name,
-    first_sentence_and_rest,
-    is_person,
-    list_or_count,
-    subject,
-)
+from raftlab.scene.words import entry_name, first_sentence_and_rest, is_person, list_or_count, subject
 from raftlab.trace.looking_back import Past
 from raftlab.view.quorum import is_quorum, majority, voters_of
 
@@ -358,9 +352,8 @@ class Clients:
         elif cluster.parameters.read_mode == "read_index" and not is_quorum(config_of(cluster, node.name), [node.name]):
             asked = [it for it in self.walk.noted("read.ask")[-1:] if it.at_us == self.walk.now_us]
             client = asked[0].client if asked and asked[0].node == event.node else ""
-            self.walk.once(
-                "read.proof", "situation", "node", node=event.node, situation=self.walk.situation, client=client
-            )
+            if not self.walk.has("read.proof", node=event.node, situation=self.walk.situation):
+                self.walk.note("read.proof", node=event.node, situation=self.walk.situation, client=client)
 
     def store_read(self, event: e.RequestAccepted) -> None:
         """Add a beat if a leader stores a read as an entry in its log."""

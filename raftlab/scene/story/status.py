@@ -20,10 +20,7 @@ from raftlab.scene.reach import (
     weakest,
 )
 from raftlab.scene.story.faults import NO_PART
-from raftlab.scene.words import (
-    entry_name,
-    list_or_count,
-)
+from raftlab.scene.words import entry_name, list_or_count
 from raftlab.view.quorum import configuration, is_quorum, majority, voters_of
 
 if TYPE_CHECKING:

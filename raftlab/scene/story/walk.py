@@ -146,9 +146,9 @@ class Walk:
         self._kinds[kind].append(beat)
         return beat
 
-    def once(self, kind: str, *same: str, **facts: Any) -> None:
-        """Add a beat, unless an earlier beat has the same kind and equal values for the facts in `same`."""
-        if not self.has(kind, **{name: facts[name] for name in same}):
+    def once(self, kind: str, **facts: Any) -> None:
+        """Add a beat, unless an earlier beat has the same kind."""
+        if not self._kinds[kind]:
             self.note(kind, **facts)
 
     def forget(self, beat: Beat) -> None:

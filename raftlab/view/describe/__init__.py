@@ -15,13 +15,11 @@ from raftlab.core.rulebook import BY_ID, Rule
 from raftlab.language import tr
 from raftlab.view.clauses import close_gaps
 from raftlab.view.describe import clients, cluster, elections, logs, network, observed
-from raftlab.view.message_words import config_text
 
 if TYPE_CHECKING:
     from raftlab.core.events import Event
     from raftlab.view.describe.phrases import Words
 
-__all__ = ["config_text", "describe", "section"]
 _FULL_STOP = tr("{sentence}.", sentence="")
 
 

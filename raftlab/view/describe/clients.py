@@ -6,16 +6,9 @@ from raftlab.core import events as e
 from raftlab.core.log import UNKNOWN
 from raftlab.core.times import format_span, format_us
 from raftlab.language import shown, tr, tr_count
-from raftlab.view.clauses import (
-    followed_by,
-)
+from raftlab.view.clauses import followed_by
 from raftlab.view.command_words import keys_text
-from raftlab.view.describe.phrases import (
-    Words,
-    client_name,
-    read_name,
-    request_of,
-)
+from raftlab.view.describe.phrases import Words, client_name, read_name, request_of
 from raftlab.view.message_words import code
 
 _REQUESTS = {

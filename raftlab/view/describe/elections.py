@@ -8,10 +8,7 @@ from typing import Final
 from raftlab.core import events as e
 from raftlab.core.log import UNKNOWN
 from raftlab.language import tr
-from raftlab.view.clauses import (
-    by_term,
-    followed_by,
-)
+from raftlab.view.clauses import by_term, followed_by
 from raftlab.view.describe.phrases import Words, recorded_reason, short
 
 _NEW_TERMS: Final = {

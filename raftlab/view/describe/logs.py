@@ -12,11 +12,7 @@ from raftlab.core import events as e
 from raftlab.core.log import UNKNOWN
 from raftlab.core.times import format_us
 from raftlab.language import fast, listed, tr, tr_count
-from raftlab.view.clauses import (
-    followed_by,
-    one_after_another,
-    with_commas,
-)
+from raftlab.view.clauses import followed_by, one_after_another, with_commas
 from raftlab.view.describe.phrases import Words, result_text
 from raftlab.view.message_words import config_text, entry_words, indices
 

@@ -8,10 +8,7 @@ from raftlab.core import events as e
 from raftlab.core.log import UNKNOWN
 from raftlab.core.times import format_span
 from raftlab.language import fast, listed, tr
-from raftlab.view.clauses import (
-    followed_by,
-    one_after_another,
-)
+from raftlab.view.clauses import followed_by, one_after_another
 from raftlab.view.command_words import disk_text, timer_name
 from raftlab.view.describe.phrases import Words, short
 from raftlab.view.message_words import AN_ANSWER, is_reply, message_parts

@@ -7,10 +7,7 @@ from raftlab.core.etcd_flags import FORCED_START
 from raftlab.core.log import UNKNOWN
 from raftlab.core.times import logged_duration
 from raftlab.language import listed, shown, tr, tr_as
-from raftlab.view.clauses import (
-    followed_by,
-    with_commas,
-)
+from raftlab.view.clauses import followed_by, with_commas
 from raftlab.view.clock_words import span
 from raftlab.view.describe.phrases import Words
 from raftlab.view.looks import state_word

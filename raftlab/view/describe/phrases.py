@@ -7,7 +7,6 @@ from typing import TYPE_CHECKING, Any, TypeAlias, TypeVar
 
 from raftlab.core.events import Event
 from raftlab.core.times import format_span
-from raftlab.language import listed as listed
 from raftlab.language import shown, tr, tr_as
 from raftlab.view.clauses import one_after_another
 from raftlab.view.message_words import code

@@ -19,7 +19,7 @@ from raftlab.scene.story.found.names import (
 )
 from raftlab.scene.story.node_step import NodeStep
 from raftlab.scene.words import list_or_count
-from raftlab.view.quorum import majority, uncounted_voters, voters_of
+from raftlab.view.quorum import counted_voters, majority, uncounted_voters, voters_of
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Iterator
@@ -41,10 +41,10 @@ def result_beats(step: NodeStep) -> Iterator[Beat]:
             kind="found.still",
         )
     elif step.all(e.BecameLeader):
-        yes, voters = [voter for voter, granted in new.votes.items() if granted], voters_of(new.config)
+        yes, voters = counted_voters(new), voters_of(new.config)
         notes = [
             tr("It has votes from {nodes}.", nodes=list_or_count(sorted(yes), 9))
-            if yes != [name]
+            if yes != (name,)
             else tr("It has only its own vote.")
         ]
         if len(late := uncounted_voters(step.timeline.state(step.last), name)) == 1 < len(yes):
