@@ -166,10 +166,10 @@ class _Sheet:
 
     def chip(self, x: float, y: float, term: int) -> None:
         """Add a small box with the number of a term, in the colour of this term."""
-        colour, said = term_colour(term), str(term)
-        width = 10 + 6.5 * len(said)
+        colour, text = term_colour(term), str(term)
+        width = 10 + 6.5 * len(text)
         self.put(f'<rect x="{x:.1f}" y="{y - 7:.1f}" width="{width:.1f}" height="14" rx="4" fill="{colour}"/>')
-        self.write(x + width / 2, y + 3.6, said, "chip", f' style="fill:{text_on_term(term)}"')
+        self.write(x + width / 2, y + 3.6, text, "chip", f' style="fill:{text_on_term(term)}"')
 
     # -- lanes -------------------------------------------------------------------------------------------------------
 
@@ -281,15 +281,15 @@ class _Sheet:
         if place == 0 or stamp != _stamp(self.rows[place - 1].moment.at_us, self.timeline.header.unit):
             self.write(_LEFT - 28, y + 4, stamp, classes="stamp muted")
         main = moment.event(moment.main)
-        level, said = main.importance(), describe(main)
+        level, text = main.importance(), describe(main)
         if moment.lane in self.x:
             self.mark(place)
         else:
-            self.across(place, said, level)
+            self.across(place, text, level)
         classes = "bad turn" if level >= ALARM else "turn" if level >= TURN else "muted"  # not translated
-        tip = f"<title>{_safe(tr('event {position:,}: {sentence}', position=moment.main, sentence=said))}</title>"
+        tip = f"<title>{_safe(tr('event {position:,}: {sentence}', position=moment.main, sentence=text))}</title>"
         self.put(
-            f'<text x="{self.notes:.1f}" y="{y + 4:.1f}" class="{classes}">{_safe(_cut(said, _SENTENCE))}{tip}</text>'
+            f'<text x="{self.notes:.1f}" y="{y + 4:.1f}" class="{classes}">{_safe(_cut(text, _SENTENCE))}{tip}</text>'
         )
 
     def mark(self, place: int) -> None:
@@ -312,7 +312,7 @@ class _Sheet:
             classes = f"halo{' bad' * bad}{' turn' * turn}"
             self.write(at, y + 4, _cut(words[0], _WORDS), classes, ' style="text-anchor:end"' if side < 0 else "")
 
-    def across(self, place: int, said: str, level: int) -> None:
+    def across(self, place: int, text: str, level: int) -> None:
         """Draw an event of the whole cluster as a line across all nodes. Skip lost and duplicated messages."""
         row, y = self.rows[place], self.y[place]
         if isinstance(row.moment.events[0], e.MessageDropped | e.MessageDuplicated):
@@ -321,7 +321,7 @@ class _Sheet:
         self.line((_LEFT, y, self.notes - 8, y), colour, 1.2, "8 4")
         words = moment_words(row.moment)
         self.write(
-            _LEFT + 6, y - 5, words[0] if words else said, classes=f"halo turn{' bad' if level >= ALARM else ''}"
+            _LEFT + 6, y - 5, words[0] if words else text, classes=f"halo turn{' bad' if level >= ALARM else ''}"
         )
 
     # -- heading and legend ------------------------------------------------------------------------------------------
@@ -363,11 +363,11 @@ class _Sheet:
             self.put(shape(sign, x, y))
             self.write(x + 12, y + 4, words, "muted")
             x += 30 + 7.2 * cells(words)
-        said = tr(
+        text = tr(
             "wide band: leads · striped: candidate · dotted: down · colour and number: term · "
             "✕: lost · ?: other end not in the trace · drawn by raftlab"
         )
-        self.write(20, y + 24, said, "muted")
+        self.write(20, y + 24, text, "muted")
 
 
 def _stamp(time_us: int, unit: str) -> str:

@@ -70,8 +70,8 @@ def clock_note(header: TraceHeader) -> str:
         return tr("times can be wrong")
     wrong = *header.clocks.items(), *header.clock_jumps.items()
     ahead, behind = tr("{node} was {time} ahead"), tr("{node} was {time} behind")
-    told = ((ahead if offset > 0 else behind).format(node=node, time=_offset(offset)) for node, offset in wrong)
-    return tr("corrected clocks: {offsets}", offsets=", ".join(told)) if wrong else ""
+    texts = ((ahead if offset > 0 else behind).format(node=node, time=_offset(offset)) for node, offset in wrong)
+    return tr("corrected clocks: {offsets}", offsets=", ".join(texts)) if wrong else ""
 
 
 def _offset(offset_us: int) -> str:

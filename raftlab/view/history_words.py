@@ -23,39 +23,39 @@ def histories_line(verdicts: Sequence[Verdict], left_out: Mapping[str, str], ser
     unknown = [key for it in verdicts if it.outcome is CheckOutcome.UNKNOWN for key in it.keys]
     count = sum(it.operations for it in verdicts)
     if not verdicts:
-        said = tr("client histories: nothing to check")
+        line = tr("client histories: nothing to check")
     elif violated:
         keys = _keys([key for it in violated for key in it.keys])
-        said = tr_count(
+        line = tr_count(
             "client histories: NOT linearizable ({keys}) ({count:,} operation)",
             "client histories: NOT linearizable ({keys}) ({count:,} operations)",
             count,
             keys=keys,
         )
     elif len(unknown) == sum(len(it.keys) for it in verdicts):
-        said = tr_count(
+        line = tr_count(
             "client histories: unknown, because the search gave up ({count:,} operation)",
             "client histories: unknown, because the search gave up ({count:,} operations)",
             count,
         )
         unknown = []
     else:
-        said = tr_count(
+        line = tr_count(
             "client histories: linearizable ({count:,} operation)",
             "client histories: linearizable ({count:,} operations)",
             count,
         )
     if unknown:
-        said = followed_by(said, tr("The result for {keys} is unknown", keys=_keys(unknown)))
+        line = followed_by(line, tr("The result for {keys} is unknown", keys=_keys(unknown)))
     for reason in dict.fromkeys(left_out.values()):
         keys = _keys([key for key, why in left_out.items() if why == reason])
-        said = followed_by(said, tr("Not checked: {keys} ({reason})", keys=keys, reason=reason))
+        line = followed_by(line, tr("Not checked: {keys} ({reason})", keys=keys, reason=reason))
     if serializable:
         reads = tr_count(
             "Not checked: {count} serializable read", "Not checked: {count} serializable reads", serializable
         )
-        said = followed_by(said, reads)
-    return said
+        line = followed_by(line, reads)
+    return line
 
 
 def _keys(keys: Sequence[str]) -> str:

@@ -58,8 +58,8 @@ def message_parts(message: m.Message | None) -> tuple[str, str]:
     """
     if message is None:
         return tr("a message"), ""
-    said = _PARTS[type(message)](message)
-    name, words = said if isinstance(said, tuple) else (AN_ANSWER, said) if is_reply(message) else (said, "")
+    parts = _PARTS[type(message)](message)
+    name, words = parts if isinstance(parts, tuple) else (AN_ANSWER, parts) if is_reply(message) else (parts, "")
     if words and not isinstance(message, m.Proposal | m.OtherMessage):
         words = tr_as("message", '"{words}"', words=words)
     return name, words
@@ -233,14 +233,14 @@ def _vote_parts(message: m.RequestVote | m.PreVote) -> tuple[str, str]:
     )
     if message.last_log_index is UNKNOWN:
         return name, ""
-    said = tr("my log is empty")
+    log = tr("my log is empty")
     if message.last_log_index:
-        said = tr(
+        log = tr(
             "my log ends at {entry}",
             entry=_place(message.last_log_index, message.last_log_term),
         )
     asked = tr("The leader asked for this election") if isinstance(message, m.RequestVote) and message.transfer else ""
-    return name, followed_by(said, asked)
+    return name, followed_by(log, asked)
 
 
 _LABELS: dict[type[m.Message], Callable[[Any], str]] = {

@@ -164,8 +164,8 @@ def _damage_words(timeline: Timeline, found: list[Beat], damage: int, end: int) 
     """Return the sentence and the reason for the last beat of a run that breaks a guarantee."""
     broken = timeline.event(damage)
     assert isinstance(broken, e.InvariantBroken)
-    told = (it.text for it in found if it.is_about("broken") and it.position == damage)
-    what = next(told, tr("{sentence}.", sentence=shown(broken.text)))
+    texts = (it.text for it in found if it.is_about("broken") and it.position == damage)
+    what = next(texts, tr("{sentence}.", sentence=shown(broken.text)))
     verdict = tr("This run breaks {invariant}.", invariant=shown(broken.invariant))
     if broken.invariant == "Liveness" or timeline.header.scenario == RANDOM_RUN:  # An earlier beat has the details.
         return verdict, ""
@@ -180,15 +180,15 @@ def _whole_elections(found: list[Beat], kept: list[Beat]) -> list[Beat]:
 
     Before a win, also add each candidate's last election that it lost because its log was behind.
     """
-    told = [it for it in kept if it.is_about("elect.start", "elect.win")]
+    anchors = [it for it in kept if it.is_about("elect.start", "elect.win")]
     behind: dict[str, Beat] = {}
     for beat in found:
         if beat.refusal == "log":
             behind[beat.node] = beat
         elif beat.is_about("elect.win"):
-            told += behind.values() if beat in kept else []
+            anchors += behind.values() if beat in kept else []
             behind = {}
-    tries = {(it.node, it.term) for it in told if not it.is_alone}
+    tries = {(it.node, it.term) for it in anchors if not it.is_alone}
     parts = ("elect.start", "elect.no", "elect.lost", "elect.win")
     return [it for it in found if it in kept or (it.is_about(*parts) and (it.node, it.term) in tries)]
 
@@ -225,7 +225,7 @@ def _way_to_broken_rule(timeline: Timeline, start: int, position: int, broken: e
     """Return the story of a recording up to its first broken rule: the last few beats, and then the proofs."""
     found, walk, cluster, _ = _find(timeline, start, position)
     # A line that proves the broken rule gets no normal beat, because the usual reason may be false for it.
-    told = {timeline.origin(at) for at, _ in broken.proofs}
+    proofs = {timeline.origin(at) for at, _ in broken.proofs}
     kinds = (
         "fault",
         "elect.start",
@@ -238,7 +238,7 @@ def _way_to_broken_rule(timeline: Timeline, start: int, position: int, broken: e
         "entry.commit",
     )
     beats = _written(
-        [it for it in found if it.is_about(*kinds) and timeline.origin(it.position) not in told][-5:], cluster
+        [it for it in found if it.is_about(*kinds) and timeline.origin(it.position) not in proofs][-5:], cluster
     )
     for at, text in broken.proofs:
         origin = timeline.origin(at)
@@ -341,7 +341,7 @@ def _merge_unrest(found: list[Beat], actions: Sequence[int]) -> list[Beat]:
 
 def _written(beats: list[Beat], cluster: Cluster) -> list[Beat]:
     """Write the sentence and the reason of each beat that has no sentence yet. Return the beats."""
-    told = {beat.index for beat in beats if beat.is_about("entry.yes")}
+    confirmed = {beat.index for beat in beats if beat.is_about("entry.yes")}
     reasons: set[str] = set()
     won = {(it.node, it.term) for it in beats if it.is_about("elect.win")}
     lost = [it for it in beats if it.is_about("elect.start") and (it.node, it.term) not in won]
@@ -352,7 +352,7 @@ def _written(beats: list[Beat], cluster: Cluster) -> list[Beat]:
             beat.text, beat.without_term = named, text
     for beat in beats:
         if beat.is_about("entry.commit"):
-            beat.has_shown_confirmations = beat.index in told
+            beat.has_shown_confirmations = beat.index in confirmed
         if beat.is_about("elect.again"):
             beat.text = _times(beat, beats)
         if beat.definition.sentence and not beat.sentence:
@@ -370,8 +370,8 @@ def _times(again: Beat, beats: list[Beat]) -> str:
     If the node has tried several times since its last beat, say "again and again".
     """
     node = again.node
-    told = [beat.position for beat in beats if beat.is_about("elect.") and node in (beat.node, *beat.candidates)]
-    since = max((position for position in told if position < again.position), default=0)
+    own = [beat.position for beat in beats if beat.is_about("elect.") and node in (beat.node, *beat.candidates)]
+    since = max((position for position in own if position < again.position), default=0)
     more = sum(since < position <= again.position for position in again.tries)
     return (
         tr("{node} asks for votes again and again.", node=node)

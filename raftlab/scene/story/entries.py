@@ -57,7 +57,7 @@ class Entries:
                 for entry in node.log.between(walk.commits.highest + 1, node.log.last_index):
                     if entry.kind == "normal":
                         self._waiting[entry.index, entry.term] = (node.name, entry, walk.start - 1)
-        self._told_in = -1  # This is the value of `walk.situation` at the last commit that got its own beat.
+        self._last_situation = -1  # This is the value of `walk.situation` at the last commit that got its own beat.
         self._more: Beat | None = None  # This beat counts the later commits that need no beat of their own.
         # `_stored` has the position and the term at which each follower last got entries, and these entries.
         self._stored: dict[str, tuple[int, int, tuple[Entry, ...]]] = {}
@@ -183,7 +183,7 @@ class Entries:
             _, entry, position = self._waiting.pop(key)
             # Skip an entry if it is older than the story and is committed together with an entry of a higher term.
             if position >= walk.start or entry.term == max(done)[1]:
-                self._tell_commit(leader, entry, position)
+                self._note_commit(leader, entry, position)
 
     def _older_commits(self, leader: Node) -> str:
         """Say that the leader commits an entry of its own term. Name the older entries that this commits, too."""
@@ -196,7 +196,7 @@ class Entries:
         names = listed([entry_name(it) for it in older]) if len(older) < 3 else indices(older[0].index, older[-1].index)
         return sentences(text, tr("This also commits the older {entries}.", entries=names))
 
-    def _tell_commit(self, leader: Node, entry: Entry, stored_at: int) -> None:
+    def _note_commit(self, leader: Node, entry: Entry, stored_at: int) -> None:
         """Add the beats of a commit.
 
         The first commit of a run gets up to three beats. The first commit after a fault or a new leader gets one beat.
@@ -250,8 +250,8 @@ class Entries:
                 # For an entry of an older term, a majority isn't enough for a commit (5.4.2).
                 because = self._older_commits(leader)
             walk.note("entry.commit", **facts, because=because, with_older=with_older)
-            self._told_in, self._more = walk.situation, None
-        elif is_own and (self._told_in != walk.situation or self._is_users_first(entry, stored_at)):
+            self._last_situation, self._more = walk.situation, None
+        elif is_own and (self._last_situation != walk.situation or self._is_users_first(entry, stored_at)):
             because = can_commit
             if config.outgoing:
                 because = tr("A majority of the old voters and a majority of the new voters have sent a confirmation.")
@@ -260,7 +260,7 @@ class Entries:
             sends = tr("{leader} sends {entries}.", leader=leader.name, entries=entry_name(entry))
             text = sentences(sends, confirm if others else tr("A majority confirms it."))
             walk.note("entry.can", **facts, nodes=others, text=text, because=because)
-            self._told_in, self._more = walk.situation, None
+            self._last_situation, self._more = walk.situation, None
         elif not is_own:
             return  # An entry of an older term isn't committed "in the same way" (5.4.2).
         elif self._more is not None:
@@ -275,8 +275,8 @@ class Entries:
     def _is_users_first(self, entry: Entry, stored_at: int) -> bool:
         """Return whether this is the user's new entry, and all commit beats so far are about entries before it."""
         walk = self.walk
-        told = [*walk.noted("entry.commit"), *walk.noted("entry.can")]
-        if stored_at < walk.start or any(it.start >= walk.start for it in told):
+        commits = [*walk.noted("entry.commit"), *walk.noted("entry.can")]
+        if stored_at < walk.start or any(it.start >= walk.start for it in commits):
             return False
         asked = (walk.timeline.event(at) for at in walk.timeline.postings("ClientAsked") if walk.start <= at)
         return any(isinstance(it, e.ClientAsked) and (it.client, it.text) == ("you", entry.text) for it in asked)
@@ -308,8 +308,8 @@ class Entries:
         have = [leader.name, *(name for name, it in leader.progress.items() if _matches(it.match_index, index))]
         have = [name for name in have if name in voters_of(config)]
         enough = is_quorum(config, have)
-        told = walk.commits.has(index, entry.term) or walk.has("entry.old", index=index, node=leader.name)
-        if enough and not told:
+        is_known = walk.commits.has(index, entry.term) or walk.has("entry.old", index=index, node=leader.name)
+        if enough and not is_known:
             # Some nodes may have the entry although the leader doesn't know this yet.
             logs = {name: walk.cluster.nodes[name].log for name in voters_of(config) if name not in have}
             have += [

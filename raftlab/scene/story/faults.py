@@ -116,19 +116,19 @@ class Faults:
         if not self._now:
             return
         now, self._now = self._now, []
-        said, because = self._nodes(now)
+        texts, because = self._nodes(now)
         links = [event for event, _ in now if isinstance(event, e.LinkChanged)]
         links = [it for it in links if it.cut == self.walk.cluster.is_cut(it.source, it.target)]
         if links:
             text, reason = self._network(links)
-            said.append(text)
+            texts.append(text)
             because = reason or because
-        said += self._machines(now)
-        if not said:
+        texts += self._machines(now)
+        if not texts:
             return
-        text = sentences(*said)
-        if cells(text) > 57 and len(said) > 1:
-            text, because = sentences(*said[:-1]), said[-1]
+        text = sentences(*texts)
+        if cells(text) > 57 and len(texts) > 1:
+            text, because = sentences(*texts[:-1]), texts[-1]
         who = [str(event.node) for event, _ in now if event.node and not isinstance(event, e.LinkChanged)]
         back = not links and all(isinstance(event, _BACK) for event, _ in now)
         self.walk.actions.append(self._first)
@@ -146,7 +146,7 @@ class Faults:
 
     def _nodes(self, now: list[tuple[e.Event, Role | None]]) -> tuple[list[str], str]:
         """Return sentences that say what happened to nodes, and a reason that says what this means for the majority."""
-        cluster, said, because = self.walk.cluster, [], ""
+        cluster, texts, because = self.walk.cluster, [], ""
         about_them = ""  # This text begins with "It" or "They", so it must follow the sentence that names the nodes.
         kinds: list[type[e.Event]] = list(_DONE_TO_NODES)
         if any(isinstance(event, _BACK) and not runs(cluster, str(event.node)) for event, _ in now):
@@ -156,7 +156,7 @@ class Faults:
             hit = {event.node for event, _ in now if isinstance(event, kind)}
             who = [name for name in cluster.nodes if name in hit]
             if kind in (e.NodeCrashed, e.NodeRestarted) and (new := [name for name in who if name in self._unstarted]):
-                said.append(_first_start(kind, new))
+                texts.append(_first_start(kind, new))
                 who = [name for name in who if name not in new]
                 self._unstarted -= hit if kind is e.NodeRestarted else set()
             if kind is e.NodeCrashed:  # If the time of a crash is unknown, the story shows only the restart.
@@ -167,7 +167,7 @@ class Faults:
             has_rival = any(it.name not in who for it in cluster.leaders())  # Then this node can be an old leader.
             led = not has_rival and any(role is LEADER for event, role in now if isinstance(event, kind))
             is_titled = led and kind in _TO_LEADER and len(who) == 1 and "leader" not in who[0]
-            said.append(_TO_LEADER[kind].format(node=who[0]) if is_titled else _done_to(kind, who))
+            texts.append(_TO_LEADER[kind].format(node=who[0]) if is_titled else _done_to(kind, who))
             if kind in _BACK:
                 disk = tr_count(
                     "It reads its term, vote and log from its disk.",
@@ -198,7 +198,7 @@ class Faults:
             else:
                 because = _who_is_left(cluster, self._config, any(isinstance(event, _BACK) for event, _ in now))
         because = because or about_them
-        return said, _lost_entries([event for event, _ in now if isinstance(event, e.NodeCrashed)]) or because
+        return texts, _lost_entries([event for event, _ in now if isinstance(event, e.NodeCrashed)]) or because
 
     def _still_votes(self, name: str) -> bool:
         """Return whether a removed node still counts as a voter.
@@ -312,7 +312,7 @@ class Faults:
         for event, _ in now:
             if isinstance(event, e.DiskChanged) and event.model and event.model.fsync_us:
                 disks.setdefault(event.model.fsync_us, []).append(str(event.node))
-        said = [
+        texts = [
             tr("On {nodes}, an fsync now takes at least {time}.", time=format_span(us), nodes=list_or_count(who))
             for us, who in disks.items()
         ]
@@ -321,9 +321,9 @@ class Faults:
         on = [_SETTINGS.get(name) or f"`{_key_of(name)}`" for name in on if getattr(parameters, name, True)]
         for event, _ in now:
             if isinstance(event, e.ClockChanged) and event.rate_ppm == 1_000_000:
-                said.append(tr("{node}'s clock runs at normal speed.", node=event.node))
+                texts.append(tr("{node}'s clock runs at normal speed.", node=event.node))
             elif isinstance(event, e.ClockChanged):
-                said.append(
+                texts.append(
                     tr(
                         "{node}'s clock runs at {rate:.9g} times the normal speed.",
                         node=event.node,
@@ -331,7 +331,7 @@ class Faults:
                     )
                 )
             elif isinstance(event, e.DiskChanged) and event.stalled_us > event.at_us:
-                said.append(
+                texts.append(
                     tr(
                         "{node}'s disk hangs for {seconds:g} s.",
                         node=event.node,
@@ -346,12 +346,12 @@ class Faults:
                     text = tr(
                         "The election timeout is now {shortest} to {longest}.", shortest=shortest, longest=longest
                     )
-                said += [] if text in said else [text, tr("A timer that is already running keeps its old length.")]
+                texts += [] if text in texts else [text, tr("A timer that is already running keeps its old length.")]
             elif isinstance(event, e.ParameterSet) and event.value is not True:
                 name = _key_of(event.name)
                 value = f"{int(event.value) / 1000:g} ms" if event.name.endswith("_us") else event.value
-                said.append(tr("`{name}` is {value} now.", name=name, value=str(value).replace("_", "-")))
-        return [*said, tr("The cluster now uses {settings}.", settings=list_or_count(on))] if on else said
+                texts.append(tr("`{name}` is {value} now.", name=name, value=str(value).replace("_", "-")))
+        return [*texts, tr("The cluster now uses {settings}.", settings=list_or_count(on))] if on else texts
 
     def _note_slow(self, event: e.LinkChanged, before: LinkModel) -> None:
         """Add a beat for a new delay or loss rate. Links with the same change at the same time share one beat."""

@@ -105,10 +105,10 @@ def with_open_election(timeline: Timeline, beats: list[Beat], action: int, seen:
     end = timeline.step_start(next(later, 0)) - 1
     is_won = any(_term_at(timeline, at) == term for at in timeline.postings("BecameLeader"))
     results = [it for it in seen if it.is_about("elect.lost", "elect.split", "own")]
-    is_told = any(it.term == term for it in (*results, *(it for it in beats if it.is_about("elect."))))
+    has_beat = any(it.term == term for it in (*results, *(it for it in beats if it.is_about("elect."))))
     # A beat about another election would be cut in two.
     is_interrupted = any(it.is_about("elect.") and it.position <= end for it in beats)
-    if is_won or is_told or is_interrupted or not beats[0].position <= end < beats[-1].position:
+    if is_won or has_beat or is_interrupted or not beats[0].position <= end < beats[-1].position:
         return beats
     cluster = timeline.state(end)
     counts = [
@@ -143,10 +143,10 @@ def name_skipped_elections(timeline: Timeline, beats: list[Beat], action: int) -
     """
     won = {_term_at(timeline, at) for at in timeline.postings("BecameLeader")}
     tries = [(at, _term_at(timeline, at)) for at in timeline.postings("BecameCandidate") if at > action]
-    told = max(it.current_term for it in timeline.state(action).nodes.values())
+    shown_term = max(it.current_term for it in timeline.state(action).nodes.values())
     for beat in (it for it in beats if it.is_about("elect.")):
         term = beat.term
-        first, last = max([told, *(it for it in won if it < term)]) + 1, term - 1
+        first, last = max([shown_term, *(it for it in won if it < term)]) + 1, term - 1
         losers = {str(timeline.event(at).node) for at, it in tries if first <= it <= last and at < beat.position}
         if losers and beat.is_about("elect.start", "elect.two", "elect.win"):
             text = tr("In term {first}, {nodes} tried and didn't win.")
@@ -154,10 +154,14 @@ def name_skipped_elections(timeline: Timeline, beats: list[Beat], action: int) -
                 text = tr("In terms {first} to {last}, {nodes} tried and didn't win.")
             nodes = list_or_count(sorted(losers))
             beat.reason = sentences(beat.reason, text.format(first=first, last=last, nodes=nodes))
-        elif beat.is_about("elect.lost") and term > told and any(it == term and at < beat.position for at, it in tries):
+        elif (
+            beat.is_about("elect.lost")
+            and term > shown_term
+            and any(it == term and at < beat.position for at, it in tries)
+        ):
             start = tr("{node} has started term {term}.", node=beat.node, term=term)
             beat.reason = sentences(start, beat.reason)
-        told = max(told, term)
+        shown_term = max(shown_term, term)
 
 
 def explain_surprises(timeline: Timeline, beats: list[Beat], action: int, seen: list[Beat]) -> None:

@@ -404,7 +404,7 @@ class Clients:
                 if newest
                 else tr("This value is old. The key no longer exists.")
             )
-        self._tell_answer(event, event.key, event.value, because)
+        self._note_answer(event, event.key, event.value, because)
 
     def _may_miss_commits(self, name: str) -> bool:
         """Return whether a node that reads with a lease may have missed commits, for example with a slow clock."""
@@ -412,7 +412,7 @@ class Clients:
         applied = cluster.nodes[name].last_applied
         return cluster.parameters.read_mode == "lease" and (applied is UNKNOWN or applied < self.walk.commits.highest)
 
-    def _tell_answer(self, event: e.Event, key: str, value: str | None, because: str) -> None:
+    def _note_answer(self, event: e.Event, key: str, value: str | None, because: str) -> None:
         text, answer = (
             tr("{node} answers the client: `{key}={value}`.", node=event.node, key=key, value=value),
             f"{key}={value}",
@@ -444,7 +444,7 @@ class Clients:
                 because = tr(
                     "A majority has stored the entry `get {text}`, so the value can't be old.", text=asked.text
                 )
-                self._tell_answer(event, asked.text, event.answer, because)
+                self._note_answer(event, asked.text, event.answer, because)
             else:
                 self._refuse_read(event.node or asked.node, asked.text, event.outcome)
         elif event.outcome == "ok" and ((event.answer and " " in asked.text) or is_person(event.client)):

@@ -149,11 +149,11 @@ def _outcome(first: int, results: tuple[Result, ...]) -> str:
     if outcomes - {"ok", "nothing"}:  # "Nothing changes" is true for only one entry, so name each entry.
         words = tr("Entry {index}: {quotation}")
         texts = (text and words.format(index=index, quotation=text) for index, text in enumerate(texts, first))
-    told = list(filter(None, texts))
-    said = told[:_MOST]
-    if (more := len(told) - _MOST) > 0:
-        said.append(tr_count("There is {count} more result", "There are {count} more results", more))
-    return one_after_another(said)
+    results_in_words = list(filter(None, texts))
+    shown = results_in_words[:_MOST]
+    if (more := len(results_in_words) - _MOST) > 0:
+        shown.append(tr_count("There is {count} more result", "There are {count} more results", more))
+    return one_after_another(shown)
 
 
 def _progress(event: e.ProgressChanged) -> str:

@@ -32,31 +32,35 @@ _SETS_TIMER: Final = fast(tr("{node} sets its {timer} to {time}"))
 
 
 def _sent(event: e.MessageSent) -> str:
-    node, to, (message, said) = event.node, event.to, message_parts(event.message)
+    node, to, (message, quotation) = event.node, event.to, message_parts(event.message)
     if message != AN_ANSWER:
         words = (
-            _SENDS_WORDS(node=node, message=message, to=to, quotation=said)
-            if said
+            _SENDS_WORDS(node=node, message=message, to=to, quotation=quotation)
+            if quotation
             else _SENDS(node=node, message=message, to=to)
         )
     else:
-        words = _ANSWERS(node=node, to=to, quotation=said) if said else tr("{node} answers {to}", node=node, to=to)
+        words = (
+            _ANSWERS(node=node, to=to, quotation=quotation)
+            if quotation
+            else tr("{node} answers {to}", node=node, to=to)
+        )
     return followed_by(words, _FATES[event.fate]) if event.fate in _FATES else words
 
 
 def _doubled(event: e.MessageDuplicated) -> str:
-    message, said = message_parts(event.message)
-    if said:
+    message, quotation = message_parts(event.message)
+    if quotation:
         words = tr("The network sends another copy of {message} from {node} to {to}: {quotation}")
     else:
         words = tr("The network sends another copy of {message} from {node} to {to}")
-    return words.format(message=message, node=event.node, to=event.to, quotation=said)
+    return words.format(message=message, node=event.node, to=event.to, quotation=quotation)
 
 
 def _received(event: e.MessageReceived) -> str:
-    message, said = message_parts(event.message)
-    if said:
-        return _RECEIVES_WORDS(node=event.node, message=message, sender=event.sender, quotation=said)
+    message, quotation = message_parts(event.message)
+    if quotation:
+        return _RECEIVES_WORDS(node=event.node, message=message, sender=event.sender, quotation=quotation)
     return _RECEIVES(node=event.node, message=message, sender=event.sender)
 
 

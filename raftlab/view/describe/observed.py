@@ -37,24 +37,24 @@ def _observed(event: e.NodeObserved) -> str:
         return text.format(node=event.node, commit=event.old_commit, lower=event.commit)
     if event.old_vote is not UNKNOWN and event.vote is None:
         return tr("{node} resets its vote, although it is still in term {term}.", node=event.node, term=event.term)
-    said = []
+    known = []
     if event.status is not UNKNOWN:
-        said.append(state_word(event.status))
+        known.append(state_word(event.status))
     if event.role is not UNKNOWN:
-        said.append(state_word(event.role))
+        known.append(state_word(event.role))
     for field, (words, without) in _FIELDS.items():
         if (value := getattr(event, field)) is not UNKNOWN and field not in event.unknown:
-            said.append(without if value is None else words.format_map({field: value}))
+            known.append(without if value is None else words.format_map({field: value}))
     if event.config is not UNKNOWN:
-        said.append(config_text(event.config))
+        known.append(config_text(event.config))
     unknown = ""
     if event.unknown:
         fields = listed(_NAMES.get(name, name) for name in event.unknown)
         text = tr("raftlab doesn't know {node}'s {fields} now: the files don't record every change")
         unknown = text.format(node=event.node, fields=fields)
-    if not (values := with_commas(*said)):
+    if not (values := with_commas(*known)):
         return unknown or tr("The files mention {node}", node=event.node)
-    if len(said) == 1 and event.last_index is not UNKNOWN:
+    if len(known) == 1 and event.last_index is not UNKNOWN:
         return followed_by(tr("{node}'s log ends at entry {index}", node=event.node, index=event.last_index), unknown)
     return followed_by(tr("{node} is now in this state: {values}", node=event.node, values=values), unknown)
 

@@ -15,14 +15,14 @@ if TYPE_CHECKING:
     from raftlab.core.machine import Result
 
 Kind = TypeVar("Kind", bound=Event)
-Tell: TypeAlias = Callable[[Any], str]
-Words: TypeAlias = dict[type[Event], Tell]
+Describe: TypeAlias = Callable[[Any], str]
+Words: TypeAlias = dict[type[Event], Describe]
 """This table has one function for each kind of event. The function returns the event's sentence."""
 
 
-def short(kind: type[Kind], tell: Callable[[Kind], str]) -> tuple[type[Event], Tell]:
+def short(kind: type[Kind], describe: Callable[[Kind], str]) -> tuple[type[Event], Describe]:
     """Return a (kind, function) pair for a `Words` table. The call lets mypy check the event type of a lambda."""
-    return kind, tell
+    return kind, describe
 
 
 def capital(sentence: str) -> str:

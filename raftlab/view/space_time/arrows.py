@@ -68,8 +68,8 @@ def find_arrows(events: Sequence[e.Event], first: int, before: Mapping[int, Send
 def _from_outside(event: Ending, position: int, before: Mapping[int, Sending]) -> Arrow:
     """Return the arrow of a message that was sent before the visible events, or at an unknown time."""
     sending = None if event.cause is None else before.get(event.cause)
-    told = event.message if isinstance(event, e.MessageReceived) else None
-    message = told if told is not None or sending is None else sending.message
+    received = event.message if isinstance(event, e.MessageReceived) else None
+    message = received if received is not None or sending is None else sending.message
     fate = _fate(event)
     if sending is None and fate is Fate.ARRIVES:
         fate = Fate.UNSENT

@@ -52,7 +52,7 @@ def relations(moments: Sequence[Moment], position: int) -> dict[int, Relation]:
     firsts = {moment.first for moment in moments}
     found = dict.fromkeys(networkx.ancestors(graph, position) & firsts, Relation.BEFORE)
     found.update(dict.fromkeys(networkx.descendants(graph, position) & firsts, Relation.AFTER))
-    _tell_causes(moments, position, found)
+    _mark_causes(moments, position, found)
     found[here.first] = Relation.HERE
     return found
 
@@ -77,7 +77,7 @@ def graph_of(moments: Sequence[Moment]) -> networkx.DiGraph[int]:
     return graph
 
 
-def _tell_causes(moments: Sequence[Moment], position: int, found: dict[int, Relation]) -> None:
+def _mark_causes(moments: Sequence[Moment], position: int, found: dict[int, Relation]) -> None:
     """Follow the `cause` fields back and forward from `position`. Set CAUSE or CONSEQUENCE in `found`."""
     events = [event for moment in moments for event in moment.events]
     start = moments[0].first

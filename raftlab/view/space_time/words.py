@@ -41,20 +41,20 @@ def moment_words(moment: Moment, *, received: bool = True) -> list[str]:
     found: list[tuple[int, str]] = []
     commands = [event for event in moment.events if isinstance(event, e.CommandGiven) and event.node is None]
     for event in commands or moment.events:
-        tell = _WORDS.get(type(event))
-        words = tell(event) if tell is not None else ""
+        describe = _WORDS.get(type(event))
+        words = describe(event) if describe is not None else ""
         if words:
             # A note from a log file comes last, because the row's other events say the same in fewer words.
             found.append((NOISE if isinstance(event, e.SourceNoted) else event.importance(), words))
     found.sort(key=lambda pair: -pair[0])
-    said = [words for _, words in found[:2]]
+    labels = [words for _, words in found[:2]]
     first = moment.events[0]
     if received and isinstance(first, e.MessageReceived) and first.message is not None:
         label = message_label(first.message)
         # The message comes first, unless the row has an important event, such as a new leader.
         place = 1 if found and found[0][0] >= TURN else 0
-        said.insert(place, label)
-    return list(dict.fromkeys(said))
+        labels.insert(place, label)
+    return list(dict.fromkeys(labels))
 
 
 def _vote(event: e.VoteGranted) -> str:

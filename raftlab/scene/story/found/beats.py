@@ -48,10 +48,10 @@ class _Style(Struct, frozen=True):
     """A style says how much a story tells. The defaults are for a run that breaks a guarantee."""
 
     has_timers: bool = True
-    tells_applying: bool = True
-    tells_pipelining: bool = True
-    tells_every_request: bool = True  # If false, a request that changes nothing gets no beat.
-    tells_missed_leader: bool = True  # If true, a lost message to a leader gets its note even in a full line.
+    shows_applying: bool = True
+    shows_pipelining: bool = True
+    shows_every_request: bool = True  # If false, a request that changes nothing gets no beat.
+    shows_missed_leader: bool = True  # If true, a lost message to a leader gets its note even in a full line.
     stresses_step_down: bool = False  # If true, an old leader that hears from a new leader gets a beat of its own.
     has_details: bool = False  # If true, the story tells the small changes, and all lost or slow messages.
 
@@ -60,10 +60,10 @@ _REACH: Final = _Style(has_details=True)
 """The condition of `--reach` can ask about any part of a node."""
 _GAME: Final = _Style(
     has_timers=False,
-    tells_applying=False,  # Otherwise players think that only followers apply entries.
-    tells_pipelining=False,
-    tells_every_request=False,
-    tells_missed_leader=False,  # The picture shows why a message is lost.
+    shows_applying=False,  # Otherwise players think that only followers apply entries.
+    shows_pipelining=False,
+    shows_every_request=False,
+    shows_missed_leader=False,  # The picture shows why a message is lost.
     stresses_step_down=True,
 )
 
@@ -80,7 +80,7 @@ def found_beats(timeline: Timeline, stop: int) -> list[Beat]:
     """Return the beats of the events before `stop`."""
     steps = _steps(timeline, 1, stop)
     is_reach = timeline.header.found not in ("", *GUARANTEES)
-    beats = _told(steps, _REACH if is_reach else _Style())
+    beats = _beats_of(steps, _REACH if is_reach else _Style())
     findings = [broken for step in steps for broken in step.all(e.InvariantBroken)]
     if findings or is_reach:
         add_mistakes(steps, beats)
@@ -100,7 +100,7 @@ def step_beats(timeline: Timeline, start: int, stop: int) -> list[Beat]:
     refusals = [it for it in steps if it.all(e.AppendRefused)]
     # With pipelining, a heartbeat can follow a refused message. The node refuses it, too, but that is no news.
     repeated = [it for earlier, it in pairwise(refusals) if it.name == earlier.name and _gets_heartbeat(it)]
-    return _told([it for it in steps if it not in repeated], _GAME)
+    return _beats_of([it for it in steps if it not in repeated], _GAME)
 
 
 def _gets_heartbeat(step: NodeStep) -> bool:
@@ -115,15 +115,15 @@ def _steps(timeline: Timeline, first: int, stop: int) -> list[NodeStep]:
     return [step for step in steps if not isinstance(step.events[0], e.MessageDropped)]
 
 
-def _told(steps: list[NodeStep], style: _Style) -> list[Beat]:
+def _beats_of(steps: list[NodeStep], style: _Style) -> list[Beat]:
     beats: list[Beat] = []
     for step in steps:
-        _tell(step, beats, style)
+        _add_step(step, beats, style)
     for beat in beats:
         missing = beat.missing
         # Without one of these notes, the story can be false. So keep them all, but say each note only once.
         notes = list(dict.fromkeys(beat.notes))
-        if style.tells_missed_leader and beat.misses_leader:
+        if style.shows_missed_leader and beat.misses_leader:
             notes.append(missing[0])  # Otherwise the reader wonders why the old leader doesn't step down.
         votes = _votes_on_their_way(beat, steps)
         for note in [it for it in (*missing, *votes) if it not in notes]:
@@ -144,15 +144,15 @@ def _votes_on_their_way(beat: Beat, steps: list[NodeStep]) -> Iterator[str]:
         yield one if len(voters) == 1 else tr("The votes haven't arrived yet.")
 
 
-def _tell(step: NodeStep, beats: list[Beat], style: _Style) -> None:
+def _add_step(step: NodeStep, beats: list[Beat], style: _Style) -> None:
     """Add the beats of a step to `beats`. If the step receives a message from the last beat, extend that beat."""
     first = step.events[0]
     if not isinstance(first, e.MessageReceived):
         beats += _action_beats(step, style)
     else:
-        effects, cause = effects_of(step, tells_applying=style.tells_applying), first.cause or 0
+        effects, cause = effects_of(step, shows_applying=style.shows_applying), first.cause or 0
         notes = [*effects, *(details_of(step, first.sender) if style.has_details else ())]
-        notes += pipelining_notes(step, first.sender) if style.tells_pipelining else ()
+        notes += pipelining_notes(step, first.sender) if style.shows_pipelining else ()
         is_copy = isinstance(step.timeline.event(cause), e.MessageDuplicated)
         is_late = step.at_us - step.timeline.event(cause).at_us > _LATE_US
         if conflict := noticed_conflict(step, first) or unnoticed_conflict(step, first.message):
@@ -166,8 +166,8 @@ def _tell(step: NodeStep, beats: list[Beat], style: _Style) -> None:
                 text, notes = tr("{name} steps down. Then it deletes the committed {entries}."), notes[1:]
             names = list_or_count([entry_name(it) for it in lost], 99)
             sentence = text.format(sender=first.sender, name=step.name, entries=names)
-            told = tr("{name} deletes {entries}.", name=step.name, entries=entry_names(lost))
-            beats.append(step.beat(sentence, *(it for it in notes if it != told), arrivals=[step.start]))
+            deletes = tr("{name} deletes {entries}.", name=step.name, entries=entry_names(lost))
+            beats.append(step.beat(sentence, *(it for it in notes if it != deletes), arrivals=[step.start]))
         elif style.stresses_step_down and step.steps_down() and isinstance(first.message, m.AppendEntries):
             sentence = tr("{sender}'s message makes {name} step down.", sender=first.sender, name=step.name)
             why = tr("{name} has a higher term.", name=first.sender)
@@ -185,13 +185,13 @@ def _tell(step: NodeStep, beats: list[Beat], style: _Style) -> None:
             beats[-1].position, beats[-1].at_us = step.last, step.at_us
             beats[-1].arrivals.append(step.start)
             beats[-1].notes += notes
-        elif notes or is_copy or (isinstance(first.message, REQUESTS) and style.tells_every_request):
+        elif notes or is_copy or (isinstance(first.message, REQUESTS) and style.shows_every_request):
             sentence = arrival_sentence(step, first, is_copy=is_copy, is_late=is_late)
             if is_late and isinstance(first.message, m.AppendEntries) and first.message.entries:
                 notes.insert(0, tr("This message has only {entries}.", entries=entry_names(first.message.entries)))
             elif not (is_copy or is_late):  # The sentence already names the deleted entries.
-                told = tr("{name} deletes {entries}.", name=step.name, entries=entry_names(deleted_entries(step)))
-                notes = [it for it in notes if it != told]
+                deletes = tr("{name} deletes {entries}.", name=step.name, entries=entry_names(deleted_entries(step)))
+                notes = [it for it in notes if it != deletes]
             beats.append(step.beat(sentence, *notes, arrivals=[step.start]))
     beats += result_beats(step)
     sent = step.all(e.MessageSent) if beats and beats[-1].is_about("elect.win") and step.all(e.BecameLeader) else []

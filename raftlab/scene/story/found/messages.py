@@ -109,7 +109,7 @@ def deleted_entries(step: NodeStep) -> list[Entry]:
     return next((list(log.between(it.from_index, log.last_index)) for it in step.all(e.LogTruncated)), [])
 
 
-def effects_of(step: NodeStep, *, tells_applying: bool = True) -> Iterator[str]:
+def effects_of(step: NodeStep, *, shows_applying: bool = True) -> Iterator[str]:
     """Yield sentences that say how a message or a restart changes a node."""
     name, old, new = step.name, step.before, step.after
     if step.all(e.BecameLeader) and old.role is not LEADER:
@@ -151,7 +151,7 @@ def effects_of(step: NodeStep, *, tells_applying: bool = True) -> Iterator[str]:
     yield from _wrong_confirmations(step, message)
     if step.all(e.SnapshotInstalled):
         yield tr("{name} installs the leader's snapshot, because the leader has deleted old entries.", name=name)
-    elif tells_applying and step.all(e.CommitAdvanced):
+    elif shows_applying and step.all(e.CommitAdvanced):
         yield tr(
             "{name} applies {entries}.",
             name=name,
@@ -307,8 +307,8 @@ def details_of(step: NodeStep, sender: str) -> Iterator[str]:
         yield tr("{name} is now a follower in term {term}.", name=name, term=new.current_term)
     if old.role is new.role is LEADER and sender in old.progress and sender in new.progress:
         before, after = old.progress[sender], new.progress[sender]
-        is_told = step.all(e.CommitAdvanced) or _wrong_match(step)  # Each of these has its own sentence.
-        if after.match_index > before.match_index and not is_told:
+        has_sentence = step.all(e.CommitAdvanced) or _wrong_match(step)  # Each of these has its own sentence.
+        if after.match_index > before.match_index and not has_sentence:
             yield tr("{name} confirms entry {index}.", name=sender, index=after.match_index)
         elif after.next_index < before.next_index:
             yield tr(
