@@ -334,13 +334,13 @@ class Timeline:
             position -= 1
         return max(position, 0)
 
-    # -- searching -------------------------------------------------------------------------------------------
-
     def step_end(self, position: int) -> int:
         """Return the position of the last event in the step that contains `position`."""
         while position + 1 < len(self) and not self.event(position + 1).starts_step:
             position += 1
         return position
+
+    # -- searching -------------------------------------------------------------------------------------------
 
     def next(self, query: Query | str, position: int) -> int | None:
         """Return the first match after `position`, or None. `query` can also be an index key such as "node:n1"."""
