@@ -40,8 +40,8 @@ from raftlab.scene.picture import ASK, Picture, Stage
 from raftlab.scene.reach import reached
 from raftlab.scene.story import recite, tell
 from raftlab.scene.story.beat import LETTERS, Beat, Question
-from raftlab.scene.story.words import RING, WITHOUT_TERM, as_sentence, entry_name
 from raftlab.scene.tickets import buyer_without_ticket, sales_in, uncollected
+from raftlab.scene.words import RING, as_sentence, entry_name
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Collection, Sequence
@@ -164,18 +164,16 @@ class Show:
     def simplify_commits(self) -> None:
         """Explain entries of older terms without the word "term", for people who don't know the commit rule yet."""
         for beat in self.beats:
-            beat.facts["is_simple"], beat.reason = True, beat.facts.get("simple_reason", beat.reason)
-            if beat.kind == "entry.old":
+            beat.is_simple, beat.reason = True, beat.reason if beat.simple_reason is None else beat.simple_reason
+            if beat.is_about("entry.old"):
                 text = tr("{node} can't commit entry {index} yet.")
                 reason = tr("A new leader commits older entries only together with a new entry. Lesson 11 shows why.")
-                beat.sentence, beat.reason = as_sentence(text.format(**beat.facts)), reason
-                entry = self.timeline.state(beat.position).nodes[beat.facts["node"]].log.entry(beat.facts["index"])
+                beat.sentence, beat.reason = as_sentence(beat.fill(text)), reason
+                entry = self.timeline.state(beat.position).nodes[beat.node].log.entry(beat.index)
                 if self.is_lecture and entry:
-                    beat.sentence = tr(
-                        "{node} can't commit {what} yet.", node=beat.facts["node"], what=entry_name(entry)
-                    )
+                    beat.sentence = tr("{node} can't commit {what} yet.", node=beat.node, what=entry_name(entry))
                     beat.reason = OLD_ENTRY
-            elif beat.kind == "entry.commit" and beat.facts.get("with_older"):
+            elif beat.is_about("entry.commit") and beat.with_older:
                 beat.reason = tr("A majority has a new entry. So the new entry and all entries before it are safe.")
                 if self.is_lecture:
                     beat.reason = tr(
@@ -197,19 +195,19 @@ class Show:
         self._landings.clear()
         ring = RING if explains_ring else ""
         for beat in self.beats:
-            beat.sentence = beat.facts.get("without_term", beat.sentence)
-            if beat.kind in WITHOUT_TERM:
-                beat.sentence = WITHOUT_TERM[beat.kind].format(**beat.facts)
-            if beat.kind in ("elect.start", "elect.two") and beat.reason not in self._own_reasons:
+            beat.sentence = beat.without_term or beat.sentence
+            if beat.definition.without_term:
+                beat.sentence = beat.fill(beat.definition.without_term)
+            if beat.is_about("elect.start", "elect.two") and beat.reason not in self._own_reasons:
                 beat.reason, ring = ring, ""  # Explain the ring only once.
             elif re.search(rf"(?<![a-z]){tr('term')}", beat.reason):
                 beat.reason = ""
-            if beat.kind == "elect.win" and (old := self.timeline.state(beat.position).leaders()[1:]):
+            if beat.is_about("elect.win") and (old := self.timeline.state(beat.position).leaders()[1:]):
                 text = tr("The grey crown marks the old leader, {node}. It doesn't know about this election.")
                 beat.reason = sentences(beat.reason, text.format(node=old[0].name))
-            elif beat.kind == "elect.lost":
+            elif beat.is_about("elect.lost"):
                 asking = (it.name for it in self.timeline.state(beat.position).nodes.values() if it.role is CANDIDATE)
-                if rivals := [it for it in asking if it != beat.facts["node"]]:
+                if rivals := [it for it in asking if it != beat.node]:
                     text = tr_count(
                         "{nodes} asks for votes, too.", "{nodes} ask for votes, too.", len(rivals), nodes=listed(rivals)
                     )
@@ -223,18 +221,18 @@ class Show:
         for number, beat in enumerate(self.beats):
             if not beat.is_about(*_COMMITS):
                 continue
-            informed = {*reached(self.timeline.state(beat.position), beat.facts["node"]), *beat.facts["voters"]}
+            informed = {*reached(self.timeline.state(beat.position), beat.node), *beat.voters}
             before, end = self.shown_before(number), self.act(number).end
             dashed = {(row.name, it.index, it.term) for row in before.rows for it in row.log if it.state == "waiting"}
             cells = ((row.name, it) for row in end.rows for it in row.log if it.state == "committed")
             filled = [(name, it) for name, it in cells if (name, it.index, it.term) in dashed]
-            older = (it for _, it in filled if it.term < self._term(beat) and it.index != beat.facts["index"])
+            older = (it for _, it in filled if it.term < self._term(beat) and it.index != beat.index)
             if unsold := [it for it in older if buyer_without_ticket(self.timeline, it)]:
                 last = max(unsold, key=lambda it: it.index)
                 text = tr(
                     "{what} is committed, too. But nobody has told {person}, so {person} must ask again for the ticket."
                 )
-                if beat.facts.get("with_older") and all(name in informed for name, _ in filled):
+                if beat.with_older and all(name in informed for name, _ in filled):
                     text = tr(
                         "An entry of the leader's own term also commits {what}. "
                         "Nobody has told {person}, who must ask again."
@@ -243,7 +241,7 @@ class Show:
             elif uninformed := [(name, it) for name, it in filled if name not in informed]:
                 last = max((it for _, it in uninformed), key=lambda it: it.index)
                 text = tr("{what} is committed. But {who} can't know about the commit.")
-                if last.index != beat.facts["index"]:
+                if last.index != beat.index:
                     text = tr("{what} is committed, too. But {who} can't know about the commit.")
                 who = listed(sorted(name for name, it in uninformed if it.index == last.index))
                 beat.reason = text.format(what=f"`{last.text}`", who=who)
@@ -265,8 +263,9 @@ class Show:
         The question is about the future, so its picture has no bar and no buyer from an earlier sale.
         """
         beat = self.beats[number]
-        facts = {"of": beat, "only_nodes": True}
-        self.beats.insert(number + 1, replace(asked, position=beat.position, at_us=beat.at_us, facts=facts))
+        self.beats.insert(
+            number + 1, replace(asked, position=beat.position, at_us=beat.at_us, of=beat, only_nodes=True)
+        )
         self.terms = tuple(map(self._term, self.beats))
         # The later beats have new numbers now, so their stored pictures no longer fit.
         self._acts = {at: act for at, act in self._acts.items() if at <= number}
@@ -282,28 +281,27 @@ class Show:
         """Return the pictures and messages of a beat. The first beat has the number 0."""
         if number not in self._acts:
             act, beat = self._whole_act(number), self.beats[number]
-            if beat.kind == "entry.more" and number and self.beats[number - 1].position == beat.position:
+            if beat.is_about("entry.more") and number and self.beats[number - 1].position == beat.position:
                 act = Act(act.end, act.end)  # The previous beat has already shown this commit.
-            if self.is_lecture and self.beats[number].kind == "down.term":
-                act = with_buyers_of(act, [self.beats[number].facts["node"]])
-            if self.is_lecture and self._follows_action and self.beats[number].kind == "fault":
+            if self.is_lecture and beat.is_about("down.term"):
+                act = with_buyers_of(act, [beat.node])
+            if self.is_lecture and self._follows_action and beat.is_about("fault"):
                 act = with_buyers_of(act, [row.name for row in act.end.rows if row.status == "crashed"])
-            if self.is_lecture and beat.kind == "entry.send":
+            if self.is_lecture and beat.is_about("entry.send"):
                 # A slow message that vanishes would look like a lost message.
                 flights = (replace(it, stays=it.is_late, is_slow=it.is_late) for it in act.flights)
                 act = replace(act, flights=tuple(flights))
             if self._groups:
                 act = without_covered_groups(act)
             if self.hidden:
-                act = Act(act.start.without(self.hidden), act.end.without(self.hidden), act.flights)
+                act = act.changed(lambda it: it.without(self.hidden))
             if self._hides_terms:
                 flights = (
                     replace(it, term=1, replaces=tuple((index, 1) for index, _ in it.replaces))
                     for it in act.flights
                     if it.kind != "term"
                 )
-                start, end = (_for_beginners(it) for it in (act.start, act.end))
-                act = Act(start, end, tuple(flights))
+                act = replace(act, flights=tuple(flights)).changed(_for_beginners)
             if self._cuts:
                 act = self._with_cuts(act, number)
             self._acts[number] = act
@@ -317,36 +315,39 @@ class Show:
         flights = tuple(it for it in act.flights if len({side.get(it.source), side.get(it.target)} - {None}) < 2)
         return Act(replace(act.start, cuts=cuts), replace(act.end, cuts=cuts), flights)
 
+    def _plain_act(self, number: int) -> Act:
+        """Return the pictures and messages of a beat, without the details of a lesson or a lecture."""
+        return act_for(self._director, self.beats[number]) if self._order is None else self._order.stop(number).act
+
     def _whole_act(self, number: int) -> Act:
         """Return the pictures and messages of a beat, before `act` removes the hidden details."""
-        act = act_for(self._director, self.beats[number]) if self._order is None else self._order.stop(number).act
+        act, beat = self._plain_act(number), self.beats[number]
         if self.is_lecture and self._order is not None:
             act = Act(
                 self._detailed(act.start, number, number), self._detailed(act.end, number, number + 1), act.flights
             )
-            act = with_late_votes(act, self.beats[number], self.timeline)
-            if self.beats[number].kind == "message":
-                act = with_check(act, self.beats[number], self.timeline)
-            elif arrival := self.beats[number].facts.get("arrival"):
+            act = with_late_votes(act, beat, self.timeline)
+            if beat.is_about("message"):
+                act = with_check(act, beat, self.timeline)
+            elif arrival := beat.arrival:
                 act = with_coming_check(act, self.timeline.event(arrival))
-            elif number and "arrival" in self.beats[number - 1].facts:
+            elif number and self.beats[number - 1].arrival:
                 act = replace(act, flights=())  # The previous beat has already shown the message.
         elif self.is_lecture:
-            act = replace(act, start=of_recording(act.start), end=of_recording(act.end))
-        elif self.beats[number].has_timers:
-            act = replace(act, start=with_timers(act.start, self.timeline), end=with_timers(act.end, self.timeline))
-        if number and self.beats[number - 1].has_timers and self.beats[number].is_about("elect.start", "elect.two"):
+            act = act.changed(of_recording)
+        elif beat.has_timers:
+            act = act.changed(lambda it: with_timers(it, self.timeline))
+        if number and self.beats[number - 1].has_timers and beat.is_about("elect.start", "elect.two"):
             act = replace(act, start=after_timeout(act.start, self.act(number - 1).end))
         for detail in self._details:
-            act = detail(act, self.beats[number], self.timeline)
-        if self.is_lecture and self.beats[number].kind == "message":
+            act = detail(act, beat, self.timeline)
+        if self.is_lecture and beat.is_about("message"):
             act = with_check_answer(act)
-        if self._details and number and self.beats[number].is_about("entry.yes", "stays", *_COMMITS):
+        if self._details and number and beat.is_about("entry.yes", "stays", *_COMMITS):
             # A lesson's text can be about a deletion, so the last picture must still show it.
-            start, end = (replace(it, deleted=self.act(number - 1).end.deleted) for it in (act.start, act.end))
-            act = Act(start, end, act.flights)
+            act = act.changed(lambda it: replace(it, deleted=self.act(number - 1).end.deleted))
         # Two pictures that look the same must be equal, or the animation would wait for a change.
-        act = replace(act, start=replace(act.start, position=0), end=replace(act.end, position=0))
+        act = act.changed(lambda it: replace(it, position=0))
         if self._director.stage.is_recording:  # In a recording, a bug can really make a term or a commit index go down.
             return act
         if number and self._start_us(number) - self.beats[number - 1].at_us < SOON_US:
@@ -360,48 +361,46 @@ class Show:
 
         A script can change timers, so only its author knows when to show them.
         """
-        cluster = self.timeline.state(picture.position)
-        later = {it.position for it in self.beats[ended:] if it.kind == "client.told"}
+        beat, cluster = self.beats[number], self.timeline.state(picture.position)
+        later = {it.position for it in self.beats[ended:] if it.is_about("client.told")}
         sales = [it for it in self._sales if it.position <= picture.position]
         untold = [it for it in sales if it.position in later]
-        if self.beats[number].kind == "fault" and all(len(it.counted) == len(it.voters) for it in picture.bars):
+        if beat.is_about("fault") and all(len(it.counted) == len(it.voters) for it in picture.bars):
             picture = replace(picture, bars=())  # The leader reaches every voter, so there is nothing to count.
-        told, others = (
-            [it for it in sales if it not in untold],
-            uncollected(self.timeline, picture.position, self._sales),
-        )
-        indexes = {it.command: it.index for it in told} | others
+        sold = [it for it in sales if it not in untold]
+        others = uncollected(self.timeline, picture.position, self._sales)
+        indexes = {it.command: it.index for it in sold} | others
         order = tuple(sorted(indexes, key=indexes.__getitem__))
-        picture = replace(with_buyers(picture, cluster, told, untold), uncollected=tuple(others), ticket_order=order)
-        if self.beats[number].kind == "stays" and any(it.is_waiting for it in picture.waiting):
+        picture = replace(with_buyers(picture, cluster, sold, untold), uncollected=tuple(others), ticket_order=order)
+        if beat.is_about("stays") and any(it.is_waiting for it in picture.waiting):
             picture = replace(picture, bars=())  # A bar would hide the buyer.
-        if self.beats[number].facts.get("shows_reach") and picture.waiting:  # A bar makes room only for `client`.
+        if beat.shows_reach and picture.waiting:  # A bar makes room only for `client`.
             picture = replace(picture, client=picture.waiting[0], waiting=picture.waiting[1:])
-        if self.beats[number].kind == "client.told":  # The copies on the other nodes are the reason for the answer.
+        if beat.is_about("client.told"):  # The copies on the other nodes are the reason for the answer.
             picture = picture.without_pale_nodes()
-        if any(it.kind == "read.ask" for it in self.beats):
+        if any(it.is_about("read.ask") for it in self.beats):
             # A node has room for only one client. So a buyer would seem to turn into the reader.
             picture = replace(picture, waiting=())
-        if self.beats[number].reason in self._own_reasons:
-            picture = with_named_nodes(picture, self.beats[number])
+        if beat.reason in self._own_reasons:
+            picture = with_named_nodes(picture, beat)
         picture = with_groups(picture, self._groups)
-        shown = self.beats[number].facts.get("of") or self.beats[number]
-        if self._sales and shown.kind == "read.answer":
+        shown = beat.of or beat
+        if self._sales and shown.is_about("read.answer"):
             picture = with_answer(picture, shown)
-        if self.beats[number].facts.get("only_nodes"):
+        if beat.only_nodes:
             picture = replace(picture, bars=(), lit=0, client=None, waiting=())
-        if frames := self.beats[number].frames:
+        if frames := beat.frames:
             picture = replace(picture.without_pale_nodes(), frames=frames, bars=())  # The labels need the bars' room.
-        if self.beats[number].has_timers:
+        if beat.has_timers:
             return with_timers(picture, self.timeline)
-        is_race = self._follows_action and shown.kind == "fault"  # Later, clocks would come and go.
+        is_race = self._follows_action and shown.is_about("fault")  # Later, clocks would come and go.
         timed = racing_followers(picture, self.timeline) if is_race else []
         return with_details(picture, cluster, timed, next_to_time_out(self.timeline, picture.position) if timed else ())
 
     def _start_us(self, number: int) -> int:
         """Return the time of the first thing that a beat shows."""
-        start = self.beats[number].facts.get("start")
-        return self.beats[number].at_us if start is None else self.timeline.time_of(start)
+        start = self.beats[number].start
+        return self.beats[number].at_us if start < 0 else self.timeline.time_of(start)
 
     def best_scene(self) -> Scene:
         """Return the final scene of the most important beat. It serves as a preview of the whole run."""
@@ -432,15 +431,14 @@ class Show:
 
     def first_of(self, number: int) -> int:
         """Return the position of the state in a beat's first picture."""
-        act = act_for(self._director, self.beats[number]) if self._order is None else self._order.stop(number).act
-        return act.start.position
+        return self._plain_act(number).start.position
 
     def last_of(self, number: int) -> int:
         """Return the position of the last event that a beat shows. This includes the arrival of its messages."""
         if self._order is not None:
             return self._order.stop(number).last
         beat, timeline = self.beats[number], self.timeline
-        last = self._director.after(max(beat.position, beat.facts.get("last", 0)))
+        last = self._director.after(max(beat.position, beat.last))
         if not self.act(number).flights:
             return last
         arrived = timeline.index_at(beat.at_us + ARRIVED_US)
@@ -473,7 +471,7 @@ class Show:
 
     def reading_ms(self, number: int, *, by_key: bool = False) -> int:
         """Return how long people can read the sentence before the first message leaves."""
-        by_key = by_key or bool(self.beats[number].facts.get("is_immediate"))
+        by_key = by_key or self.beats[number].is_immediate
         words = words_to_read(self.lead_in(number) or self.beats[number].sentence)
         return max(self.stepping_ms(number), AFTER_A_KEY_MS if by_key else max(LEAST_READING_MS, WORD_MS * words))
 
@@ -481,19 +479,19 @@ class Show:
         """Return the sentence to show while a commit's messages are on their way.
 
         Without this sentence, people would read "n1 commits" beside a bar that shows no majority yet.
-        For other beats, return their fact "lead_in", or "".
+        For other beats, return their field `lead_in`.
         """
         beat = self.beats[number]
         if not beat.is_about(*_COMMITS) or beat.question or not self.act(number).flights:
-            return str(beat.facts.get("lead_in", ""))
-        leader, index = self.timeline.state(beat.position).nodes[beat.facts["node"]], beat.facts["index"]
+            return beat.lead_in
+        leader, index = self.timeline.state(beat.position).nodes[beat.node], beat.index
         entry = leader.log.entry(index)
         if entry and entry.term != leader.current_term and not self._hides_terms:
-            if beat.facts.get("is_simple"):
+            if beat.is_simple:
                 return tr("{node} waits until a majority has a new entry.", node=leader.name)
             return tr("{node} waits until a majority has an entry of its own term.", node=leader.name)
         stored = (it for row in self.shown_before(number).rows for it in row.log)
-        is_scripted = beat.facts.get("is_written") and not self.is_lecture  # An author can skip the entry's arrival.
+        is_scripted = beat.is_written and not self.is_lecture  # An author can skip the entry's arrival.
         if entry and is_scripted and "=" in entry_name(entry) and all(it.index != index for it in stored):
             return tr("A client sends {what}. {node} waits for a majority.", node=leader.name, what=entry_name(entry))
         if entry and self.is_lecture and "=" in entry.text:  # A name alone would sound like a person.
@@ -533,15 +531,15 @@ class Show:
 
     def _slow_messages(self, number: int) -> tuple[Flying, ...]:
         """Return the new entries that an earlier beat has sent, and that are still on their way."""
-        if flight := self.beats[number].facts.get("on_its_way"):
+        if flight := self.beats[number].on_its_way:
             return (Flying(flight, STAYS_AT),)
         if not self.is_lecture:
             return ()
-        if self._follows_action and self.beats[number].kind == "fault":
+        if self._follows_action and self.beats[number].is_about("fault"):
             flights = entries_on_their_way(self.act(number).end, self.timeline.state(self.last_of(number)))
             return tuple(Flying(it, STAYS_AT) for it in flights)
         # In other beats, a message that stays has arrived. For example, its receiver has refused it.
-        sent = (at for at in range(number) if self.beats[at].kind == "entry.send")
+        sent = (at for at in range(number) if self.beats[at].is_about("entry.send"))
         recent = (at for at in sent if self.clock_us(number) - self.beats[at].at_us < SOON_US)
         stored = {(row.name, cell.text) for row in self.act(number).end.rows for cell in row.log}
         slow = (it for at in recent for it in self.act(at).flights if it.stays and (it.target, it.text) not in stored)
@@ -584,9 +582,9 @@ class Show:
         if at < self.moving_ms(number) - CHANGE_MS * beat.is_about(*_COMMITS):
             # The reason would name a number of votes or confirmations that the bar doesn't show yet.
             is_counting = any(it.kind == "vote" for it in act.flights)
-            if is_counting or self.lead_in(number) or beat.facts.get("reason_waits"):
-                sentence, reason = self.lead_in(number) or sentence, beat.facts.get("whose", "")
-        if beat.kind == "elect.win" and at_ms < 0.7 * self.stepping_ms(number) and self.shown_before(number).bars:
+            if is_counting or self.lead_in(number) or beat.reason_waits:
+                sentence, reason = self.lead_in(number) or sentence, beat.whose
+        if beat.is_about("elect.win") and at_ms < 0.7 * self.stepping_ms(number) and self.shown_before(number).bars:
             # The bar doesn't show the last votes yet. After a key, the old caption would seem to be about this beat.
             sentence, reason = "" if by_key else self.beats[number - 1].caption, ""
         if question is not None:
@@ -602,7 +600,7 @@ class Show:
                 else tr("Hands up for {letter}!", letter=LETTERS[lit])
             )
         terms = (1,) * len(self.terms) if self._hides_terms else self.terms
-        sent = act.flights if beat.kind in ("entry.send", "entry.copy", "entry.yes") else ()
+        sent = act.flights if beat.is_about("entry.send", "entry.copy", "entry.yes") else ()
         arrived = tuple(it for it in sent if not (it.stays or it.is_late) and at >= it.after_ms + FLIGHT_MS)
         return Scene(
             sentence, reason, *pictures, change, flying + self.waiting, terms, number,

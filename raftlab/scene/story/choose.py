@@ -7,6 +7,7 @@ from itertools import dropwhile, takewhile
 from typing import TYPE_CHECKING, Any, Final
 
 from msgspec import Struct
+from msgspec.structs import replace
 
 from raftlab.core import events as e
 from raftlab.core.commands import SetTimer
@@ -14,14 +15,11 @@ from raftlab.core.log import UNKNOWN
 from raftlab.core.origin import LIVE_ETCD, OWN_RAFT, RANDOM_RUN
 from raftlab.language import sentences, shown, tr
 from raftlab.scene.evidence import first_proven
-from raftlab.scene.reach import (
-    has_majority,
-    runs,
-)
+from raftlab.scene.kinds import KINDS
+from raftlab.scene.reach import has_majority, runs
 from raftlab.scene.story.beat import Beat
 from raftlab.scene.story.elections import Elections
 from raftlab.scene.story.entries import Entries
-from raftlab.scene.story.facts import Facts
 from raftlab.scene.story.faults import Faults
 from raftlab.scene.story.found.beats import found_beats, is_found
 from raftlab.scene.story.lines import WRITTEN, add_lines, follow
@@ -30,17 +28,7 @@ from raftlab.scene.story.others import Clients, Members, Others
 from raftlab.scene.story.status import no_majority, rival_leaders, status, why_it_leads, why_logs_differ
 from raftlab.scene.story.walk import Commits, Walk
 from raftlab.scene.story.weights import heaviest, lift_causes, weigh
-from raftlab.scene.story.words import (
-    ABOUT,
-    NOT_RECORDED,
-    ONE_ENTRY,
-    RECORDED,
-    SEVERAL,
-    TEXTS,
-    as_sentence,
-    first_sentence_and_rest,
-    tight,
-)
+from raftlab.scene.words import as_sentence, first_sentence_and_rest, tight
 from raftlab.view.quorum import majority
 
 if TYPE_CHECKING:
@@ -52,8 +40,21 @@ if TYPE_CHECKING:
 
 MOST: Final = 14
 """A story normally has at most this many beats, plus a last beat that describes the final state."""
-
-
+_ABOUT: Final = {  # not translated
+    "elections": ("elect.", "pre.", "down.", "transfer", "transfer.end"),
+    "the log": ("log.", "entry."),
+    "members": ("conf.", "down.left"),
+    "snapshots": ("snap.",),
+    "reads": ("read.",),
+    "clients and keys": ("client.", "watch", "read.answer"),
+    "disks": ("disk.",),
+    "networks": ("fault", "elect.again", "down."),
+    "broken rules": ("elect.", "entry."),
+    "first steps": ("elect.", "entry.", "log."),
+}
+"""This lists the kinds of beats that are important for each topic of a scenario."""
+_NOT_RECORDED: Final = ("elect.lost", "elect.split", "elect.pair", "entry.send", "entry.yes", "entry.wait")
+"""These kinds of beats are only about messages, such as the votes that reach a loser. A recording doesn't get them."""
 _BY_RULES: Final = ("elect.win", "elect.pair", "elect.split", "elect.lost", "entry.", "conf.", "read.", "log.drop")
 """The reasons of these kinds of beats are true only if the nodes follow the rules of Raft."""
 
@@ -72,7 +73,7 @@ def recite(timeline: Timeline, lines: Sequence[StoryLine]) -> Story:
         ScenarioError: A line names a beat that doesn't exist, or its `check` is false.
     """
     found, walk, cluster, end = _find(timeline, 0, len(timeline))
-    found.append(Beat("stays", end, timeline.time_of(end), {"text": status(cluster), "because": ""}, 99))
+    found.append(Beat("stays", end, timeline.time_of(end), weight=99, text=status(cluster)))
     return Story(_written(follow(found, lines, timeline), cluster), walk.commits)
 
 
@@ -111,7 +112,7 @@ def tell(
     found, walk, cluster, end = _find(timeline, start, len(timeline) if stop is None else min(stop, len(timeline)))
     if not start and not lines and is_found(timeline, end + 1) and (beats := found_beats(timeline, end + 1)):
         return Story(beats, walk.commits)
-    about = ABOUT.get(topic, ())
+    about = _ABOUT.get(topic, ())
     first = timeline.event(start) if 0 < start < len(timeline) else None
     weigh(found, about, has_setup=not (isinstance(first, e.CommandGiven) and isinstance(first.command, SetTimer)))
     lift_causes(found)
@@ -125,18 +126,20 @@ def tell(
         rest = [why_it_leads(cluster)]
     elif not teaches and timeline.header.is_simulation:
         rest = [no_majority(cluster) or why_logs_differ(cluster)]
-    facts: Facts = {"text": text, "because": "".join(rest), "is_summary": bool(teaches) and not cluster.off}
+    because, is_summary = "".join(rest), bool(teaches) and not cluster.off
     # The usual last sentence could hide that a guarantee is broken. So we replace it, unless it names rival leaders.
     if not rival_leaders(cluster) and (damage := damage_in(timeline, end)) is not None:
-        facts = _damage_facts(timeline, found, damage, end)
-    found.append(Beat("stays", end, timeline.time_of(end), facts, 99))
+        (text, because), is_summary = _damage_words(timeline, found, damage, end), False
+    found.append(
+        Beat("stays", end, timeline.time_of(end), weight=99, text=text, because=because, is_summary=is_summary)
+    )
     if lines:
         found = add_lines(found, lines, timeline)
     beats = heaviest(found, max(most + 1, sum(it.weight >= WRITTEN for it in found)))
     if timeline.header.source == LIVE_ETCD:
         return Story(_explain_terms(_written(_whole_elections(found, beats), cluster), timeline), walk.commits)
     if is_complete:
-        beats = _whole_elections(found, [it for it in found if it in beats or it.kind == "entry.more"])
+        beats = _whole_elections(found, [it for it in found if it in beats or it.is_about("entry.more")])
     if is_lecture and not has_majority(cluster):
         beats = _without_repeated_elections(beats)
     beats = _written(beats, cluster)
@@ -157,19 +160,19 @@ def damage_in(timeline: Timeline, end: int) -> int | None:
     return max(first.values(), default=None)
 
 
-def _damage_facts(timeline: Timeline, found: list[Beat], damage: int, end: int) -> Facts:
-    """Return the facts of the last beat of a run that breaks a guarantee. They say what has happened."""
+def _damage_words(timeline: Timeline, found: list[Beat], damage: int, end: int) -> tuple[str, str]:
+    """Return the sentence and the reason for the last beat of a run that breaks a guarantee."""
     broken = timeline.event(damage)
     assert isinstance(broken, e.InvariantBroken)
-    told = (it.facts["text"] for it in found if it.kind == "broken" and it.position == damage)
-    what = next(told, tr("{sentence}.", sentence=shown(broken.text)))
+    texts = (it.text for it in found if it.is_about("broken") and it.position == damage)
+    what = next(texts, tr("{sentence}.", sentence=shown(broken.text)))
     verdict = tr("This run breaks {invariant}.", invariant=shown(broken.invariant))
     if broken.invariant == "Liveness" or timeline.header.scenario == RANDOM_RUN:  # An earlier beat has the details.
-        return {"text": verdict, "because": ""}
+        return verdict, ""
     if timeline.time_of(end) == broken.at_us:
         first, *rest = first_sentence_and_rest(what)
-        return {"text": first, "because": sentences(*rest, verdict)}
-    return {"text": verdict, "because": tr("This is what went wrong: {sentence}", sentence=what)}
+        return first, sentences(*rest, verdict)
+    return verdict, tr("This is what went wrong: {sentence}", sentence=what)
 
 
 def _whole_elections(found: list[Beat], kept: list[Beat]) -> list[Beat]:
@@ -177,17 +180,17 @@ def _whole_elections(found: list[Beat], kept: list[Beat]) -> list[Beat]:
 
     Before a win, also add each candidate's last election that it lost because its log was behind.
     """
-    told = [it for it in kept if it.is_about("elect.start", "elect.win")]
+    anchors = [it for it in kept if it.is_about("elect.start", "elect.win")]
     behind: dict[str, Beat] = {}
     for beat in found:
-        if beat.facts.get("refusal") == "log":
-            behind[beat.facts["node"]] = beat
-        elif beat.kind == "elect.win":
-            told += behind.values() if beat in kept else []
+        if beat.refusal == "log":
+            behind[beat.node] = beat
+        elif beat.is_about("elect.win"):
+            anchors += behind.values() if beat in kept else []
             behind = {}
-    tries = {(it.facts["node"], it.facts["term"]) for it in told if not it.facts.get("is_alone")}
+    tries = {(it.node, it.term) for it in anchors if not it.is_alone}
     parts = ("elect.start", "elect.no", "elect.lost", "elect.win")
-    return [it for it in found if it in kept or (it.is_about(*parts) and (it.facts["node"], it.facts["term"]) in tries)]
+    return [it for it in found if it in kept or (it.is_about(*parts) and (it.node, it.term) in tries)]
 
 
 def _without_repeated_elections(beats: list[Beat]) -> list[Beat]:
@@ -202,9 +205,9 @@ def _without_repeated_elections(beats: list[Beat]) -> list[Beat]:
 
 def _explain_terms(beats: list[Beat], timeline: Timeline) -> list[Beat]:
     """Explain in some beats what a Raft term means. Perhaps a user of `etcd up` hasn't done the lessons."""
-    for number, win in enumerate(it for it in beats if it.kind == "elect.win"):
+    for number, win in enumerate(it for it in beats if it.is_about("elect.win")):
         leaders = timeline.state(win.position).leaders()
-        if old := next((it for it in leaders if it.current_term < win.facts["term"]), None):
+        if old := next((it for it in leaders if it.current_term < win.term), None):
             text = tr(
                 "{old} is still the leader of the older term {term}. "
                 "This is safe: without a majority, {old} can't commit new entries."
@@ -213,8 +216,8 @@ def _explain_terms(beats: list[Beat], timeline: Timeline) -> list[Beat]:
         elif number == 0:
             win.reason = sentences(win.reason, tr("A term is the number of an election period."))
     for beat in beats:
-        if beat.facts.get("refusal") == "log":
-            beat.reason = tr("{node}'s log is behind. A high term isn't enough to get a vote.", node=beat.facts["node"])
+        if beat.refusal == "log":
+            beat.reason = tr("{node}'s log is behind. A high term isn't enough to get a vote.", node=beat.node)
     return beats
 
 
@@ -222,7 +225,7 @@ def _way_to_broken_rule(timeline: Timeline, start: int, position: int, broken: e
     """Return the story of a recording up to its first broken rule: the last few beats, and then the proofs."""
     found, walk, cluster, _ = _find(timeline, start, position)
     # A line that proves the broken rule gets no normal beat, because the usual reason may be false for it.
-    told = {timeline.origin(at) for at, _ in broken.proofs}
+    proofs = {timeline.origin(at) for at, _ in broken.proofs}
     kinds = (
         "fault",
         "elect.start",
@@ -235,15 +238,15 @@ def _way_to_broken_rule(timeline: Timeline, start: int, position: int, broken: e
         "entry.commit",
     )
     beats = _written(
-        [it for it in found if it.is_about(*kinds) and timeline.origin(it.position) not in told][-5:], cluster
+        [it for it in found if it.is_about(*kinds) and timeline.origin(it.position) not in proofs][-5:], cluster
     )
     for at, text in broken.proofs:
         origin = timeline.origin(at)
         reason = tr("This is line {line} of the recording.", line=origin.line) if origin else ""
-        beats.append(Beat("proof", at, timeline.time_of(at), {"broken": broken}, 99 + len(beats), shown(text), reason))
+        beats.append(Beat("proof", at, timeline.time_of(at), shown(text), reason, 99 + len(beats), broken=broken))
     sentence = tr("{sentence}.", sentence=shown(broken.text))
     reason = tr("This breaks the rule {invariant}.", invariant=shown(broken.invariant))
-    beats.append(Beat("proven", position, broken.at_us, {"broken": broken}, 99, sentence, reason))
+    beats.append(Beat("proven", position, broken.at_us, sentence, reason, 99, broken=broken))
     return Story(sorted(beats, key=lambda it: it.position), walk.commits)
 
 
@@ -271,9 +274,9 @@ def _find(timeline: Timeline, start: int, stop: int) -> tuple[list[Beat], Walk, 
         cluster = timeline.state(end)
     found = _merge_unrest(found, walk.actions)
     if timeline.header.source == OWN_RAFT:
-        found = [it for it in found if it.kind not in NOT_RECORDED]
+        found = [it for it in found if not it.is_about(*_NOT_RECORDED)]
         for beat in found:
-            beat.facts["is_recorded"] = True
+            beat.is_recorded = True
     return found, walk, cluster, end
 
 
@@ -297,7 +300,7 @@ def _without_roles(walk: Walk) -> None:
         if event.index is UNKNOWN or event.index <= committed:
             return
         last = last or walk.note("entry.seen", first=committed + 1, index=event.index)
-        last.facts["index"] = committed = event.index
+        last.index = committed = event.index
         last.position, last.at_us = walk.position, walk.now_us
 
     walk.run({e.VoteGranted: [vote], e.CommitAdvanced: [commit]}, lambda at_us: None)
@@ -309,18 +312,19 @@ def _without_shutdown(found: list[Beat], end: int) -> tuple[list[Beat], int]:
     Return the other beats and the new last position.
     """
     alive = max((beat.position for beat in found if beat.is_about("elect.win", "entry.", "elect.seen")), default=0)
-    stop = next((beat for beat in found if beat.kind == "fault" and beat.position > alive), None)
+    stop = next((beat for beat in found if beat.is_about("fault") and beat.position > alive), None)
     if stop is None:
         return found, end
     handed_over = stop.at_us - 1_000_000
     kept = [beat for beat in found if beat.position < stop.position]
-    return [beat for beat in kept if beat.kind != "transfer" or beat.at_us < handed_over], stop.position - 1
+    return [beat for beat in kept if not beat.is_about("transfer") or beat.at_us < handed_over], stop.position - 1
 
 
 def _merge_unrest(found: list[Beat], actions: Sequence[int]) -> list[Beat]:
     """If there are 4 or more wins between two faults, keep the first two wins. Merge the later wins into one beat."""
+    all_wins = [beat for beat in found if beat.is_about("elect.win")]
     for start, stop in zip([0, *actions], [*actions, 1 << 62], strict=True):
-        wins = [beat for beat in found if beat.kind == "elect.win" and start <= beat.position < stop]
+        wins = [beat for beat in all_wins if start <= beat.position < stop]
         if len(wins) < 4:
             continue
         first, last = wins[1], wins[-1]
@@ -331,28 +335,27 @@ def _merge_unrest(found: list[Beat], actions: Sequence[int]) -> list[Beat]:
             or not beat.is_about("elect.", "down.", "entry.", "log.", "pre.")
         ]
         seconds = max(1, round((last.at_us - first.at_us) / 1e6))
-        facts: Facts = {**last.facts, "count": len(wins) - 2, "time": seconds}
-        found.append(Beat("elect.many", last.position, last.at_us, facts))
+        found.append(replace(last, kind="elect.many", reason="", count=len(wins) - 2, time=seconds))
     return sorted(found, key=lambda beat: beat.position)
 
 
 def _written(beats: list[Beat], cluster: Cluster) -> list[Beat]:
     """Write the sentence and the reason of each beat that has no sentence yet. Return the beats."""
-    told = {beat.facts["index"] for beat in beats if beat.kind == "entry.yes"}
+    confirmed = {beat.index for beat in beats if beat.is_about("entry.yes")}
     reasons: set[str] = set()
-    won = {(it.facts["node"], it.facts["term"]) for it in beats if it.kind == "elect.win"}
-    lost = [it for it in beats if it.kind == "elect.start" and (it.facts["node"], it.facts["term"]) not in won]
-    texts = [it.facts["text"] for it in lost]
+    won = {(it.node, it.term) for it in beats if it.is_about("elect.win")}
+    lost = [it for it in beats if it.is_about("elect.start") and (it.node, it.term) not in won]
+    texts = [it.text for it in lost]
     for beat, text in zip(lost, texts, strict=True):
         if texts.count(text) > 1 and not beat.sentence:  # Only the term shows that these are different elections.
-            named = tr("{node} asks for votes in term {term}.", node=beat.facts["node"], term=beat.facts["term"])
-            beat.facts |= {"text": named, "without_term": text}
+            named = tr("{node} asks for votes in term {term}.", node=beat.node, term=beat.term)
+            beat.text, beat.without_term = named, text
     for beat in beats:
-        if beat.kind == "entry.commit":
-            beat.facts["is_told"] = beat.facts["index"] in told
-        if beat.kind == "elect.again":
-            beat.facts["text"] = _times(beat, beats)
-        if beat.kind in TEXTS and not beat.sentence:
+        if beat.is_about("entry.commit"):
+            beat.has_shown_confirmations = beat.index in confirmed
+        if beat.is_about("elect.again"):
+            beat.text = _times(beat, beats)
+        if beat.definition.sentence and not beat.sentence:
             _write(beat, cluster)
             if beat.reason in reasons:
                 beat.reason = ""
@@ -366,14 +369,10 @@ def _times(again: Beat, beats: list[Beat]) -> str:
 
     If the node has tried several times since its last beat, say "again and again".
     """
-    node = again.facts["node"]
-    told = [
-        beat.position
-        for beat in beats
-        if beat.is_about("elect.") and node in (beat.facts["node"], *beat.facts.get("candidates", ()))
-    ]
-    since = max((position for position in told if position < again.position), default=0)
-    more = sum(since < position <= again.position for position, _ in again.facts["tries"])
+    node = again.node
+    own = [beat.position for beat in beats if beat.is_about("elect.") and node in (beat.node, *beat.candidates)]
+    since = max((position for position in own if position < again.position), default=0)
+    more = sum(since < position <= again.position for position in again.tries)
     return (
         tr("{node} asks for votes again and again.", node=node)
         if more > 1
@@ -382,21 +381,21 @@ def _times(again: Beat, beats: list[Beat]) -> str:
 
 
 def _write(beat: Beat, cluster: Cluster) -> None:
-    _, sentence, reason = TEXTS[beat.kind]
-    facts = beat.facts
-    if beat.kind in ONE_ENTRY and facts["index"] == facts.get("first", 1):
-        sentence, reason = ONE_ENTRY[beat.kind], ""
-    if len(facts.get("nodes", ())) > 1:
-        sentence = SEVERAL.get(beat.kind, sentence)
-    if facts.get("is_recorded") and beat.kind in RECORDED:
-        sentence, reason = RECORDED[beat.kind][0] or sentence, RECORDED[beat.kind][1]
-    if facts.get("is_alone"):
-        sentence = TEXTS["entry.commit"][1] if beat.kind == "entry.can" else sentence
+    kind = beat.definition
+    sentence, reason = kind.sentence, kind.reason
+    if kind.one_entry and beat.index == beat.first:
+        sentence, reason = kind.one_entry, ""
+    if len(beat.nodes) > 1:
+        sentence = kind.several or sentence
+    if beat.is_recorded:
+        sentence, reason = kind.recorded or sentence, reason if kind.recorded_reason is None else kind.recorded_reason
+    if beat.is_alone:
+        sentence = KINDS["entry.commit"].sentence if beat.is_about("entry.can") else sentence
         reason = tr("It is the only voter.")
-    beat.sentence = as_sentence(tight(sentence.format(**facts)))
+    beat.sentence = as_sentence(tight(beat.fill(sentence)))
     # A reason that relies on a rule can be false when a rule is off.
     unsure = bool(cluster.off) and beat.is_about(*_BY_RULES)
-    if beat.reason or unsure or facts.get("yes") is UNKNOWN:
+    if beat.reason or unsure or beat.yes is UNKNOWN:
         return
-    if beat.kind != "entry.commit" or facts["is_enough"]:
-        beat.reason = tight(reason.format(**facts).strip())
+    if not beat.is_about("entry.commit") or beat.is_enough:
+        beat.reason = tight(beat.fill(reason).strip())

@@ -22,8 +22,16 @@ from raftlab.core.model import CANDIDATE, FOLLOWER, LEADER
 from raftlab.core.origin import LIVE_ETCD, OWN_RAFT
 from raftlab.language import listed, sentences, tr, tr_count
 from raftlab.scene.reach import config_of, enough, reached, runs, weakest
-from raftlab.scene.story.words import list_or_count, subject
-from raftlab.view.quorum import count_words, is_quorum, majority, missed_configuration, need_words, voters_of
+from raftlab.scene.words import list_or_count, subject
+from raftlab.view.quorum import (
+    count_words,
+    counted_voters,
+    is_quorum,
+    majority,
+    missed_configuration,
+    need_words,
+    voters_of,
+)
 
 if TYPE_CHECKING:
     from raftlab.core.model import Config, Node
@@ -82,8 +90,8 @@ class Elections:
         self.walk = walk
         self._all: list[Election] = []
         self._running: dict[str, Election] = {}
-        # For each node, `_starts` has the position and the term of each election that it starts.
-        self._starts: dict[str, list[tuple[int, int]]] = defaultdict(list)
+        # For each node, `_starts` has the position of each election that it starts.
+        self._starts: dict[str, list[int]] = defaultdict(list)
         self._votes: dict[tuple[str, int], list[e.MessageSent]] = defaultdict(list)  # by candidate and term
         self._leads: dict[str, int] = {
             name: node.current_term for name, node in walk.cluster.nodes.items() if node.role is LEADER
@@ -203,13 +211,13 @@ class Elections:
         elif walk.timeline.header.is_simulation:
             self._win_with_earlier_votes(name)
         else:
-            walk.note("elect.win", node=name, term=self._leads[name], yes=UNKNOWN, n=len(walk.voters), voters=[name])
+            walk.note("elect.win", node=name, term=self._leads[name], yes=UNKNOWN, voters=[name])
         walk.situation += 1
 
     def _win_with_earlier_votes(self, name: str) -> None:
         """Add the beat for the win of an election that began before this story. No other beat names its voters."""
         cluster = self.walk.cluster
-        yes = [voter for voter, granted in cluster.nodes[name].votes.items() if granted]
+        yes = counted_voters(cluster.nodes[name])
         others, count = [it for it in yes if it != name], count_words(config_of(cluster, name), yes)
         win = self.walk.note("elect.win", node=name, term=self._leads[name], share=count, voters=yes)
         if gone := [it for it in others if not runs(cluster, it) or cluster.is_cut(it, name)]:
@@ -306,7 +314,7 @@ class Elections:
         for election in self._all:
             if not election.is_pre_vote and not election.is_held:
                 terms[election.term].append(election)
-                self._starts[election.node].append((election.position, election.term))
+                self._starts[election.node].append(election.position)
         last_beats: dict[str, Beat] = {}  # This has the beat of each node's last lost election since the last win.
         behind: set[str] = set()  # Since the last win, voters have refused these nodes because of their logs.
         split_term = 0  # This is the term of the last split vote, or 0.
@@ -317,13 +325,13 @@ class Elections:
                 continue
             if election.is_held:
                 last = last_beats.get(election.node)
-                if last is None or last.kind != "elect.held":
+                if last is None or not last.is_about("elect.held"):
                     last_beats[election.node] = self._note("elect.held", election.position, election)
                 continue
             group = [it for it in terms[election.term] if self._is_rival(it, election)]
             rivals = [it for it in group if it is not election]
             last = last_beats.get(election.node)
-            if last is not None and last.kind == "elect.held":
+            if last is not None and last.is_about("elect.held"):
                 last = None  # The earlier requests never left the node, so the beat must not say "again".
             if any(it.reason == "log" for it in election.no):
                 is_new_after_action = self.walk.start > 0 and election.node not in behind
@@ -384,7 +392,7 @@ class Elections:
         last = tries.get(election.node)
         if later is not None and not later.is_pre_vote:
             self._note("pre.ask", election.position, election)
-        elif last is not None and last.kind.startswith("pre.") and last.facts["term"] == election.term:
+        elif last is not None and last.is_about("pre.") and last.term == election.term:
             last.kind = "pre.again"
         else:
             tries[election.node] = self._note(
@@ -393,9 +401,9 @@ class Elections:
 
     def _again(self, last: Beat, election: Election) -> Beat:
         """Return the "asks again" beat for a repeated election without a winner. Reuse `last` if it is such a beat."""
-        if last.kind != "elect.again":
+        if not last.is_about("elect.again"):
             last = self._note("elect.again", election.position, election, tries=self._starts[election.node])
-        last.facts["term"] = election.term
+        last.term = election.term
         last.position, last.at_us = election.position, election.at_us
         return last
 
@@ -457,9 +465,9 @@ class Elections:
                 wait = tr("Each node waits a random time. The node with the shortest wait starts a new election.")
             yes, n, title = weakest(first.config, first.yes)
             text = _SPLIT[title].format(yes=yes, n=n, need=majority(n))
-            split = self._note("elect.split", end + 1, first, text=text, candidates=counted, wait=cause or wait)
+            split = self._note("elect.split", end + 1, first, text=text, candidates=counted, because=cause or wait)
             if len(losers) == len(group):  # A "no" in the picture doesn't show which candidate gets it.
-                split.facts |= {"refused": tuple(who), "compares_logs": True}
+                split.refused, split.compares_logs = tuple(who), True
         else:
             self._lost(end + 1, max(group, key=lambda it: len(it.yes)), cause)
 

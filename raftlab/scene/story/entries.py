@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any, Final, cast
+from typing import TYPE_CHECKING, Any, Final
 
 from raftlab.core import events as e
 from raftlab.core import messages as m
@@ -21,8 +21,7 @@ from raftlab.scene.reach import (
     share_in_words,
     weakest,
 )
-from raftlab.scene.story.facts import Facts
-from raftlab.scene.story.words import entry_name, list_or_count, subject
+from raftlab.scene.words import entry_name, list_or_count, subject
 from raftlab.view.message_words import indices
 from raftlab.view.quorum import count_words, is_quorum, need_words, voters_of
 
@@ -58,7 +57,7 @@ class Entries:
                 for entry in node.log.between(walk.commits.highest + 1, node.log.last_index):
                     if entry.kind == "normal":
                         self._waiting[entry.index, entry.term] = (node.name, entry, walk.start - 1)
-        self._told_in = -1  # This is the value of `walk.situation` at the last commit that got its own beat.
+        self._last_situation = -1  # This is the value of `walk.situation` at the last commit that got its own beat.
         self._more: Beat | None = None  # This beat counts the later commits that need no beat of their own.
         # `_stored` has the position and the term at which each follower last got entries, and these entries.
         self._stored: dict[str, tuple[int, int, tuple[Entry, ...]]] = {}
@@ -101,10 +100,10 @@ class Entries:
         """
         walk = self.walk
         drop = walk.beats[-1] if walk.beats else None
-        if drop is None or drop.kind != "log.drop" or drop.at_us != walk.now_us or node.name in drop.facts["nodes"]:
+        if drop is None or not drop.is_about("log.drop") or drop.at_us != walk.now_us or node.name in drop.nodes:
             return
-        if node.leader == drop.facts["node"] and [it.index for it in entries] == [drop.facts["index"]]:
-            drop.facts["only_store"].append(node.name)
+        if node.leader == drop.node and [it.index for it in entries] == [drop.index]:
+            drop.only_store.append(node.name)
             drop.position = walk.position
 
     def _blocked(self, leader: Node, entry: Entry) -> None:
@@ -119,23 +118,24 @@ class Entries:
         parameters = walk.cluster.parameters
         # When the leader sends a new entry, this can add beats about its older entries. They show no new event.
         last = next((it for it in reversed(walk.beats) if not it.is_about("entry.old", "entry.copy")), None)
-        if last is not None and last.kind == "entry.wait" and last.facts["node"] == name:
-            last.facts["entries"].append(entry)
-            last.facts.update(cast("Facts", _wait_words(name, last.facts["entries"], near, config, parameters)))
+        if last is not None and last.is_about("entry.wait") and last.node == name:
+            last.entries.append(entry)
+            last.text, last.because = _wait_words(name, last.entries, near, config, parameters)
             last.position, last.at_us = walk.position, walk.now_us
         elif not walk.has("entry.wait", node=name, situation=walk.situation):
             others = [other for other in near if other != name]
-            words = _wait_words(name, [entry], near, config, parameters)
-            asked = [it.facts for it in walk.noted("client.ask")[-1:] if it.at_us == walk.now_us]
+            text, because = _wait_words(name, [entry], near, config, parameters)
+            asked = [it for it in walk.noted("client.ask")[-1:] if it.at_us == walk.now_us]
             walk.note(
                 "entry.wait",
-                client=asked[0]["client"] if asked and asked[0]["node"] == name else "",
+                client=asked[0].client if asked and asked[0].node == name else "",
                 node=name,
                 entries=[entry],
                 nodes=others,
                 situation=walk.situation,
                 index=entry.index,
-                **words,
+                text=text,
+                because=because,
             )
 
     def _catch_up(self, node: Node) -> None:
@@ -156,13 +156,13 @@ class Entries:
         del walk.returned[node.name]
         if sender != leader.name:  # Two different leaders have sent the entries.
             return
-        replaced = [beat for beat in walk.noted("log.drop")[-4:] if node.name in beat.facts["nodes"]]
+        replaced = [beat for beat in walk.noted("log.drop")[-4:] if node.name in beat.nodes]
         if count < 2 or last_index >= missed or any(walk.now_us - beat.at_us < 200_000 for beat in replaced):
             return
-        beats = [beat for beat in walk.beats[-3:] if beat.kind == "log.catchup" and beat.facts["node"] == leader.name]
+        beats = [beat for beat in walk.beats[-3:] if beat.is_about("log.catchup") and beat.node == leader.name]
         if beats:
             _add_node(beats[0], node.name, walk.position)
-            beats[0].facts["counts"][node.name] = count
+            beats[0].counts[node.name] = count
         else:
             walk.note(
                 "log.catchup", node=leader.name, who=node.name, nodes=[node.name], start=start,
@@ -175,15 +175,15 @@ class Entries:
         leader = walk.cluster.nodes[event.node]
         if event.index is UNKNOWN or walk.before.role is not LEADER:
             return
-        for beat in [it for it in walk.noted("entry.old") if it.facts["node"] == leader.name]:
-            if beat.facts["index"] <= event.index:
-                walk.forget("entry.old", beat)
+        for beat in [it for it in walk.noted("entry.old") if it.node == leader.name]:
+            if beat.index <= event.index:
+                walk.forget(beat)
         done = [key for key in self._waiting if key[0] <= event.index and leader.log.term_at(key[0]) == key[1]]
         for key in sorted(done):
             _, entry, position = self._waiting.pop(key)
             # Skip an entry if it is older than the story and is committed together with an entry of a higher term.
             if position >= walk.start or entry.term == max(done)[1]:
-                self._tell_commit(leader, entry, position)
+                self._note_commit(leader, entry, position)
 
     def _older_commits(self, leader: Node) -> str:
         """Say that the leader commits an entry of its own term. Name the older entries that this commits, too."""
@@ -196,7 +196,7 @@ class Entries:
         names = listed([entry_name(it) for it in older]) if len(older) < 3 else indices(older[0].index, older[-1].index)
         return sentences(text, tr("This also commits the older {entries}.", entries=names))
 
-    def _tell_commit(self, leader: Node, entry: Entry, stored_at: int) -> None:
+    def _note_commit(self, leader: Node, entry: Entry, stored_at: int) -> None:
         """Add the beats of a commit.
 
         The first commit of a run gets up to three beats. The first commit after a fault or a new leader gets one beat.
@@ -250,8 +250,8 @@ class Entries:
                 # For an entry of an older term, a majority isn't enough for a commit (5.4.2).
                 because = self._older_commits(leader)
             walk.note("entry.commit", **facts, because=because, with_older=with_older)
-            self._told_in, self._more = walk.situation, None
-        elif is_own and (self._told_in != walk.situation or self._is_users_first(entry, stored_at)):
+            self._last_situation, self._more = walk.situation, None
+        elif is_own and (self._last_situation != walk.situation or self._is_users_first(entry, stored_at)):
             because = can_commit
             if config.outgoing:
                 because = tr("A majority of the old voters and a majority of the new voters have sent a confirmation.")
@@ -260,16 +260,12 @@ class Entries:
             sends = tr("{leader} sends {entries}.", leader=leader.name, entries=entry_name(entry))
             text = sentences(sends, confirm if others else tr("A majority confirms it."))
             walk.note("entry.can", **facts, nodes=others, text=text, because=because)
-            self._told_in, self._more = walk.situation, None
+            self._last_situation, self._more = walk.situation, None
         elif not is_own:
             return  # An entry of an older term isn't committed "in the same way" (5.4.2).
         elif self._more is not None:
-            count = self._more.facts["count"] + 1
-            self._more.facts |= {
-                "count": count,
-                "text": tr("The leader commits {count} more entries in the same way.", count=count),
-                "index": entry.index,
-            }
+            self._more.count, self._more.index = self._more.count + 1, entry.index
+            self._more.text = tr("The leader commits {count} more entries in the same way.", count=self._more.count)
             self._more.position, self._more.at_us = walk.position, walk.now_us
         else:
             self._more = walk.note(
@@ -279,8 +275,8 @@ class Entries:
     def _is_users_first(self, entry: Entry, stored_at: int) -> bool:
         """Return whether this is the user's new entry, and all commit beats so far are about entries before it."""
         walk = self.walk
-        told = [*walk.noted("entry.commit"), *walk.noted("entry.can")]
-        if stored_at < walk.start or any(it.facts["start"] >= walk.start for it in told):
+        commits = [*walk.noted("entry.commit"), *walk.noted("entry.can")]
+        if stored_at < walk.start or any(it.start >= walk.start for it in commits):
             return False
         asked = (walk.timeline.event(at) for at in walk.timeline.postings("ClientAsked") if walk.start <= at)
         return any(isinstance(it, e.ClientAsked) and (it.client, it.text) == ("you", entry.text) for it in asked)
@@ -312,19 +308,17 @@ class Entries:
         have = [leader.name, *(name for name, it in leader.progress.items() if _matches(it.match_index, index))]
         have = [name for name in have if name in voters_of(config)]
         enough = is_quorum(config, have)
-        told = walk.commits.has(index, entry.term) or walk.has("entry.old", index=index, node=leader.name)
-        if enough and not told:
+        is_known = walk.commits.has(index, entry.term) or walk.has("entry.old", index=index, node=leader.name)
+        if enough and not is_known:
             # Some nodes may have the entry although the leader doesn't know this yet.
             logs = {name: walk.cluster.nodes[name].log for name in voters_of(config) if name not in have}
             have += [
                 name for name, log in logs.items() if log.last_index is not UNKNOWN and log.term_at(index) == entry.term
             ]
             stored_at, term, sent = self._stored.get(event.peer, (0, 0, ()))
-            dropped = any(
-                event.peer in it.facts["nodes"] and it.facts["index"] <= index for it in walk.noted("log.drop")
-            )
-            dropped |= any(it.facts["start"] <= stored_at <= it.position for it in walk.noted("log.drop"))
-            dropped |= any(it.facts["start"] <= stored_at <= it.position for it in walk.noted("log.catchup"))
+            dropped = any(event.peer in it.nodes and it.index <= index for it in walk.noted("log.drop"))
+            dropped |= any(it.start <= stored_at <= it.position for it in walk.noted("log.drop"))
+            dropped |= any(it.start <= stored_at <= it.position for it in walk.noted("log.catchup"))
             if term == leader.current_term and not dropped:  # Another beat already shows the entry's arrival.
                 what = indices(sent[0].index, sent[-1].index) if len(sent) > 3 else listed(map(entry_name, sent))
                 # Other nodes can get the same entries, with no beat in between.
@@ -332,7 +326,7 @@ class Entries:
                 stores = {name: it[0] for name, it in self._stored.items() if it[1:] == (term, sent) and it[0] > last}
                 stores[event.peer] = stored_at
                 walk.note(
-                    "entry.copy", max(stores.values()), node=leader.name, to=list_or_count(sorted(stores)),
+                    "entry.copy", max(stores.values()), node=leader.name, who=list_or_count(sorted(stores)),
                     nodes=sorted(stores), start=min(stores.values()), what=what, index=index, term=leader.current_term,
                 )  # fmt: skip
             first = tr("First, a majority must store an entry of {leader}'s own term.", leader=leader.name)
@@ -351,7 +345,7 @@ class Entries:
             if config.learners:
                 text = tr("{copies} voters have {what}. It is still not committed.")
             walk.note(
-                "entry.old", node=leader.name, index=index, copies=copies, voters=have, term=leader.current_term,
+                "entry.old", node=leader.name, index=index, voters=have, term=leader.current_term,
                 entry_term=entry.term, because=because, text=text.format(what=entry_name(entry), copies=copies),
             )  # fmt: skip
 
@@ -368,9 +362,8 @@ class Entries:
     def refuse(self, event: e.AppendRefused) -> None:
         """Add a beat if a follower refuses entries because its log doesn't match the leader's log."""
         walk = self.walk
-        if event.reason == "log":
-            who = subject([str(event.node)])
-            walk.once("log.refuse", "situation", **who, node=event.leader, situation=walk.situation)
+        if event.reason == "log" and not walk.has("log.refuse", situation=walk.situation):
+            walk.note("log.refuse", **subject([str(event.node)]), node=event.leader, situation=walk.situation)
 
     def delete(self, event: e.LogTruncated) -> None:
         """Add a beat when a follower deletes entries that conflict with the leader's log."""
@@ -389,7 +382,7 @@ class Entries:
         else:
             what = list_or_count([entry_name(it) for it in lost])
         walk.note_return(name)
-        beats = [beat for beat in walk.beats[-4:] if beat.kind == "log.drop" and beat.facts["what"] == what]
+        beats = [beat for beat in walk.beats[-4:] if beat.is_about("log.drop") and beat.what == what]
         beats = [beat for beat in beats if beat.position > max(walk.actions[-1:], default=0)]
         if beats:
             _add_node(beats[0], name, walk.position)
@@ -412,11 +405,10 @@ class Entries:
                 "No leader has committed the deleted entry.", "No leader has committed the deleted entries.", len(lost)
             )
             because = sentences(was, tr("But {leader} has another copy of {what}.", leader=leader, what=copies))
-        crossed_out = [entry for entry in deleted if entry.kind in ("normal", "config")]
+        crossed_out = tuple((it.index, it.term) for it in deleted if it.kind in ("normal", "config"))
         beat = walk.note(
             "log.drop", who=name, nodes=[name], what=what, because=because, node=leader, start=walk.position,
-            index=event.from_index, lost=[(entry.index, entry.term, entry.text) for entry in crossed_out],
-            was_committed=is_committed, only_store=[],
+            index=event.from_index, lost=crossed_out, was_committed=is_committed,
         )  # fmt: skip
         if walk.cluster.off:  # Perhaps there are two leaders. So say only whether the entries were committed.
             beat.reason = was
@@ -430,9 +422,10 @@ class Entries:
     def send(self, event: e.MessageSent) -> None:
         """Add a beat if the message is a snapshot for a running node."""
         walk, message = self.walk, event.message
-        if isinstance(message, m.InstallSnapshot) and runs(walk.cluster, event.to):
-            facts: dict[str, Any] = {"node": event.node, "target": event.to, "index": message.last_index}
-            walk.once("snap.send", "target", "situation", **facts, situation=walk.situation)
+        if not (isinstance(message, m.InstallSnapshot) and runs(walk.cluster, event.to)):
+            return
+        if not walk.has("snap.send", target=event.to, situation=walk.situation):
+            walk.note("snap.send", node=event.node, target=event.to, index=message.last_index, situation=walk.situation)
 
     def install_snapshot(self, event: e.SnapshotInstalled) -> None:
         """Add a beat when a follower installs a snapshot."""
@@ -442,7 +435,7 @@ class Entries:
 
 def _wait_words(
     leader: str, entries: list[Entry], near: list[str], config: Config, parameters: Parameters
-) -> dict[str, Any]:
+) -> tuple[str, str]:
     """Return the sentence and the reason for a leader that reaches too few nodes to commit its entries."""
     what = (
         tr("{count} entries", count=len(entries))
@@ -475,7 +468,7 @@ def _wait_words(
             share=share,
             leader=leader,
         )
-    return {"text": text, "because": because}
+    return text, because
 
 
 def _other_copies(lost: list[Entry], leader: Node | None) -> str:
@@ -495,7 +488,7 @@ def _matches(match_index: int, index: int) -> bool:
 
 def _add_node(beat: Beat, name: str, position: int) -> None:
     """Add a node to the nodes that a beat is about, and move the beat to `position`."""
-    if name not in beat.facts["nodes"]:
-        beat.facts["nodes"].append(name)
+    if name not in beat.nodes:
+        beat.nodes.append(name)
     beat.position = position
-    beat.facts["who"] = list_or_count(beat.facts["nodes"])
+    beat.who = list_or_count(beat.nodes)

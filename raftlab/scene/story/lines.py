@@ -7,6 +7,7 @@ from typing import TYPE_CHECKING
 from raftlab.core.errors import ScenarioError
 from raftlab.core.events import ClientAsked, MessageReceived
 from raftlab.language import tr
+from raftlab.scene.kinds import NAMES
 from raftlab.scene.marks import Marks
 from raftlab.scene.story.beat import Beat, Question
 from raftlab.trace.query import Query
@@ -33,7 +34,7 @@ def add_lines(found: list[Beat], lines: Sequence[StoryLine], timeline: Timeline)
     for line in lines:
         if line.skip and not is_complete:
             after = timeline.time_of(0) + (line.at_us or 0)
-            gone = [beat for beat in found if beat.is_about(line.skip) and beat.at_us >= after]
+            gone = [beat for beat in found if line.skip in NAMES and beat.is_about(line.skip) and beat.at_us >= after]
             gone = gone if line.at_us is None else gone[:1]
             if not gone:
                 raise ScenarioError(
@@ -78,30 +79,30 @@ def follow(found: Sequence[Beat], lines: Sequence[StoryLine], timeline: Timeline
                 )
         elif line.message:
             place = _next_message(timeline, line.message, max(position + 1, timeline.index_at(after - 1) + 1))
-            beat = Beat("message", place, timeline.time_of(place), {})
+            beat = Beat("message", place, timeline.time_of(place))
             if line.timers:  # Heartbeats arrive together. The picture must show all restarted timers.
-                beat.facts["last"] = timeline.index_at(beat.at_us)
+                beat.last = timeline.index_at(beat.at_us)
             if line.on_its_way:
                 before = timeline.index_at(beat.at_us - 1)
-                beat = Beat("own", before, timeline.time_of(before), {"arrival": place})
+                beat = Beat("own", before, timeline.time_of(before), arrival=place)
         elif line.at_us is not None:
             place = timeline.index_at(after)
-            beat = Beat("own", place, timeline.time_of(place), {"shows_reach": line.bars})
+            beat = Beat("own", place, timeline.time_of(place), shows_reach=line.bars)
         else:
             place = max(0, position)
-            beat = Beat("own", place, timeline.time_of(place), {"of": last})
+            beat = Beat("own", place, timeline.time_of(place), of=last)
         position = beat.position
         if line.ask:
             question = Question(tuple(map(tr, line.options)), line.right - 1, tr(line.because))
-            beat = Beat("ask", beat.position, beat.at_us, {"of": beat}, question=question, sentence=tr(line.ask))
+            beat = Beat("ask", beat.position, beat.at_us, tr(line.ask), question=question, of=beat)
         elif line.say:
             beat.sentence, beat.reason = tr(line.say), tr(line.why)
         elif line.why:
             beat.reason = tr(line.why)
-        beat.facts["is_written"] = True
+        beat.is_written = True
         beat.marked, beat.has_timers = _marks(line.mark, timeline), line.timers
         beat.frames = tuple((tr(label), nodes) for label, nodes in line.frames)
-        if line.check and not Query(line.check).holds(timeline.state(_end_of_step(timeline, position))):
+        if line.check and not Query(line.check).holds(timeline.state(timeline.step_end(position))):
             raise ScenarioError(
                 tr(
                     "the check `{check}` isn't true at {time}. Correct this check, or the time of its beat",
@@ -125,12 +126,6 @@ def _next_message(timeline: Timeline, way: tuple[str, ...], start: int) -> int:
             time=_seconds(timeline, start - 1),
         )
     )
-
-
-def _end_of_step(timeline: Timeline, position: int) -> int:
-    while position + 1 < len(timeline) and not timeline.event(position + 1).starts_step:
-        position += 1
-    return position
 
 
 def _seconds(timeline: Timeline, position: int) -> str:

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from itertools import islice
-from typing import TYPE_CHECKING, Any, cast
+from typing import TYPE_CHECKING, Any, Final
 
 from raftlab.core import events as e
 from raftlab.core import messages as m
@@ -12,15 +12,7 @@ from raftlab.core.model import LEADER, Config
 from raftlab.core.rulebook import RULES
 from raftlab.language import sentences, shown, tr, tr_count
 from raftlab.scene.reach import config_of, groups, has_stopped_leading, own_copy, runs, share_in_words
-from raftlab.scene.story.facts import Facts
-from raftlab.scene.story.words import (
-    CHANGE_REFUSED,
-    entry_name,
-    first_sentence_and_rest,
-    is_person,
-    list_or_count,
-    subject,
-)
+from raftlab.scene.words import entry_name, first_sentence_and_rest, is_person, list_or_count, subject
 from raftlab.trace.looking_back import Past
 from raftlab.view.quorum import is_quorum, majority, voters_of
 
@@ -30,6 +22,15 @@ if TYPE_CHECKING:
     from raftlab.core.log import Entry
     from raftlab.scene.story.beat import Beat
     from raftlab.scene.story.walk import Walk
+
+_CHANGE_REFUSED: Final = {
+    "pending": tr("An earlier membership change isn't finished yet."),
+    "own term": tr("It must first commit an entry of its own term."),  # not translated
+    "several": tr("The leader can add or remove only one voter at a time."),
+    "leader": tr("It isn't the leader."),
+    "transferring": tr("It is transferring its leadership."),
+    "joint": tr("An earlier membership change isn't finished yet."),
+}
 
 
 class Members:
@@ -71,7 +72,7 @@ class Members:
             kind = "conf.both" if walk.cluster.parameters.config_on == "apply" else "conf.joint"
             beat = walk.note(
                 kind, node=event.node, n=len(old), need=majority(len(old)), n2=n, need2=need, old=old,
-                new=config.voters, index=event.index, list=list_or_count(config.voters, 5),
+                new=config.voters, index=event.index, who=list_or_count(config.voters, 5),
             )  # fmt: skip
             if walk.cluster.off:  # The usual reason names the majorities, and a broken rule can make them false.
                 beat.reason = tr('The entry "old+new" also lists the old voters: {old}.', old=list_or_count(old, 5))
@@ -132,18 +133,17 @@ class Members:
         if not timeline.header.is_simulation:
             return  # Log files don't show every commit.
         for beat in walk.noted("conf.learn"):
-            facts, nodes = beat.facts, timeline.state(self._end_of(beat)).nodes
-            facts["reached"] = [name for name in facts["nodes"] if nodes[name].log.last_index >= facts["up_to"]]
+            nodes = timeline.state(self._end_of(beat)).nodes
+            beat.reached = [name for name in beat.nodes if nodes[name].log.last_index >= beat.up_to]
         for beat in walk.noted("conf.new"):
-            facts = beat.facts
             soon = timeline.index_at(beat.at_us + walk.cluster.parameters.election_timeout_max_us)
-            if not walk.commits.has(facts["index"], facts["entry_term"], min(soon, self._end_of(beat))):
-                facts["text"] = tr(
+            if not walk.commits.has(beat.index, beat.entry_term, min(soon, self._end_of(beat))):
+                beat.text = tr(
                     "{node} tries to change the voters to {voters}.",
-                    node=facts["node"],
-                    voters=list_or_count(facts["voters"], 5),
+                    node=beat.node,
+                    voters=list_or_count(beat.voters, 5),
                 )
-                facts["because"] = tr("This change isn't committed yet. Nodes without this entry use an older list.")
+                beat.because = tr("This change isn't committed yet. Nodes without this entry use an older list.")
 
     def _end_of(self, beat: Beat) -> int:
         """Return the position of the next fault, new leader or membership change after a beat, or the last position."""
@@ -165,8 +165,8 @@ class Members:
             if self._half is None:
                 self._half = self._confirm(self._counted[1:], because)
             else:
-                self._half.facts.update(cast("Facts", _confirming(self._counted[1:])))
-                self._half.facts |= {"because": because, "own": self._own}
+                self._half.nodes, self._half.own = self._counted[1:], self._own
+                self._half.text, self._half.because = _confirming(self._half.nodes), because
                 self._half.position, self._half.at_us = self.walk.position, self.walk.now_us
 
     def _leads_with(self, name: str, config: Config) -> bool:
@@ -177,7 +177,7 @@ class Members:
         index, config = self._joint
         return self.walk.note(
             "conf.yes", node=self._counted[0], index=index, old=config.outgoing, new=config.voters, because=because,
-            own=self._own, counted=counted, **_confirming(who, too=bool(counted)),
+            own=self._own, counted=counted, nodes=who, text=_confirming(who, too=bool(counted)),
         )  # fmt: skip
 
     def commit(self, event: e.CommitAdvanced) -> None:
@@ -186,12 +186,12 @@ class Members:
         joint = self._joint
         if joint is None or joint[0] > event.index or not self._leads_with(str(event.node), joint[1]):
             return
-        before = () if self._half is None else self._half.facts["nodes"]
+        before = () if self._half is None else self._half.nodes
         who = [name for name in self._counted[1:] if name not in before]
         because = tr("Now majorities of the old voters and of the new voters have sent a confirmation.")
         if self._counted and not self._own and not is_quorum(joint[1], self._counted[1:]):
             beat = self._confirm(self._counted[:1], because, self._counted[1:])
-            beat.facts["text"] = tr("{node} has saved the new list on its own disk.", node=event.node)
+            beat.text = tr("{node} has saved the new list on its own disk.", node=event.node)
             beat.position -= 1
         elif who:
             self._confirm(who, because, before).position -= 1
@@ -213,8 +213,8 @@ class Members:
 
     def refuse(self, event: e.ConfigRefused) -> None:
         """Add a beat when a node refuses a membership change."""
-        if event.reason in CHANGE_REFUSED:
-            self.walk.note("conf.no", node=event.node, because=CHANGE_REFUSED[event.reason])
+        if event.reason in _CHANGE_REFUSED:
+            self.walk.note("conf.no", node=event.node, because=_CHANGE_REFUSED[event.reason])
 
     def catch_up(self, event: e.CatchUpStarted) -> None:
         """Add a beat when new nodes start to get the log. Skip nodes that already have it, or can't get it now."""
@@ -233,7 +233,7 @@ class Members:
             self.walk.returned.pop(name, None)
         for beat in self.walk.noted("conf.learner")[-1:]:
             if beat.at_us == event.at_us:  # The leader has added these learners as part of the same change.
-                self.walk.forget("conf.learner", beat)
+                self.walk.forget(beat)
         self.walk.note("conf.learn", node=event.node, up_to=event.up_to, reached=new, **subject(new))
 
     def give_up(self, event: e.CatchUpEnded) -> None:
@@ -249,7 +249,7 @@ class Members:
     def lose_catch_up(self, event: e.BecameLeader) -> None:
         """Add a beat if the leader changes while new nodes catch up. The new leader doesn't know about these nodes."""
         if self._catching_up:
-            self.walk.note("conf.lost", node=event.node, new=list_or_count(self._catching_up))
+            self.walk.note("conf.lost", node=event.node, who=list_or_count(self._catching_up))
             self._catching_up = ()
 
 
@@ -258,14 +258,14 @@ def _has_two_lists(config: Config) -> bool:
     return bool(config.outgoing) and set(config.outgoing) != set(config.voters)
 
 
-def _confirming(who: list[str], *, too: bool = False) -> dict[str, Any]:
-    """Return the facts of a beat in which nodes confirm a joint configuration."""
+def _confirming(who: list[str], *, too: bool = False) -> str:
+    """Return the sentence of a beat in which nodes confirm a joint configuration."""
     text = tr_count('{nodes} confirms "old+new".', '{nodes} confirm "old+new".', len(who), nodes=list_or_count(who))
     if too:
         text = tr_count(
             '{nodes} confirms "old+new", too.', '{nodes} confirm "old+new", too.', len(who), nodes=list_or_count(who)
         )
-    return {"nodes": who, "text": text}
+    return text
 
 
 def _half_confirmed(config: Config, counted: list[str]) -> str:
@@ -350,9 +350,10 @@ class Clients:
         elif "read-at-once" in cluster.off:
             return  # With this broken rule, the leader asks no other node.
         elif cluster.parameters.read_mode == "read_index" and not is_quorum(config_of(cluster, node.name), [node.name]):
-            asked = [it.facts for it in self.walk.noted("read.ask")[-1:] if it.at_us == self.walk.now_us]
-            client = {"client": asked[0]["client"]} if asked and asked[0]["node"] == event.node else {}
-            self.walk.once("read.proof", "situation", "node", node=event.node, situation=self.walk.situation, **client)
+            asked = [it for it in self.walk.noted("read.ask")[-1:] if it.at_us == self.walk.now_us]
+            client = asked[0].client if asked and asked[0].node == event.node else ""
+            if not self.walk.has("read.proof", node=event.node, situation=self.walk.situation):
+                self.walk.note("read.proof", node=event.node, situation=self.walk.situation, client=client)
 
     def store_read(self, event: e.RequestAccepted) -> None:
         """Add a beat if a leader stores a read as an entry in its log."""
@@ -386,9 +387,9 @@ class Clients:
 
     def answer_read(self, event: e.ReadAnswered) -> None:
         """Add a beat when a node answers a read. Its reason says whether the value can be old."""
-        for waits in [it for it in self.walk.noted("read.no") if it.facts.get("context") == event.context]:
+        for waits in [it for it in self.walk.noted("read.no") if it.context == event.context]:
             # The removed node does answer, so the beat from `wait_in_vain` was wrong.
-            self.walk.forget("read.no", waits)
+            self.walk.forget(waits)
         revision, newest = self._newest.get((event.client, event.sequence), (0, None))
         if not self.walk.timeline.header.is_simulation:
             revision = 0  # raftlab doesn't know the keys of a real cluster.
@@ -403,7 +404,7 @@ class Clients:
                 if newest
                 else tr("This value is old. The key no longer exists.")
             )
-        self._tell_answer(event, event.key, event.value, because)
+        self._note_answer(event, event.key, event.value, because)
 
     def _may_miss_commits(self, name: str) -> bool:
         """Return whether a node that reads with a lease may have missed commits, for example with a slow clock."""
@@ -411,7 +412,7 @@ class Clients:
         applied = cluster.nodes[name].last_applied
         return cluster.parameters.read_mode == "lease" and (applied is UNKNOWN or applied < self.walk.commits.highest)
 
-    def _tell_answer(self, event: e.Event, key: str, value: str | None, because: str) -> None:
+    def _note_answer(self, event: e.Event, key: str, value: str | None, because: str) -> None:
         text, answer = (
             tr("{node} answers the client: `{key}={value}`.", node=event.node, key=key, value=value),
             f"{key}={value}",
@@ -428,8 +429,8 @@ class Clients:
             client = _title(getattr(event, "client", ""))
             walk.note("read.answer", **facts, because=because, situation=walk.situation, client=client)
             return
-        for asked in [it for it in walk.noted("read.ask") if it.facts["key"] == key][-1:]:
-            walk.forget("read.ask", asked)  # The story has already shown this read with the same answer.
+        for asked in [it for it in walk.noted("read.ask") if it.key == key][-1:]:
+            walk.forget(asked)  # The story has already shown this read with the same answer.
 
     def answer(self, event: e.ClientAnswered) -> None:
         """Add a beat if a client gets a value, a refusal or no answer."""
@@ -443,7 +444,7 @@ class Clients:
                 because = tr(
                     "A majority has stored the entry `get {text}`, so the value can't be old.", text=asked.text
                 )
-                self._tell_answer(event, asked.text, event.answer, because)
+                self._note_answer(event, asked.text, event.answer, because)
             else:
                 self._refuse_read(event.node or asked.node, asked.text, event.outcome)
         elif event.outcome == "ok" and ((event.answer and " " in asked.text) or is_person(event.client)):
@@ -468,7 +469,7 @@ class Clients:
                 text = tr(
                     "{node} answers {client}: `{answer}`.", node=event.node, client=_title(event.client), answer=answer
                 )
-            self.walk.note("client.told", node=event.node, client=_title(event.client), answer=answer, text=text)
+            self.walk.note("client.told", node=event.node, client=_title(event.client), value=answer, text=text)
         elif event.outcome == "refused" and event.leader:
             if not runs(self.walk.cluster, event.leader):
                 self.walk.once("client.wrong", node=event.node, leader=event.leader, client=_title(event.client))

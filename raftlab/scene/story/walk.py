@@ -3,15 +3,15 @@
 from __future__ import annotations
 
 from bisect import bisect_left, bisect_right
-from collections import defaultdict
 from functools import partial
-from typing import TYPE_CHECKING, Any, Final, cast
+from operator import attrgetter
+from typing import TYPE_CHECKING, Any, Final
 
 from raftlab.core import events as e
 from raftlab.core.log import UNKNOWN
 from raftlab.core.model import LEADER, Cluster, Config
+from raftlab.scene.kinds import KINDS
 from raftlab.scene.story.beat import Beat
-from raftlab.scene.story.facts import Facts
 from raftlab.view.quorum import configuration, voters_of
 
 if TYPE_CHECKING:
@@ -113,7 +113,7 @@ class Walk:
         self.cluster = timeline.state(start - 1) if start else Cluster.empty()
         self.before = Before()
         self.beats: list[Beat] = []
-        self._kinds: dict[str, list[Beat]] = defaultdict(list)
+        self._kinds: dict[str, list[Beat]] = {kind: [] for kind in KINDS}
         self.position = start
         self.now_us = 0
         self.situation = 0
@@ -141,20 +141,20 @@ class Walk:
     def note(self, kind: str, position: int | None = None, **facts: Any) -> Beat:
         """Add a beat about the current event, or about an earlier one."""
         at_us = self.now_us if position is None else self.timeline.time_of(position)
-        beat = Beat(kind, self.position if position is None else position, at_us, cast("Facts", facts))
+        beat = Beat(kind, self.position if position is None else position, at_us, **facts)
         self.beats.append(beat)
         self._kinds[kind].append(beat)
         return beat
 
-    def once(self, kind: str, *same: str, **facts: Any) -> None:
-        """Add a beat, unless an earlier beat has the same kind and equal values for the facts in `same`."""
-        if not self.has(kind, **{name: facts[name] for name in same}):
+    def once(self, kind: str, **facts: Any) -> None:
+        """Add a beat, unless an earlier beat has the same kind."""
+        if not self._kinds[kind]:
             self.note(kind, **facts)
 
-    def forget(self, kind: str, beat: Beat) -> None:
+    def forget(self, beat: Beat) -> None:
         """Remove a beat that has turned out to be unimportant."""
         self.beats.remove(beat)
-        self._kinds[kind].remove(beat)
+        self._kinds[beat.kind].remove(beat)
 
     def note_return(self, *names: str) -> None:
         """Remember that these nodes may have missed the entries that exist now."""
@@ -167,7 +167,8 @@ class Walk:
 
     def has(self, kind: str, **facts: Any) -> bool:
         """Return whether there is already a beat of this kind with these facts."""
-        return any(facts.items() <= beat.facts.items() for beat in reversed(self._kinds[kind]))
+        beats = self._kinds[kind]
+        return (kind, *facts.values()) in map(attrgetter("kind", *facts), reversed(beats)) if facts else bool(beats)
 
     @property
     def voters(self) -> tuple[str, ...]:
