@@ -47,9 +47,9 @@ def with_changes(known: Evidence, finding: Finding, last: Case) -> Finding:
     changes = changes_before(known.history, finding.from_us, main_us + MOMENT) if known.history.is_etcd else []
     changes = [it for it in changes if not is_correction(known.history, it) and not _is_foreign(known, it, finding)]
     # These findings have steps that already name the cause.
-    if finding.kind in ("short-timeout", "rare-heartbeats") or "long_timeout" in last.marks:
+    if finding.kind in ("short-timeout", "rare-heartbeats") or last.has("long_timeout"):
         changes = []
-    if finding.kind == "already-running" and "stop" not in last.marks:  # A second process is no restart.
+    if finding.kind == "already-running" and not last.has("stop"):  # A second process is no restart.
         changes = [it for it in changes if it.node != last.node]
     if finding.kind in ("overloaded", "heartbeat-late", "killed", "all-ended", "stopped"):
         # Only the node's own changes matter.
@@ -60,7 +60,7 @@ def with_changes(known: Evidence, finding: Finding, last: Case) -> Finding:
         # After the node's last line, a membership change can be the repair. But a step looks like a cause.
         alive = known.history.last("line", finding.nodes[0], end_us=finding.from_us - MOMENT)
         changes = [it for it in changes if it.sign.name != "voters" or (alive and it.sign.at_us <= alive.at_us)]
-    if "ends" in last.marks and finding.kind not in ("wrong-flags", "no-memory", "disk-error"):
+    if last.has("ends") and finding.kind not in ("wrong-flags", "no-memory", "disk-error"):
         changes = [it for it in changes if it.values.get("flag") not in _CLEANUP_FLAGS]
     if finding.kind == "wrong-flags" or last.first.name == "down":
         changes = [it for it in changes if not it.is_new_flag or it.sign.node in finding.nodes]
@@ -69,12 +69,12 @@ def with_changes(known: Evidence, finding: Finding, last: Case) -> Finding:
     changes.sort(key=lambda it: it.node not in finding.nodes)
     steps = [_change_step(known, it, finding) for it in changes[:MOST_STEPS]]
     # If the case has found the wrong address, its own advice says how to undo this change.
-    if not known.outcomes[last].works_again and not (last.values.get("new_address") or "other_refusal" in last.marks):
+    if not known.outcomes[last].works_again and not (last.values.get("new_address") or last.has("other_refusal")):
         finding = known.adviser.with_change_check(finding, changes, main_us, known.time)
     # Every node logs a membership change, so the finding can already have this step from another file.
     events = {it.event for it in finding.steps}
-    told = [it.at_us for name in _COMMAND_SIGNS for it in known.history.all(name) if it.position in events]
-    new = [it for it in steps if all(abs(it.at_us - at_us) > MOMENT for at_us in told)]
+    shown_us = [it.at_us for name in _COMMAND_SIGNS for it in known.history.all(name) if it.position in events]
+    new = [it for it in steps if all(abs(it.at_us - at_us) > MOMENT for at_us in shown_us)]
     kept = [*new[:1], *finding.steps, *new[1:]]
     kept = sorted(kept, key=lambda it: it.event in known.repeats)[:MOST_STEPS]
     kept = [it for it in kept if it.event == finding.main or not _repeats_start(it, changes, new[:1])]
@@ -103,7 +103,7 @@ def _is_foreign(known: Evidence, change: Change, finding: Finding) -> bool:
     """
     cases = (it for it in known.outcomes if change.node in it.nodes and it.end_us >= change.sign.at_us)
     return _is_about_another_node(known, change, finding) and any(
-        it.first.name != "down" or "back" not in it.marks for it in cases
+        it.first.name != "down" or not it.is_back for it in cases
     )
 
 
@@ -142,16 +142,14 @@ def with_other_stop(known: Evidence, main: Finding) -> Finding:
 def with_other_failed_starts(known: Evidence, main: Finding) -> Finding:
     """If nobody can write, also name the other voters that fail to start in the headline."""
     cases = (it for it in known.outcomes if it.node in known.voters and it.node in known.ending.down)
-    failed = [
-        it for it in cases if stays_down(it) and ("attempt" in it.marks or it.kind in kinds_with("only-at-a-start"))
-    ]
+    failed = [it for it in cases if stays_down(it) and (it.has("attempt") or it.kind in kinds_with("only-at-a-start"))]
     also_fails = any(it.kind == main.kind and it.node in main.nodes for it in failed)
     if not (known.ending.too_many_down and (also_fails or {*main.nodes} & {*known.ending.down})):
         return main
     text = tr("{nodes} also failed to start.") if also_fails else tr("{nodes} failed to start.")
     others = {"nodes": sorted({it.node for it in failed} - {*main.nodes})}
-    untold = [node for node in others["nodes"] if all(node not in it.text for it in main.do_first)]
-    if advice := fill(tr("Also repair {nodes}. That advice is under “Also found”."), {"nodes": untold}):
+    unnamed = [node for node in others["nodes"] if all(node not in it.text for it in main.do_first)]
+    if advice := fill(tr("Also repair {nodes}. That advice is under “Also found”."), {"nodes": unnamed}):
         main = replace(main, do_first=(*main.do_first, Action(advice)))
     return replace(main, headline=sentences(main.headline, fill(text, others)))
 

@@ -17,6 +17,7 @@ from raftlab.diagnose.ending import Ending
 from raftlab.diagnose.filling import fill, node_words
 from raftlab.diagnose.finding import Finding
 from raftlab.diagnose.history import MOMENT, UNNAMED, ClusterHistory, is_majority
+from raftlab.diagnose.names import SignName
 from raftlab.diagnose.outcome import CaseOutcome, State, comeback
 from raftlab.diagnose.playbook import Action, Advice, System, kinds, kinds_with
 from raftlab.diagnose.signs import MINUTE, Sign
@@ -144,7 +145,7 @@ class Adviser:
         `same_trouble` has all nodes with this kind of trouble, also the case's own node.
         """
         down = (it for it in self._down_without_trouble(self.outcomes) if it in self.ending.down)
-        quiet = (it.marks["quiet"].node for it in self.outcomes if "quiet" in it.marks)
+        quiet = (it.marks["quiet"].node for it in self.outcomes if it.has("quiet"))
         return {
             "also_down": [it for it in down if it not in case.nodes],
             "same_trouble": sorted({it.node for it in self.outcomes if it.kind == case.kind}),
@@ -346,10 +347,7 @@ class Adviser:
     def _enough_to_start(self, findings: tuple[Finding, ...], missing: list[str]) -> list[str]:
         """Return the nodes that only need a start, if they give a majority without the nodes that have trouble."""
         history = self.history
-        harmless = (
-            *kinds_with("needs-only-a-start"),
-            "no-majority",
-        )  # A node that finds no majority only waits for the others.
+        harmless = {*kinds_with("needs-only-a-start"), "no-majority"}  # Without a majority, a node only waits.
         troubled = {node for it in findings if it.kind not in harmless for node in it.nodes}
         troubled |= _still_without_data(history, _DATA_IS_GONE + _DATA_IS_DAMAGED)
         good = self.voters.difference(troubled, missing)
@@ -383,8 +381,7 @@ class Adviser:
     def _down_without_trouble(self, findings: Iterable[Finding | Case]) -> list[str]:
         """Return the voters that are down, and that can start with their old data."""
         troubled = {node for it in findings if it.kind not in kinds_with("needs-only-a-start") for node in it.nodes}
-        stops = (self.history.last("down", node) for node in sorted(self.voters - troubled))
-        return [it.node for it in stops if it and "back" not in it.marks]
+        return [it for it in sorted(self.voters - troubled) if self.history.final_stop(it)]
 
     def _with_removals(self, finding: Finding, unused: dict[str, str]) -> Finding:
         """If an added voter has never answered, add the advice to remove it. Without this, the repair is incomplete."""
@@ -455,7 +452,7 @@ def _nodes_in(values: dict[str, Any], keys: Iterable[str]) -> tuple[str, ...]:
 
 def stays_down(case: Case) -> bool:
     """Return whether the trouble ends the node's process, and the node doesn't start again."""
-    return "ends" in case.marks and not case.history.first("started", case.node, case.last.at_us + 1)
+    return case.has("ends") and not case.history.first("started", case.node, case.last.at_us + 1)
 
 
 def _place_of_a_new_node(finding: Finding) -> int | None:
@@ -539,7 +536,7 @@ def place_of(case: Case) -> dict[str, Any]:
     """Return the node's data directory, the URL in its flags (`url`), and the URL for a new start (`peer_url`)."""
     flags = case.history.last("flags", case.node) if case.node else None
     place = case.history.last("place", case.node, end_us=case.end_us) if case.node else None
-    is_old = any(it.peer == case.node for it in case.history.all("address-updated"))
+    is_old = case.history.about("address-updated", case.node)
     known = place.values.get("url", "") if place and not is_old else ""
     values = {"directory": place.values["directory"] if place else "DATA_DIR", **(flags.values if flags else {})}
     if flags and flags.values["url"] != DEFAULT_PEER_URL:
@@ -566,7 +563,7 @@ def nodes_with_data(case: Case, voters: list[str], running: list[str]) -> dict[s
     damaged = _still_without_data(history, _DATA_IS_DAMAGED)
     bad = {case.node, *lost, *damaged, *history.gone()}
     to_start = [it for it in voters if it not in bad and (it not in running or it not in history.files)]
-    good = [it for it in running if it not in lost | damaged and (it != case.node or "back" in case.marks)]
+    good = [it for it in running if it not in lost | damaged and (it != case.node or case.is_back)]
     if good or any(it in history.files for it in to_start):
         good = sorted({*good, *to_start})  # A node that is down can have the newest data.
     misplaced = sorted(lost.intersection(voters) - {case.node})
@@ -584,7 +581,7 @@ def nodes_with_data(case: Case, voters: list[str], running: list[str]) -> dict[s
     }
 
 
-def _still_without_data(history: ClusterHistory, names: tuple[str, ...]) -> set[str]:
+def _still_without_data(history: ClusterHistory, names: tuple[SignName, ...]) -> set[str]:
     """Return the nodes that log one of these signs, and don't work again after that."""
     signs = sorted((it for name in names for it in history.all(name)), key=lambda it: it.at_us)
     last_us = {it.node: it.at_us for it in signs}
@@ -604,8 +601,7 @@ def raft_address(case: Case, url: str, first_urls: dict[str, str]) -> dict[str, 
     # In these errors, the last address belongs to the other end.
     errors = (re.search(r"(?:dial|read) tcp (?:\S+->)?(\S+):", it.values.get("error", "")) for it in failed)
     if node != case.node or not url:
-        has_moved = any(it.peer == node for it in case.history.all("address-updated"))
-        url = "" if has_moved else first_urls.get(node, "")
+        url = "" if case.history.about("address-updated", node) else first_urls.get(node, "")
     for address in chain([node], (it[1] for it in errors if it), [url.partition("//")[2]]):
         if found := re.fullmatch(r"(\w[\w.-]*):(\d+)", address):
             return {"tested": node, "raft_host": found[1], "raft_port": found[2]}

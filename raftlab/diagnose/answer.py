@@ -116,8 +116,8 @@ def _diagnosis(timeline: Timeline, name: str, history: ClusterHistory) -> Diagno
         cases.sort(key=lambda it: it.first.position)  # `find_cases` can put a finished case after a later one.
         headline = fill(kinds()[cases[-1].kind].together, {**cases[-1].values, "nodes": "…"})
         outcome = outcomes[cases[-1]]
-        ends = "back" in cases[-1].marks, outcome.works_again, outcome.state is State.NO_SIGN_OF_AN_END
-        is_alone = not headline or "other_error" in cases[-1].marks or "other_refusal" in cases[-1].marks
+        ends = cases[-1].is_back, outcome.works_again, outcome.state is State.NO_SIGN_OF_AN_END
+        is_alone = not headline or cases[-1].has("other_error") or cases[-1].has("other_refusal")
         alike.setdefault(key if is_alone else (headline, *ends), []).append(cases)
     findings = tuple(with_changes(known, joined_finding(known, groups), groups[0][-1]) for groups in alike.values())
     findings = tuple(with_lost_majority(known, it) for it in findings)

@@ -13,6 +13,7 @@ from raftlab.view.quorum import majority
 
 if TYPE_CHECKING:
     from raftlab.diagnose.history import ClusterHistory
+    from raftlab.diagnose.names import Mark
     from raftlab.diagnose.signs import Sign
 
 _AFTER_A_START: Final = 10 * SECOND
@@ -24,7 +25,7 @@ class Case:
 
     `values` has the values for the sentences. `marks` gives names to related events, such as "stop" or "back" (the
     trouble ends). The functions in `conditions` add to both. The case can also explain other trouble of the nodes in
-    `nodes`.
+    `nodes`. If another error of the node has replaced this one, `later_error` is the case about that error.
     """
 
     def __init__(self, kind: str, node: str, signs: list[Sign], history: ClusterHistory) -> None:
@@ -32,16 +33,17 @@ class Case:
         self.first, self.last = signs[0], signs[-1]
         self.start_us, self.end_us = min(it.start_us for it in signs), max(it.end_us for it in signs)
         self.nodes = [node] if node else []
+        self.later_error: Case | None = None
         self.voters = history.voters(node, self.first.at_us)
         self.others = sorted({name for it in signs for name in (it.node, it.peer)} - {"", node})
         worst = max(signs, key=lambda it: it.at_us - it.start_us)
-        self.marks: dict[str, Sign] = {"first": self.first, "worst": worst, **self.first.marks}
+        self.marks: dict[Mark, Sign] = {"first": self.first, "worst": worst, **self.first.marks}
         self.values: dict[str, Any] = {**self.first.values, "took_us": worst.at_us - worst.start_us}
         self.mark("ends", next((it for it in signs if it.values.get("fatal")), None))
         if len(signs) > 1:
             self.marks["last"] = self.last
             # etcd 3.4 logs the reason for a panic in a line of its own, just before the panic.
-            ends_at_once = "ends" in self.marks and self.marks["ends"].at_us == self.first.at_us
+            ends_at_once = self.has("ends") and self.marks["ends"].at_us == self.first.at_us
             if self.first.node == self.last.node and ends_at_once and self.last.values.get("fatal"):
                 between = self.last.node, self.first.at_us + 1, self.last.at_us
                 self.mark("retry", history.last("started", *between) or history.last("flags", *between))
@@ -49,16 +51,25 @@ class Case:
             self._mark_restart()
             self.mark_new_leader(node)
 
-    def mark(self, name: str, sign: Sign | None) -> bool:
+    def mark(self, name: Mark, sign: Sign | None) -> bool:
         """Store `sign` in `marks` under this name, and return True. Return False if `sign` is None."""
         if sign:
             self.marks[name] = sign
         return sign is not None
 
+    def has(self, mark: Mark) -> bool:
+        """Return whether the case has this mark."""
+        return mark in self.marks
+
+    @property
+    def is_back(self) -> bool:
+        """Return whether the files show the end of the trouble."""
+        return "back" in self.marks
+
     @property
     def is_minor(self) -> bool:
         """Return whether the kind is minor, and the case hasn't cost the cluster its leader."""
-        return kinds()[self.kind].minor and "new_leader" not in self.marks
+        return kinds()[self.kind].minor and not self.has("new_leader")
 
     @property
     def majority(self) -> float:

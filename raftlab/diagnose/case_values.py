@@ -48,12 +48,12 @@ def values_of(known: Evidence, case: Case) -> dict[str, Any]:
         "how_many": len(case.nodes), "count": len(case.signs), "times": _times(len(case.signs)),
         "tries": _times(case.values.get("tries", 0)), "length_us": case.end_us - case.start_us,
         "time": known.time(case.start_us), "end": known.time(case.end_us),
-        "not_back": "back" not in case.marks, **nodes_with_data(case, voters, running),
+        **nodes_with_data(case, voters, running),
         "belongs": case.node not in history.gone() and not has_left(history, case.node),
         "has_log_files": not known.is_live, "cause_unknown": not _is_explained(known, case),
         "cannot_commit": cannot_commit, "enough": not cannot_commit, "several": len(voters) != 1,
         "can_be_down": bool(known.ending.down or known.missing or not voters),
-        "still_searches": any("back" not in it.marks for it in history.all("search", case.node)[-1:]),
+        "still_searches": any(not it.is_back for it in history.all("search", case.node)[-1:]),
         "no_leader_yet": not history.first("new-leader") and bool(start and start.values.get("term") == 0),
     }  # fmt: skip
     values |= raft_address(case, values["peer_url"], known.timeline.header.peer_urls)
@@ -65,7 +65,6 @@ def values_of(known: Evidence, case: Case) -> dict[str, Any]:
     values["is_shut_out"] = known.ending.support.has_majority and known.is_shut_out(case)
     values["rest_is_down"] = {*values.get("rest", ())} <= {*known.ending.down}
     values["all_run"] = {*case.nodes}.isdisjoint({*known.ending.down, *history.gone()})
-    values["not_needed"] = not values["is_needed"]
     if back := case.marks.get("back"):
         values["added_again"] = is_added_again(history, case.node, case.first.at_us, back.at_us)
         values["leads_itself"] = back.peer == case.node
@@ -73,19 +72,17 @@ def values_of(known: Evidence, case: Case) -> dict[str, Any]:
     values["never_a_leader"] = history.never_has_a_leader()
     values.setdefault("group", known.timeline.header.group)
     values["no_other_way"] = not (cannot_commit and values["can_recover"])
-    values["region"] = values["group"] if "raft-rs" in known.timeline.header.source else ""
-    values["no_group"] = not values["group"]
+    values["region"] = known.region
     _add_line_details(known, case, values)
     also = values.get("also") if case.kind == "new-voter-missing" else None
     if also and len(also) == 1 and never_answered(history, also[0]):
         values["also_url"] = known.timeline.header.peer_urls.get(also[0], "")
     # After a new connection, etcd repeats its last error for a few seconds.
     values["is_old_error"] = bool(back and 0 < case.marks["first"].at_us - back.at_us < OLD_NEWS)
-    values["not_fatal"] = "ends" not in case.marks
     values["one_try"] = case.values.get("tries") == 1
     values["elections"] = len(case.nodes) == 1 and case.values.get("tries", 0) > 1 and case.values["tries"]
     values["has_recovered"] = _has_recovered(known, case) and not (cannot_commit or values["still_searches"])
-    noticed_us = (case.marks[it].at_us for it in ("new_leader", "broke") if it in case.marks)
+    noticed_us = (case.marks[it].at_us for it in ("new_leader", "broke") if case.has(it))
     values["earliest"] = known.time(min((case.start_us, *noticed_us)))
     values["one_moment"] = values["time"] == values["end"]
     for key in [key for key in values if key.endswith("_us")]:
@@ -127,7 +124,7 @@ def _add_marks(known: Evidence, case: Case, values: dict[str, Any]) -> None:
     if outcome.works_again and outcome.sign:
         marks["works_again"] = outcome.sign
         values["same_id"] = case.node in outcome.nodes
-        if (stop := marks.get("stopped")) and stop.node in known.ending.down and "back" not in stop.marks:
+        if (stop := marks.get("stopped")) and stop.node in known.ending.down and not stop.is_back:
             values["still_stopped"] = stop.node
     for mark, sign in marks.items():
         values |= {f"{mark}.{key}": value for key, value in sign.values.items()}

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any, Final
+from typing import TYPE_CHECKING, Any, Final, cast
 
 from msgspec.structs import replace
 
@@ -12,6 +12,7 @@ from raftlab.diagnose.case_values import values_of
 from raftlab.diagnose.evidence import Evidence
 from raftlab.diagnose.filling import fill, shown_keys
 from raftlab.diagnose.finding import Finding, ProofStep
+from raftlab.diagnose.names import Mark
 from raftlab.diagnose.outcome import State, later_start
 from raftlab.diagnose.playbook import Action, kinds, kinds_with
 from raftlab.diagnose.signs import SECOND, Sign
@@ -57,8 +58,8 @@ def _named_in_effect(case: Case, values: dict[str, Any]) -> tuple[tuple[str, ...
 
 def _earlier_restarts(cases: list[Case]) -> str:
     """Return a sentence that names the nodes which restart just before their trouble. A failed start doesn't count."""
-    ran = (it for it in cases if "ends" not in it.marks or "start" in kinds()[it.kind].steps)
-    nodes = sorted(it.node for it in ran if "start" in it.marks)
+    ran = (it for it in cases if not it.has("ends") or "start" in kinds()[it.kind].steps)
+    nodes = sorted(it.node for it in ran if it.has("start"))
     return fill(tr("On {nodes}, the files show the trouble soon after a restart."), {"nodes": nodes})
 
 
@@ -99,17 +100,17 @@ def _finding_for(known: Evidence, cases: list[Case], together: Collection[str]) 
     Otherwise prefer a case in which the leader changed, and then the longest case.
     The nodes in `together` will share this finding.
     """
-    ended = [it for it in cases if "back" in it.marks or known.outcomes[it].works_again]
+    ended = [it for it in cases if it.is_back or known.outcomes[it].works_again]
     possible = [cases[-1]] if ended and cases[-1] not in ended else cases
     if known.outcomes[cases[-1]].works_again:
         possible = ended
-    case = max(possible, key=lambda it: ("new_leader" in it.marks, it.end_us - it.start_us))
+    case = max(possible, key=lambda it: (it.has("new_leader"), it.end_us - it.start_us))
     kind, values = kinds()[case.kind], values_of(known, case)
     if case.kind in ("wiped", "files-gone", "already-bootstrapped"):  # Their first action looks for the data.
         values["misplaced"] = [it for it in values["misplaced"] if it not in together]
     steps: dict[int, ProofStep] = {}
     for mark, choices in kind.steps.items():
-        sign = case.marks.get(mark.removesuffix("_begins"))
+        sign = case.marks.get(cast(Mark, mark.removesuffix("_begins")))
         if sign and len(steps) < MOST_STEPS and (text := fill(choices, values)):
             at_us = sign.start_us if mark.endswith("_begins") else sign.at_us
             steps.setdefault(sign.position, known.step(text, sign, at_us))
@@ -138,7 +139,7 @@ def _finding_for(known: Evidence, cases: list[Case], together: Collection[str]) 
     last = case if case in ended else cases[-1]
     effect = sentences(effect, _writes_stop(known, [case]), _how_it_ended(known, last))
     actions = known.adviser.actions(case, values)
-    if "other_refusal" in last.marks and not known.outcomes[last].works_again:
+    if last.has("other_refusal") and not known.outcomes[last].works_again:
         actions = (Action(fill(tr("Look at the later error of {node}'s certificate instead."), values), "", ""),)
     return Finding(
         case.kind, _headline(kind.headline, values), effect, tuple(case.nodes), case.start_us, case.end_us,
@@ -161,7 +162,7 @@ def _last_when(known: Evidence, case: Case, values: dict[str, Any], steps: list[
 
 def _how_it_ended(known: Evidence, case: Case) -> str:
     """Return sentences that say if the trouble of one case has ended."""
-    if "back" in case.marks:
+    if case.is_back:
         return ""  # A step or the effect already says it.
     if other := case.marks.get("other_error"):
         text = tr("At {time}, a later start of {node} fails with another error.")
@@ -237,7 +238,7 @@ def _when_shown(known: Evidence, times_us: list[int], *, repeats: bool) -> str:
 def loss_of_majority(known: Evidence, kind: str, from_us: int, to_us: int) -> Sign | None:
     """Return the event in which the leader loses its majority during trouble with certificates, or None."""
     searches = known.history.all("search", "", from_us, to_us) if kind in kinds_with("refused-node") else ()
-    losses = (it for it in searches if "gave_up" in it.marks and known.history.too_few_follow(it))
+    losses = (it for it in searches if it.has("gave_up") and known.history.too_few_follow(it))
     return next((it.marks["gave_up"] for it in losses), None)
 
 

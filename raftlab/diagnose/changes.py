@@ -97,7 +97,7 @@ def is_added_again(history: ClusterHistory, node: str, start_us: int, end_us: in
 def never_answered(history: ClusterHistory, node: str) -> bool:
     """Return whether somebody added the node as a voter, and the files show no connection to it."""
     added = (it for it in _commands(history) if it.kind == "new-voter" and it.values["node"] == node)
-    return any(_leads(history, it.sign) for it in added) and all(it.peer != node for it in history.all("connected"))
+    return any(_leads(history, it.sign) for it in added) and not history.about("connected", node)
 
 
 def has_returned(history: ClusterHistory, node: str) -> bool:
@@ -143,7 +143,7 @@ def version_change(history: ClusterHistory, start_us: int, end_us: int) -> dict[
     if len({it["new"] for it in found}) != 1:
         return {}
     changed = sorted(it["node"] for it in found)
-    last = {it.node: it.values["value"] for it in history.all("setting") if it.values["flag"] == "etcd-version"}
+    last = {it.node: it.values["value"] for it in history.settings("etcd-version")}
     # A start can fail before it logs its version.
     running = [it for it in history.voters() if not history.period("down", it, history.end_us)]
     unchanged = [it for it in running if it not in changed and last.get(it) == found[0]["old"]]
@@ -174,7 +174,7 @@ def _settings(history: ClusterHistory, end_us: int) -> dict[tuple[str, bool], di
     found: dict[tuple[str, bool], dict[str, list[Sign]]] = defaultdict(lambda: defaultdict(list))
     signs = history.all("setting", end_us=end_us)
     # A process with another node's data has that node's ID, but its own settings.
-    names = [it for it in signs if it.values["flag"] == "name"]
+    names = history.settings("name", end_us=end_us)
     mixed_up = {it.node for it in names if it.values["value"] in {*history.files} - {it.node}}
     wrong = history.all("wrong-id")
     known = {it.node for it in names} | {it.peer for it in wrong if it.peer != it.node}

@@ -178,7 +178,7 @@ def _has_lost_its_role(history: ClusterHistory, leader: Sign) -> bool:
 
 def _has_left_its_term(history: ClusterHistory, leader: Sign) -> bool:
     """Return whether the leader later sends a message with a higher term, as when it asks for votes again."""
-    terms = (it.values.get("term", 0) for it in history.all("higher-term", "", leader.at_us) if it.peer == leader.node)
+    terms = (it.values.get("term", 0) for it in history.about("higher-term", leader.node, leader.at_us))
     return "term" in leader.values and any(term > leader.values["term"] for term in terms)
 
 
@@ -192,13 +192,13 @@ def stopped_copy(history: ClusterHistory) -> list[str]:
     panic = history.last("entries-missing", wrong.node, wrong.at_us - SECOND)
     if not (panic and history.is_one_process(wrong, panic)) or history.first("started", "", panic.at_us):
         return []
-    return [] if any(it.peer == wrong.peer for it in history.all("connected", "", panic.at_us)) else [wrong.peer]
+    return [] if history.about("connected", wrong.peer, panic.at_us) else [wrong.peer]
 
 
 def stopped_by_removal(history: ClusterHistory) -> list[str]:
     """Return the nodes that stopped because another node told them that they were removed, and that stay down."""
-    told = (it for node in history.files if (it := history.last("removed-still-running", node)))
-    return [it.node for it in told if not history.first("started", history.heir(it.node), it.at_us)]
+    expelled = (it for node in history.files if (it := history.last("removed-still-running", node)))
+    return [it.node for it in expelled if not history.first("started", history.heir(it.node), it.at_us)]
 
 
 def down_when_forced_out(history: ClusterHistory) -> list[str]:
@@ -207,7 +207,7 @@ def down_when_forced_out(history: ClusterHistory) -> list[str]:
     for forced in history.all("forced-new-cluster"):
         for node in gone.intersection(history.voters(forced.node, forced.at_us - 1)):
             down = history.period("down", node, forced.at_us)
-            if down and "back" not in down.marks and history.heir(node) == node:
+            if down and not down.is_back and history.heir(node) == node:
                 found.add(node)
     return sorted(found)
 
@@ -253,9 +253,10 @@ def _follows_despite_errors(history: ClusterHistory, node: str) -> bool:
         return False
     news = (it for name in _CONNECTION_NEWS for it in history.all(name, "", follows.at_us - 2 * OLD_NEWS))
     own = [it for it in news if {it.node, it.peer} == {node, follows.peer}]
-    settings = history.all("setting", follows.peer, end_us=follows.at_us)
-    has_moved = len({it.values["value"] for it in settings if it.values["flag"] == "listen-peer-urls"}) > 1
-    if has_moved or any(it.peer == follows.peer for it in history.all("address-updated", end_us=follows.at_us)):
+    has_moved = (
+        len({it.values["value"] for it in history.settings("listen-peer-urls", follows.peer, follows.at_us)}) > 1
+    )
+    if has_moved or history.about("address-updated", follows.peer, end_us=follows.at_us):
         # The opposite case: the leader has a wrong address, so only the leader can open connections.
         later = (it for it in own if it.at_us >= follows.at_us and it.name != "connected")
         if {(it.name, it.node) for it in later} == {("unreachable", node)}:
@@ -287,8 +288,8 @@ def _has_lost_its_leader(history: ClusterHistory, node: str) -> bool:
 def unreplaced_leader(history: ClusterHistory) -> str:
     """Return the last leader if it stays down, and all other voters log for 5 more seconds without an election."""
     leader = history.last("new-leader")
-    down = leader and history.last("down", leader.node)
-    if not (history.is_etcd and down and "back" not in down.marks) or history.shutdown:
+    down = leader and history.final_stop(leader.node)
+    if not (history.is_etcd and down) or history.shutdown:
         return ""
     others = [it for it in history.voters() if it != down.node]
     do_log = others and all(history.first("line", it, down.at_us + 5 * SECOND) for it in others)
@@ -381,7 +382,7 @@ def state_at_the_end(history: ClusterHistory) -> Ending:
     leader = history.last("new-leader")
     voters = set(history.voters(leader.node if leader else ""))
     nodes = sorted({history.heir(it) for it in history.files} - history.gone())
-    down = [name for name in nodes if (it := history.last("down", name)) and "back" not in it.marks]
+    down = [it for it in nodes if history.final_stop(it)]
     searches = _failed_searches(history, [it for it in nodes if it not in down])
     if leader and not _still_leads(history, leader):
         leader = None
@@ -432,7 +433,7 @@ def _still_leads(history: ClusterHistory, leader: Sign) -> bool:
 def _failed_searches(history: ClusterHistory, nodes: list[str]) -> list[Sign]:
     """Return the periods at the end of the files in which one of these nodes starts elections, but finds no leader."""
     searches = (it for node in nodes if (it := history.period("search", node, history.end_us, 3 * SECOND)))
-    failed = (it for it in searches if it.values["tries"] and "back" not in it.marks)
+    failed = (it for it in searches if it.values["tries"] and not it.is_back)
     return [it for it in failed if not history.first("follows", it.node, it.end_us + 1)]
 
 

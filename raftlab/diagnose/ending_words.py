@@ -59,8 +59,8 @@ def _left_behind(known: Evidence) -> list[str]:
     forced = history.last("forced-new-cluster", leader) if leader and not history.shutdown else None
     if not forced or history.voters(leader) != [leader]:
         return []
-    told = [it for it in stopped_by_removal(history) if history.first("removed-still-running", it, forced.at_us)]
-    return sorted({*told, *down_when_forced_out(history)}) if told else []
+    expelled = [it for it in stopped_by_removal(history) if history.first("removed-still-running", it, forced.at_us)]
+    return sorted({*expelled, *down_when_forced_out(history)}) if expelled else []
 
 
 def _seems_over(known: Evidence) -> bool:
@@ -152,9 +152,9 @@ def _stuck(known: Evidence) -> list[str]:
     """Return the running nodes that perhaps serve no clients, although they follow the leader."""
     history = known.history
     firsts = [it for it in known.outcomes if it.kind == "first-request-fails"]
-    firsts += (it for it in known.outcomes if it.kind == "already-running" and "ends" not in it.marks)
+    firsts += (it for it in known.outcomes if it.kind == "already-running" and not it.has("ends"))
     timed_out = {it.node for it in firsts if not history.first("started", it.node, it.first.at_us + 1)}
-    still_slow = {it.node for it in known.outcomes if "still_slow" in it.marks}
+    still_slow = {it.node for it in known.outcomes if it.has("still_slow")}
     return sorted((timed_out | still_slow) - {*known.ending.down})
 
 
@@ -195,7 +195,7 @@ def _later_win(known: Evidence, main: Finding) -> str:
     leader = known.ending.leader
     won = known.history.last("leads", leader, main.from_us) if leader in main.nodes else None
     cases = (it for it in known.outcomes if it.kind == main.kind and it.start_us == main.from_us)
-    new = next((it.marks["new_leader"] for it in cases if "new_leader" in it.marks), None)
+    new = next((it.marks["new_leader"] for it in cases if it.has("new_leader")), None)
     if not (won and new and new.peer == leader and new.at_us < won.at_us):
         return ""
     return fill(tr("{leader} became the leader again at {time}."), {"leader": leader, "time": known.time(won.at_us)})

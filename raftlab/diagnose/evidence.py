@@ -76,7 +76,7 @@ class Evidence:
     def _is_before_3_4(self) -> bool:
         """Return whether the files come from an etcd before 3.4. Without a logged version, the time stamps decide."""
         history = self.history
-        if versions := [it.values["value"] for it in history.all("setting") if it.values["flag"] == "etcd-version"]:
+        if versions := [it.values["value"] for it in history.settings("etcd-version")]:
             return bool(re.match(r"3\.[0-3]\.", versions[-1]))
         sign = history.last("follower") or history.last("election") or history.last("follows")
         origin = self.timeline.origin(sign.position) if sign and history.is_etcd else None
@@ -90,7 +90,7 @@ class Evidence:
     def has_alarm(self) -> bool:
         """Return whether an alarm of etcd stops all writes at the end of the files."""
         lasts = {it.kind: it for it in self.outcomes if it.kind in kinds_with("alarm")}
-        return any("back" not in it.marks and not self.outcomes[it].works_again for it in lasts.values())
+        return any(not it.is_back and not self.outcomes[it].works_again for it in lasts.values())
 
     def lacks_old_data(self) -> bool:
         """Return whether a majority formed an empty cluster, and the files show no attempt to repair this."""
@@ -112,13 +112,13 @@ class Evidence:
             kinds()[it.kind].until == "unknown" or it.kind in ("many-elections", "late-answers") for it in lasts
         )
         # A node that returns disturbs the cluster only until the next election.
-        rest = (it for it in lasts if not (it.values.get("away") and "new_leader" in it.marks))
+        rest = (it for it in lasts if not (it.values.get("away") and it.has("new_leader")))
         return not can_last and all(map(self.has_ended, rest))
 
     def has_ended(self, case: Case) -> bool:
         if case.kind == "restored" and self.ending.all_restored and self.ending.all_follow:
             # This restore is the repair of an earlier, incomplete restore.
-            return any(it.kind == "restore-mistake" and "restored_too" in it.marks for it in self.outcomes)
+            return any(it.kind == "restore-mistake" and it.has("restored_too") for it in self.outcomes)
         if (
             case.kind in kinds_with("series")
             and self.history.end_us - case.last.at_us < case.last.at_us - case.first.at_us
@@ -126,8 +126,8 @@ class Evidence:
             return False  # The files end too soon to show that the series has stopped.
         if case.kind == "unreachable" and case.node in self.history.gone():
             return True
-        continues = case.kind == "paused" or (case.kind == "paused-follower" and "wakes" in case.marks)
-        return continues or "back" in case.marks or self.outcomes[case].works_again
+        continues = case.kind == "paused" or (case.kind == "paused-follower" and case.has("wakes"))
+        return continues or case.is_back or self.outcomes[case].works_again
 
     def has_ending(self, main: Finding) -> bool:
         return not self.history.simulated and main.kind != "many-groups"  # Many groups have no single leader.

@@ -26,6 +26,7 @@ from raftlab.language import stored
 if TYPE_CHECKING:
     from collections.abc import Collection, Iterable
 
+    from raftlab.diagnose.names import SignName
     from raftlab.trace import Timeline
 
 UNNAMED: Final = stored("the node in {file}", file="")
@@ -44,18 +45,8 @@ LOCK_WARNING: Final = 11 * SECOND
 """A second etcd process waits 10 s for the locked database file before it logs a warning."""
 
 _TIME: Final = attrgetter("at_us")
-_NO_PROOF_OF_LIFE: Final = (
-    "ended",
-    "removed",
-    "cut",
-    "healed",
-    "broken-rule",
-    "poll",
-    "setting",
-    "place",
-    "short-timeout",
-    "rare-heartbeats",
-)
+_SETTINGS: Final = ("setting", "place", "short-timeout", "rare-heartbeats")
+_NO_PROOF_OF_LIFE: Final = ("ended", "removed", "cut", "healed", "broken-rule", "poll", *_SETTINGS)
 _STARTS: Final = ("started", "restarted")
 _RAFT_WORK: Final = ("election", "voted", "refused-lease", "follows", "leads")
 
@@ -79,7 +70,8 @@ class ClusterHistory:
         self.is_etcd = "etcd" in timeline.header.source
         self.listen_urls, self.cluster_tokens = timeline.header.listen_urls, timeline.header.cluster_tokens
         self._is_recording = timeline.header.source == OWN_RAFT
-        self._lists: dict[tuple[str, str], list[Sign]] = defaultdict(list)
+        self._lists: dict[tuple[SignName, str], list[Sign]] = defaultdict(list)
+        self._by_peer: dict[tuple[SignName, str, str], list[Sign]] = {}  # `about` fills this cache.
         wiped = _wiped(signs)
         signs = sorted(_without_removed(signs) + wiped, key=attrgetter("position"))
         signs = _renamed(timeline, signs)
@@ -102,23 +94,44 @@ class ClusterHistory:
         self._add([it for node in self.files for it in self._searches(own[node])])
         for name in ("unreachable", "connection-broke"):
             self._lists[name, ""] = [it for it in self.all(name) if not self._peer_is_down(it)]
+        self._by_peer.clear()
 
-    def all(self, name: str, node: str = "", start_us: int = -EVER, end_us: int = EVER) -> list[Sign]:
+    def all(self, name: SignName, node: str = "", start_us: int = -EVER, end_us: int = EVER) -> list[Sign]:
         """Return the events with this name from `start_us` to `end_us`. Without `node`, include all nodes."""
-        signs = self._lists[name, node]
-        return signs[bisect_left(signs, start_us, key=_TIME) : bisect_right(signs, end_us, key=_TIME)]
+        return _between(self._lists[name, node], start_us, end_us)
 
-    def first(self, name: str, node: str = "", start_us: int = -EVER, end_us: int = EVER) -> Sign | None:
+    def first(self, name: SignName, node: str = "", start_us: int = -EVER, end_us: int = EVER) -> Sign | None:
         """Return the first event that `all` would return, or None."""
         signs = self._lists[name, node]
         place = bisect_left(signs, start_us, key=_TIME)
         return signs[place] if place < len(signs) and signs[place].at_us <= end_us else None
 
-    def last(self, name: str, node: str = "", start_us: int = -EVER, end_us: int = EVER) -> Sign | None:
+    def last(self, name: SignName, node: str = "", start_us: int = -EVER, end_us: int = EVER) -> Sign | None:
         """Return the last event that `all` would return, or None."""
         signs = self._lists[name, node]
         place = bisect_right(signs, end_us, key=_TIME)
         return signs[place - 1] if place and signs[place - 1].at_us >= start_us else None
+
+    def about(self, name: SignName, peer: str, start_us: int = -EVER, end_us: int = EVER, by: str = "") -> list[Sign]:
+        """Return the events that name the node `peer`. With `by`, return only the events of that node."""
+        if (name, by, peer) not in self._by_peer:
+            self._by_peer[name, by, peer] = [it for it in self._lists[name, by] if it.peer == peer]
+        return _between(self._by_peer[name, by, peer], start_us, end_us)
+
+    def first_about(
+        self, name: SignName, peer: str, start_us: int = -EVER, end_us: int = EVER, by: str = ""
+    ) -> Sign | None:
+        """Return the first event that `about` would return, or None."""
+        return next(iter(self.about(name, peer, start_us, end_us, by)), None)
+
+    def settings(self, flag: str, node: str = "", end_us: int = EVER) -> list[Sign]:
+        """Return the events that show a value of this flag, up to `end_us`."""
+        return [it for it in self.all("setting", node, end_us=end_us) if it.values["flag"] == flag]
+
+    def final_stop(self, node: str) -> Sign | None:
+        """Return the node's last "down" period if the node doesn't return from it. Otherwise return None."""
+        down = self.last("down", node)
+        return None if not down or down.is_back else down
 
     def picture_names(self) -> dict[str, str]:
         """Return the name in the trace, such as "unnamed-1", for each node such as "the node in a.log"."""
@@ -135,7 +148,7 @@ class ClusterHistory:
         ends = (it for name in ("resumed", "ended") for it in self.all(name, pause.node, pause.at_us))
         return min((it for it in ends if it.position > pause.position), key=lambda it: it.position, default=None)
 
-    def period(self, name: str, node: str, at_us: int, after_us: int = 0) -> Sign | None:
+    def period(self, name: SignName, node: str, at_us: int, after_us: int = 0) -> Sign | None:
         """Return the node's "down" or "search" period that includes `at_us`, or None.
 
         A period also counts if it ended at most `after_us` earlier.
@@ -287,10 +300,9 @@ class ClusterHistory:
                 down, started_us = None, sign.at_us
         if node not in self.last_us:
             return downs
-        later = self.all("connected", start_us=self.last_us[node] + MOMENT)
         # A later connection shows that the node still runs after its log file ends.
         # But a process with the ID of another node can answer at this node's address.
-        to_node = (it for it in later if it.peer == node)
+        to_node = self.about("connected", node, self.last_us[node] + MOMENT)
         again = next(
             (it for it in to_node if not self.first("second-process", "", it.at_us - SECOND, it.at_us + SECOND)), None
         )
@@ -333,7 +345,7 @@ class ClusterHistory:
         if not last:
             return None
         until_us = next_start_us - MOMENT
-        connections = (it.at_us for it in self.all("connected", "", last.at_us, until_us) if it.peer == node)
+        connections = (it.at_us for it in self.about("connected", node, last.at_us, until_us))
         signs = self.all("unreachable", "", max(started_us, last.at_us, *connections) + OLD_NEWS, until_us)
         return next((it for it in signs if self._finds_closed_port(it, node)), None)
 
@@ -378,8 +390,7 @@ class ClusterHistory:
         """Return whether the node's lines begin with this error, and the other nodes try in vain to reach the node."""
         if self.first("line", error.node, end_us=error.at_us - SECOND) or self._goes_on(error):
             return False
-        connects = any(it.peer == error.node for it in self.all("connected"))
-        return not connects and any(it.peer == error.node for it in self.all("unreachable", "", error.at_us))
+        return not self.about("connected", error.node) and bool(self.about("unreachable", error.node, error.at_us))
 
     def _goes_on(self, sign: Sign) -> bool:
         """Return whether the node still takes part in Raft after this event, without a new start."""
@@ -392,7 +403,7 @@ class ClusterHistory:
 
         If `moment` is "unseen", the node stopped at an unknown time before `sign`.
         """
-        values = {"how": how, moment: True, "witness": sign.node if sign.node != node else ""}
+        values = {"how": how, moment: True, "observer": sign.node if sign.node != node else ""}
         values["is_crash"], values["is_signal"] = how == "sudden", how == "signal"
         return replace(sign, name="down", node=node, end_us=self.end_us, values=values, marks={})
 
@@ -400,8 +411,7 @@ class ClusterHistory:
         """Return the event in which another node loses its connection to `node`, after the last log line of `node`."""
         last = self.last("line", node, end_us=next_start_us - MOMENT)
         since_us = max(started_us, last.at_us - MOMENT if last else -EVER)
-        signs = self.all("connection-broke", "", since_us, next_start_us - 1)
-        return next((it for it in signs if it.peer == node), None)
+        return self.first_about("connection-broke", node, since_us, next_start_us - 1)
 
     def _searches(self, own: list[Sign]) -> list[Sign]:
         """Return the periods in which a node looked for a leader.
@@ -428,6 +438,10 @@ class ClusterHistory:
             elif sign.name in ("ended", "signal", "removed"):
                 search = None
         return searches
+
+
+def _between(signs: list[Sign], start_us: int, end_us: int) -> list[Sign]:
+    return signs[bisect_left(signs, start_us, key=_TIME) : bisect_right(signs, end_us, key=_TIME)]
 
 
 def _wiped(signs: list[Sign]) -> list[Sign]:

@@ -39,15 +39,15 @@ def without_findings(known: Evidence) -> Diagnosis:
     leader = None if known.ending.no_leader else history.last("new-leader")
     searches = history.all("search", start_us=leader.at_us) if leader else []
     healthy, transfers = None, transfer_remark(known)
-    if not leader or any("back" not in it.marks and not history.first("removed", it.node) for it in searches):
-        said = [tr("raftlab can't tell whether the cluster is healthy: it found no leader at the end.")]
+    if not leader or any(not it.is_back and not history.first("removed", it.node) for it in searches):
+        parts = [tr("raftlab can't tell whether the cluster is healthy: it found no leader at the end.")]
         if error := history.last("error"):
-            said.append(fill(tr("{node} logs this message: `{text}`."), {"node": error.node, **error.values}))
+            parts.append(fill(tr("{node} logs this message: `{text}`."), {"node": error.node, **error.values}))
         if not history.simulated and not known.is_live:
-            said.append(tr("Collect the log files of all nodes. The files must begin before the last election."))
+            parts.append(tr("Collect the log files of all nodes. The files must begin before the last election."))
     elif error := history.last("error", start_us=leader.at_us):
         values = {"node": error.node, **error.values}
-        said = [
+        parts = [
             fill(tr("raftlab can't tell whether the cluster is healthy. {node} logs this message: `{text}`."), values)
         ]
     elif gap := _lasting_disconnection(known):
@@ -55,24 +55,24 @@ def without_findings(known: Evidence) -> Diagnosis:
             "{node} lost its connection to {peer} at {time}, and the files show no new one. "
             "Check whether {peer} is running, and read its log file."
         )
-        said = [fill(text, {"node": gap.node, "peer": gap.peer, "time": known.time(gap.at_us)})]
+        parts = [fill(text, {"node": gap.node, "peer": gap.peer, "time": known.time(gap.at_us)})]
     elif known.timeline.cut_short:
-        said = [tr("raftlab can't tell whether the cluster is healthy: the files are incomplete or damaged.")]
+        parts = [tr("raftlab can't tell whether the cluster is healthy: the files are incomplete or damaged.")]
     else:
         healthy = None if known.missing or (len(history.files) == 1 and not history.voters()) else True
         sure = tr("Nothing went wrong.") if history.simulated else _NO_TROUBLE
         sure = tr("Apart from that, raftlab found no trouble in these files.") if transfers else sure
         unsure = tr("raftlab found no trouble, but it doesn't know the state of every node.")
-        said = [sure if healthy else unsure]
-        is_lost = any(it.peer == leader.node for it in history.all("connection-broke", start_us=leader.at_us))
+        parts = [sure if healthy else unsure]
+        is_lost = history.about("connection-broke", leader.node, leader.at_us)
         leads = tr("{node} leads term {term}."), tr("{node} leads.")
         words = LAST_LEADER if is_lost or history.shutdown or leader.node not in history.files else leads
-        said.append(fill(words, {**leader.values, "node": leader.node, "leader": leader.node, "enough": True}))
-    said.insert(0 if healthy else len(said), transfers)
+        parts.append(fill(words, {**leader.values, "node": leader.node, "leader": leader.node, "enough": True}))
+    parts.insert(0 if healthy else len(parts), transfers)
     removed = sorted({it.node for it in history.all("removed") + history.all("removed-still-running")})
-    said.append(fill(tr("Somebody removed {nodes}."), {"nodes": removed}))
+    parts.append(fill(tr("Somebody removed {nodes}."), {"nodes": removed}))
     restarted = sorted({it.node for it in history.all("started") if it.values.get("term")})
-    said.append(fill(tr("raftlab can't tell why {nodes} restarted."), {"nodes": restarted}))
+    parts.append(fill(tr("raftlab can't tell why {nodes} restarted."), {"nodes": restarted}))
     if broke := history.last("connection-broke"):
         check = tr("If you didn't stop {nodes}, check whether <nodes:it still runs|they still run>.")
         loss, lost = lost_connections(known, broke)
@@ -80,13 +80,13 @@ def without_findings(known: Evidence) -> Diagnosis:
             peer
             for peer, at_us in lost.items()
             if not (history.shutdown or peer in removed or history.first("line", peer, at_us + MOMENT))
-            and all(it.peer != peer for it in history.all("connected", start_us=at_us))
+            and not history.about("connected", peer, at_us)
         ]
-        said += [loss, fill(check, {"nodes": sorted(gone)})]
-    said += [last_stop(known) or _last_line(known), file_remarks(known)]
+        parts += [loss, fill(check, {"nodes": sorted(gone)})]
+    parts += [last_stop(known) or _last_line(known), file_remarks(known)]
     if healthy and not history.simulated:
-        said += [_UNSEEN_TROUBLE, known.old_etcd, _TEST_REQUEST if history.is_etcd else ""]
-    return Diagnosis(healthy, sentences(*said), missing=known.surely_missing())
+        parts += [_UNSEEN_TROUBLE, known.old_etcd, _TEST_REQUEST if history.is_etcd else ""]
+    return Diagnosis(healthy, sentences(*parts), missing=known.surely_missing())
 
 
 def _last_line(known: Evidence) -> str:

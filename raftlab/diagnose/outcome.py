@@ -59,9 +59,9 @@ def outcome_of(case: Case, system: System) -> CaseOutcome:
     until = kinds()[case.kind].until if "works-again" in system.advice else ""
     if until == "works-again" and (repair := _repair(case)):
         return repair
-    if "other_refusal" in case.marks:
+    if case.has("other_refusal"):
         return CaseOutcome(State.NOTHING_TO_SAY)
-    is_back = "back" in case.marks
+    is_back = case.is_back
     starts = _later_starts(case) or _start_before_other_trouble(case) if until and not is_back else []
     if not starts and (restore := later_restore(case)):
         starts = [restore]
@@ -70,14 +70,14 @@ def outcome_of(case: Case, system: System) -> CaseOutcome:
         return CaseOutcome(State.REMOVED, start, nodes)
     if is_back or start:
         return CaseOutcome(State.PERHAPS_REPAIRED, start, nodes)
-    if not until or "corrected" in case.marks:
+    if not until or case.has("corrected"):
         return CaseOutcome(State.NOTHING_TO_SAY)
     return CaseOutcome(State.NO_SIGN_OF_AN_END)
 
 
 def later_start(case: Case, outcome: CaseOutcome) -> Sign | None:
     """Return the last start that was perhaps a repair of this case, or None."""
-    if not (outcome.works_again or "back" in case.marks):
+    if not (outcome.works_again or case.is_back):
         return outcome.sign
     # The start with `--force-new-cluster` is the trouble itself.
     after_us = case.last.at_us + OLD_NEWS if case.kind == "forced-new-cluster" else case.first.at_us + 1
@@ -99,7 +99,7 @@ def _repair(case: Case) -> CaseOutcome | None:
             return CaseOutcome(State.WORKS_AGAIN, sign, (sign.node,))
         sign = _reunion(history, case.node, case.last.at_us)
         return CaseOutcome(State.WORKS_AGAIN, sign, (case.node,)) if sign else None
-    if "owner_panic" in case.marks and history.period("down", history.heir(case.values["owner"]), history.end_us):
+    if case.has("owner_panic") and history.period("down", history.heir(case.values["owner"]), history.end_us):
         return None  # The node whose ID was copied still needs the advice.
     nodes = tuple(history.heir(it) for it in ([case.node] if case.node else case.nodes))
     after_us = max(_shown_us(case), _last_trouble_us(case))
@@ -123,7 +123,7 @@ def _last_trouble_us(case: Case) -> int:
 def _is_removed_later(case: Case) -> bool:
     """Return whether the node failed or didn't answer, and somebody then removed it."""
     history, node = case.history, case.node
-    is_fatal = bool(kinds()[case.kind].until) and "ends" in case.marks
+    is_fatal = bool(kinds()[case.kind].until) and case.has("ends")
     removal = history.first("removed", node, case.last.at_us if is_fatal else case.start_us)
     return (is_fatal or case.kind in ("unreachable", "connection-broke")) and bool(removal) and node in history.gone()
 
@@ -137,7 +137,7 @@ def _shown_us(case: Case) -> int:
 def _later_starts(case: Case) -> list[Sign]:
     """Return the last start of each node, if it can have been a repair. All nodes of the case must run at the end."""
     history = case.history
-    if any((it := history.last("down", history.heir(node))) and "back" not in it.marks for node in case.nodes):
+    if any(history.final_stop(history.heir(it)) for it in case.nodes):
         return []
     others = () if case.kind == "file-limit" else (*case.voters, *case.others)  # Each process has its own limit.
     names = {original_name(it) for it in (*case.nodes, *others)}

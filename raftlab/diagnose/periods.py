@@ -218,7 +218,7 @@ def _before_the_file(history: ClusterHistory, findings: Sequence[Finding], leads
         sign = history.first("follows", lead.node, lead.from_us, lead.from_us)
         if not sign or "already_leads" not in sign.values or history.first("line", lead.node, end_us=lead.from_us - 1):
             continue
-        named = (it.at_us for it in history.all("lost-leader") if it.peer == lead.node)
+        named = (it.at_us for it in history.about("lost-leader", lead.node))
         from_us = min((lead.from_us, *named, *(it.from_us for it in findings if lead.node in it.nodes)))
         if from_us < lead.from_us and all((lead.term or 0) <= (it.term or 0) for it in leads):
             yield Period("unsure", lead.node, from_us, lead.from_us, lead.term)
@@ -350,8 +350,8 @@ def _end_of_support(history: ClusterHistory, lead: Period) -> Sign | None:
     """Return the event in which a leader without a log file loses its last follower, or None."""
     if history.simulated or lead.node in history.files:
         return None
-    follows = history.all("follows", "", lead.from_us, lead.to_us)
-    follows = [it for it in follows if it.peer == lead.node and (it.values.get("term") or 0) <= (lead.term or 0)]
+    follows = history.about("follows", lead.node, lead.from_us, lead.to_us)
+    follows = [it for it in follows if (it.values.get("term") or 0) <= (lead.term or 0)]
     ends = []
     for last in {it.node: it for it in follows}.values():
         signs = (
@@ -454,7 +454,7 @@ def _end_of_process(history: ClusterHistory, down: Sign, findings: Sequence[Find
     if down.values["how"] == "signal":
         ended = history.first("ended", down.node, down.at_us, down.end_us)
         last = history.last("line", down.node, down.at_us, (ended.at_us if ended else down.end_us) - 1) or down
-        if ended and "back" in down.marks and ended.at_us > down.end_us - MOMENT:
+        if ended and down.is_back and ended.at_us > down.end_us - MOMENT:
             ended = None  # The process didn't log its end. The importer only concluded it from the next start.
         return ended if ended and ended.at_us < last.at_us + 2 * SECOND else replace(last, position=last.position + 1)
     if "unseen" in down.values:
@@ -468,7 +468,7 @@ def _end_of_process(history: ClusterHistory, down: Sign, findings: Sequence[Find
             return replace(start, node=down.node)
         # If nodes log nothing and then restart together, they were down together.
         first = history.first("down", start_us=down.at_us - MOMENT)
-        is_start = first and "unseen" in first.values and not (first.values["witness"] or down.values["witness"])
+        is_start = first and "unseen" in first.values and not (first.values["observer"] or down.values["observer"])
         if first and is_start and not history.first("line", down.node, first.at_us, down.at_us - 1):
             return replace(first, node=down.node)
     return down

@@ -85,13 +85,13 @@ def time_without_leader(known: Evidence, findings: Sequence[Finding]) -> str:
         )
     main = findings[0]
     # The ending says that nobody can write, and the effect says since when.
-    is_said = known.ending.cannot_commit and main.kind in _ABOUT_NO_LEADER and time in main.named_times
+    is_known = known.ending.cannot_commit and main.kind in _ABOUT_NO_LEADER and time in main.named_times
     # A lost majority has its own finding, which says how long nobody could write.
     losses = [it for it in findings if it.kind == "majority-lost" and it.leaderless_us]
     if gaps[0].to_us >= known.history.end_us:
         losses = []  # This gap lasts until the files end, and our sentence must say so.
-    is_said = is_said or any(it.from_us <= gaps[0].from_us and gaps[0].to_us <= it.to_us + SECOND for it in losses)
-    if (len(gaps) == 1 and is_said) or length in map(known.span, main.leaderless_us):
+    is_known = is_known or any(it.from_us <= gaps[0].from_us and gaps[0].to_us <= it.to_us + SECOND for it in losses)
+    if (len(gaps) == 1 and is_known) or length in map(known.span, main.leaderless_us):
         return ""  # A finding already says it.
     values = {"count": len(gaps), "length": length, "time": time, "last": last, "end": end}
     return sentences(fill(several if len(gaps) > 1 else one, values), _other_stop(known, main, gaps))
@@ -114,8 +114,8 @@ def side_facts(known: Evidence, findings: Sequence[Finding]) -> str:
     history = known.history
     if history.simulated:
         return ""
-    is_said = any(it.kind in kinds_with("removal") for it in findings)
-    removed = set() if is_said else {it for it in history.gone() if not has_returned(history, it)}
+    is_known = any(it.kind in kinds_with("removal") for it in findings)
+    removed = set() if is_known else {it for it in history.gone() if not has_returned(history, it)}
     removal = fill(tr("{nodes} <nodes:was|were> removed from the cluster."), {"nodes": sorted(removed)})
     named = {*history.files, *(node for it in findings for node in it.nodes)}
     broke = history.last("connection-broke", start_us=history.end_us - SECOND // 2)
@@ -129,9 +129,9 @@ def lost_connections(known: Evidence, last: Sign) -> tuple[str, dict[str, int]]:
     """Return a sentence about the connections that break at the end, and the time at which each node is lost."""
     signs = known.history.all("connection-broke", start_us=last.at_us - SECOND)
     text = tr("Just before the files end, {nodes} <nodes:loses its connection|lose their connections> to {peer}.")
-    witnesses = {peer: {it.node for it in signs if it.peer == peer} for peer in {it.peer for it in signs}}
-    lost = {it.peer: it.at_us for it in signs if it.peer and witnesses[it.peer] == witnesses[last.peer]}
-    return fill(text, {"nodes": sorted(witnesses[last.peer]), "peer": sorted(lost)}), lost
+    observeres = {peer: {it.node for it in signs if it.peer == peer} for peer in {it.peer for it in signs}}
+    lost = {it.peer: it.at_us for it in signs if it.peer and observeres[it.peer] == observeres[last.peer]}
+    return fill(text, {"nodes": sorted(observeres[last.peer]), "peer": sorted(lost)}), lost
 
 
 def transfer_remark(known: Evidence, trouble_us: int = 0) -> str:
@@ -174,7 +174,7 @@ def file_remarks(known: Evidence) -> str:
 
 def _missing_start(known: Evidence) -> str:
     """Return a warning if a node works after its end. The files then contradict each other, or lack a part."""
-    work = next((it.marks["work"] for it in known.history.all("down") if "work" in it.marks), None)
+    work = next((it.marks["work"] for it in known.history.all("down") if it.has("work")), None)
     text = tr(
         "{node} stops, but works again in {file}, and raftlab found no start between. "
         "Check that these files are complete and come from one cluster."

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import re
 from functools import cache, lru_cache
-from typing import TYPE_CHECKING, Any, Final
+from typing import TYPE_CHECKING, Any, Final, TypeVar, cast
 
 from msgspec import Struct
 
@@ -12,6 +12,7 @@ from raftlab.core import events as e
 from raftlab.core import messages as m
 from raftlab.core.model import LEADER, UNKNOWN
 from raftlab.core.times import logged_duration
+from raftlab.diagnose.names import Mark, SignName
 from raftlab.diagnose.playbook import System, pattern_of
 from raftlab.language import shown, tr
 
@@ -25,8 +26,9 @@ SECOND: Final = 1_000_000
 MINUTE: Final = 60 * SECOND
 _LONGEST_NOTE: Final = 1500
 
-Meaning = tuple[str, dict[str, Any]]
-"""This pair has the name and the values of a `Sign`. The name is "" if the event doesn't matter."""
+Meaning = tuple[SignName | None, dict[str, Any]]
+"""This pair has the name and the values of a `Sign`. The name is None if the event doesn't matter."""
+E = TypeVar("E", bound=e.Event)
 
 
 class Sign(Struct, eq=False):
@@ -37,19 +39,28 @@ class Sign(Struct, eq=False):
     line.
     """
 
-    name: str
+    name: SignName
     position: int
     node: str
     at_us: int
     start_us: int
     end_us: int
     values: dict[str, Any]
-    marks: dict[str, Sign] = {}
+    marks: dict[Mark, Sign] = {}
 
     @property
     def peer(self) -> str:
         """Return the other node that the event names, or ""."""
         return str(self.values.get("peer", ""))
+
+    @property
+    def is_back(self) -> bool:
+        """Return whether the files show the end of this period: the node runs again, or has a leader again."""
+        return "back" in self.marks
+
+    def has(self, mark: Mark) -> bool:
+        """Return whether the period has this mark."""
+        return mark in self.marks
 
 
 def _observed(event: e.NodeObserved) -> Meaning:
@@ -61,7 +72,7 @@ def _observed(event: e.NodeObserved) -> Meaning:
         return "follows", {"peer": event.node, "term": event.term, "already_leads": True}
     if event.leader and event.leader is not UNKNOWN:
         return "follows", {"peer": event.leader, "term": event.term}
-    return "", {}
+    return None, {}
 
 
 def _follower(event: e.BecameFollower) -> Meaning:
@@ -70,42 +81,54 @@ def _follower(event: e.BecameFollower) -> Meaning:
     return "follows" if event.leader else "follower", {"peer": event.leader, "term": event.term}
 
 
-_MEANINGS: Final[dict[str, Callable[[Any], Meaning]]] = {
-    "NodeObserved": _observed,
-    "BecameFollower": _follower,
-    "LeaderLearned": lambda it: ("follows" if it.leader else "leaderless", {"peer": it.leader, "term": it.term}),
-    "BecameLeader": lambda it: ("leads", {"peer": it.node, "term": it.term}),
-    "BecameCandidate": lambda it: ("election", {"term": it.term, "real": True}),
-    "BecamePreCandidate": lambda it: ("election", {"term": it.term}),
-    "VoteCounted": lambda it: ("" if it.voter == it.node else "yes" if it.granted else "no", {"peer": it.voter}),
-    "VoteRefused": lambda it: (f"refused-{it.reason}", {"peer": it.candidate, "term": it.term}),
-    "VoteGranted": lambda it: ("" if it.pre else "voted", {"peer": it.candidate, "term": it.term}),
-    "TransferStarted": lambda it: ("handover" if it.target else "", {"peer": it.target}),
-    "ConfigChanged": lambda it: (
-        "voters" if it.config.voters else "note",
-        {"voters": it.config.voters, "learners": it.config.learners},
-    ),
-    "ClusterCreated": lambda it: ("voters", {"voters": [name for name in it.nodes if name not in it.learners]}),
-    "NodeCrashed": lambda it: ("" if it.never_ran else "ended", {}),
-    "NodeRestarted": lambda it: ("restarted", {}),
-    "NodeRemoved": lambda it: ("removed", {}),
-    "NodePaused": lambda it: ("pause", {}),
-    "NodeResumed": lambda it: ("resumed", {}),
-    "LinkChanged": lambda it: (
-        "cut" if it.cut else "healed",
-        {"source": it.source, "peer": it.target, "time": it.at_us},
-    ),
-    "DiskChanged": lambda it: ("disk-stalled" if it.stalled_us > it.at_us else "", {}),
-    "ClockChanged": lambda it: ("clock-speed" if it.rate_ppm != 1_000_000 else "", {}),
-    "DiskFoundTorn": lambda it: ("damaged-files", {"error": tr("its disk lost data after an fsync")}),
-    "InvariantBroken": lambda it: ("broken-rule", {"rule": it.invariant, "text": shown(it.text).rstrip(".。")}),
-}
+def _config(event: e.ConfigChanged) -> Meaning:
+    config = event.config
+    return "voters" if config.voters else "note", {"voters": config.voters, "learners": config.learners}
+
+
+def _link(event: e.LinkChanged) -> Meaning:
+    return "cut" if event.cut else "healed", {"source": event.source, "peer": event.target, "time": event.at_us}
+
+
+def _rule_values(broken: e.InvariantBroken | Broken) -> dict[str, Any]:
+    return {"rule": broken.invariant, "text": shown(broken.text).rstrip(".。")}
+
+
+def _on(kind: type[E], meaning: Callable[[E], Meaning]) -> tuple[type[e.Event], Callable[[Any], Meaning]]:
+    """Return a row of `_MEANINGS`. This call lets the type checker compare the function with the event's fields."""
+    return kind, meaning
+
+
+_MEANINGS: Final = (
+    _on(e.NodeObserved, _observed),
+    _on(e.BecameFollower, _follower),
+    _on(e.LeaderLearned, lambda it: ("follows" if it.leader else "leaderless", {"peer": it.leader, "term": it.term})),
+    _on(e.BecameLeader, lambda it: ("leads", {"peer": it.node, "term": it.term})),
+    _on(e.BecameCandidate, lambda it: ("election", {"term": it.term, "real": True})),
+    _on(e.BecamePreCandidate, lambda it: ("election", {"term": it.term})),
+    _on(e.VoteCounted, lambda it: (None if it.voter == it.node else "yes" if it.granted else "no", {"peer": it.voter})),
+    _on(e.VoteRefused, lambda it: (cast(SignName, f"refused-{it.reason}"), {"peer": it.candidate, "term": it.term})),
+    _on(e.VoteGranted, lambda it: (None if it.pre else "voted", {"peer": it.candidate, "term": it.term})),
+    _on(e.TransferStarted, lambda it: ("handover" if it.target else None, {"peer": it.target})),
+    _on(e.ConfigChanged, _config),
+    _on(e.ClusterCreated, lambda it: ("voters", {"voters": [name for name in it.nodes if name not in it.learners]})),
+    _on(e.NodeCrashed, lambda it: (None if it.never_ran else "ended", {})),
+    _on(e.NodeRestarted, lambda it: ("restarted", {})),
+    _on(e.NodeRemoved, lambda it: ("removed", {})),
+    _on(e.NodePaused, lambda it: ("pause", {})),
+    _on(e.NodeResumed, lambda it: ("resumed", {})),
+    _on(e.LinkChanged, _link),
+    _on(e.DiskChanged, lambda it: ("disk-stalled" if it.stalled_us > it.at_us else None, {})),
+    _on(e.ClockChanged, lambda it: ("clock-speed" if it.rate_ppm != 1_000_000 else None, {})),
+    _on(e.DiskFoundTorn, lambda it: ("damaged-files", {"error": tr("its disk lost data after an fsync")})),
+    _on(e.InvariantBroken, lambda it: ("broken-rule", _rule_values(it))),
+)
 
 
 @cache
 def _note_reader(signs: tuple[tuple[str, str], ...]) -> Callable[[str], Meaning]:
     """Return a function that finds the meaning of a log line. Its cache helps when we diagnose a file again."""
-    patterns = [(name, pattern_of(text)) for name, text in signs]
+    patterns = [(cast(SignName, name), pattern_of(text)) for name, text in signs]
 
     @lru_cache(maxsize=50_000)
     def note(text: str) -> Meaning:
@@ -127,7 +150,7 @@ def read_signs(timeline: Timeline, system: System, broken: Sequence[Broken]) -> 
     def higher_term(event: e.TermAdvanced) -> Meaning:
         cause = None if event.cause is None else timeline.event(event.cause)
         if not isinstance(cause, e.MessageReceived):
-            return "", {}
+            return None, {}
         sent = None if cause.cause is None else timeline.event(cause.cause)
         message = cause.message or getattr(sent, "message", None)
         is_answer = isinstance(message, m.AppendEntriesReply | m.HeartbeatReply)
@@ -139,24 +162,23 @@ def read_signs(timeline: Timeline, system: System, broken: Sequence[Broken]) -> 
         name, values = note(event.text)
         return name, values | {"renamed": renamed} if renamed else values
 
-    meanings = {**_MEANINGS, "SourceNoted": noted, "TermAdvanced": higher_term}
+    meanings = dict([*_MEANINGS, _on(e.SourceNoted, noted), _on(e.TermAdvanced, higher_term)])
     signs = []
-    for position, kind in sorted((at, it) for it in meanings for at in timeline.postings(it)):
+    for position in sorted(at for kind in meanings for at in timeline.postings(kind.__name__)):
         event = timeline.event(position)
-        name, values = meanings[kind](event)
+        name, values = meanings[type(event)](event)
         if name == "election":
             values["asked"] = _asked(timeline, position)
-            values["planned"] = _was_told_to(timeline, event)
+            values["planned"] = _is_planned(timeline, event)
         if name:
             signs.append(_sign(name, position, event, values))
     if not timeline.postings("InvariantBroken"):
         for it in broken:
-            values = {"rule": it.invariant, "text": shown(it.text).rstrip(".。")}
-            signs.append(_sign("broken-rule", it.position, timeline.event(it.position), values))
+            signs.append(_sign("broken-rule", it.position, timeline.event(it.position), _rule_values(it)))
     return sorted(signs, key=lambda sign: sign.position)
 
 
-def _sign(name: str, position: int, event: e.Event, values: dict[str, Any]) -> Sign:
+def _sign(name: SignName, position: int, event: e.Event, values: dict[str, Any]) -> Sign:
     known = {key: value for key, value in values.items() if value is not None and value is not UNKNOWN}
     took_us = logged_duration(known.get("took", "")) or 0
     return Sign(name, position, event.node or "", event.at_us, event.at_us - took_us, event.at_us, known)
@@ -168,7 +190,7 @@ def _asked(timeline: Timeline, position: int) -> list[str]:
     return [it.to for it in following if isinstance(it, e.MessageSent) and it.cause == position]
 
 
-def _was_told_to(timeline: Timeline, election: e.Event) -> bool:
+def _is_planned(timeline: Timeline, election: e.Event) -> bool:
     """Return whether the leader asked for this election with a TimeoutNow message."""
     cause = None if election.cause is None else timeline.event(election.cause)
     return isinstance(getattr(cause, "message", None), m.TimeoutNow)

@@ -102,7 +102,7 @@
   old: '{(node, it), (it, node)}'
   new: '{(node, it)}'
 - file: raftlab/diagnose/signs.py
-  old: '"" if it.pre else "voted"'
+  old: 'None if it.pre else "voted"'
   new: '"voted"'
 - file: raftlab/diagnose/signs.py
   old: event.term <= 1 and event.applied > 0

@@ -558,7 +558,6 @@ def test_the_advice_starts_nodes_only_if_one_can_be_down(is_down: bool, tmp_path
 
 def test_a_node_moves_to_a_wrong_address_only_if_nothing_else_gives_a_majority() -> None:
     values = {
-        "not_corrected": True,
         "cannot_commit": True,
         "can_be_down": True,
         "node": "b",

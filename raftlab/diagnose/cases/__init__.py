@@ -3,6 +3,7 @@
 from raftlab.diagnose.case import Case
 from raftlab.diagnose.cases.detection import detected
 from raftlab.diagnose.cases.effects import without_effects, without_repeats
+from raftlab.diagnose.cases.later_errors import mark_later_errors
 from raftlab.diagnose.cases.merging import merged
 from raftlab.diagnose.cases.ranking import ranked
 from raftlab.diagnose.history import ClusterHistory
@@ -10,4 +11,6 @@ from raftlab.diagnose.history import ClusterHistory
 
 def find_cases(history: ClusterHistory) -> list[Case]:
     """Return the cases that the diagnosis reports, the most important one first."""
-    return without_repeats(ranked(merged(without_effects(detected(history)))))
+    cases = merged(without_effects(detected(history)))
+    mark_later_errors(cases)
+    return without_repeats(ranked(cases))

@@ -3,11 +3,12 @@
 from __future__ import annotations
 
 from collections import defaultdict
-from typing import TYPE_CHECKING, Final
+from typing import TYPE_CHECKING, Final, cast
 
 from raftlab.diagnose.case import Case
 from raftlab.diagnose.conditions import CONDITIONS
 from raftlab.diagnose.history import OLD_NEWS, UNNAMED
+from raftlab.diagnose.names import SignName
 from raftlab.diagnose.playbook import Kind, kinds, kinds_with
 from raftlab.diagnose.signs import MINUTE, SECOND, Sign
 
@@ -16,7 +17,7 @@ if TYPE_CHECKING:
 
     from raftlab.diagnose.history import ClusterHistory
 
-_AFTER_EFFECTS: Final = {
+_AFTER_EFFECTS: Final[dict[SignName, int]] = {
     "unreachable": OLD_NEWS,
     "connection-rejected": OLD_NEWS,
     "down": 0,
@@ -31,7 +32,7 @@ def detected(history: ClusterHistory) -> list[Case]:
     """Return a case for each group of signs that meets the conditions of its kind."""
     found: list[Case] = []
     for name, kind in kinds().items():
-        signs = history.all(kind.sign or name)
+        signs = history.all(cast(SignName, kind.sign or name))
         causes = [it for it in found if {"any", "node", it.kind} & set(kind.unless)]
         if name == "many-elections" and history.never_has_a_leader():
             causes = []  # Always report a cluster that never has a leader, even if a fault explains it.
@@ -82,7 +83,7 @@ def _unexplained(kind: Kind, signs: Iterable[tuple[str, Sign]], causes: list[Cas
 
 
 def _explains(cause: Case, kind: Kind, node: str, sign: Sign) -> bool:
-    if sign.name == "unreachable" and node and node == cause.values.get("unused_id") and "back" not in cause.marks:
+    if sign.name == "unreachable" and node and node == cause.values.get("unused_id") and not cause.is_back:
         return True
     is_over = cause.kind in ("killed", "stopped") and cause.history.first(
         "follows", sign.node, cause.end_us, sign.at_us

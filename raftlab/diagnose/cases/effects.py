@@ -32,7 +32,7 @@ def without_effects(found: list[Case]) -> list[Case]:
 
 def _is_a_silent_voter(case: Case, searches: list[Case]) -> bool:
     """Return whether the case only says that a node doesn't answer, and a "no-majority" case says this too."""
-    if case.kind not in kinds_with("no-answer") or "new_leader" in case.marks:
+    if case.kind not in kinds_with("no-answer") or case.has("new_leader"):
         return False
     near = (it for it in searches if 0 <= it.start_us - case.start_us < 2 * OLD_NEWS and case.end_us <= it.end_us)
     return any(case.node in it.values.get("silent", ()) for it in near)
@@ -40,7 +40,7 @@ def _is_a_silent_voter(case: Case, searches: list[Case]) -> bool:
 
 def _answers_soon(case: Case, answers: list[Case]) -> bool:
     """Return whether the case only says that a node doesn't answer, and a case in `answers` soon shows the reason."""
-    if case.kind not in kinds_with("no-answer") or "new_leader" in case.marks:
+    if case.kind not in kinds_with("no-answer") or case.has("new_leader"):
         return False
     near = (it for it in answers if it.node == case.node and 0 <= it.first.at_us - case.start_us < MINUTE // 2)
     return any(case.end_us <= it.end_us + OLD_NEWS for it in near)
@@ -52,7 +52,7 @@ def _ends_for_a_restore(case: Case) -> bool:
         return False
     nodes = case.nodes if case.kind == "all-ended" else [case.node]
     # A restore can change the ID. If the node has no name, its next start seems to belong to another node.
-    if re.fullmatch("[0-9a-f]{8,}", case.node) and "back" not in case.marks:
+    if re.fullmatch("[0-9a-f]{8,}", case.node) and not case.is_back:
         nodes = [""]
     starts = (case.history.first("started", it, case.start_us, case.start_us + MINUTE) for it in nodes)
     return all(it and it.values.get("restored") for it in starts)
@@ -76,13 +76,13 @@ def _add_to_stalls(search: Case, stalls: list[Case]) -> bool:
     for cause in (it for it in causes if it.kind != "paused"):
         if search.end_us - search.start_us >= cause.values.get("alone_for_us", 0):
             cause.marks["alone"], cause.values["alone_for_us"] = search.first, search.end_us - search.start_us
-            cause.values["alone_led"] = "gave_up" in search.marks
+            cause.values["alone_led"] = search.has("gave_up")
     return True
 
 
 def _covers(stall: Case, search: Case) -> bool:
     """Return whether a pause or a slow disk lasts for about the whole time in which another node has no leader."""
-    if "back" not in search.marks or search.end_us > stall.end_us + 5 * SECOND:
+    if not search.is_back or search.end_us > stall.end_us + 5 * SECOND:
         return False
     if stall.kind == "slow-disk":
         times = search.start_us, (search.start_us + search.end_us) // 2
@@ -101,7 +101,7 @@ def without_repeats(cases: list[Case]) -> list[Case]:
 def _is_part_of(main: Case, case: Case, stops: int) -> bool:
     """Return whether a case only repeats the main case, or is its effect. `stops` says how often its node stopped."""
     if case.kind == "majority-lost":  # The remarks already say that nobody can write.
-        return set(case.values["failed"]) >= set(case.nodes) and "back" not in case.marks
+        return set(case.values["failed"]) >= set(case.nodes) and not case.is_back
     if main.marks.get("refusal") in case.signs or main.marks.get("still_slow") in case.signs:
         return True
     if main.kind == "rare-heartbeats" and case.kind == "returning-node" and case.first.node == main.node:
@@ -111,7 +111,7 @@ def _is_part_of(main: Case, case: Case, stops: int) -> bool:
     if main.kind == "late-answers" and case.kind == "many-elections":
         return main.start_us - OLD_NEWS <= case.start_us and case.end_us <= main.end_us + OLD_NEWS
     if main.kind == "log-behind" and case.kind == "unreachable" and main.marks.get("failure") in case.signs:
-        return "new_leader" not in case.marks
+        return not case.has("new_leader")
     if main.kind == "new-voter-missing" and case.kind == "unreachable" and never_answered(case.history, case.node):
         return case.node in (*main.nodes, *main.values.get("new", ()))
     if main.kind == "new-voter-missing" and case.kind == "stopped" and main.marks.get("stopped") is case.first:
@@ -119,7 +119,7 @@ def _is_part_of(main: Case, case: Case, stops: int) -> bool:
     is_included = case.kind == kinds()[main.kind].includes
     if is_included and case.kind == "no-majority" and main.start_us <= case.start_us <= main.end_us:
         running = {it for it in case.values.get("silent", ()) if not case.history.period("down", it, case.start_us)}
-        if "gave_up" in case.marks and running == {main.node}:  # Each node that is down has its own finding.
+        if case.has("gave_up") and running == {main.node}:  # Each node that is down has its own finding.
             return True
     troubled = main.nodes or [main.values.get("owner", "")]  # The "owner" of a cluster's alarm has raised this alarm.
     new_voters = main.values.get("new", ())

@@ -2,11 +2,17 @@
 
 from __future__ import annotations
 
+from typing import Final
+
 from raftlab.diagnose.case import Case
 from raftlab.diagnose.changes import changed_flags, version_change
 from raftlab.diagnose.history import OLD_NEWS
+from raftlab.diagnose.names import Mark
 from raftlab.diagnose.playbook import kinds, kinds_with
 from raftlab.diagnose.signs import MINUTE, SECOND
+
+_WAKES: Final[tuple[tuple[Mark, Mark], ...]] = (("wakes", "before_wakes"), ("also_wakes", "before_also_wakes"))
+"""For the first two nodes that continue after a pause, these marks name the lines after and before this pause."""
 
 
 def merged(cases: list[Case]) -> list[Case]:
@@ -14,7 +20,7 @@ def merged(cases: list[Case]) -> list[Case]:
 
     Call this only after all cases are found, because a merged case lasts longer and would hide other trouble.
     """
-    lost = [it for it in cases if _merged_kind(it) == "leaders-lost" and "new_leader" in it.marks]
+    lost = [it for it in cases if _merged_kind(it) == "leaders-lost" and it.has("new_leader")]
     if len(lost) > 1:  # These cases have two kinds, so they aren't yet neighbours in the order of time.
         place, others = cases.index(lost[0]), [it for it in cases if it not in lost]
         cases = [*others[:place], *sorted(lost, key=lambda it: it.start_us), *others[place:]]
@@ -43,10 +49,10 @@ def _continues(row: list[Case], case: Case) -> bool:
         return is_same and (len(row) > 1 or case.node != before.node)
     if case.kind == "slow-disk":
         overlap = max(case.first.start_us, row[0].first.start_us) < min(case.first.at_us, row[0].first.at_us)
-        return overlap and not any("new_leader" in it.marks for it in (before, case))
-    are_back = "back" in before.marks and "back" in case.marks
+        return overlap and not any(it.has("new_leader") for it in (before, case))
+    are_back = before.is_back and case.is_back
     leader = before.marks.get("new_leader")
-    is_next_leader = bool(leader and leader.node == case.node and "new_leader" in case.marks)
+    is_next_leader = bool(leader and leader.node == case.node and case.has("new_leader"))
     if case.kind == "killed":
         return are_back and is_next_leader
     if _merged_kind(case) == "leaders-lost":
@@ -57,8 +63,7 @@ def _continues(row: list[Case], case: Case) -> bool:
 
 def _as_one(row: list[Case]) -> Case:
     kind = _merged_kind(row[0])
-    mark = "new_leader" if kind == "leaders-lost" else "first"
-    case = Case(kind, "", [it.marks[mark] for it in row], row[0].history)
+    case = Case(kind, "", [it.marks["new_leader" if kind == "leaders-lost" else "first"] for it in row], row[0].history)
     case.nodes = sorted({it.node for it in row})
     if row[0].kind in ("connection-rejected", "slow-disk"):
         case.values["took_us"] = max(it.values["took_us"] for it in row)
@@ -66,10 +71,10 @@ def _as_one(row: list[Case]) -> Case:
         case.end_us = case.marks["last"].at_us
     if row[0].kind in kinds_with("pause"):
         case.start_us, case.end_us = min(it.start_us for it in row), max(it.end_us for it in row)
-        for name, pause in zip(("wakes", "also_wakes"), sorted(row, key=lambda it: it.end_us), strict=False):
+        for (name, before), pause in zip(_WAKES, sorted(row, key=lambda it: it.end_us), strict=False):
             reads = case.values[f"{name}_reads"] = pause.kind == "paused-voter"
             case.mark(name, pause.first if reads else pause.marks.get("wakes"))
-            case.mark(f"before_{name}", pause.marks.get("before_wakes"))
+            case.mark(before, pause.marks.get("before_wakes"))
     if case.mark("alone", row[0].marks.get("alone")):
         case.values |= {key: row[0].values.get(key, 0) for key in ("alone_for_us", "alone_led")}
         case.start_us = min(case.start_us, case.marks["alone"].at_us)

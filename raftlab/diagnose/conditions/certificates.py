@@ -2,10 +2,13 @@
 
 from __future__ import annotations
 
+from typing import Final
+
 from msgspec.structs import replace
 
 from raftlab.diagnose.case import Case
 from raftlab.diagnose.history import EVER, OLD_NEWS
+from raftlab.diagnose.names import SignName
 from raftlab.diagnose.signs import SECOND
 
 
@@ -25,11 +28,10 @@ def add_rejected_connections(case: Case) -> None:
         host = f"//{address}:"
         return host in url and not address.startswith("127.") and not any(host in it for it in other_urls)
 
-    name, word = (
-        ("client-expired", "after") if case.kind == "certificate-expired" else ("connection-rejected", "before")
-    )
-    date = f"is {word} {first.values['date']}"  # not translated
-    start_us = max(case.start_us - OLD_NEWS, case.marks["start"].at_us if "start" in case.marks else -EVER)
+    has_expired = case.kind == "certificate-expired"
+    name: SignName = "client-expired" if has_expired else "connection-rejected"
+    date = f"is {'after' if has_expired else 'before'} {first.values['date']}"  # not translated
+    start_us = max(case.start_us - OLD_NEWS, case.marks["start"].at_us if case.has("start") else -EVER)
     rejected = [
         replace(it, name=first.name, values=first.values | {"text": it.values["text"]})
         for it in history.all(name, "", start_us, case.end_us)
@@ -46,8 +48,8 @@ def find_certificate_owner(case: Case) -> None:
     """Add to the case the node whose certificate is refused, if there is only one such node and one reason."""
     history, first = case.history, case.first
     span = first.at_us - SECOND, first.at_us + SECOND
-    refused = [it for it in history.all("own-certificate", "", *span) if it.peer == first.node]
-    names = ("key-usage", "client-expired", "name-not-allowed", "connection-rejected")
+    refused = history.about("own-certificate", first.node, *span)
+    names: Final = ("key-usage", "client-expired", "name-not-allowed", "connection-rejected")
     reasons = {(name, it.values.get("address")) for name in names for it in history.all(name, first.node, *span)}
     if len(reasons) == len({it.node for it in refused}) == 1:
         case.mark("owner", refused[0])

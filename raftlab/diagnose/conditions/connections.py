@@ -30,13 +30,12 @@ def should_answer(case: Case) -> bool:
     broke = history.all("connection-broke", "", case.start_us - 10 * SECOND, case.start_us)
     if case.node not in history.files:  # The next error about a lost connection can come much later.
         since_us = case.start_us - MINUTE
-        contacts = (it.at_us for it in history.all("connected", "", since_us, case.start_us) if it.peer == case.node)
+        contacts = (it.at_us for it in history.about("connected", case.node, since_us, case.start_us))
         broke = [*history.all("connection-broke", "", max([since_us, *contacts]), case.start_us), *broke]
     if broken := next((it for it in broke if it.peer == case.node), None):
         case.marks["broke"], case.start_us = broken, broken.at_us
         case.mark_new_leader(case.node)
-    again = history.all("connected", start_us=max(case.start_us, case.end_us - 5 * SECOND))
-    case.mark("back", next((it for it in again if it.peer == case.node), None))
+    case.mark("back", history.first_about("connected", case.node, max(case.start_us, case.end_us - 5 * SECOND)))
     return case.start_us < history.end_us - SECOND // 2 or "EOF" not in case.values["error"]
 
 
@@ -49,9 +48,8 @@ def find_other_id(case: Case) -> None:
 def find_lost_connection(case: Case) -> None:
     """If a connection was lost shortly before the first error, move the start of the case back to that loss."""
     history, first = case.history, case.marks["first"]
-    for sign in history.all("disconnected", first.node, case.start_us - 10 * SECOND, case.start_us):
-        again = history.all("connected", first.node, sign.at_us, first.at_us)
-        if sign.peer == case.node and "broke" not in case.marks and all(it.peer != case.node for it in again):
+    for sign in history.about("disconnected", case.node, case.start_us - 10 * SECOND, case.start_us, by=first.node):
+        if not (case.has("broke") or history.about("connected", case.node, sign.at_us, first.at_us, by=first.node)):
             case.marks["broke"], case.start_us = sign, sign.at_us
 
 
@@ -60,9 +58,9 @@ def since_the_error(case: Case) -> None:
 
     If the node has no log file, also record a leader that replaced it while a read was waiting for its timeout.
     """
-    if "broke" not in case.marks:
+    if not case.has("broke"):
         case.start_us = case.marks["first"].at_us
-        if case.values["was_open"] and "new_leader" not in case.marks and case.node not in case.history.files:
+        if case.values["was_open"] and not case.has("new_leader") and case.node not in case.history.files:
             case.mark_new_leader(case.node, _READ_TIMEOUT)
 
 
@@ -70,7 +68,7 @@ def _is_near_a_start(case: Case, sign: Sign) -> bool:
     history, at_us = case.history, sign.at_us
     if _waits_for_first_contact(case, sign):
         return True
-    if any(it.peer == case.node for it in history.all("own-certificate", "", at_us, at_us + OLD_NEWS)):
+    if history.about("own-certificate", case.node, at_us, at_us + OLD_NEWS):
         return True  # The node soon answers and refuses a certificate. That refusal is the real finding.
     start = history.first("started", case.node, at_us - OLD_NEWS, at_us + 30 * SECOND)
     if start and start.at_us > at_us:
@@ -87,8 +85,8 @@ def _waits_for_first_contact(case: Case, sign: Sign) -> bool:
     start = case.history.last("started", sign.node, end_us=sign.at_us)
     if not start or start.values.get("term"):
         return False
-    contacts = case.history.all("connected", sign.node, start.at_us, start.at_us + 30 * SECOND)
-    return next((it.at_us for it in contacts if it.peer == sign.peer), -EVER) > sign.at_us - MOMENT
+    contact = case.history.first_about("connected", sign.peer, start.at_us, start.at_us + 30 * SECOND, by=sign.node)
+    return contact is not None and contact.at_us > sign.at_us - MOMENT
 
 
 def only_one_link_fails(case: Case) -> bool:
@@ -105,8 +103,8 @@ def only_one_link_fails(case: Case) -> bool:
     searches = (history.period("search", it, first.at_us) for it in case.nodes)
     if search := next(filter(None, searches), None):
         case.marks["asks"], case.values["leaderless_us"] = search, search.end_us - search.at_us
-    case.values["witness"] = witness = _reaches_both(case, first.at_us)
-    return bool(witness) and near[0].node == first.node
+    case.values["observer"] = observer = _reaches_both(case, first.at_us)
+    return bool(observer) and near[0].node == first.node
 
 
 def _reaches_both(case: Case, at_us: int) -> str:
@@ -136,10 +134,13 @@ def gets_plain_http(case: Case) -> bool:
     return _logs_plain_http(case) or _listens_with_https(case)
 
 
+def _listen_addresses(case: Case) -> list[Sign]:
+    return case.history.settings("listen-peer-urls", case.node, case.marks["first"].at_us)
+
+
 def _listens_with_https(case: Case) -> bool:
     """Return whether the node listens only at `https` addresses, and another node tries one of them with `http`."""
-    settings = case.history.all("setting", case.node, end_us=case.marks["first"].at_us)
-    urls = [it.values["value"] for it in settings if it.values["flag"] == "listen-peer-urls"]
+    urls = [it.values["value"] for it in _listen_addresses(case)]
     tried = (re.search(r"http://[^/\s]+:(\d+)/version", it.values.get("text", "")) for it in case.signs)
     found = next(filter(None, tried), None)
     if not (urls and found) or "http:" in urls[-1] or not re.search(rf"https://\S+:{found[1]}\b", urls[-1]):
@@ -188,8 +189,7 @@ def peer_runs(case: Case) -> bool:
 
 def find_new_listen_address(case: Case) -> None:
     """Add the node's listen address to the case, if other nodes try its old address or another port of this host."""
-    settings = case.history.all("setting", case.node, end_us=case.marks["first"].at_us)
-    addresses = [it.values["value"] for it in settings if it.values["flag"] == "listen-peer-urls"]
+    addresses = [it.values["value"] for it in _listen_addresses(case)]
     addresses = addresses or [case.history.listen_urls.get(case.node, "")]
     tried = re.search(r"dial tcp (([\d.]+):\d+)", case.values["error"])
     if tried and not re.search(rf"0\.0\.0\.0|::|{re.escape(tried[1])}", addresses[-1]):
@@ -198,7 +198,7 @@ def find_new_listen_address(case: Case) -> None:
         case.values["new_address"] = addresses[-1] if has_moved or case.values["other_port"] else ""
         scheme = re.match(r"https?://", next((it for it in addresses if tried[1] in it), addresses[-1]))
         case.values["old_address"] = (scheme[0] if scheme else "") + tried[1]
-    case.values["opens"] = "connected" in case.marks or _connects_from_new_address(case)
+    case.values["opens"] = case.has("connected") or _connects_from_new_address(case)
 
 
 def _connects_from_new_address(case: Case) -> bool:
@@ -216,28 +216,23 @@ def _stays_connected(case: Case) -> bool:
     start = history.last("started", case.node, first.at_us - 3 * OLD_NEWS, first.at_us)
     if not (start and start.values.get("term")) or history.first("down", case.node, start.at_us + 1):
         return False
-    connected, broke = (
-        next((it for it in history.all(name, first.node, start.at_us) if it.peer == case.node), None)
-        for name in ("connected", "connection-broke")
-    )
-    return bool(connected and connected.at_us < first.at_us - OLD_NEWS and not broke) and case.mark(
-        "connected", connected
-    )
+    connected = history.first_about("connected", case.node, start.at_us, first.at_us - OLD_NEWS - 1, by=first.node)
+    broke = history.about("connection-broke", case.node, start.at_us, by=first.node)
+    return not broke and case.mark("connected", connected)
 
 
 def others_go_on(case: Case) -> bool:
     """Check that the other nodes elect a new leader while the old leader still runs."""
     case.start_us -= OLD_NEWS
     case.mark_new_leader(case.node)
-    return "new_leader" in case.marks and not case.history.period("down", case.node, case.first.at_us, OLD_NEWS)
+    return case.has("new_leader") and not case.history.period("down", case.node, case.first.at_us, OLD_NEWS)
 
 
 def reconnects_at_once(case: Case) -> bool:
     """Check that a connection between two running nodes breaks at least 3 times, and is always back within 1 s."""
     links: dict[tuple[str, str], list[tuple[Sign, Sign]]] = {}
     for sign in case.signs:
-        after = case.history.all("connected", sign.node, sign.at_us, sign.at_us + SECOND)
-        back = next((it for it in after if it.peer == sign.peer), None)
+        back = case.history.first_about("connected", sign.peer, sign.at_us, sign.at_us + SECOND, by=sign.node)
         if back and "failed to read" in sign.values.get("text", ""):  # not translated
             breaks = links.setdefault((sign.node, sign.peer), [])
             if not breaks or sign.at_us > breaks[-1][1].at_us:
@@ -267,7 +262,7 @@ def is_not_the_end(case: Case) -> bool:
 def until_finished(case: Case) -> bool:
     """Check that a defragmentation takes more than 1 s. Extend the case to the end of the defragmentation."""
     case.mark("back", case.history.first("defragmented", case.node, case.start_us))
-    case.end_us = case.marks["back"].at_us if "back" in case.marks else case.history.last_us[case.node]
+    case.end_us = case.marks["back"].at_us if case.is_back else case.history.last_us[case.node]
     return case.end_us - case.start_us > SECOND
 
 
@@ -290,5 +285,5 @@ def in_many_groups(case: Case) -> bool:
 
 def find_failed_snapshot(case: Case) -> None:
     """Mark the first snapshot that doesn't reach the node during this case."""
-    signs = case.history.all("snapshot-fails", "", case.start_us - OLD_NEWS, case.end_us + OLD_NEWS)
-    case.mark("snapshot", next((it for it in signs if it.peer == case.node), None))
+    period = case.start_us - OLD_NEWS, case.end_us + OLD_NEWS
+    case.mark("snapshot", case.history.first_about("snapshot-fails", case.node, *period))

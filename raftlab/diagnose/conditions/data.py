@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import re
 from pathlib import PurePath
+from typing import Final
 
 from raftlab.core.etcd_flags import DEFAULT_PEER_URL
 from raftlab.diagnose.case import Case
@@ -76,11 +77,11 @@ def first_request_fails(case: Case) -> bool:
     failed = next((it for it in errors if re.search("publish.*timed out", it.values["text"])), None)
     if not (follows and failed) or follows.values.get("term") != start.values.get("term"):
         return False
-    if any(it.peer == node for it in history.all("wrong-id", "", start.at_us, failed.at_us)):
+    if history.about("wrong-id", node, start.at_us, failed.at_us):
         return False  # The process has the ID of another node, and this explains the failed request.
     case.marks |= {"follows": follows, "failed": failed}
     case.start_us = case.end_us = failed.at_us
-    reasons = ("election", "unreachable", "slow-disk", "lost-leader", "down")
+    reasons: Final = ("election", "unreachable", "slow-disk", "lost-leader", "down")
     return not any(history.first(it, node, follows.at_us, failed.at_us) for it in reasons)
 
 
@@ -146,12 +147,11 @@ def find_damage_of_the_copy(case: Case) -> None:
         case.values["owner_can_be_down"] = not (runs and not history.is_one_process(panic, later[-1]))
     elif writer != (owner := case.values["owner"]):
         case.mark("owner_panic", history.first("entries-missing", owner, case.start_us, case.end_us + OLD_NEWS))
-        case.values["owner_worked"] = "owner_panic" in case.marks and _worked_before(case, case.marks["owner_panic"])
+        case.values["owner_worked"] = case.has("owner_panic") and _worked_before(case, case.marks["owner_panic"])
         leads = history.first("leads", writer, case.first.at_us, case.end_us)
         case.mark("copy_leads", leads if leads and history.id_owner(writer, leads.at_us) == owner else None)
-        down = history.last("down", owner)
-        case.values["owner_can_be_down"] = owner not in history.files or bool(down and "back" not in down.marks)
-    if "owner_panic" not in case.marks:  # A finding has room for only a few steps.
+        case.values["owner_can_be_down"] = owner not in history.files or bool(history.final_stop(owner))
+    if not case.has("owner_panic"):  # A finding has room for only a few steps.
         case.mark("gave_up", history.first("lost-majority", "", case.first.at_us, case.end_us))
 
 
@@ -161,7 +161,7 @@ def find_start_of_the_copy(case: Case) -> None:
     if (stop := case.marks.get("stop")) and (start := history.last("started", writer, stop.at_us, case.first.at_us)):
         case.mark("start", start if history.is_one_process(start, case.first) else None)
     # A wrong address can't explain that the node's own process starts with old data and with another ID.
-    case.values["loaded_id"] = writer == case.node and "start" in case.marks and case.marks["start"].values.get("term")
+    case.values["loaded_id"] = writer == case.node and case.has("start") and case.marks["start"].values.get("term")
     case.values["can_be_swapped"] = case.values["owner"] not in history.files
 
 
@@ -201,29 +201,27 @@ def name_all_who_stop(case: Case) -> None:
             case.first = case.marks["first"] = sign
             case.start_us = sign.at_us
             case.marks.pop("stop", None)
-    told = case.history.all("removed-still-running", "", case.start_us, case.end_us + OLD_NEWS)
-    case.values["gone"] = gone = sorted({it.node for it in told})
+    expelled = case.history.all("removed-still-running", "", case.start_us, case.end_us + OLD_NEWS)
+    case.values["gone"] = gone = sorted({it.node for it in expelled})
     voters = case.history.voters(gone[0], case.start_us - 1) if gone else []
-    case.values["all_gone" if {*voters} - {case.node} == {*gone} and gone else "some_left"] = True
+    case.values["all_gone"] = bool(gone) and {*voters} - {case.node} == {*gone}
     forced = {it.node for it in case.history.all("forced-new-cluster")}
-    case.values["only_one" if len(forced) == 1 else "several_forced"] = True
-    case.mark("told", told[0] if told else None)
+    case.values["only_one"] = len(forced) == 1
     elected = case.history.first("new-leader", case.node, case.first.at_us)
     if elected and case.history.voters(case.node, elected.at_us) == [case.node]:
         case.mark("elected", elected)
-    if not told and len(forced) == 1:
+    if not expelled and len(forced) == 1:
         case.mark("rival", rival_of(case.history, case.node, case.start_us))
     case.values["refusals"] = refusals = _refusals_of_old_data(case)
     case.values["gone"] = sorted({*gone, *(it.node for it in refusals)})
     case.values["old_nodes"] = sorted({*case.values["gone"], *voters} - {case.node})
-    case.mark("told", case.marks.get("told") or next(iter(refusals), None))
-    case.values["also_told"] = sorted({it.node for it in told} - {it.node for it in told[:1]})
+    case.mark("expelled", next(iter(expelled + refusals), None))
+    case.values["also_expelled"] = sorted({it.node for it in expelled} - {it.node for it in expelled[:1]})
     leads = old_side_leader(case.history, case.node)
     stop = case.history.period("down", case.node, case.history.end_us)
-    if leads and stop and "back" not in stop.marks and not case.history.first("down", leads.node, leads.at_us):
+    if leads and stop and not stop.is_back and not case.history.first("down", leads.node, leads.at_us):
         case.mark("old_side", leads)
     case.values["no_later_start"] = not case.history.first("started", case.node, case.last.at_us + OLD_NEWS)
-    case.values["no_side_chosen"] = "old_side" not in case.marks
 
 
 def _refusals_of_old_data(case: Case) -> list[Sign]:
@@ -386,7 +384,7 @@ def learner_never_connects(case: Case) -> bool:
     history = case.history
     configs = history.all("voters", case.first.node, end_us=case.start_us)[-1:]
     is_learner = any(case.node in it.values.get("learners", ()) for it in configs)
-    return is_learner and all(it.peer != case.node for it in history.all("connected"))
+    return is_learner and not history.about("connected", case.node)
 
 
 def count_both_sides(case: Case) -> bool:
@@ -488,7 +486,6 @@ def note_a_promotion(case: Case) -> None:
     """Record whether the learner later becomes a voter."""
     later = case.history.all("voters", "", case.end_us) if case.marks["first"].peer else []
     case.mark("promoted", next((it for it in later if case.node in it.values.get("voters", ())), None))
-    case.values["still_learner"] = "promoted" not in case.marks
 
 
 def was_added_again(case: Case) -> bool:
@@ -514,7 +511,7 @@ def address_was_updated(case: Case) -> bool:
         return False
     history, url = case.history, update.values["url"]
     flags = history.last("flags", case.node, end_us=case.marks["first"].at_us)
-    urls = {it.values["url"] for it in history.all("address-updated", "", update.at_us) if it.peer == case.node}
+    urls = {it.values["url"] for it in history.about("address-updated", case.node, update.at_us)}
     case.values |= _new_address(case, url) | {"is_last_update": urls == {url}}
     case.mark("corrected", _address_correction(case, case.values.get("url", "")))
     errors = (it for it in history.signs if it.name == "unreachable" and it.position > update.position)
@@ -526,17 +523,17 @@ def address_was_updated(case: Case) -> bool:
 def _failing_update(case: Case) -> Sign | None:
     """Return the recent update that set the address which fails. Skip the updates that a restart logs again."""
     history, at_us = case.history, case.marks["first"].at_us
-    for update in history.all("address-updated", "", at_us - 600 * SECOND, at_us):
+    for update in history.about("address-updated", case.node, at_us - 600 * SECOND, at_us):
         is_repeated = history.last("restarted", update.node, update.at_us - OLD_NEWS, update.at_us)
-        if update.peer == case.node and update.values["address"] in case.values["error"] and not is_repeated:
+        if update.values["address"] in case.values["error"] and not is_repeated:
             return update
     return None
 
 
 def _new_address(case: Case, url: str) -> dict[str, str | bool]:
     """Return the values for a new peer URL, with another URL of the node: from its flags, or else its first one."""
-    for key, name in (("own_url", "flags"), ("first_url", "place")):
-        sign = case.history.last(name, case.node)
+    signs = {"own_url": case.history.last("flags", case.node), "first_url": case.history.last("place", case.node)}
+    for key, sign in signs.items():
         if sign and sign.values.get("url", "") not in ("", url, DEFAULT_PEER_URL):
             return {"new_url": url, "url": sign.values["url"], key: sign.values["url"]}
     return {"new_url": url, "no_other_url": True}
@@ -548,14 +545,14 @@ def has_unused_port(case: Case) -> bool:
     If another node reports a failed connection to the node, that report is better evidence, so return False.
     """
     history, url = case.history, case.values.pop("url")  # The advice must not offer this URL as the right one.
-    updates = [it for it in history.all("address-updated") if it.peer == case.node]
+    updates = history.about("address-updated", case.node)
     # Each node logs the update, and logs it again after a restart.
     if url != updates[-1].values["url"] or case.first is not next(it for it in updates if it.values["url"] == url):
         return False
     if history.last("restarted", case.first.node, case.start_us - OLD_NEWS, case.start_us):
         return False
     old = history.last("flags", case.node) or history.last("place", case.node)
-    if not old or any(it.peer == case.node for it in history.all("unreachable", start_us=case.start_us)):
+    if not old or history.about("unreachable", case.node, case.start_us):
         return False
     case.values |= _new_address(case, url) | {"old_url": old.values.get("url", "")}
     known = [case.values["old_url"], *(it.values["value"] for it in history.all("setting", case.node))]
@@ -605,10 +602,10 @@ def has_another_address(case: Case) -> bool:
     case.values |= {"url": own[0], "address": own[1], "tried": tried[1]}
     if own[1] == tried[1]:
         return False
-    case.values["not_corrected"] = not case.mark("corrected", _address_correction(case, own[0]))
+    case.mark("corrected", _address_correction(case, own[0]))
     # If the node never had the address from `member update`, this command is the cause, and not the node's start.
     urls = {it.values["url"] for it in case.history.all("flags", case.node, end_us=case.marks["first"].at_us)}
-    if case.values["not_corrected"] and (update := _failing_update(case)) and update.values["url"] not in urls:
+    if not case.has("corrected") and (update := _failing_update(case)) and update.values["url"] not in urls:
         return False
     return case.mark("flags", flags)
 
@@ -616,12 +613,11 @@ def has_another_address(case: Case) -> bool:
 def _address_correction(case: Case, url: str) -> Sign | None:
     """Return the event in which the cluster stores the node's own URL, if no connection to the node fails later."""
     history = case.history
-    updates = [it for it in history.all("address-updated", start_us=case.start_us) if it.peer == case.node]
+    updates = history.about("address-updated", case.node, case.start_us)
     flags = history.last("flags", case.node)
     if not updates or updates[-1].values["url"] != url or (flags and flags.values["url"] != url):
         return None
-    failures = history.all("unreachable", start_us=updates[-1].at_us + OLD_NEWS)
-    return None if any(it.peer == case.node for it in failures) else updates[-1]
+    return None if history.about("unreachable", case.node, updates[-1].at_us + OLD_NEWS) else updates[-1]
 
 
 def alarm_stays(case: Case) -> None:
@@ -633,10 +629,10 @@ def alarm_stays(case: Case) -> None:
         case.values |= named.values
     if not case.mark("back", case.history.first("alarm-removed", start_us=case.end_us)):
         case.mark("removed", case.history.last("alarm-removed", start_us=case.start_us))
-        if "removed" not in case.marks:
+        if not case.has("removed"):
             case.mark("restart", case.history.last("started", start_us=case.start_us))
             case.mark("defragmented", case.history.last("defragmented", start_us=case.start_us))
-    case.end_us = case.marks["back"].at_us if "back" in case.marks else case.history.end_us
+    case.end_us = case.marks["back"].at_us if case.is_back else case.history.end_us
 
 
 def no_data_was_replaced(case: Case) -> bool:
@@ -646,8 +642,8 @@ def no_data_was_replaced(case: Case) -> bool:
         return False
     starts = history.all("started", end_us=case.end_us)
     has_new_id = len({(it.node, it.values.get("id")) for it in starts}) > len({it.node for it in starts})
-    names = ("wiped", "entries-missing", "forced-new-cluster", "stranger", "other-cluster", "wrong-id")
-    return not (has_new_id or any(it.values.get("restored") for it in starts) or any(map(history.first, names)))
+    names: Final = ("wiped", "entries-missing", "forced-new-cluster", "stranger", "other-cluster", "wrong-id")
+    return not (has_new_id or any(it.values.get("restored") for it in starts) or any(history.first(it) for it in names))
 
 
 def same_term_twice(case: Case) -> bool:

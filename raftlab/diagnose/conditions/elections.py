@@ -13,6 +13,7 @@ from raftlab.core.times import logged_duration
 from raftlab.diagnose.case import Case, election_before, is_handover
 from raftlab.diagnose.ending import unreplaced_leader
 from raftlab.diagnose.history import EVER, MOMENT, OLD_NEWS, is_majority
+from raftlab.diagnose.names import SignName
 from raftlab.diagnose.signs import SECOND, Sign
 from raftlab.view.quorum import majority
 
@@ -20,7 +21,7 @@ _LONG_TIMEOUT: Final = 5 * SECOND
 _ROLES: Final = ("leads", "follows", "follower", "election", "lost-majority", "started", "restarted")
 
 
-def _in_this_run(case: Case, name: str, node: str) -> list[Sign]:
+def _in_this_run(case: Case, name: SignName, node: str) -> list[Sign]:
     """Return the events with this name, from the start of the case until the process of `case.node` ends."""
     end = case.history.first("down", case.node, case.start_us + SECOND)
     return case.history.all(name, node, case.start_us, end.at_us if end else EVER)
@@ -40,8 +41,7 @@ def doubts_running_leaders(case: Case) -> bool:
     by_leaders = (it for it in higher if history.last("leads", it.node, end_us=it.at_us))
     by_leaders = (it for it in by_leaders if not history.has_stepped_down(it.node, it.at_us))
     case.mark("old_leader", next((it for it in by_leaders if it.peer == case.node), None))
-    settings = history.all("setting", case.node, end_us=case.first.at_us - 1)
-    timeouts = [it for it in settings if it.values["flag"] == "election-timeout" and it.position < case.first.position]
+    timeouts = history.settings("election-timeout", case.node, case.first.at_us - 1)
     if timeouts and logged_duration(timeouts[-1].values["value"] + "ms") != logged_duration(case.values["setting"]):
         case.values["old_timeout"] = timeouts[-1].values["value"]
     return True
@@ -49,7 +49,7 @@ def doubts_running_leaders(case: Case) -> bool:
 
 def followers_lose_patience(case: Case) -> bool:
     """Check that the node becomes the leader, and that another node starts an election for lack of a heartbeat."""
-    history, rounds = case.history, []
+    history, rounds = case.history, list[tuple[Sign, Sign]]()
     for leads in _in_this_run(case, "leads", case.node):
         new = history.first("new-leader", start_us=leads.at_us + MOMENT)
         end_us = new.at_us if new else EVER
@@ -61,11 +61,11 @@ def followers_lose_patience(case: Case) -> bool:
         # The next heartbeat ends such a search. A later search that lasts longer has another cause.
         for asks in early[:1] + [it for it in early[1:] if it.end_us - it.at_us < 3 * SECOND]:
             if not history.period("down", case.node, asks.at_us):
-                rounds.append({"leads": leads, "asks": asks})
+                rounds.append((leads, asks))
                 case.end_us = max(case.end_us, asks.end_us)
     if rounds:
-        case.marks |= rounds[0]
-        case.mark("timeout", _short_timeout(case, rounds[0]["asks"]))
+        case.marks["leads"], case.marks["asks"] = rounds[0]
+        case.mark("timeout", _short_timeout(case, case.marks["asks"]))
     case.values["rounds"] = len(rounds) if len(rounds) > 1 else 0
     case.mark_new_leader(case.node)
     return bool(rounds)
@@ -89,8 +89,7 @@ def _short_timeout(case: Case, search: Sign) -> Sign | None:
 
 def _election_timeout(case: Case, sign: Sign) -> tuple[Sign | None, int]:
     """Return the setting of the election timeout that a node has at its event `sign`, and this timeout in µs or 0."""
-    settings = case.history.all("setting", sign.node, end_us=sign.at_us)
-    last = next((it for it in reversed(settings) if it.values["flag"] == "election-timeout"), None)
+    last = next(reversed(case.history.settings("election-timeout", sign.node, sign.at_us)), None)
     return last, (logged_duration(last.values["value"] + "ms") if last else 0) or 0
 
 
@@ -102,21 +101,21 @@ def find_long_timeout(case: Case) -> None:
         if timeout_us >= _LONG_TIMEOUT and timeout_us - SECOND <= waited_us <= 2 * timeout_us + SECOND:
             case.mark("long_timeout", setting)
             case.values["timeout_us"] = timeout_us
-    elif case.node == unreplaced_leader(case.history) and "back" not in case.marks:
+    elif case.node == unreplaced_leader(case.history) and not case.is_back:
         others = (case.history.last("line", it) for it in case.history.voters() if it != case.node)
         setting, timeout_us = min((_election_timeout(case, it) for it in others if it), key=lambda it: it[1])
         if timeout_us >= _LONG_TIMEOUT and case.history.end_us - case.first.at_us <= 2 * timeout_us:
             case.mark("long_timeout", setting)
             case.values |= {"timeout_us": timeout_us, "all_wait": True}
-    elif "back" in case.marks:
+    elif case.is_back:
         _find_ignored_requests(case)
 
 
 def _find_ignored_requests(case: Case) -> None:
     """If followers with a long timeout ignore their restarted leader, extend the case to their last refusal."""
     leader, new = case.history.leaders_around(case.first)
-    signs = case.history.all("refused-lease", "", case.end_us, new.at_us if new else EVER)
-    if not (leader and leader.node == case.node and (ignored := [it for it in signs if it.peer == case.node])):
+    ignored = case.history.about("refused-lease", case.node, case.end_us, new.at_us if new else EVER)
+    if not (leader and leader.node == case.node and ignored):
         return
     setting, timeout_us = min((_election_timeout(case, it) for it in ignored), key=lambda it: it[1])
     if timeout_us >= _LONG_TIMEOUT and ignored[-1].at_us <= case.start_us + timeout_us + SECOND:
@@ -157,8 +156,9 @@ def term_has_no_leader(case: Case) -> bool:
     if search and case.mark("asks", search.marks.get("first_try")):
         case.start_us = search.at_us
         case.mark("gave_up", search.marks.get("gave_up"))
-        early = history.all("refused-lease", "", search.at_us, sign.at_us - SECOND)
-        is_heard = case.mark("heard", next((it for it in early if it.peer == case.node), None))
+        is_heard = case.mark(
+            "heard", history.first_about("refused-lease", case.node, search.at_us, sign.at_us - SECOND)
+        )
         led_on = leader and leader.at_us < sign.at_us - 2 * SECOND
         was_cut = (history.is_etcd and led_on) or history.first("healed", "", search.at_us + 1, sign.at_us)
         case.values["away"] = was_cut and not is_heard and tries > 1 and not _has_just_reconnected(case, search)
@@ -180,8 +180,7 @@ def _has_just_reconnected(case: Case, search: Sign) -> bool:
 def note_earlier_trouble(case: Case) -> None:
     """Record that the leader could not reach the node, or that the node restarted or was slow before it asked."""
     history, sign = case.history, case.first
-    failed = history.all("unreachable", sign.node, sign.at_us - 10 * SECOND, sign.at_us)
-    case.mark("failed", next((it for it in failed if it.peer == case.node), None))
+    case.mark("failed", history.first_about("unreachable", case.node, sign.at_us - 10 * SECOND, sign.at_us, sign.node))
     if asks := case.marks.get("asks"):
         case.mark("restarted", history.last("started", case.node, asks.at_us - 3 * SECOND, asks.at_us))
         # A request that begins later can be slow only because the node has no leader.
@@ -207,7 +206,6 @@ def arrive_one_by_one(case: Case) -> bool:
     leads = leader and not case.history.has_stepped_down(leader.node, max(case.start_us, leader.at_us + 1))
     if leader and leads and leader.node != case.node and leader.at_us <= case.start_us + MOMENT:
         case.values["leader"] = leader.node
-    case.values["leader_unknown"] = "leader" not in case.values
     if search := case.history.period("search", case.node, case.start_us + MOMENT):
         case.marks |= search.marks
         case.start_us = search.at_us
@@ -233,10 +231,10 @@ def keeps_asking(case: Case) -> bool:
     """
     history, tries = case.history, case.values["tries"]
     before = history.last("new-leader", end_us=case.start_us) or history.first("lost-leader")
-    if not before and "back" in case.marks and (history.simulated or history.first("started", case.node)):
+    if not before and case.is_back and (history.simulated or history.first("started", case.node)):
         return case.end_us - case.start_us > 30 * SECOND
-    won = "back" in case.marks and case.marks["back"].name == "leads"
-    return "gave_up" in case.marks or tries - won >= (2 if before else 3)
+    won = case.is_back and case.marks["back"].name == "leads"
+    return case.has("gave_up") or tries - won >= (2 if before else 3)
 
 
 def few_answer(case: Case) -> bool:
@@ -246,8 +244,8 @@ def few_answer(case: Case) -> bool:
     an answer, don't count it as a try either.
     """
     last = case.marks.get("last_try", case.first)
-    end_us = last.at_us - 1 if "back" in case.marks else case.end_us + SECOND
-    if "gave_up" in case.marks and "back" in case.marks:
+    end_us = last.at_us - 1 if case.is_back else case.end_us + SECOND
+    if case.has("gave_up") and case.is_back:
         end_us = _end_of_silence(case, end_us)
     answered = {it.peer for it in _answers(case, end_us)}
     if any(it.at_us > end_us for it in _answers(case, case.end_us)):
@@ -262,14 +260,14 @@ def few_answer(case: Case) -> bool:
         # Only the answers in an election show which nodes are silent.
         if len(case.voters) <= 3 or case.history.first("election", case.node, case.start_us, end_us):
             case.values["silent"] = [name for name in case.voters if name not in {case.node, *answered}]
-    elif "gave_up" not in case.marks and not failed:
+    elif not case.has("gave_up") and not failed:
         return False
-    elif (gave_up := case.marks.get("gave_up")) and "failed" not in case.marks:
+    elif (gave_up := case.marks.get("gave_up")) and not case.has("failed"):
         late = [it for it in failed if 0 <= gave_up.at_us - it.at_us <= SECOND]
         case.values["late_nodes"] = sorted({it.peer for it in late})
         case.mark("late", next(iter(late), None))
     # The voters are unknown, so the nodes that answered may be a majority.
-    if answered and not case.voters and "gave_up" not in case.marks:
+    if answered and not case.voters and not case.has("gave_up"):
         return False
     return len(answered) + 1 < case.majority
 
@@ -290,7 +288,7 @@ def some_hear_nothing(case: Case) -> bool:
     If all voters get requests, the nodes can reach each other, although perhaps too slowly.
     """
     start_us, end_us = case.start_us + 2 * SECOND, (case.start_us + case.end_us) // 2
-    names = ("voted", "higher-term", *(f"refused-{reason}" for reason in ("voted", "term", "log")))
+    names: Final = "voted", "higher-term", "refused-voted", "refused-term", "refused-log"
     hearing = {it.node for name in names for it in case.history.all(name, "", start_us, end_us)}
     return not (case.voters and hearing.issuperset(case.voters))
 
@@ -299,26 +297,24 @@ def needs_the_new_voter(case: Case) -> bool:
     """Check that the leader steps down because the majority now needs a new voter that doesn't answer."""
     history, silent = case.history, case.values.get("silent") or _out_of_reach(case)
     added = history.last("voters", case.node, case.start_us - 30 * SECOND, case.start_us)
-    if not (added and "gave_up" in case.marks and history.first("leads", case.node, end_us=added.at_us)):
+    if not (added and case.has("gave_up") and history.first("leads", case.node, end_us=added.at_us)):
         return False
     old = set(history.voters(case.node, added.at_us - 1))
     new = case.values["new"] = [name for name in silent if name not in old]
-    if len(new) != 1 or any(it.peer in new for it in history.all("connected", "", added.at_us, case.start_us)):
+    if len(new) != 1 or history.about("connected", new[0], added.at_us, case.start_us):
         return False
     case.values["new_id"] = new[0] if is_etcd_id(new[0]) else ""
     # This error shows the address of the new voter, which can have a typing mistake.
-    errors = history.all("unreachable", case.node, added.at_us, case.end_us)
-    case.mark("failed", next((it for it in errors if it.peer in new and it.values.get("error")), None))
-    addresses = (re.search(r"dial tcp (\S+:\d+):", it.values.get("error", "")) for it in errors if it.peer in new)
+    errors = history.about("unreachable", new[0], added.at_us, case.end_us, by=case.node)
+    case.mark("failed", next((it for it in errors if it.values.get("error")), None))
+    addresses = (re.search(r"dial tcp (\S+:\d+):", it.values.get("error", "")) for it in errors)
     case.values["new_address"] = next((it[1] for it in addresses if it), "")
-    case.values["no_address"] = not case.values["new_address"]
     case.values["also"] = [name for name in silent if name in old]
     case.values |= {"reached": len(set(case.voters).difference(silent)), "needed": majority(len(case.voters))}
     downs = [history.period("down", name, case.start_us) for name in case.values["also"]]
     case.values["signalled"] = all(it and it.values["how"] == "signal" for it in downs)
     case.values["stopped_first"] = all(it and it.at_us < added.at_us for it in downs)
-    only_stopped = all(it and it.values["how"] == "signal" and "back" not in it.marks for it in downs)
-    case.values["only_stopped" if only_stopped else "state_unknown"] = True
+    case.values["only_stopped"] = all(it and it.values["how"] == "signal" and not it.is_back for it in downs)
     case.mark("crashed", next((it for it in downs if it and it.values.get("is_crash")), None))
     if stop := next((it for it in downs if it and it.values["how"] == "signal"), None):
         case.mark("stopped", stop)
@@ -335,7 +331,7 @@ def _out_of_reach(case: Case) -> list[str]:
 
 
 def _answers(case: Case, end_us: int) -> list[Sign]:
-    names = "yes", "no", "late-answer"
+    names: Final = "yes", "no", "late-answer"
     return [it for name in names for it in case.history.all(name, case.node, case.start_us, end_us)]
 
 
@@ -402,7 +398,7 @@ def _least_wait_us(case: Case, answer: Sign) -> int:
 def others_have_a_leader(case: Case) -> bool:
     """Check that another node is the leader while this node asks for votes, and stays the leader afterwards."""
     history, last = case.history, case.marks.get("last_try", case.first)
-    leader = history.last("new-leader", end_us=last.at_us - (SECOND if "last_try" in case.marks else 0))
+    leader = history.last("new-leader", end_us=last.at_us - (SECOND if case.has("last_try") else 0))
     lost, back = history.first("lost-leader", case.node, case.start_us, case.end_us), case.marks.get("back")
     if back and "real" not in last.values and back.values.get("term") == last.values.get("term"):
         lost = back  # PreVote doesn't change the term, so the node is back with its earlier leader.
@@ -416,7 +412,7 @@ def others_have_a_leader(case: Case) -> bool:
     if leader and history.has_stepped_down(name, max(last.at_us - SECOND, leader.at_us + 1)):
         return False
     # If a node's log file is missing, that node may have received the requests.
-    needed = {name} if "gave_up" in case.marks else {name, *case.voters}
+    needed = {name} if case.has("gave_up") else {name, *case.voters}
     case.values |= {"leader": name, "absent": not needed.issubset(history.files)}
     if leader and leader.peer == case.node and leader.at_us > case.start_us - 3 * SECOND:
         case.marks["new_leader"] = leader
@@ -456,25 +452,26 @@ def note_who_is_missing(case: Case) -> None:
     case.values["others_can_lead"] = not history.too_few_follow(case.first)
     running = (it for it in case.values.get("silent", ()) if not history.period("down", it, history.end_us))
     quiet = [line for it in running if (line := history.last("line", it)) and line.at_us < case.start_us]
-    if len(quiet) == 1 and "back" not in case.marks:  # If several files stop, they were probably copied earlier.
+    if len(quiet) == 1 and not case.is_back:  # If several files stop, they were probably copied earlier.
         case.marks["quiet"] = quiet[0]
-    case.values["none_is_new"] = not _note_the_new_voter(case)
+    _note_the_new_voter(case)
     silent = case.values.get("old") or case.values.get("silent") or [""]
-    case.values |= {"silent_node": silent[0], "silent_unknown": not silent[0]}
+    case.values["silent_node"] = silent[0]
 
 
-def _note_the_new_voter(case: Case) -> bool:
-    """Record a silent voter that somebody has added to etcd, and that perhaps never ran. Return whether one exists."""
+def _note_the_new_voter(case: Case) -> None:
+    """Record a silent voter that somebody has added to etcd, and that perhaps never ran."""
     history, silent = case.history, case.values.get("silent", ())
     added = history.last("voters", case.node, end_us=case.start_us)
     # After a start, a node logs old membership changes again.
     if not (history.is_etcd and added) or history.first("started", case.node, added.at_us - OLD_NEWS, added.at_us):
-        return False
+        return
     old = history.voters(case.node, added.at_us - 1)
     ran = {*history.files, *(it.peer for it in history.all("connected"))}
     new = [it for it in silent if it not in old and it not in ran]
     if not old or len(new) != 1:
-        return False
+        return
+    case.marks["added"] = added
     case.values |= {"new": new, "old": [it for it in silent if it not in new]}
     leader = history.last("new-leader", end_us=case.start_us)
     # Without the new voter, the other nodes could have replaced this leader.
@@ -482,7 +479,6 @@ def _note_the_new_voter(case: Case) -> bool:
         down = history.period("down", leader.node, case.start_us)
         if down and down.at_us > added.at_us and case.mark("ended", down):
             case.values["reached"] = len(set(case.voters).difference(silent))
-    return case.mark("added", added)
 
 
 def _note_that_nobody_leads(case: Case) -> None:
@@ -514,7 +510,7 @@ def is_refused(case: Case) -> bool:
     """Check that other nodes refuse to vote for the node at least 3 times, and that it finds no leader."""
     refusals = case.history.all("no", case.node, case.start_us, case.end_us + SECOND)
     case.others = sorted({it.peer for it in refusals})
-    return len(refusals) >= 3 and "back" not in case.marks and case.mark("refusal", refusals[0])
+    return len(refusals) >= 3 and not case.is_back and case.mark("refusal", refusals[0])
 
 
 def refusal_matters(case: Case) -> bool:
@@ -538,8 +534,8 @@ def refusal_matters(case: Case) -> bool:
 def note_the_higher_term(case: Case) -> None:
     """Record the nodes that move to the node's higher term before they refuse. PreVote would prevent this."""
     history, term, new = case.history, case.values.get("term"), case.marks.get("new_leader")
-    signs = history.all("higher-term", "", case.start_us - MOMENT, case.end_us)
-    signs = [it for it in signs if it.peer == case.node and it.values.get("term") == term]
+    signs = history.about("higher-term", case.node, case.start_us - MOMENT, case.end_us)
+    signs = [it for it in signs if it.values.get("term") == term]
     if signs and not (new and new.values.get("term") == term):
         case.marks["raised"], case.values["moved"] = signs[0], sorted({it.node for it in signs})
         if new and len(case.values["moved"]) + 1 >= case.majority and new.values.get("term") == (term or 0) + 1:

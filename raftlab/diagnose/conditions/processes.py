@@ -30,7 +30,7 @@ def delay_matters(case: Case) -> bool:
         case.marks.pop("election", None)
     goes_on = len(case.signs) >= 3 and case.last.at_us - case.first.at_us > MOMENT
     is_small = "took" in case.values and case.values["took_us"] < SECOND // 10
-    return goes_on or not is_small or "new_leader" in case.marks
+    return goes_on or not is_small or case.has("new_leader")
 
 
 def find_earlier_delay(case: Case) -> None:
@@ -71,10 +71,9 @@ def old_leader_stays_silent(case: Case) -> bool:
         return False
     if history.has_stepped_down(case.node, case.start_us):
         return False
-    failed = [it for it in history.all("unreachable", "", case.start_us) if it.peer == case.node]
-    case.mark("failed", failed[0] if failed else None)
+    case.mark("failed", history.first_about("unreachable", case.node, case.start_us))
     is_last_leader = case.first is history.last("new-leader") and case.first.node != case.node
-    return is_last_leader and "election" in case.marks and not history.period("down", case.node, history.end_us)
+    return is_last_leader and case.has("election") and not history.period("down", case.node, history.end_us)
 
 
 def misses_a_step_down(case: Case) -> bool:
@@ -251,7 +250,7 @@ def too_few_run(case: Case) -> bool:
     searches = history.all("search", "", case.start_us, needed.end_us)
     if "unseen" in case.values:  # The node can have ended long before, so an earlier search counts too.
         searches = [it for name in case.voters if (it := history.period("search", name, case.start_us))] + searches
-    case.mark("alone", next((it for it in searches if "back" not in it.marks or it.end_us >= needed.end_us), None))
+    case.mark("alone", next((it for it in searches if not it.is_back or it.end_us >= needed.end_us), None))
     config = history.last("voters", case.node, end_us=case.start_us)
     case.values["learners"] = config and config.values.get("learners")
     unexplained = [it for it in downs + later if it.position not in history.commanded]
@@ -259,7 +258,7 @@ def too_few_run(case: Case) -> bool:
     case.values["signalled"] = sorted({it.node for it in unexplained if it.values["how"] == "signal"})
     ended = {it.node for it in unexplained if it.values["how"] not in ("signal", "fatal")}
     case.values["ended"] = sorted(ended.difference(case.values["failed"]))
-    still_down = {it.node for it in downs + later if "back" not in it.marks}
+    still_down = {it.node for it in downs + later if not it.is_back}
     case.values["still_down"] = sorted(still_down.difference(history.gone(), case.values["failed"]))
     case.values["to_restart"] = sorted(still_down.difference(history.gone()))
     case.mark("removed", _recent_removal(case))
@@ -321,22 +320,22 @@ def _until_a_majority_runs(case: Case) -> Sign:
                 return needed
             at_us = again.at_us
             continue
-        needed = min(downs, key=lambda it: (it.end_us, "back" not in it.marks))
-        if "back" not in needed.marks:
+        needed = min(downs, key=lambda it: (it.end_us, not it.is_back))
+        if not needed.is_back:
             return needed
         at_us = needed.end_us + 1
 
 
 def _last_fatal_error(case: Case, node: str) -> Sign | None:
     """Return the node's last fatal error if the node stays down. Otherwise return None."""
-    down = case.history.last("down", node)
-    lines = case.history.all("line", node, down.at_us) if down and "back" not in down.marks else []
+    down = case.history.final_stop(node)
+    lines = case.history.all("line", node, down.at_us) if down else []
     return next((it for it in reversed(lines) if it.values.get("fatal")), None)
 
 
 def until_restarted(case: Case) -> None:
     """Extend the case to the node's next start. Go prints this error without a time, so the exact end is unknown."""
-    case.end_us = case.marks["back"].at_us if "back" in case.marks else case.history.end_us
+    case.end_us = case.marks["back"].at_us if case.is_back else case.history.end_us
     case.mark_new_leader(case.node)
 
 

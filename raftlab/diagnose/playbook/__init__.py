@@ -33,11 +33,13 @@ Trait = Literal[
     "restart",  # Somebody stops or kills the node.
     "series",  # Several leaders have the same trouble, one after another.
     "unseen-pause",  # No event shows when the pause begins.
+    "wrong-address",  # The node doesn't listen at the address that the cluster has stored.
     # What this means for the cluster
     "data-can-differ",  # Only the user can tell which node has the right data.
     "forces-out",  # Nodes lose their place without a planned removal. So it is news if they are down.
     "refused-node",  # The cluster can lose its majority by refusing this node, and no other finding reports this loss.
     "refuses-clients",  # Our test of writes can succeed while the clients' requests fail.
+    "spares-the-cluster",  # The cluster only refuses this node, so this trouble can't explain an outage.
     "still-answers",  # The node still answers the other nodes.
     "stops-writes",  # No client can write.
     # What this means for the advice

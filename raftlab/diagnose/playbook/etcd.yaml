@@ -305,7 +305,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       - <<: *from-backup
         text: "{?no_survivor}{?cannot_commit}{?can_recover}If too few nodes have good data, restore the cluster from a backup."
         is_fallback: true
-      - text: "{?enough}{?not_needed}If {also_down} <also_down:is|are> still down, start <also_down:it|them> with <also_down:its|their> old data."
+      - text: "{?enough}{?!is_needed}If {also_down} <also_down:is|are> still down, start <also_down:it|them> with <also_down:its|their> old data."
         starts: [also_down]
         reason: By default, etcd refuses to add a voter while another voter is down.
       - text: "{?is_needed}Don't remove {node} yet: without it, too few voters would be running. First start the nodes that are down."
@@ -315,11 +315,11 @@ advice:  # A list inside a list is a group of actions that several kinds share.
           etcdctl endpoint health --cluster
           etcdctl snapshot save FILE
         reason: "An error about {node} is normal here."
-      - text: "{?enough}{?not_needed}{?several}Remove {node} from the cluster, and add it again."
+      - text: "{?enough}{?!is_needed}{?several}Remove {node} from the cluster, and add it again."
         wipes: true
         command: *add-again
         risk: "Risk: until {node} runs again, another failure can stop the cluster."
-      - text: "{?enough}{?not_needed}{?several}Move {node}'s data directory `{directory}` to another place. Start {node} with an empty directory and `--initial-cluster-state=existing`."
+      - text: "{?enough}{?!is_needed}{?several}Move {node}'s data directory `{directory}` to another place. Start {node} with an empty directory and `--initial-cluster-state=existing`."
         wipes: true
         reason: Set `--initial-cluster` to the value that `etcdctl member add` printed.
     - text: "Find out why the data was missing. Common causes are a new machine, a wrong volume, or an old backup."
@@ -367,7 +367,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
   proxy-directory: [{text: "Move the directory `proxy` out of the data directory, and start {node}.", reason: Keep the directory `member`. It contains the node's data.}]
   aborted:
     - {text: "Find out where the signal came from: a person, a watchdog, or a bug in the program."}
-    - text: "{?not_back}Start {node} with its old data."
+    - text: "{?!back}Start {node} with its old data."
   short-timeout: &same-timers
     - text: Give all nodes the same `--heartbeat-interval` and `--election-timeout`. If in doubt, use the default values. When all nodes are running, restart the changed nodes one by one. Wait until each node is healthy before you restart the next node.
       reason: By default, the interval is 100 ms and the timeout is 1000 ms. The timeout should be at least 10 times as long as a round trip between two nodes.
@@ -406,26 +406,26 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       wipes: true
       reason: Set `--initial-cluster` to the value that `etcdctl member add` printed.
   no-space:
-    - text: "{?not_back}{?defragmented}If each database is now below its limit, remove the alarm and skip the next steps."
+    - text: "{?!back}{?defragmented}If each database is now below its limit, remove the alarm and skip the next steps."
       command: |-
         etcdctl endpoint status --cluster -w table
         etcdctl alarm disarm
-    - {text: "{?not_back}{?restart}If you have raised the limit on all nodes, remove the alarm and skip the next steps.", command: etcdctl alarm disarm}
-    - {text: "{?not_back}Save a snapshot as a backup. The next steps free space in the database.", command: etcdctl snapshot save backup.db}
-    - text: "{?not_back}Look up the current revision."
+    - {text: "{?!back}{?restart}If you have raised the limit on all nodes, remove the alarm and skip the next steps.", command: etcdctl alarm disarm}
+    - {text: "{?!back}Save a snapshot as a backup. The next steps free space in the database.", command: etcdctl snapshot save backup.db}
+    - text: "{?!back}Look up the current revision."
       command: etcdctl endpoint status -w json
       reason: The revision is the number in `Status.header.revision`. It grows with each change of the data.
-    - text: "{?not_back}Delete the history that is older than this revision."
+    - text: "{?!back}Delete the history that is older than this revision."
       command: etcdctl compact REVISION
       reason: "REVISION is the number from the previous step. Each key keeps its current value."
       risk: "Risk: after this command, you can't read older values."
-    - text: "{?not_back}Look up the client URL of each node, and find the leader."
+    - text: "{?!back}Look up the client URL of each node, and find the leader."
       command: etcdctl endpoint status --cluster -w table
       reason: The column `ENDPOINT` shows the URLs. The leader has `true` in the column `IS LEADER`.
-    - text: "{?not_back}Shrink the database file on one node at a time. Do this on the leader last."
+    - text: "{?!back}Shrink the database file on one node at a time. Do this on the leader last."
       command: etcdctl defrag --endpoints=CLIENT_URL
       risk: "Risk: a node doesn't answer during its `defrag`."
-    - {text: "{?not_back}Remove the alarm.", command: etcdctl alarm disarm}
+    - {text: "{?!back}Remove the alarm.", command: etcdctl alarm disarm}
     - text: Turn on `--auto-compaction-retention`, or raise `--quota-backend-bytes`.
       reason: For example, `--auto-compaction-retention=1h` deletes history that is older than one hour. Give all nodes the same `--quota-backend-bytes`. If one node's database is full, the alarm affects the whole cluster.
   each-alone:
@@ -512,28 +512,28 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       risk: *from-copy-risk
   stranger: *two-clusters
   forced-new-cluster:
-    - text: "{?several_forced}Stop the clients, and keep the data of all nodes. Remove `--force-new-cluster` on all nodes."
+    - text: "{?!only_one}Stop the clients, and keep the data of all nodes. Remove `--force-new-cluster` on all nodes."
       reason: "Each cluster can have keys that the other clusters don't have."
     - text: "{?only_one}{?gone}Keep the data of {old_nodes}, even if etcd tells you to delete this data. Stop the clients until you have finished the repair."
       reason: "The data of {old_nodes} can contain changes that {node} doesn't have."
     - text: "{?only_one}{?all_gone}Remove `--force-new-cluster` from {node}'s flags."
       reason: With this flag, each restart removes all other nodes again. You don't need to restart the node now.
-    - text: "{?only_one}{?some_left}Remove `--force-new-cluster`. If other nodes still run with their old data, stop {node} at once."
+    - text: "{?only_one}{?!all_gone}Remove `--force-new-cluster`. If other nodes still run with their old data, stop {node} at once."
       risk: *stops-writes
       reason: While both clusters accept requests, their data becomes more and more different. After the stop, {node}'s keys are still in its data directory.
-    - text: "{?only_one}{?no_side_chosen}If {node} is still running, save its keys in a file."
+    - text: "{?only_one}{?!old_side}If {node} is still running, save its keys in a file."
       command: etcdctl --endpoints=CLIENT_URL get "" --prefix -w json > keys.json
       reason: "Perhaps clients have written to {node} since {time}. If you choose the old cluster, you can copy the missing keys from `keys.json`. This file has the keys and values in Base64."
-    - text: "{?only_one}{?no_side_chosen}Choose whose data you keep: the old cluster or {node}'s cluster. If the flag was a mistake, you usually keep the old cluster."
+    - text: "{?only_one}{?!old_side}Choose whose data you keep: the old cluster or {node}'s cluster. If the flag was a mistake, you usually keep the old cluster."
       wipes: true
       reason: "The old cluster lacks what clients have written to {node} since {time}. {node} can lack the last writes from before that time."
       risk: "Risk: you give up one cluster, and lose the changes that only this cluster has, even confirmed ones."
-    - text: "{?only_one}{?no_side_chosen}If you choose {node}'s cluster, stop the other nodes, and keep a copy of their data. Make sure that {node} runs, and add the other nodes to its cluster one by one. The command below adds the first node. Send it to {node}."
+    - text: "{?only_one}{?!old_side}If you choose {node}'s cluster, stop the other nodes, and keep a copy of their data. Make sure that {node} runs, and add the other nodes to its cluster one by one. The command below adds the first node. Send it to {node}."
       wipes: true
       command: etcdctl --endpoints=CLIENT_URL member add {next_name} --peer-urls={next_url}
       reason: *start-one
       risk: *start-one-risk
-    - text: "{?only_one}{?no_side_chosen}Or, if you choose the old cluster, stop {node}, and keep a copy of its data. Start the other nodes with their old data. When the old cluster has a leader, remove {node} from it. Then add {node} again. Send both commands to a node of the old cluster."
+    - text: "{?only_one}{?!old_side}Or, if you choose the old cluster, stop {node}, and keep a copy of its data. Start the other nodes with their old data. When the old cluster has a leader, remove {node} from it. Then add {node} again. Send both commands to a node of the old cluster."
       risk: "Risk: nobody can write until the old cluster has a leader. If {node} starts again with its present data, the other nodes stop."
       is_fallback: true
       wipes: true
@@ -543,7 +543,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       wipes: true
       reason: "If {node} starts with this data, the other nodes stop. Remove {node} from their cluster, and add it again. Use `etcdctl member remove` and `etcdctl member add`. Then start {node} with an empty directory and `--initial-cluster-state=existing`."
       risk: "Risk: you lose the changes that only {node} has, even if {node} confirmed them to a client."
-    - text: "{?several_forced}Choose the cluster whose data you want to keep. Stop the other nodes, and add them to this cluster one by one."
+    - text: "{?!only_one}Choose the cluster whose data you want to keep. Stop the other nodes, and add them to this cluster one by one."
       wipes: true
       command: *add-one
       reason: *start-one
@@ -616,7 +616,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       stops: [node]
       reason: "These flags are usually `--peer-cert-file`, `--peer-key-file`, `--peer-trusted-ca-file` and `--peer-client-cert-auth`. Use {node}'s own certificate and key."
   old-id:
-    - text: "{?not_back}Stop {node}, and move its data directory to another place. Then start {node} with `--initial-cluster-state=existing`."
+    - text: "{?!back}Stop {node}, and move its data directory to another place. Then start {node} with `--initial-cluster-state=existing`."
       stops: [node]
       wipes: true
       reason: Even a failed start keeps the old ID in this directory. You don't need to run `etcdctl member add` again.
@@ -649,14 +649,14 @@ advice:  # A list inside a list is a group of actions that several kinds share.
   other-address:
     - text: "{?corrected}Check that all nodes are healthy. The cluster already has the address {address} for {node}."
       command: etcdctl endpoint health --cluster
-    - text: "{?not_corrected}{?cannot_commit}{?can_be_down}The cluster needs a majority. Start each node that is down."
+    - text: "{?!corrected}{?cannot_commit}{?can_be_down}The cluster needs a majority. Start each node that is down."
       starts: [voters]
-    - text: "{?not_corrected}If {node} should have the address {address}, store this address in the cluster."
+    - text: "{?!corrected}If {node} should have the address {address}, store this address in the cluster."
       command: "etcdctl member update {id} --peer-urls={url}"
       reason: This command needs a majority. Don't delete any data.
-    - text: "{?not_corrected}{?cannot_commit}If this command fails because there is no majority, restart {node} at {tried}. Repeat the command. Then restart {node} at {address}."
+    - text: "{?!corrected}{?cannot_commit}If this command fails because there is no majority, restart {node} at {tried}. Repeat the command. Then restart {node} at {address}."
       is_fallback: true
-    - text: "{?not_corrected}If {address} is a mistake, restart {node} at {tried}."
+    - text: "{?!corrected}If {address} is a mistake, restart {node} at {tried}."
       stops: [node]
       is_fallback: true
       reason: &address-flags A node gets its address from `--listen-peer-urls` and `--initial-advertise-peer-urls`.
@@ -709,15 +709,15 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       text: "{?cannot_commit}If {node} still can't start, list the nodes with the command below. Copy their names and peer URLs to `--initial-cluster` and `--initial-advertise-peer-urls`. Without a majority, the command can fail."
   already-running:
     - {text: "{?back}{node} has started at {back.time}. Find out which program blocked it before, so that this doesn't happen again."}
-    - {text: "{?not_back}Find the other process that blocks {node} on its machine.", command: ss -ltnp; lslocks; pgrep -a etcd, reason: Don't stop this process yet. Perhaps it is an etcd node that the cluster needs.}
-    - text: "{?!address}{?not_back}If that process is an older, healthy copy of {node}, keep it, and stop the new one. If it is another program, such as a backup, end it, so that {node} can start."
+    - {text: "{?!back}Find the other process that blocks {node} on its machine.", command: ss -ltnp; lslocks; pgrep -a etcd, reason: Don't stop this process yet. Perhaps it is an etcd node that the cluster needs.}
+    - text: "{?!address}{?!back}If that process is an older, healthy copy of {node}, keep it, and stop the new one. If it is another program, such as a backup, end it, so that {node} can start."
       reason: "If the older copy hangs or doesn't answer, end it with `kill -9`. Then start {node} with its old data."
-    - text: "{?address}{?not_back}If that process is a working copy of {node}, keep it. Stop the service or the script that starts {node} a second time."
-    - text: "{?address}{?is_other_port}{?not_back}If that process isn't an etcd node that you need, free the port or give {node} another port. Then start {node}."
+    - text: "{?address}{?!back}If that process is a working copy of {node}, keep it. Stop the service or the script that starts {node} a second time."
+    - text: "{?address}{?is_other_port}{?!back}If that process isn't an etcd node that you need, free the port or give {node} another port. Then start {node}."
       reason: "{address} is probably {node}'s address for clients, in `--listen-client-urls`. If you change that flag, also change `--advertise-client-urls` and the settings of your clients."
-    - text: "{?is_raft_port}{?not_back}If that process isn't an etcd node that you need, free the port or give {node} another port. Then start {node}."
+    - text: "{?is_raft_port}{?!back}If that process isn't an etcd node that you need, free the port or give {node} another port. Then start {node}."
       reason: "Port {raft_port} is {node}'s port for other nodes, in `--listen-peer-urls`. If you change it, the cluster must store the new URL. That needs a leader. Look up the node's ID with `etcdctl member list`, and run `etcdctl member update ID --peer-urls=NEW_URL`."
-    - text: "{?address}{?!is_raft_port}{?!is_other_port}{?not_back}If that process isn't an etcd node that you need, free the port or give {node} another port. Then start {node}."
+    - text: "{?address}{?!is_raft_port}{?!is_other_port}{?!back}If that process isn't an etcd node that you need, free the port or give {node} another port. Then start {node}."
       reason: If you change the port that other nodes connect to, the cluster must store the new URL. That needs a leader. Look up the node's ID with `etcdctl member list`, and run `etcdctl member update ID --peer-urls=NEW_URL`.
   version-too-old: [{text: "Start {node} with etcd {needed_version} and its old data.", reason: "An older minor version can't use this data. To go back, follow etcd's downgrade guide, or restore a backup from before the upgrade."}]
   version-skew: [{text: "Start {node} with the version that the cluster uses.", reason: "Upgrade only one minor version at a time. An older minor version can't use this data. To go back, follow etcd's downgrade guide, or restore a backup from before the upgrade."}]
@@ -735,19 +735,19 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: "Run the command below, and check that each listed voter is running. The cluster got a leader again at {back.time}."
       command: etcdctl member list -w table
       reason: If a voter will never start, remove it with `etcdctl member remove`. Next time, use `--learner` when you add a node.
-    - text: "{?not_back}{?only_stopped}Start {also} with <also:its|their> old data."
+    - text: "{?!back}{?only_stopped}Start {also} with <also:its|their> old data."
       starts: [also]
-    - text: "{?not_back}Somebody also added {also}, and it has never answered. Start it at `{also_url}` with `--initial-cluster-state=existing`."
-    - text: "{?not_back}{?state_unknown}{?!also_url}Check whether {also} <also:is|are> running. If a node is down, start it with its old data."
+    - text: "{?!back}Somebody also added {also}, and it has never answered. Start it at `{also_url}` with `--initial-cluster-state=existing`."
+    - text: "{?!back}{?!only_stopped}{?!also_url}Check whether {also} <also:is|are> running. If a node is down, start it with its old data."
       starts: [also]
-    - text: "{?not_back}{?also}If the cluster has a leader again, remove {new}. If this works, skip all later steps."
+    - text: "{?!back}{?also}If the cluster has a leader again, remove {new}. If this works, skip all later steps."
       command: "etcdctl member remove {new_id}"
       reason: You can add the new node again when it is ready to start.
-    - text: "{?not_back}If there is still no leader and {new} isn't running, start {new} with `--initial-cluster-state=existing`. The cluster expects {new} at `{new_address}`."
+    - text: "{?!back}If there is still no leader and {new} isn't running, start {new} with `--initial-cluster-state=existing`. The cluster expects {new} at `{new_address}`."
       reason: &all-urls "`--initial-cluster` must list the name and the peer URL of each node, including {new}. Without a majority, you can't remove {new} or change its address."
-    - text: "{?not_back}{?no_address}If there is still no leader and {new} isn't running, start {new} with `--initial-cluster-state=existing`. Use the address that you gave to `etcdctl member add`."
+    - text: "{?!back}{?!new_address}If there is still no leader and {new} isn't running, start {new} with `--initial-cluster-state=existing`. Use the address that you gave to `etcdctl member add`."
       reason: *all-urls
-    - text: "{?not_back}Do this only if the earlier steps have failed, and there is still no leader after 5 minutes. Stop all nodes, and copy {node}'s data. Start {node} with `--force-new-cluster`. Use this flag for only one start."
+    - text: "{?!back}Do this only if the earlier steps have failed, and there is still no leader after 5 minutes. Stop all nodes, and copy {node}'s data. Start {node} with `--force-new-cluster`. Use this flag for only one start."
       wipes: true
       command: |-
         cp -a {directory} BACKUP_DIR &&
@@ -760,7 +760,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       command: ping -c 20 OTHER_NODE
       reason: "`--election-timeout` should be at least 10 times as long as a round trip between two nodes."
     - {text: "If the network is fast, look for a busy disk or CPU on each node.", command: iostat -x 1 5}
-    - text: "{?not_back}If you can't remove the delay, restart each node with a longer `--election-timeout`."
+    - text: "{?!back}If you can't remove the delay, restart each node with a longer `--election-timeout`."
       reason: Use the same value on all nodes. The value is in milliseconds, and etcd allows at most 50000.
   many-elections: *measure-delay
   file-limit:
@@ -768,10 +768,10 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       outlasts_restart: true
       command: grep 'open files' /proc/PID/limits
       reason: If the node is down, check a running node that has the same setup. With systemd, set `LimitNOFILE=65536` in etcd's service, and run `systemctl daemon-reload`. In a shell, run `ulimit -n 65536` before you start etcd. etcd gets the new limit only at its next start.
-    - text: "{?ends}{?not_back}If {node} is still down, start it with its old data."
+    - text: "{?ends}{?!back}If {node} is still down, start it with its old data."
     - text: *start-others
     - &count-connections
-      text: "{?not_fatal}Find the client with the most connections. Do this before you restart {node}, because a restart closes all connections."
+      text: "{?!ends}Find the client with the most connections. Do this before you restart {node}, because a restart closes all connections."
       command: ss -tnp | grep etcd | tr -s ' ' | cut -d ' ' -f 5 | sed 's/:[0-9]*$//' | sort | uniq -c | sort -rn
       reason: Run this command as root on the node's machine. It counts etcd's connections for each address.
     - <<: *count-connections
@@ -845,7 +845,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
   snapshot-fails: &smaller
     - {text: "Check the bandwidth, and make the database smaller with `etcdctl compact` and `etcdctl defrag`.", risk: "Risk: a node doesn't answer during its `defrag`."}
   snapshot-slow: *smaller
-  learner-not-ready: [{text: "Don't change anything. {node} became a voter at {promoted.time}, so it needs no repair.", needs_nothing: true}, {text: "{?still_learner}Check that the learner is running. Promote it when its `RAFT INDEX` is almost the same as the leader's.", command: etcdctl endpoint status --cluster -w table}]
+  learner-not-ready: [{text: "Don't change anything. {node} became a voter at {promoted.time}, so it needs no repair.", needs_nothing: true}, {text: "{?!promoted}Check that the learner is running. Promote it when its `RAFT INDEX` is almost the same as the leader's.", command: etcdctl endpoint status --cluster -w table}]
   member-change-refused:
     - {text: "Wait 10 s, check all nodes, and try again.", command: etcdctl endpoint health --cluster, reason: Remove a broken node before you add a new one.}
   send-buffer-full: [{text: "Check that {peer} is running, and measure the network traffic.", command: sar -n DEV 1}]

@@ -23,12 +23,12 @@ advice:
   disk-error:
     - text: "{?size_limit}If {node}'s process has a limit for file sizes, raise this limit. Look at `ulimit -f`, or at `LimitFSIZE` in systemd."
     - {text: "Check that {node}'s disk has free space and reports no errors.", command: df -h; dmesg | tail, reason: Don't delete files in the data directory.}
-    - text: "{?ends}{?not_back}When the disk works and has free space, start {node} with its old data."
+    - text: "{?ends}{?!back}When the disk works and has free space, start {node} with its old data."
   damaged-files:
     - text: "Copy the data directory of {node} to a safe place, and check the disk."
       command: df -h; dmesg | tail
     - text: "{?is_needed}Don't remove {node} yet: without it, too few voters would be running. First start the nodes that are down."
-    - text: "{?not_needed}If the other nodes have a leader, remove {node}. Then add it again with an empty directory."
+    - text: "{?!is_needed}If the other nodes have a leader, remove {node}. Then add it again with an empty directory."
       reason: "If there is no leader, delete nothing. Perhaps this node has the only copy of some entries."
   dns: &dns
     - text: "Look up the host name on {node}'s machine. If {node} runs in a container, do this in the container."
@@ -42,7 +42,7 @@ advice:
   # After a reboot, `journalctl -k` shows only the new boot. `-t kernel` also shows the older ones.
   all-ended: [{text: "Look for one cause that affects all machines: a power failure, a shared host, or a script.", command: last -x reboot; journalctl -t kernel}]
   needed-voter-removed:
-    - text: "{?not_back}Start {down} with <down:its|their> old data."
+    - text: "{?!back}Start {down} with <down:its|their> old data."
       starts: [down]
       reason: "A restart of {node} doesn't help, because {node} is no longer a voter. If the data of {down} is lost for ever, restore a backup."
     - text: "If you still need {node}, wait for a leader. Then add {node} again with an empty directory."
@@ -59,11 +59,11 @@ advice:
       reason: Run this on each machine where a node stopped. The output shows whether the kernel ended a process to free memory.
     - text: "Read the error that stopped {failed}. Remove the cause that this error names."
       reason: "{fatal} logs this message: `{fatal.text}`."
-    - text: "{?not_back}Start {to_restart}, if <to_restart:its|their> data is good."
+    - text: "{?!back}Start {to_restart}, if <to_restart:its|their> data is good."
       starts: [to_restart]
       reason: When a majority is running, the cluster works again without your help. Restore a backup only if the disks are lost for ever.
-    - {<<: *why-ended, text: "{?not_back}Find out why {ended} stopped."}
-    - text: "{?not_back}{?!learners}When the cluster works again, add a new node in place of {removed}."
+    - {<<: *why-ended, text: "{?!back}Find out why {ended} stopped."}
+    - text: "{?!back}{?!learners}When the cluster works again, add a new node in place of {removed}."
     - text: "If {learners} should vote, promote <learners:it|them> when the cluster has a leader again."
   leaders-lost:
     - text: "Check that {nodes} are running. Look for restarts in their log files."
@@ -75,7 +75,7 @@ advice:
       command: *killed
       reason: *leader-memory
   killed:
-    - &start {text: "{?not_back}{?belongs}If {node} is still down, start it with its old data. You don't need to restart other nodes for this."}
+    - &start {text: "{?!back}{?belongs}If {node} is still down, start it with its old data. You don't need to restart other nodes for this."}
     - {text: "On {node}'s machine, find out what ended the process.", command: *killed, reason: "In Kubernetes, also read `kubectl describe pod`."}
     - text: "{?long_timeout}If your network doesn't need such a long election timeout, lower `--election-timeout` on each node."
       reason: etcd's default is 1000 ms. Restart one node at a time, and only while all other nodes are healthy.
@@ -100,7 +100,7 @@ advice:
   one-way-network:
     - text: "{?has_recovered}Look for changes of the firewall or the network at {time} or shortly before."
     - {text: "Test the connection from {leader} to {node}.", command: &connect "nc -vz {raft_host} {raft_port}", reason: "Run this command on {leader}. Also check the routes and the firewall."}
-    - {text: "{?leader_unknown}Test the connection from the leader to {node}.", command: *connect, reason: "Run this command on the leader. Also check the leader's routes and firewall."}
+    - {text: "{?!leader}Test the connection from the leader to {node}.", command: *connect, reason: "Run this command on the leader. Also check the leader's routes and firewall."}
   returning-node:
     - text: "{?failed}Test the connection from {first} to {node}."
       command: *connect
@@ -123,20 +123,20 @@ advice:
   mute-leader: [*network]
   no-majority:
     - {<<: *hangs, text: "Check that {quiet}'s machine and its process are running."}
-    - text: "{?none_is_new}If {also_down} <also_down:is|are> still down, start <also_down:it|them> with <also_down:its|their> old data."
+    - text: "{?!added}If {also_down} <also_down:is|are> still down, start <also_down:it|them> with <also_down:its|their> old data."
       starts: [also_down]
-    - text: "{?has_recovered}{?none_is_new}Find out why {silent} didn't answer at {time}. Read <silent:its|their> log <silent:file|files>."
+    - text: "{?has_recovered}{?!added}Find out why {silent} didn't answer at {time}. Read <silent:its|their> log <silent:file|files>."
       reason: &leader-again "At {back.time}, the cluster had a leader again. If a node is still down, start it with its old data."
-    - {text: "{?has_recovered}{?none_is_new}{?!silent}Find out why {node} found no majority at {time}. Read the log files of the other nodes.", reason: *leader-again}
-    - {<<: *hangs, text: "{?!has_recovered}{?none_is_new}Check that {silent} <silent:is|are> running and not paused. If a node has stopped, start it with its old data."}
-    - {text: "{?!has_recovered}{?none_is_new}{?!silent}Check that the other nodes are running. If a node has stopped, start it with its old data.", reason: "{?others_can_lead}If the other nodes are a majority without {node}, they can still have a leader."}
+    - {text: "{?has_recovered}{?!added}{?!silent}Find out why {node} found no majority at {time}. Read the log files of the other nodes.", reason: *leader-again}
+    - {<<: *hangs, text: "{?!has_recovered}{?!added}Check that {silent} <silent:is|are> running and not paused. If a node has stopped, start it with its old data."}
+    - {text: "{?!has_recovered}{?!added}{?!silent}Check that the other nodes are running. If a node has stopped, start it with its old data.", reason: "{?others_can_lead}If the other nodes are a majority without {node}, they can still have a leader."}
     - {text: "Check that {old} <old:is|are> running. If a node has stopped, start it with its old data.", starts: [voters]}
     - text: "If {new} has never run, start it with `--initial-cluster-state=existing`."
       reason: "Somebody added node {new} at {added.time}. The files show no successful connection to this node."
     - text: "{silent_node} didn't answer. If it is running and not paused, test the connection from {node} to {silent_node}."
       command: *connect
       reason: "Run this command on {node}. Then test the other direction, and the connections to the other nodes."
-    - {<<: *network, text: "{?silent_unknown}Test the connections between {node} and the other nodes, in both directions."}
+    - {<<: *network, text: "{?!silent_node}Test the connections between {node} and the other nodes, in both directions."}
   unreachable: &unreachable
     - text: "{?tls}Compare the certificates and the TLS settings of both nodes."
     - text: "{?has_recovered}Read {node}'s log file at {earliest} and shortly before. Look for a stop, a restart or a pause."
@@ -166,8 +166,8 @@ advice:
   late-answers: *check-timeouts
   stuck-followers:
     - {text: "Look for a hanging disk on {stuck}.", command: iostat -x 1 5; dmesg | tail, reason: "The files don't show the cause. But a node that waits for its disk can stop its timers and its answers."}
-    - text: "{?not_back}If a disk hangs, repair its storage first. Don't delete the data on this disk."
-    - text: "{?not_back}If the disks work, restart {stuck} with <stuck:its|their> old data."
+    - text: "{?!back}If a disk hangs, repair its storage first. Don't delete the data on this disk."
+    - text: "{?!back}If the disks work, restart {stuck} with <stuck:its|their> old data."
       risk: "Risk: if this step leaves no majority running, nobody can write until you start enough nodes."
   leader-lost:
     - text: "{?absent}Also give raftlab the log file of {node}."

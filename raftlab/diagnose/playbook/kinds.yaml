@@ -19,7 +19,7 @@
 # minor:    Unless the leader changes, such a case comes last, and explains no serious trouble of other nodes.
 # until:    This trouble goes on until somebody repairs it. `works-again`: it has ended when its nodes restart and work with
 #           other nodes (outcome.py). `unknown`: the nodes can work and still have it, so no log line proves its end.
-# steps:    Each mark of the case (see case.py) can have a sentence. Put the most important first: at most 4 are shown.
+# steps:    Each mark of the case (see names.py) can have a sentence. Put the most important first: at most 4 are shown.
 #           The site shows the time of the first step in front of the headline, so this step must fit the headline.
 #           If the headline names several nodes, the site also shows when the last node gets the trouble.
 #
@@ -87,7 +87,7 @@ wrong-id:
     - "The files show this at {first.time}. The process used {owner}'s data or a copy of it, or the address was wrong."
   steps:
     first: "The process at {node}'s address has the ID of {owner}. So it refuses a connection from a node that expects {node}."
-    stop: &stops [*begins, "{?stop.seen}{?stop.is_crash}{stop.witness} loses contact with {node}. Probably {node}'s process has ended suddenly.", "{?stop.seen}{?stop.is_crash}{node} seems to end suddenly.", "{?stop.seen}{node} stops."]
+    stop: &stops [*begins, "{?stop.seen}{?stop.is_crash}{stop.observer} loses contact with {node}. Probably {node}'s process has ended suddenly.", "{?stop.seen}{?stop.is_crash}{node} seems to end suddenly.", "{?stop.seen}{node} stops."]
     panic:
       - "{?copy_fails}The process at {node}'s address stops: it lacks entries that {owner} had confirmed."
       - "A process with {owner}'s ID stops: it lacks entries that {owner} had confirmed."
@@ -370,7 +370,7 @@ forced-new-cluster:
     - "{node} was started with `--force-new-cluster`, and formed a cluster without the other nodes."
   together: "{nodes} were started with `--force-new-cluster`. Each node formed its own cluster."
   effect: ["{?rival}From {time} on, two clusters could accept writes. Each cluster had its own data.", "From {time} on, {node} was in its own, separate cluster. {gone} stopped because of this.", "From {time} on, {node} was in its own, separate cluster."]
-  steps: {first: "{node} starts with `--force-new-cluster`, and removes all other nodes from its cluster.", told: ["{told} gets the message that it was removed, and stops. The same happens to {also_told}.", "{told} gets the message that it was removed, and stops."], rival: "{rival} is still running. The files don't show that it has stepped down.", stop: *stops, elected: "{elected} is the only voter in its cluster, and elects itself."}
+  steps: {first: "{node} starts with `--force-new-cluster`, and removes all other nodes from its cluster.", expelled: ["{expelled} gets the message that it was removed, and stops. The same happens to {also_expelled}.", "{expelled} gets the message that it was removed, and stops."], rival: "{rival} is still running. The files don't show that it has stepped down.", stop: *stops, elected: "{elected} is the only voter in its cluster, and elects itself."}
 certificate-expired:
   traits: [refused-node, still-answers, bad-certificate]
   includes: no-majority
@@ -486,7 +486,7 @@ expects-tls:
     first: "{first} can't connect to {node}: `{error}`."
     stop: *stops
 removed-still-running:
-  traits: [removal]
+  traits: [removal, spares-the-cluster]
   until: works-again
   when: [starts_after_removal]
   unless: [old-id, forced-new-cluster]
@@ -518,7 +518,7 @@ removal-unseen:
   effect: "The files show this at {time}. Perhaps somebody removed {node} on purpose, or started another node with `--force-new-cluster`."
   steps: {first: "{first} learns that it was removed, and stops."}
 other-address:
-  traits: [explained]
+  traits: [explained, wrong-address]
   merges_into: other-addresses
   until: works-again
   sign: unreachable
@@ -535,7 +535,7 @@ other-address:
     flags: "{node} starts with the address {address}."
     stop: *stops
 other-addresses:  # Other kinds become this kind: see their `merges_into`.
-  traits: [explained]
+  traits: [explained, wrong-address]
   until: works-again
   headline: "{nodes} started with addresses that the cluster didn't know."
   effect: "To reach a node, the other nodes use the address that the cluster has stored. They don't use the address in the node's flags."
@@ -810,7 +810,7 @@ all-ended:
     - "The nodes ended at {time} or earlier. At {leader_again.time} the cluster had a leader again."
     - "The nodes ended at {time} or earlier."
   steps:
-    first: &seen-to-end "{witness} loses its connection to {node}."
+    first: &seen-to-end "{observer} loses its connection to {node}."
     back: "{node} restarts. Its log file shows no shutdown before this start."
     leader_again: "{leader_again} leads term {leader_again.term}."
 majority-lost:
@@ -828,12 +828,12 @@ majority-lost:
     - "From {time} on, nobody could write for at least {length}.{?back} Then enough nodes ran again."
     - "From {time} on, nobody can write."
   steps:
-    first: ["{?unseen}{node} stopped at this time or earlier. Too few nodes are running.", "{?first.is_signal}{node} gets a signal, and starts to shut down. Without it, too few nodes are running.", "{?first.is_crash}{first.witness} loses contact with {node}, which has probably crashed. Now too few nodes are running.", "{?first.is_crash}{node} crashes. Now too few nodes are running.", "{node} stops. Now too few nodes are running."]
-    stop: ["{?stop.unseen}{stop} stopped at this time or earlier.", *begins, &lost "{?stop.seen}{?stop.is_crash}{stop.witness} loses contact with {stop}, which has probably crashed.", &crashes "{?stop.seen}{?stop.is_crash}{stop} crashes.", "{stop} stops."]
+    first: ["{?unseen}{node} stopped at this time or earlier. Too few nodes are running.", "{?first.is_signal}{node} gets a signal, and starts to shut down. Without it, too few nodes are running.", "{?first.is_crash}{first.observer} loses contact with {node}, which has probably crashed. Now too few nodes are running.", "{?first.is_crash}{node} crashes. Now too few nodes are running.", "{node} stops. Now too few nodes are running."]
+    stop: ["{?stop.unseen}{stop} stopped at this time or earlier.", *begins, &lost "{?stop.seen}{?stop.is_crash}{stop.observer} loses contact with {stop}, which has probably crashed.", &crashes "{?stop.seen}{?stop.is_crash}{stop} crashes.", "{stop} stops."]
     removed: "Somebody removes {removed} from the cluster."
     alone: "{alone} finds no majority."
     back: "{back} restarts."
-    last_node: ["{?last_node.unseen}{last_node} stopped at this time or earlier.", "{?last_node.is_signal}{last_node} gets a signal, and starts to shut down.", "{?last_node.is_crash}{last_node.witness} loses contact with {last_node}, which has probably crashed.", "{?last_node.is_crash}{last_node} crashes.", "{last_node} stops."]
+    last_node: ["{?last_node.unseen}{last_node} stopped at this time or earlier.", "{?last_node.is_signal}{last_node} gets a signal, and starts to shut down.", "{?last_node.is_crash}{last_node.observer} loses contact with {last_node}, which has probably crashed.", "{?last_node.is_crash}{last_node} crashes.", "{last_node} stops."]
 needed-voter-removed:
   traits: [stops-writes, removal]
   sign: removed
@@ -938,6 +938,7 @@ updated-address:
     snapshot: "{snapshot} can't send a snapshot to {node}."
     corrected: "The cluster stores the right address of {node} again."
 not-listening:
+  traits: [wrong-address]
   until: works-again
   symptom: true
   sign: unreachable
@@ -985,7 +986,7 @@ killed:
     - "{node} restarts at {back.time}."
     - "The files don't show that {node} restarted after {time}."
   steps:
-    first: ["{?unseen}{witness} can't connect to {node}.", *seen-to-end, "{node}'s log file shows a new start, but no shutdown before it."]
+    first: ["{?unseen}{observer} can't connect to {node}.", *seen-to-end, "{node}'s log file shows a new start, but no shutdown before it."]
     long_timeout: "{long_timeout} starts with an election timeout of {timeout}."
     ignored: "{ignored} still waits for a heartbeat, and ignores {node}'s vote request."
     new_leader: *leads
@@ -1049,8 +1050,8 @@ broken-link:
   unless: [node]
   headline: "{nodes} could not reach each other."
   effect:
-    - "The files show this at {time}. {witness} logs no failed connection at that time. From {asks.time} on, {asks} had no leader for at least {leaderless}."
-    - "The files show this at {time}. {witness} logs no failed connection at that time."
+    - "The files show this at {time}. {observer} logs no failed connection at that time. From {asks.time} on, {asks} had no leader for at least {leaderless}."
+    - "The files show this at {time}. {observer} logs no failed connection at that time."
   steps: {first: *no-connection, other: "{other} can't reach {other.peer} either.", back: "{back} is connected to {node} again."}
 paused-follower:
   traits: [pause, unseen-pause]
@@ -1252,7 +1253,7 @@ new-voter-missing:
     restarted: "{restarted} restarts."
     failed: *connection-fails
     back: *follows
-    crashed: "{?crashed.seen}{crashed.witness} loses contact with {crashed}. Probably {crashed}'s process has ended suddenly."
+    crashed: "{?crashed.seen}{crashed.observer} loses contact with {crashed}. Probably {crashed}'s process has ended suddenly."
 all-cut-off:
   symptom: true
   sign: search
@@ -1278,7 +1279,7 @@ no-majority:
     - "{node} could not reach a majority: {silent} didn't answer."
     - "{node} could not reach a majority."
   effect: *no-leader
-  steps: {gave_up: *gives-up, ended: ["{?ended.is_crash}{?ended.seen}{ended.witness} loses contact with {ended}. Probably {ended}'s process has ended suddenly.", "{ended} goes down."], first_try: *asks, failed: *connection-fails, late: "{node} gets no answer from {late_nodes}.", back: *follows, new_leader: *leads, last_try: *asks-again}
+  steps: {gave_up: *gives-up, ended: ["{?ended.is_crash}{?ended.seen}{ended.observer} loses contact with {ended}. Probably {ended}'s process has ended suddenly.", "{ended} goes down."], first_try: *asks, failed: *connection-fails, late: "{node} gets no answer from {late_nodes}.", back: *follows, new_leader: *leads, last_try: *asks-again}
 log-behind:
   traits: [failed-elections]
   sign: refused-log

@@ -15,7 +15,7 @@ advice:
     - text: "Ask PD (TiKV's cluster manager) which peer leads region {group}."
       command: "pd-ctl region {group}"
       reason: "A peer, such as {node}, is one copy of this region. A store is the TiKV node that keeps this copy. In the output, `leader` is the last leader that PD has heard of, so this field can be out of date. Check that the store of each peer is running. If `down_peers` or `pending_peers` lists {node}, check this peer's store (`store_id`) and the network to this store. If `peers` doesn't list {node}, this peer no longer belongs to the region."
-    - {text: "{?no_group}Ask PD (TiKV's cluster manager) which peer leads this region.", command: pd-ctl region GROUP}
+    - {text: "{?!group}Ask PD (TiKV's cluster manager) which peer leads this region.", command: pd-ctl region GROUP}
   leader-missing: *region
   empty-disk: &replace
     - text: Check that each region has a majority without this store. Then remove the store in PD, and add a new, empty store.
