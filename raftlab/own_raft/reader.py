@@ -10,19 +10,18 @@ from raftlab.core.events.replication import appended_by
 from raftlab.core.invariants.recorded import Claim, State
 from raftlab.core.log import UNKNOWN
 from raftlab.core.model import CANDIDATE, FOLLOWER, LEADER, PRE_CANDIDATE, UP, Config
-from raftlab.core.origin import Origin
+from raftlab.core.origin import OWN_RAFT, Origin
 from raftlab.importers.imported import Imported
 from raftlab.language import stored
 from raftlab.own_raft import porcupine
-from raftlab.own_raft.recording import KIND, Recording, read_recording
+from raftlab.own_raft.recording import Recording, read_recording
 
 if TYPE_CHECKING:
     from collections.abc import Sequence
 
     from raftlab.importers.source import Progress, Source
 
-__all__ = ["KIND", "read", "recognises", "trace_of"]
-
+KIND: Final = OWN_RAFT
 KNOWS: Final = ("roles", "terms", "votes", "entries", "commits")
 _BECAME: Final = {FOLLOWER: e.BecameFollower, PRE_CANDIDATE: e.BecamePreCandidate, CANDIDATE: e.BecameCandidate}
 

@@ -28,7 +28,6 @@ if TYPE_CHECKING:
 
     from raftlab.importers.source import Progress, Source
 
-KIND: Final = OWN_RAFT
 MOST_NODES: Final = 100
 OTHER_OUTPUT: Final = stored("other output, such as your own print lines")
 _Number = Annotated[int, Meta(ge=0, le=1 << 53)]
@@ -99,7 +98,7 @@ def read_recording(sources: Sequence[Source], progress: Progress | None = None) 
     If a file has several clusters, return the first cluster that breaks a rule, or else the last cluster.
     """
     texts = {it.name: [text for _, text in it.lines(progress)] for it in sources}
-    reports = [FileReport(name, KIND, len(lines)) for name, lines in texts.items()]
+    reports = [FileReport(name, OWN_RAFT, len(lines)) for name, lines in texts.items()]
     files = [_decode(texts[it.file], it) for it in reports]
     has_clock = all(file[0][0].t is not None for file in files)
     if len(files) > 1:

@@ -53,7 +53,7 @@ def test_a_history_that_is_wrong_is_a_finding_though_no_invariant_is_broken(monk
 
 
 def test_what_the_search_gave_up_on_is_said_and_is_no_finding(monkeypatch: pytest.MonkeyPatch) -> None:
-    gave_up = Verdict(("x",), CheckOutcome.UNKNOWN, 7, 2, "no order was found for x within 10 steps")
+    gave_up = Verdict(("x",), CheckOutcome.UNKNOWN, 7, "no order was found for x within 10 steps")
     monkeypatch.setattr(final_checks, "check", lambda operations, when: (gave_up,))
 
     said = run("healthy-cluster").stdout

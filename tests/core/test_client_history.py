@@ -18,7 +18,9 @@ from raftlab.core.events import (
     ReadAnswered,
     RequestAccepted,
 )
-from raftlab.core.linearizability import NOBODY, CheckOutcome, ClientHistory, Operation, check, overwritten
+from raftlab.core.linearizability import CheckOutcome, ClientHistory, Operation, check
+from raftlab.core.linearizability.evidence import overwritten
+from raftlab.core.linearizability.history import NOBODY
 from raftlab.core.log import Entry
 from raftlab.core.model import LEADER, Parameters, Scheduled, Workload
 from raftlab.core.scenario import Scenario

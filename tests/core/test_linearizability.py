@@ -17,10 +17,10 @@ from raftlab.core.linearizability import (
     Verdict,
     check,
     nearby,
-    overwritten,
     partitions,
     unique_values,
 )
+from raftlab.core.linearizability.evidence import overwritten
 from raftlab.core.linearizability.explanations import operation_words
 from tests.core.histories import (
     added,
@@ -120,12 +120,6 @@ def test_these_are_not(name: str) -> None:
     assert only(*WRONG[name]).outcome is VIOLATED
 
 
-def test_what_keys_hold_at_first_can_be_said() -> None:
-    assert only(read("7", 0, 1), initial={"x": "7"}).outcome is LINEARIZABLE
-    assert only(read(None, 0, 1), initial={"x": "7"}).outcome is VIOLATED
-    assert only(added(1, "8", 0, 1), initial={"x": "7"}).outcome is LINEARIZABLE
-
-
 def test_keys_are_checked_apart_unless_a_transaction_ties_them() -> None:
     apart = [wrote("1", 0, 1, key="a"), wrote("1", 0, 1, key="b"), wrote("1", 0, 1, key="c"), wrote("1", 0, 1, key="d")]
     tied = [*apart, transacted("if a==1 then c=2 else c=3", 2, 3), transacted("c=5; d=1", 2, 3)]
@@ -141,15 +135,6 @@ def test_many_transactions_tie_their_keys_into_one_group() -> None:
     assert [keys for keys, _ in partitions(chain)] == [tuple("abcdef"), tuple("gh")]
 
 
-def test_a_transaction_that_compares_revisions_has_to_say_how_it_went() -> None:
-    with pytest.raises(ValueError, match="compares revisions"):
-        check([transacted("if rev(x)==7 then x=1", 0, 1)])
-
-    assert only(transacted("if rev(x)==7 then x=1", 0, 1, branch=True), read("1", 2, 3)).outcome is LINEARIZABLE
-    assert only(transacted("if rev(x)==7 then x=1", 0, 1, branch=False), read("1", 2, 3)).outcome is VIOLATED
-    assert only(transacted("if rev(x)==7 then x=1", 0, 1, branch=False), read(None, 2, 3)).outcome is LINEARIZABLE
-
-
 # --- what is said ----------------------------------------------------------------------------------------------------
 
 
@@ -162,7 +147,7 @@ def test_a_stale_read_in_words() -> None:
         "After that, c2 read x = 1 (sent at 40, answered at 45)"
     )
     assert verdict.offender == read("1", 40, 45)
-    assert (verdict.operations, verdict.explained) == (4, 2)
+    assert verdict.operations == 4
 
 
 def test_a_write_says_more_about_a_stale_read_than_a_later_read() -> None:
@@ -207,7 +192,6 @@ def test_readers_that_disagree_in_words() -> None:
 def test_values_that_were_possible_in_words() -> None:
     verdict = only(wrote("1", 0, 1), wrote("2", 2, None), added(1, "9", 4, 5))
 
-    assert verdict.values == ("1", "2")
     assert (
         verdict.words
         == "c3 added 1 to x and got the answer 9 (sent at 4, answered at 5). But x could only be 1 or 2 at that time"
@@ -218,7 +202,7 @@ def test_values_of_what_was_in_flight_or_lost_were_possible_too() -> None:
     twice = wrote("1", 0, 1), wrote("1", 20, 21), read("1", 30, 31)
 
     lost = wrote("3", 2, None), wrote("4", 5, None)
-    assert only(*twice, wrote("2", 2, 9), *lost, read("7", 4, 5)).values == ("1", "2", "3")
+    assert only(*twice, wrote("2", 2, 9), *lost, added(1, "9", 4, 5)).words.endswith("1, 2 or 3 at that time")
 
 
 @pytest.mark.parametrize(
@@ -233,11 +217,8 @@ def test_values_of_what_was_in_flight_or_lost_were_possible_too() -> None:
         (replace(added(2, "3", 0, None), output=UNSET), "c3 added 2 to x"),
         (replace(added(2, "3", 0, 1), succeeded=False), "c3 tried to add 2 to x, but x was not an integer"),
         (transacted("x=1; get x", 0, 1, "1"), "c6 sent `x=1; get x` and got the answer 1"),
-        (
-            transacted("if x==1 then x=2", 0, 1, None, True),
-            "c6 sent `if x==1 then x=2` (the condition was true) and got no value",
-        ),
-        (transacted("if x==1 then x=2", 0, 1, UNSET, False), "c6 sent `if x==1 then x=2` (the condition was false)"),
+        (transacted("if x==1 then x=2", 0, 1, None), "c6 sent `if x==1 then x=2` and got no value"),
+        (transacted("if x==1 then x=2", 0, 1, UNSET), "c6 sent `if x==1 then x=2`"),
     ],
 )
 def test_what_a_client_did_in_words(operation: Operation, words: str) -> None:
@@ -287,7 +268,6 @@ def test_a_read_tells_how_stale_it_is() -> None:
     assert overwritten(read("4", 10, 11), history) is None
     assert overwritten(read(None, 10, 11), history) is not None
     assert overwritten(read("7", 10, 11), history) is None
-    assert overwritten(read("7", 10, 11), history, "7") is not None
 
 
 # --- against a judge that tries every order --------------------------------------------------------------------------
@@ -473,4 +453,3 @@ def test_a_hundred_thousand_operations_of_ten_clients(values: int | None, benchm
     (verdict,) = benchmark.pedantic(check, (history,), rounds=3)
 
     assert verdict.outcome is LINEARIZABLE
-    assert verdict.explained == 100_000

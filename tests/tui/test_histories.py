@@ -63,7 +63,7 @@ async def test_a_stale_answer_is_told_in_words_and_enter_goes_there() -> None:
 
 
 async def test_a_search_that_gave_up_is_no_violation(monkeypatch: pytest.MonkeyPatch) -> None:
-    gave_up = Verdict(("x",), CheckOutcome.UNKNOWN, 7, 2, "no order was found within 10 steps")
+    gave_up = Verdict(("x",), CheckOutcome.UNKNOWN, 7, "no order was found within 10 steps")
     monkeypatch.setattr(histories, "check", lambda *_, **__: (gave_up,))
     async with showing(lambda: debugger(recorded())) as (app, pilot):
         await pilot.press("H")

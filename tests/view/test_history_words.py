@@ -7,7 +7,7 @@ from raftlab.view.history_words import histories_line
 
 
 def verdict(key: str, outcome: CheckOutcome = CheckOutcome.LINEARIZABLE, operations: int = 3) -> Verdict:
-    return Verdict((key,), outcome, operations, operations, "words")
+    return Verdict((key,), outcome, operations, "words")
 
 
 def test_a_history_that_is_linearizable_says_how_much_was_looked_at() -> None:

@@ -14,6 +14,8 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Final
 
+from msgspec import Struct
+
 from raftlab.core.log import Entry
 from raftlab.language import stored
 
@@ -25,7 +27,7 @@ if TYPE_CHECKING:
 _NO_ENTRY: Final = Entry(0, 0)
 
 
-class Branch:
+class Branch(Struct, eq=False):
     """A log that a node has, or had. A branch only grows.
 
     `entries[i]` is the entry at index `base + i`. `numbers[i]` is an ID for the log up to that index. Equal IDs mean
@@ -35,22 +37,16 @@ class Branch:
     If `base` is 0, all entries are known.
     """
 
-    __slots__ = ("base", "entries", "numbers")
-
-    def __init__(self, base: int, entries: list[Entry], numbers: list[int]) -> None:
-        self.base = base
-        self.entries = entries
-        self.numbers = numbers
+    base: int
+    entries: list[Entry]
+    numbers: list[int]
 
 
-class _Run:
+class _Run(Struct, gc=False):
     """The checker has seen an entry of the same term at each index from `first` to `last`."""
 
-    __slots__ = ("first", "last")
-
-    def __init__(self, first: int, last: int) -> None:
-        self.first = first
-        self.last = last
+    first: int
+    last: int
 
 
 class Forest:

@@ -122,9 +122,9 @@ class Checker:
                     if entry.kind == "config" and event.parameters.config_on == "append":
                         mirror.use(Config.parse(entry.text))
         if event.nodes:
-            self._hear_all(event)
+            self._check_everything(event)
 
-    def _hear_all(self, event: ClusterCreated) -> None:
+    def _check_everything(self, event: ClusterCreated) -> None:
         """Turn on the checks that need a complete trace."""
         reads = Reads(self._machines, self._report)
         self._elections.whole = self._commits.whole = self._machines.whole = True

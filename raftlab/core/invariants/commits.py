@@ -14,6 +14,8 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
+from msgspec import Struct
+
 from raftlab.core.invariants.mirror import agree, is_majority, listed_in_english
 from raftlab.language import stored
 
@@ -35,15 +37,12 @@ _CONFIRMED = (
 )
 
 
-class _Commit:
+class _Commit(Struct, gc=False):
     """A leader's term, its commit index, and its log up to this index."""
 
-    __slots__ = ("branch", "index", "term")
-
-    def __init__(self, term: int, index: int, branch: Branch) -> None:
-        self.term = term
-        self.index = index
-        self.branch = branch
+    term: int
+    index: int
+    branch: Branch
 
 
 class Commits:

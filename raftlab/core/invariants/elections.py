@@ -34,7 +34,7 @@ class Elections:
         self._leaders: dict[int, list[str]] = {}  # For each term, this table has the first leader of each cluster.
         self._known_voters: dict[str | None, set[str]] = {}
         self._double_votes: set[tuple[str, int, str]] = set()  # Each has a voter, a term and a candidate.
-        self._votes_are_told = False
+        self._shows_counted_votes = False
 
     def config_changed(self, event: ConfigChanged) -> None:
         """Remember a node's voters. Two leaders with no voter in common may belong to different clusters."""
@@ -118,7 +118,7 @@ class Elections:
                         term=term,
                     ),
                 )
-            if self._votes_are_told and mirror.halves is not None:
+            if self._shows_counted_votes and mirror.halves is not None:
                 self._elected(mirror, term, mirror.halves)
         return True
 
@@ -163,7 +163,7 @@ class Elections:
         """Record a vote that a candidate has counted. The vote stays valid, even if the voter's disk has lost it."""
         if event.pre or not event.granted or (event.term is UNKNOWN and not self.whole):
             return
-        self._votes_are_told = True
+        self._shows_counted_votes = True
         mirror = self._nodes[event.node]
         term = mirror.term if event.term is UNKNOWN else event.term
         if term == mirror.term:
@@ -179,20 +179,20 @@ class Elections:
         """Record which term and which votes a node still has after a crash.
 
         A crash can lose a vote that was not on disk. Normally no candidate has seen such a vote, so the node can vote
-        again. `_stands` decides which votes the checker keeps.
+        again. `_survives` decides which votes the checker keeps.
         """
         mirror = self._nodes[event.node]
         if self.whole and (event.term is UNKNOWN or mirror.durable is None):
             lost = []  # This crash loses no unsaved data, so all votes must survive it.
         else:
-            lost = [(term, vote) for term, vote in mirror.votes.items() if not self._stands(mirror, term, vote)]
+            lost = [(term, vote) for term, vote in mirror.votes.items() if not self._survives(mirror, term, vote)]
         for term, vote in lost:
             mirror.lost[term] = vote
             del mirror.votes[term]
         if event.term is not UNKNOWN:
             mirror.term = event.term
 
-    def _stands(self, mirror: Mirror, term: int, vote: str) -> bool:
+    def _survives(self, mirror: Mirror, term: int, vote: str) -> bool:
         """Return whether a vote is still valid after a crash.
 
         A vote stays valid if it is on disk, or if a candidate has counted it. The winner's own vote stays valid, too.

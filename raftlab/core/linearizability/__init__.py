@@ -6,21 +6,8 @@ uses only the requests and answers of clients, and nothing from inside the clust
 
 from __future__ import annotations
 
-from raftlab.core.linearizability.check import STEPS, check, partitions
-from raftlab.core.linearizability.evidence import Overwritten, overwritten
-from raftlab.core.linearizability.history import NOBODY, ClientHistory
-from raftlab.core.linearizability.operation import CheckOutcome, Operation, Value, Verdict
+from raftlab.core.linearizability.check import check, partitions
+from raftlab.core.linearizability.history import ClientHistory
+from raftlab.core.linearizability.operation import CheckOutcome, Operation, Verdict
 
-__all__ = [
-    "NOBODY",
-    "STEPS",
-    "CheckOutcome",
-    "ClientHistory",
-    "Operation",
-    "Overwritten",
-    "Value",
-    "Verdict",
-    "check",
-    "overwritten",
-    "partitions",
-]  # fmt: skip
+__all__ = ["CheckOutcome", "ClientHistory", "Operation", "Verdict", "check", "partitions"]

@@ -10,11 +10,12 @@ operation if no answer can depend on it.
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Mapping, Sequence
+from collections.abc import Iterable, Sequence
 
 from msgspec import UNSET, UnsetType
 
 from raftlab.core.linearizability import explanations, nearby, unique_values
+from raftlab.core.linearizability.explanations import When
 from raftlab.core.linearizability.operation import READ, WRITE, CheckOutcome, Operation, Value, Verdict
 from raftlab.core.linearizability.search import Search
 from raftlab.core.linearizability.transitions import initial_state, transition_of, value_in
@@ -26,20 +27,13 @@ PATIENCE = 2_000
 """After this many steps without progress, the search pauses, and `nearby.prove` looks for a quick proof."""
 
 
-def check(
-    operations: Iterable[Operation],
-    steps: int = STEPS,
-    initial: Mapping[str, Value] | None = None,
-    when: Callable[[int], str] = str,
-) -> tuple[Verdict, ...]:
+def check(operations: Iterable[Operation], steps: int = STEPS, when: When = str) -> tuple[Verdict, ...]:
     """Return one verdict for each key, or for each group of keys that share a transaction, sorted by key.
 
     `operations` can be in any order, but must not include refused requests. A group gets the verdict UNKNOWN if its
-    search needs more than `steps` steps. `initial` has the keys that exist at the start, with their values. `when`
-    formats a moment for the explanation.
+    search needs more than `steps` steps. No key exists at the start. `when` formats a moment for the explanation.
     """
-    begin = initial or {}
-    return tuple(_check(keys, members, steps, begin, when) for keys, members in partitions(operations))
+    return tuple(_check(keys, members, steps, when) for keys, members in partitions(operations))
 
 
 def partitions(operations: Iterable[Operation]) -> list[tuple[tuple[str, ...], list[Operation]]]:
@@ -70,58 +64,46 @@ def partitions(operations: Iterable[Operation]) -> list[tuple[tuple[str, ...], l
     return [(tuple(keys), [it for key in keys for it in by_key.get(key, ())]) for keys in groups.values()]
 
 
-def _check(
-    keys: tuple[str, ...],
-    members: list[Operation],
-    steps: int,
-    initial: Mapping[str, Value],
-    when: Callable[[int], str],
-) -> Verdict:
-    telling = _telling(members)
-    if len(keys) == 1 and unique_values.names_its_writers(telling, initial.get(keys[0])):
-        return _check_unique(keys, members, telling, initial.get(keys[0]), when)
+def _check(keys: tuple[str, ...], members: list[Operation], steps: int, when: When) -> Verdict:
+    relevant = _relevant(members)
+    if len(keys) == 1 and unique_values.names_its_writers(relevant):
+        return _check_unique(keys, members, relevant, when)
     places = {key: place for place, key in enumerate(keys)}
-    transitions = [transition_of(it, places) for it in telling]
-    asked, answered = [it.invoke for it in telling], [it.complete for it in telling]
-    search = Search(asked, answered, transitions, places, [initial_state(initial, keys)])
+    transitions = [transition_of(it, places) for it in relevant]
+    asked, answered = [it.invoke for it in relevant], [it.complete for it in relevant]
+    search = Search(asked, answered, transitions, places, [initial_state(keys)])
     patience = PATIENCE
     found = search.run(steps, patience)
     while found.place is not None and not found.proved and found.steps < steps:
         patience *= 8
-        found = nearby.prove(search, telling, keys, initial, steps, patience) or search.run(steps, patience)
+        found = nearby.prove(search, relevant, keys, steps, patience) or search.run(steps, patience)
     if found.place is None:
         return _linearizable(keys, members)
-    offender = telling[search.moments[found.place] >> 1]
-    explained = _answered_before(members, offender)
+    offender = relevant[search.moments[found.place] >> 1]
     if not found.proved:
+        assert offender.complete is not None
+        explained = sum(it.complete is not None and it.complete < offender.complete for it in members)
         text = explanations.gave_up(keys, found.steps, explained, offender, when)
-        return Verdict(keys, CheckOutcome.UNKNOWN, len(members), explained, text)
+        return Verdict(keys, CheckOutcome.UNKNOWN, len(members), text)
     values: tuple[Value, ...] = ()
     if len(offender.keys) == 1:
         key = offender.keys[0]
         held = [value_in(state, places, key) for state in found.states]
         held += [it.value for it in members if it.kind == WRITE and it.key == key and _was_lost(it, offender)]
         values = tuple(dict.fromkeys(held))
-    reason = explanations.explain(offender, members, values, initial, when)
-    return Verdict(keys, CheckOutcome.VIOLATED, len(members), explained, reason, offender, values)
+    reason = explanations.explain(offender, members, values, when)
+    return Verdict(keys, CheckOutcome.VIOLATED, len(members), reason, offender)
 
 
-def _check_unique(
-    keys: tuple[str, ...],
-    members: list[Operation],
-    telling: list[Operation],
-    initial: Value,
-    when: Callable[[int], str],
-) -> Verdict:
-    found = unique_values.first_contradiction(telling, initial)
+def _check_unique(keys: tuple[str, ...], members: list[Operation], relevant: list[Operation], when: When) -> Verdict:
+    found = unique_values.first_contradiction(relevant)
     if found is None:
         return _linearizable(keys, members)
-    reason = explanations.explain(found.offender, members, (), {keys[0]: initial}, when, found)
-    explained = _answered_before(members, found.offender)
-    return Verdict(keys, CheckOutcome.VIOLATED, len(members), explained, reason, found.offender)
+    reason = explanations.explain(found.offender, members, (), when, found)
+    return Verdict(keys, CheckOutcome.VIOLATED, len(members), reason, found.offender)
 
 
-def _telling(members: list[Operation]) -> list[Operation]:
+def _relevant(members: list[Operation]) -> list[Operation]:
     """Return the operations that matter. Drop unanswered reads, and unanswered writes whose value no client saw."""
     wanted: set[Value | UnsetType] = set()
     for operation in members:
@@ -130,11 +112,11 @@ def _telling(members: list[Operation]) -> list[Operation]:
                 wanted.add(operation.output)
         elif operation.kind != WRITE:
             # We don't know which value this operation saw, so every write matters.
-            return [it for it in members if not _tells_nothing(it)]
-    return [it for it in members if not _tells_nothing(it) and not _is_lost_write(it, wanted)]
+            return [it for it in members if not _is_unanswered_read(it)]
+    return [it for it in members if not _is_unanswered_read(it) and not _is_lost_write(it, wanted)]
 
 
-def _tells_nothing(operation: Operation) -> bool:
+def _is_unanswered_read(operation: Operation) -> bool:
     return operation.kind == READ and (operation.complete is None or operation.output is UNSET)
 
 
@@ -148,10 +130,4 @@ def _was_lost(operation: Operation, offender: Operation) -> bool:
 
 
 def _linearizable(keys: tuple[str, ...], members: Sequence[Operation]) -> Verdict:
-    answered = sum(operation.complete is not None for operation in members)
-    return Verdict(keys, CheckOutcome.LINEARIZABLE, len(members), answered, explanations.agrees(keys, len(members)))
-
-
-def _answered_before(members: Sequence[Operation], offender: Operation) -> int:
-    assert offender.complete is not None
-    return sum(it.complete is not None and it.complete < offender.complete for it in members)
+    return Verdict(keys, CheckOutcome.LINEARIZABLE, len(members), explanations.agrees(keys, len(members)))

@@ -13,7 +13,7 @@ from raftlab.core.operations import Get, Put, Transaction, parse
 class Overwritten(Struct, frozen=True):
     """A read that returned an old value.
 
-    `source` is the last operation that could have written this value, or None if the key had the value from the start.
+    `source` is the last operation that could have written this value, or None for the empty key at the start.
     The operations in `newer` show that the key already had a newer value. This list is sorted by answer time. Each
     operation in it began after `source` ended, and ended before the read began.
     """
@@ -23,18 +23,15 @@ class Overwritten(Struct, frozen=True):
     newer: tuple[Operation, ...]
 
 
-def overwritten(read: Operation, operations: Iterable[Operation], initial: Value = None) -> Overwritten | None:
-    """Return the proof that a read returned an old value, or None if `operations` don't prove this.
-
-    `initial` is the value of the key at the start.
-    """
+def overwritten(read: Operation, operations: Iterable[Operation]) -> Overwritten | None:
+    """Return the proof that a read returned an old value, or None if `operations` don't prove this."""
     members = list(operations)
     sources = [
         it
         for it in members
         if it.invoke <= answered_at(read) and any(value in (UNSET, read.output) for value in left(it, read.key))
     ]
-    if any(it.complete is None for it in sources) or (not sources and initial != read.output):
+    if any(it.complete is None for it in sources) or (not sources and read.output is not None):
         return None
     source = max(sources, key=answered_at, default=None)
     over = -1 if source is None else answered_at(source)

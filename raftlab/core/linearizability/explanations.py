@@ -10,7 +10,7 @@ If none is true, the explanation names the values that were possible.
 
 from __future__ import annotations
 
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Callable, Sequence
 
 from msgspec import UNSET
 
@@ -27,21 +27,19 @@ def explain(
     offender: Operation,
     members: Sequence[Operation],
     values: Sequence[Value],
-    initial: Mapping[str, Value],
     when: When,
     contradiction: Contradiction | None = None,
 ) -> str:
     """Explain why no order of the operations gives the answer that `offender` got.
 
     `members` are all operations on the same group of keys. `values` has the values that `offender` could have seen, and
-    is empty if these values are unknown. `initial` has the values at the start. `contradiction` is what `unique_values`
-    found, or None.
+    is empty if these values are unknown. `contradiction` is what `unique_values` found, or None.
     """
     if offender.kind == READ:
-        reason = _never_written(offender, members, initial, when)
+        reason = _never_written(offender, members, when)
         if reason is not None:
             return reason
-        old = overwritten(offender, members, initial.get(offender.key))
+        old = overwritten(offender, members)
         if old is not None:
             return _too_old(old, when)
         if contradiction is not None:
@@ -106,16 +104,14 @@ def gave_up(keys: Sequence[str], steps: int, explained: int, place: Operation, w
     return _joined(result, _timed(place, when))
 
 
-def _never_written(
-    read: Operation, members: Sequence[Operation], initial: Mapping[str, Value], when: When
-) -> str | None:
+def _never_written(read: Operation, members: Sequence[Operation], when: When) -> str | None:
     sources = [it for it in members if {read.output, UNSET} & set(left(it, read.key))]
-    if initial.get(read.key) == read.output or any(it.invoke <= answered_at(read) for it in sources):
+    if read.output is None or any(it.invoke <= answered_at(read) for it in sources):
         return None
     fact = _timed(read, when)
     if not sources:
         return _joined(fact, tr("But no client wrote this value"))
-    source = min(sources, key=_asked)
+    source = min(sources, key=lambda it: it.invoke)
     return _joined(
         fact,
         tr("But {client} sent this value only later, at {invoke}", client=source.client, invoke=when(source.invoke)),
@@ -164,16 +160,10 @@ def _addition(operation: Operation) -> str:
 
 def _transaction(operation: Operation) -> str:
     text = {
-        (True, "unknown"): tr("{client} sent `{text}` (the condition was true)"),
-        (True, "empty"): tr("{client} sent `{text}` (the condition was true) and got no value"),
-        (True, "value"): tr("{client} sent `{text}` (the condition was true) and got the answer {output}"),
-        (False, "unknown"): tr("{client} sent `{text}` (the condition was false)"),
-        (False, "empty"): tr("{client} sent `{text}` (the condition was false) and got no value"),
-        (False, "value"): tr("{client} sent `{text}` (the condition was false) and got the answer {output}"),
-        (None, "unknown"): tr("{client} sent `{text}`"),
-        (None, "empty"): tr("{client} sent `{text}` and got no value"),
-        (None, "value"): tr("{client} sent `{text}` and got the answer {output}"),
-    }[operation.succeeded, _kind_of_output(operation)]
+        "unknown": tr("{client} sent `{text}`"),
+        "empty": tr("{client} sent `{text}` and got no value"),
+        "value": tr("{client} sent `{text}` and got the answer {output}"),
+    }[_kind_of_output(operation)]
     return text.format(client=operation.client, text=operation.text, output=operation.output)
 
 
@@ -195,10 +185,6 @@ def _either(values: Sequence[Value], most: int = 4) -> str:
         return tr("{shown} or one of {count} other values", shown=", ".join(shown[:most]), count=len(shown) - most)
     *others, last = shown
     return tr("{others} or {last}", others=", ".join(others), last=last) if others else last
-
-
-def _asked(operation: Operation) -> int:
-    return operation.invoke
 
 
 def _timed(operation: Operation, when: When) -> str:

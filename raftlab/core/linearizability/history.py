@@ -69,7 +69,7 @@ class ClientHistory:
         }
         self._settled: list[Operation] = []
         self._open: dict[tuple[str, int], _Request] = {}
-        self._untellable: dict[str, str] = {}
+        self._uncheckable: dict[str, str] = {}
         self._times: dict[int, int] = {}
 
     def observe(self, position: int, event: Event) -> None:
@@ -100,7 +100,7 @@ class ClientHistory:
         return partitions([*self._settled, *(it for it in lost if it is not None)])
 
     def _why_not(self, keys: tuple[str, ...]) -> str:
-        return next((self._untellable[key] for key in keys if key in self._untellable), "")
+        return next((self._uncheckable[key] for key in keys if key in self._uncheckable), "")
 
     # --- events ------------------------------------------------------------------------------------------------------
 
@@ -159,7 +159,7 @@ class ClientHistory:
 
     def _operation(self, request: _Request, complete: int | None, answer: Any) -> Operation | None:
         """Return the operation of a request, or None if it has no key. If there was no answer, `answer` is UNSET."""
-        client, invoke, told = request.client, request.invoke, complete is not None
+        client, invoke, is_answered = request.client, request.invoke, complete is not None
         if request.reads is not None:
             return Operation(client, request.text, READ, invoke, complete, output=answer)
         asked = parse(request.text)
@@ -167,16 +167,16 @@ class ClientHistory:
             return self._transaction(request, asked, complete, answer)
         if isinstance(asked, Put):
             if asked.lease is not None:
-                self._untellable[asked.key] = tr("attached to a lease")
+                self._uncheckable[asked.key] = tr("attached to a lease")
             return Operation(client, asked.key, WRITE, invoke, complete, asked.value)
         if isinstance(asked, Get):
             return Operation(client, asked.key, READ, invoke, complete, output=answer)
         if isinstance(asked, Delete):
-            succeeded = {"1": True, "0": False}.get(answer) if told else None
+            succeeded = {"1": True, "0": False}.get(answer) if is_answered else None
             return Operation(client, asked.key, DELETE, invoke, complete, succeeded=succeeded)
         if isinstance(asked, Add):
             amount = str(asked.amount)
-            if not told or answer is None:
+            if not is_answered or answer is None:
                 return Operation(client, asked.key, ADD, invoke, complete, amount)
             if as_integer(answer) is None:
                 return Operation(client, asked.key, ADD, invoke, complete, amount, succeeded=False)
@@ -188,10 +188,10 @@ class ClientHistory:
     ) -> Operation | None:
         parts = (*asked.comparisons, *asked.then, *asked.otherwise)
         if any(it.subject == "revision" for it in asked.comparisons):
-            self._untellable.update((it.key, tr("a transaction compares revisions")) for it in parts)
+            self._uncheckable.update((it.key, tr("a transaction compares revisions")) for it in parts)
         for it in parts:
             if isinstance(it, Put) and it.lease is not None:
-                self._untellable[it.key] = tr("attached to a lease")
+                self._uncheckable[it.key] = tr("attached to a lease")
         return Operation(
             request.client, "", TRANSACTION, request.invoke, complete, output=answer, text=request.text
         )  # fmt: skip

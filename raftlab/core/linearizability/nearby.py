@@ -29,12 +29,7 @@ MOST_STATES = 4096
 
 
 def prove(
-    search: Search,
-    operations: Sequence[Operation],
-    keys: Sequence[str],
-    initial: Mapping[str, Value],
-    steps: int,
-    patience: int,
+    search: Search, operations: Sequence[Operation], keys: Sequence[str], steps: int, patience: int
 ) -> Found | None:
     """Try to prove that no order explains the answer at which `search` is stuck. Return None if the proof fails.
 
@@ -45,25 +40,18 @@ def prove(
     window = WINDOW
     while window < search.farthest and search.steps < steps:
         budget = min(patience, steps - search.steps)
-        found = _from(search, search.farthest - window, operations, keys, initial, budget)
+        found = _from(search, search.farthest - window, operations, keys, budget)
         if found is not None:
             return found
         window *= 8
     return None
 
 
-def _from(
-    search: Search,
-    begin: int,
-    operations: Sequence[Operation],
-    keys: Sequence[str],
-    initial: Mapping[str, Value],
-    steps: int,
-) -> Found | None:
+def _from(search: Search, begin: int, operations: Sequence[Operation], keys: Sequence[str], steps: int) -> Found | None:
     asked = {moment >> 1: place for place, moment in enumerate(search.moments[: search.farthest + 1]) if not moment & 1}
     answered = {moment >> 1: place for place, moment in enumerate(search.moments[: search.farthest + 1]) if moment & 1}
     before = [number for number, place in asked.items() if place < begin]
-    states = _states(before, asked, answered, begin, operations, keys, initial)
+    states = _states(before, asked, answered, begin, operations, keys)
     flying = [it for it in before if answered.get(it, begin) >= begin and not search.transitions[it].observer]
     recent = [
         it for it, place in asked.items() if place >= begin and (it in answered or not search.transitions[it].observer)
@@ -91,7 +79,6 @@ def _states(
     begin: int,
     operations: Sequence[Operation],
     keys: Sequence[str],
-    initial: Mapping[str, Value],
 ) -> list[State]:
     """Return a list that includes every possible state at the place `begin`. Return [] if there are too many."""
     choices: list[list[Value]] = []
@@ -99,18 +86,18 @@ def _states(
         # Each operation in `sure` shows the key's value. So the state before the newest of them doesn't matter.
         sure = [it for it in before if answered.get(it, begin) < begin and held(operations[it], key) is not UNSET]
         since = max((asked[it] for it in sure), default=-1)
-        values: dict[Value, None] = {} if sure else {initial.get(key): None}
+        values: dict[Value, None] = {} if sure else {None: None}
         later = [operations[it] for it in before if answered.get(it, begin) >= since]
         for operation in later:
-            told = (held(operation, key), *left(operation, key))
-            values.update({value: None for value in told if value is not UNSET})
-        choices.append(_with_sums(values, [int(it.value or "0") for it in later if _is_untold_sum(it, key)]))
+            shown = (held(operation, key), *left(operation, key))
+            values.update({value: None for value in shown if value is not UNSET})
+        choices.append(_with_sums(values, [int(it.value or "0") for it in later if _is_unknown_sum(it, key)]))
     if prod(map(len, choices)) > MOST_STATES:
         return []
     return list(choices[0]) if len(keys) == 1 else list(product(*choices))
 
 
-def _is_untold_sum(operation: Operation, key: str) -> bool:
+def _is_unknown_sum(operation: Operation, key: str) -> bool:
     return operation.kind == ADD and operation.key == key and operation.output is UNSET
 
 

@@ -32,7 +32,7 @@ class Operation(Struct, frozen=True, gc=False, omit_defaults=True):
     - "add": `value` is added to the integer in `key`, and `output` is the sum. A missing key counts as 0. If the key's
       value is not an integer, nothing changes and `succeeded` is False.
     - "transaction": `text` is the transaction (see `core.operations`), and `key` is empty. `output` is the answer.
-      `succeeded` says whether the comparisons were true.
+      `succeeded` says whether the comparisons were true. The transaction must not compare revisions.
 
     If `output` is UNSET or `succeeded` is None, that part of the answer is unknown. Then every value is valid there.
     """
@@ -70,14 +70,11 @@ class Verdict(Struct, frozen=True):
     """The result for one key, or for keys that share a transaction.
 
     `operations` counts all operations. After a violation, `offender` is the operation with the wrong answer.
-    A valid order exists for the first `explained` answers. `values` has the values that `offender` could have seen, and
-    is empty if these values are unknown. `words` explains the result for people.
+    `words` explains the result for people.
     """
 
     keys: tuple[str, ...]
     outcome: CheckOutcome
     operations: int
-    explained: int
     words: str
     offender: Operation | None = None
-    values: tuple[Value, ...] = ()

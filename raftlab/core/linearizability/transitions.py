@@ -8,12 +8,11 @@ from __future__ import annotations
 
 from collections.abc import Callable, Hashable, Mapping, Sequence
 
-from msgspec import UNSET
+from msgspec import UNSET, Struct
 
 from raftlab.core.linearizability.evidence import left
 from raftlab.core.linearizability.operation import ADD, DELETE, READ, TRANSACTION, WRITE, Operation, Value
 from raftlab.core.operations import Delete, Put, Simple, Transaction, as_integer, parse
-from raftlab.language import tr
 
 State = Hashable
 IMPOSSIBLE = object()
@@ -25,7 +24,7 @@ ANY = object()
 Apply = Callable[[State], object]
 
 
-class Transition:
+class Transition(Struct):
     """One operation, prepared for the search.
 
     - `apply(state)` returns the state after the operation, or IMPOSSIBLE.
@@ -36,32 +35,16 @@ class Transition:
     - `signature` is equal for operations that have the same effect and got the same answer.
     """
 
-    __slots__ = ("apply", "blind", "leaves", "observer", "signature", "uses")
-
-    def __init__(
-        self,
-        apply: Apply,
-        signature: Hashable,
-        uses: tuple[tuple[str, object], ...] = (),
-        leaves: tuple[tuple[str, object], ...] = (),
-        *,
-        observer: bool = False,
-        blind: tuple[str, Value] | None = None,
-    ) -> None:
-        self.apply = apply
-        self.signature = signature
-        self.uses = uses
-        self.leaves = leaves
-        self.observer = observer
-        self.blind = blind
+    apply: Apply
+    signature: Hashable
+    uses: tuple[tuple[str, object], ...]
+    leaves: tuple[tuple[str, object], ...]
+    observer: bool = False
+    blind: tuple[str, Value] | None = None
 
 
 def transition_of(operation: Operation, places: Mapping[str, int]) -> Transition:
-    """Return the transition of an operation. `places` has the position of each key in the state.
-
-    Raises:
-        ValueError: A transaction compares revisions, and its result is unknown.
-    """
+    """Return the transition of an operation. `places` has the position of each key in the state."""
     if operation.kind == TRANSACTION:
         return _transaction(operation, places)
     key, value, succeeded = operation.key, operation.value, operation.succeeded
@@ -73,9 +56,9 @@ def transition_of(operation: Operation, places: Mapping[str, int]) -> Transition
     return Transition(_lift(single, places, key), signature, ((key, wanted),), leaves, observer=observer)
 
 
-def initial_state(values: Mapping[str, Value], keys: tuple[str, ...]) -> State:
-    """Return the first state of a group of keys. Keys that are not in `values` don't exist."""
-    return values.get(keys[0]) if len(keys) == 1 else tuple(values.get(key) for key in keys)
+def initial_state(keys: tuple[str, ...]) -> State:
+    """Return the first state of a group of keys. No key exists yet."""
+    return None if len(keys) == 1 else (None,) * len(keys)
 
 
 def value_in(state: State, places: Mapping[str, int], key: str) -> Value:
@@ -136,20 +119,12 @@ _SINGLE: Mapping[str, Callable[[Operation], _Single]] = {READ: _read, DELETE: _d
 def _transaction(operation: Operation, places: Mapping[str, int]) -> Transition:
     asked = parse(operation.text)
     assert isinstance(asked, Transaction), f"{operation.text!r} is no transaction"
-    known = [it for it in asked.comparisons if it.subject != "revision"]
     succeeded, output = operation.succeeded, operation.output
-    if succeeded is None and len(known) < len(asked.comparisons):
-        raise ValueError(
-            tr("{text!r} compares revisions, but the result of the comparison is unknown", text=operation.text)
-        )
-    may_fail = len(known) < len(asked.comparisons)
     alone = len(places) == 1
 
     def apply(state: State) -> object:
         values: list[Value] = [state] if alone else list(state)  # type: ignore[call-overload, list-item]
-        holds = all(test.holds(values[places[test.key]], 0) for test in known)
-        if succeeded is False and may_fail:
-            holds = False
+        holds = all(test.holds(values[places[test.key]], 0) for test in asked.comparisons)
         if succeeded is not None and holds is not succeeded:
             return IMPOSSIBLE
         answer = _follow(asked.then if holds else asked.otherwise, values, places)
@@ -167,7 +142,7 @@ def _transaction(operation: Operation, places: Mapping[str, int]) -> Transition:
 
 def _follow(branch: Sequence[Simple], values: list[Value], places: Mapping[str, int]) -> Value:
     """Run the `then` or `else` part of a transaction on `values`. Return the answer that the state machine gives."""
-    told: list[tuple[str, Value]] = []
+    answers: list[tuple[str, Value]] = []
     for it in branch:
         place = places[it.key]
         if isinstance(it, Put):
@@ -175,8 +150,8 @@ def _follow(branch: Sequence[Simple], values: list[Value], places: Mapping[str, 
         elif isinstance(it, Delete):
             values[place] = None
         else:
-            told.append((it.key, values[place]))
-    if len(told) == 1:
-        return told[0][1]
-    parts = (f"{key} missing" if value is None else f"{key}={value}" for key, value in told)  # not translated
+            answers.append((it.key, values[place]))
+    if len(answers) == 1:
+        return answers[0][1]
+    parts = (f"{key} missing" if value is None else f"{key}={value}" for key, value in answers)  # not translated
     return "; ".join(parts) or None

@@ -27,38 +27,32 @@ from raftlab.core.linearizability.operation import READ, WRITE, Operation, Value
 class Contradiction(Struct, frozen=True):
     """A read (`offender`) that no order of the operations can explain.
 
-    `source` is the write of the value that the read returned, or None if there is no such write.
-
     The other fields are set if two families contradict each other. `before` is the first answered operation in the
     read's family, or None for the initial value. `other_first` and `other_last` belong to the other family.
     `other_first` ended before the read began, and `other_last` began after `before` ended.
     """
 
     offender: Operation
-    source: Operation | None = None
     before: Operation | None = None
     other_first: Operation | None = None
     other_last: Operation | None = None
 
 
-class _Family:
+class _Family(Struct, eq=False, gc=False):
     """The write of one value, and the reads of this value that the check has seen so far."""
 
-    __slots__ = ("began", "first", "last", "place")
-
-    def __init__(self, place: int, first: Operation | None, last: Operation | None, began: int) -> None:
-        self.place = place
-        self.first = first
-        self.last = last
-        self.began = began
+    place: int
+    first: Operation | None
+    last: Operation | None
+    began: int
 
 
-def names_its_writers(operations: Sequence[Operation], initial: Value) -> bool:
+def names_its_writers(operations: Sequence[Operation]) -> bool:
     """Return whether all operations are reads or writes, and no read returned a value that was written twice."""
     if any(operation.kind not in (READ, WRITE) for operation in operations):
         return False
     seen = {operation.output for operation in operations if operation.kind == READ and operation.complete is not None}
-    written = {initial}
+    written: set[Value] = {None}
     for operation in operations:
         if operation.kind == WRITE and operation.value in seen:
             if operation.value in written:
@@ -67,7 +61,7 @@ def names_its_writers(operations: Sequence[Operation], initial: Value) -> bool:
     return True
 
 
-def first_contradiction(operations: Sequence[Operation], initial: Value) -> Contradiction | None:
+def first_contradiction(operations: Sequence[Operation]) -> Contradiction | None:
     """Return the first read that no order can explain, or None if the history is linearizable.
 
     `names_its_writers` must be true for `operations`. Each read in `operations` must have a known answer.
@@ -76,7 +70,7 @@ def first_contradiction(operations: Sequence[Operation], initial: Value) -> Cont
     answered.sort(key=answered_at)
     seen = {operation.output for operation in answered if operation.kind == READ}
     sources = {it.value: it for it in operations if it.kind == WRITE and it.value in seen}
-    return _Pass(sources, initial).run(answered)
+    return _Pass(sources).run(answered)
 
 
 class _Pass:
@@ -85,9 +79,9 @@ class _Pass:
     `latest[i]` is the moment of the latest request in the families 0 to i.
     """
 
-    def __init__(self, sources: dict[Value, Operation], initial: Value) -> None:
+    def __init__(self, sources: dict[Value, Operation]) -> None:
         self.sources = sources
-        self.of_value: dict[object, _Family] = {initial: _Family(0, None, None, -1)}
+        self.of_value: dict[object, _Family] = {None: _Family(0, None, None, -1)}
         self.families = list(self.of_value.values())
         self.answers = [-1]
         self.latest = [-1]
@@ -107,7 +101,7 @@ class _Pass:
             if family is None:
                 source = sources.get(operation.output)  # type: ignore[arg-type]
                 if source is None or source.invoke > answered_at(operation):
-                    return Contradiction(operation, source)
+                    return Contradiction(operation)
                 last = operation if operation.invoke > source.invoke else source
                 of_value[operation.output] = self.add(operation, last)
             elif operation.invoke > family.began:
@@ -115,8 +109,7 @@ class _Pass:
                 self.raise_latest(family)
                 other = self.against(family)
                 if other is not None:
-                    source = sources.get(operation.output)  # type: ignore[arg-type]
-                    return Contradiction(operation, source, family.first, other.first, other.last)
+                    return Contradiction(operation, family.first, other.first, other.last)
         return None
 
     def add(self, first: Operation, last: Operation) -> _Family:

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Final
 
-from raftlab.core.invariants.recorded.state import Claim, Findings, Proof, State
+from raftlab.core.invariants.recorded.state import Claim, Findings, Proof, State, in_term
 from raftlab.core.model import CANDIDATE, LEADER
 from raftlab.language import stored
 
@@ -88,7 +88,7 @@ class Disks:
             self._found.add(
                 "Persistent State",
                 stored("{node} forgets term {term} when it restarts.", node=node, term=old.term),
-                Proof(old, "term", stored("{node} is in term {term}.", node=node, term=old.term)),
+                in_term(old),
                 Proof(state, "term", stored("{node} restarts in term {term}.", node=node, term=state.term)),
             )
         elif state.term == old.term and old.vote not in (None, state.vote):

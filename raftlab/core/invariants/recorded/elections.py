@@ -6,7 +6,7 @@ from collections import defaultdict
 from typing import TYPE_CHECKING, Final
 
 from raftlab.core.invariants.mirror import listed_in_english
-from raftlab.core.invariants.recorded.state import Claim, Findings, Proof, State, in_order
+from raftlab.core.invariants.recorded.state import Claim, Findings, Proof, State, in_order, in_term
 from raftlab.core.log import UNKNOWN
 from raftlab.core.model import CANDIDATE, FOLLOWER, LEADER
 from raftlab.language import stored
@@ -34,7 +34,7 @@ class Elections:
         self._found = found
         self._candidates = {(it.term, it.node) for it in states if it.role is CANDIDATE or it.vote == it.node}
         for state in states:  # A process can still answer while the test is killing it, so include its votes.
-            if state.vote is not None and (state.vote != state.previous.vote or state.term != state.previous.term):
+            if state.vote is not None and state.has_new_vote:
                 self.voters[state.term, state.vote].setdefault(state.node, state)
 
     def winner(self, term: int) -> str | None:
@@ -48,8 +48,8 @@ class Elections:
             self._found.add(
                 "Monotonic Term",
                 stored("{node} goes back from term {term} to term {lower}.", node=node, term=old.term, lower=term),
-                Proof(old, "term", stored("{node} is in term {term}.", node=node, term=old.term)),
-                Proof(state, "term", stored("{node} is in term {term}.", node=node, term=term)),
+                in_term(old),
+                in_term(state),
             )
         if state.has_new_vote:
             self._voted(state)
@@ -97,7 +97,7 @@ class Elections:
             self._found.add(
                 "Candidate Term",
                 stored("{node} starts an election in term {term}, but this term is not new.", node=node, term=term),
-                Proof(old, "term", stored("{node} is in term {term}.", node=node, term=old.term)),
+                in_term(old),
                 Proof(
                     state,
                     "term",
@@ -209,7 +209,7 @@ class Elections:
                 needs=needs,
             )
         elif has_minority and not self._found.has("Election Quorum", needs):
-            start = Proof(old, "term", stored("{node} is in term {term}.", node=node, term=old.term))
+            start = in_term(old)
             if (old.term, old.vote) == (term, node):
                 start = _vote(old.since_vote())
             self._found.add(

@@ -6,7 +6,7 @@ import re
 from collections import defaultdict
 from typing import TYPE_CHECKING, Final
 
-from raftlab.core.invariants.recorded.state import Claim, Findings, Proof, State, in_order
+from raftlab.core.invariants.recorded.state import Claim, Findings, Proof, State, in_order, in_term
 from raftlab.core.model import FOLLOWER, LEADER
 from raftlab.language import stored
 
@@ -71,26 +71,8 @@ class Logs:
                     stored(
                         "Entry {index} from term {term} has two different commands.", index=entry.index, term=entry.term
                     ),
-                    Proof(
-                        first,
-                        "log",
-                        stored(
-                            "{node} stores `{text}` as entry {index}.",
-                            node=first.node,
-                            text=other.text,
-                            index=entry.index,
-                        ),
-                    ),
-                    Proof(
-                        state,
-                        "log",
-                        stored(
-                            "{node} stores `{text}` as entry {index}.",
-                            node=state.node,
-                            text=entry.text,
-                            index=entry.index,
-                        ),
-                    ),
+                    _stores_command(first, other),
+                    _stores_command(state, entry),
                     index=entry.index,
                 )
             before = entry.term
@@ -154,7 +136,7 @@ class Logs:
             self._found.add(
                 "Leader Creates Entries",
                 stored("{node} creates entry {index}, but it is not the leader.", node=node, index=index),
-                Proof(old, "term", stored("{node} is in term {term}.", node=node, term=old.term)),
+                in_term(old),
                 Proof(state, "log", text),
                 needs=(Claim.EVERY_CHANGE, Claim.VOTERS),
                 index=index,
@@ -470,6 +452,11 @@ def _committed_log(state: State) -> Log:
 def _stores(state: State, entry: Entry) -> Proof:
     text = stored("{node} stores entry {index} from term {term}.", node=state.node, index=entry.index, term=entry.term)
     return Proof(state.since(entry), "log", text)
+
+
+def _stores_command(state: State, entry: Entry) -> Proof:
+    text = stored("{node} stores `{text}` as entry {index}.", node=state.node, text=entry.text, index=entry.index)
+    return Proof(state, "log", text)
 
 
 def _lacking(state: State, entry: Entry) -> Proof:

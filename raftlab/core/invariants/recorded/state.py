@@ -11,6 +11,7 @@ from msgspec import Struct
 
 from raftlab.core.log import Entry, Log
 from raftlab.core.model import FOLLOWER, Role
+from raftlab.language import stored
 
 
 class Claim(Enum):
@@ -91,6 +92,11 @@ class Proof(Struct, frozen=True):
     state: State
     field: str
     text: str
+
+
+def in_term(state: State) -> Proof:
+    """Return the proof that shows a node's term."""
+    return Proof(state, "term", stored("{node} is in term {term}.", node=state.node, term=state.term))
 
 
 def in_order(proofs: Iterable[Proof]) -> list[Proof]:
