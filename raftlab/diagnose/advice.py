@@ -39,7 +39,6 @@ _START: Final = tr(
     "If {also_down} <also_down:is|are> still down, start <also_down:it|them> with <also_down:its|their> old data."
 )
 RUNNING_NODE: Final = tr("RUNNING_NODE is the client URL of a running node, such as `http://HOST:2379`.")
-CLIENT_URL: Final = tr("CLIENT_URL is an address in the node's `--listen-client-urls`.")
 EACH_NODE: Final = tr("EACH_NODE lists the client URLs of all nodes, with commas between them.")
 _STOPS_WRITES: Final = (
     tr("Risk: if you do this before {away} <away:works|work> again, nobody can write during this step."),
@@ -49,7 +48,7 @@ _PLACEHOLDERS: Final = {
     "ALL": tr("ALL lists the name and peer URL of each node, as in `n1=http://10.0.0.1:2380,n2=…`."),
     "BACKUP_DIR": tr("BACKUP_DIR is a new directory for the copy."),
     "CERT": tr("CERT is the certificate file."),
-    "CLIENT_URL": CLIENT_URL,
+    "CLIENT_URL": tr("CLIENT_URL is an address in the node's `--listen-client-urls`."),
     "CONTROLLER": tr("CONTROLLER is the host and port of a controller."),
     "DATA_DIR": tr("DATA_DIR is the node's data directory."),
     "DIRECTORY": tr("DIRECTORY is the node's data directory."),
@@ -429,9 +428,10 @@ def _without_second_repair(finding: Finding, main: Finding) -> Finding:
 
 
 def for_all_nodes(first: Finding, nodes: list[str], node: str) -> tuple[Action, ...]:
-    """Return the actions of the finding about `node`. If they name this node, advise to repeat them for all `nodes`."""
+    """Return the actions of the finding about `node`. If they name only this node, advise to repeat them."""
     names = [rf"(?a)(?<!\w){re.escape(node_words(it).removeprefix(UNNAMED))}(?!\w)" for it in first.nodes]
-    own = [it for it in first.do_first if any(re.search(name, it.text) for name in names)]
+    everybody = fill("{nodes}", {"nodes": nodes})
+    own = [it for it in first.do_first if everybody not in it.text and any(re.search(name, it.text) for name in names)]
     once = [it for it in first.do_first if _NEW_CLUSTER.search(it.command)]
     values = {"node": node, "rest": [it for it in nodes if it not in first.nodes]}
     if once:  # These steps affect all nodes. So the steps before them must be done for each node first.
@@ -544,13 +544,13 @@ def place_of(case: Case) -> dict[str, Any]:
     return values | {"url": "PEER_URL", "peer_url": known}
 
 
-def next_to_add(case: Case, first_urls: dict[str, str]) -> dict[str, str]:
+def next_to_add(case: Case) -> dict[str, str]:
     """Return the name and peer URL of another node that was a voter before the case. Both are empty if unknown."""
     history = case.history
     skipped = {case.node, *(it.peer for it in history.all("address-updated"))}
     for node in history.voters(case.node, case.start_us - 1):
         flags = history.last("flags", node)
-        url = flags.values["url"] if flags else first_urls.get(node, "")
+        url = flags.values["url"] if flags else case.history.peer_urls.get(node, "")
         if url not in ("", DEFAULT_PEER_URL) and not (node in skipped or is_etcd_id(node) or node.startswith(UNNAMED)):
             return {"next_name": node, "next_url": url}
     return {"next_name": "", "next_url": ""}
@@ -588,11 +588,10 @@ def _still_without_data(history: ClusterHistory, names: tuple[SignName, ...]) ->
     return {node for node, at_us in last_us.items() if not comeback(history, node, at_us)}
 
 
-def raft_address(case: Case, url: str, first_urls: dict[str, str]) -> dict[str, str]:
+def raft_address(case: Case, url: str) -> dict[str, str]:
     """Return the node for a connection test (`tested`), and its host and port, or placeholders for them.
 
     This is a node that didn't answer, or else the case's own node, whose peer URL is `url`.
-    `first_urls` has the first known peer URLs of each node.
     """
     node = case.values.get("silent_node") or case.node
     earlier = reversed(case.history.all("unreachable", end_us=case.end_us))
@@ -601,7 +600,7 @@ def raft_address(case: Case, url: str, first_urls: dict[str, str]) -> dict[str, 
     # In these errors, the last address belongs to the other end.
     errors = (re.search(r"(?:dial|read) tcp (?:\S+->)?(\S+):", it.values.get("error", "")) for it in failed)
     if node != case.node or not url:
-        url = "" if case.history.about("address-updated", node) else first_urls.get(node, "")
+        url = "" if case.history.about("address-updated", node) else case.history.peer_urls.get(node, "")
     for address in chain([node], (it[1] for it in errors if it), [url.partition("//")[2]]):
         if found := re.fullmatch(r"(\w[\w.-]*):(\d+)", address):
             return {"tested": node, "raft_host": found[1], "raft_port": found[2]}

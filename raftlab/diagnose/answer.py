@@ -140,11 +140,7 @@ def _diagnosis(timeline: Timeline, name: str, history: ClusterHistory) -> Diagno
         can_test = writes == WRITES_UNKNOWN and not endangers_data and can_test_writes(known)
         ending = sentences(state, other_trouble(known, findings))
         is_verdict = known.has_alarm() or known.lacks_old_data() or writes == SEEMS_OVER
-        nodes = known.voters | ({*history.files} - history.gone()) if known.voters else set()
-        nodes -= known.unused_voters().keys()
-        waiting = known.ending.searching if findings[0].kind == "new-voter-missing" else []
-        running = known.ending.support.majority or known.ending.support.half_cut or waiting
-        urls = ClientUrls(timeline.header.client_urls, nodes, running, findings)
+        urls = ClientUrls(timeline.header.client_urls, known.members(), known.nodes_to_ask(findings[0]), findings)
         write_test = urls.in_text(write_test_words(known, findings[0])) if can_test else ""
         findings = tuple(map(urls.in_finding, findings))
         return Diagnosis(

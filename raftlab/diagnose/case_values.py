@@ -9,6 +9,7 @@ from raftlab.core.model import UNKNOWN, is_etcd_id
 from raftlab.diagnose.advice import next_to_add, nodes_with_data, place_of, raft_address
 from raftlab.diagnose.case import Case
 from raftlab.diagnose.changes import is_added_again, never_answered
+from raftlab.diagnose.client_urls import usable_urls
 from raftlab.diagnose.ending import has_left
 from raftlab.diagnose.evidence import UNTIMED, Evidence, has_whole_seconds
 from raftlab.diagnose.filling import node_words
@@ -42,7 +43,7 @@ def values_of(known: Evidence, case: Case) -> dict[str, Any]:
     cannot_commit = known.ending.cannot_commit or (bool(voters) and not is_majority(running, voters))
     has_name = case.node not in ("", known_id) and not case.node.startswith(UNNAMED)
     values = {
-        **place_of(case), **case.values,
+        "client_url": "", **place_of(case), **case.values,
         "id": known_id or "ID", "name": case.node if has_name else "NAME",
         "node": case.node, "nodes": case.nodes, "others": case.others, "size": len(case.voters),
         "how_many": len(case.nodes), "count": len(case.signs), "times": _times(len(case.signs)),
@@ -56,10 +57,10 @@ def values_of(known: Evidence, case: Case) -> dict[str, Any]:
         "still_searches": any(not it.is_back for it in history.all("search", case.node)[-1:]),
         "no_leader_yet": not history.first("new-leader") and bool(start and start.values.get("term") == 0),
     }  # fmt: skip
-    values |= raft_address(case, values["peer_url"], known.timeline.header.peer_urls)
+    values |= raft_address(case, values["peer_url"])
     values["is_raft_port"] = values.get("address", "").endswith(f":{values['raft_port']}")
     values["is_other_port"] = values["raft_port"].isdigit() and not values["is_raft_port"]
-    values |= next_to_add(case, known.timeline.header.peer_urls)
+    values |= next_to_add(case)
     rest = {*voters} - {case.node}
     values["is_needed"] = bool(rest) and not cannot_commit and not is_majority(running, rest)
     values["is_shut_out"] = known.ending.support.has_majority and known.is_shut_out(case)
@@ -68,6 +69,8 @@ def values_of(known: Evidence, case: Case) -> dict[str, Any]:
     if back := case.marks.get("back"):
         values["added_again"] = is_added_again(history, case.node, case.first.at_us, back.at_us)
         values["leads_itself"] = back.peer == case.node
+    if all(it.node == case.node for it in known.outcomes if it.kind == case.kind):  # Else the advice names several.
+        values["client_url"] = usable_urls(known.timeline.header.client_urls, known.members()).get(case.node, "")
     values["peer_confirms"] = _peer_confirms_its_cluster(history, case.first)
     values["never_a_leader"] = history.never_has_a_leader()
     values.setdefault("group", known.timeline.header.group)

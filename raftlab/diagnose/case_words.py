@@ -105,7 +105,7 @@ def _finding_for(known: Evidence, cases: list[Case], together: Collection[str]) 
     if known.outcomes[cases[-1]].works_again:
         possible = ended
     case = max(possible, key=lambda it: (it.has("new_leader"), it.end_us - it.start_us))
-    kind, values = kinds()[case.kind], values_of(known, case)
+    kind, values = kinds()[case.kind], values_of(known, case) | {"together": sorted(together)}
     if case.kind in ("wiped", "files-gone", "already-bootstrapped"):  # Their first action looks for the data.
         values["misplaced"] = [it for it in values["misplaced"] if it not in together]
     steps: dict[int, ProofStep] = {}

@@ -8,7 +8,7 @@ from typing import Final
 
 from msgspec.structs import replace
 
-from raftlab.diagnose.advice import CLIENT_URL, EACH_NODE, RUNNING_NODE
+from raftlab.diagnose.advice import EACH_NODE, RUNNING_NODE
 from raftlab.diagnose.filling import fill
 from raftlab.diagnose.finding import Finding
 from raftlab.diagnose.playbook import kinds_with
@@ -17,6 +17,16 @@ from raftlab.language import tr
 _HARMLESS: Final = re.compile(r"https?://(?!0\.0\.0\.0)[\w.-]+:\d+", re.ASCII)
 """Users copy commands into a shell. So a URL from a log file must contain no special characters."""
 _LOOPBACK: Final = re.compile(r"//(localhost:|127\.)")
+
+
+def usable_urls(logged: dict[str, str], nodes: Collection[str]) -> dict[str, str]:
+    """Return the first client URL of each of these nodes, if a command can use it. `logged` has all client URLs."""
+    firsts = {node: logged.get(node, "").partition(",")[0] for node in sorted(nodes)}
+    # If all nodes log `localhost:2379`, this URL names no particular node.
+    urls = {node: it for node, it in firsts.items() if _HARMLESS.fullmatch(it) and [*firsts.values()].count(it) < 2}
+    if all(map(_LOOPBACK.search, firsts.values())):
+        return urls
+    return {node: it for node, it in urls.items() if not _LOOPBACK.search(it)}  # It works only on one machine.
 
 
 class ClientUrls:
@@ -29,17 +39,12 @@ class ClientUrls:
     def __init__(
         self, logged: dict[str, str], nodes: Collection[str], running: Sequence[str], findings: Sequence[Finding]
     ) -> None:
-        firsts = {node: logged.get(node, "").partition(",")[0] for node in sorted(nodes)}
-        # If all nodes log `localhost:2379`, this URL names no particular node.
-        urls = {node: it for node, it in firsts.items() if _HARMLESS.fullmatch(it) and [*firsts.values()].count(it) < 2}
-        if not all(map(_LOOPBACK.search, firsts.values())):  # Then a loopback URL works only on the node's own machine.
-            urls = {node: it for node, it in urls.items() if not _LOOPBACK.search(it)}
-        self._urls, self._replacements = urls, dict[str, str]()
-        if any(it.kind in kinds_with("data-can-differ") for it in findings):
-            return
+        urls, self._replacements = usable_urls(logged, nodes), dict[str, str]()
         if len(urls) == len(nodes) > 1:
             self._replacements[EACH_NODE] = fill(tr("The command has the client URLs of {nodes}."), {"nodes": [*urls]})
             self._replacements["EACH_NODE"] = ",".join(urls.values())
+        if any(it.kind in kinds_with("data-can-differ") for it in findings):
+            return
         troubled = {node for it in findings if it.kind not in kinds_with("spares-the-node") for node in it.nodes}
         if node := next((it for it in running if it in urls and it not in troubled), None):
             note = tr("`{url}` is {node}'s client URL in the log files.")
@@ -55,12 +60,4 @@ class ClientUrls:
     def in_finding(self, finding: Finding) -> Finding:
         """Return the finding with the known URLs in its advice."""
         new = (replace(it, command=self.in_text(it.command), reason=self.in_text(it.reason)) for it in finding.do_first)
-        if finding.kind == "forced-new-cluster" and len(finding.nodes) == 1 and finding.nodes[0] in self._urls:
-            url = self._urls[finding.nodes[0]]
-            new = (
-                replace(
-                    it, command=it.command.replace("CLIENT_URL", url), reason=it.reason.replace(CLIENT_URL, "").strip()
-                )
-                for it in new
-            )
         return replace(finding, do_first=tuple(new))

@@ -63,6 +63,20 @@ class Evidence:
         )  # fmt: skip
         self.repeats: set[int] = set()  # The steps at these positions only say how often a fatal error was logged.
 
+    def members(self) -> set[str]:
+        """Return the nodes that belong to the cluster at the end. The set is empty if the voters are unknown."""
+        nodes = self.voters | ({*self.history.files} - self.history.gone()) if self.voters else set()
+        return nodes - self.unused_voters().keys()
+
+    def nodes_to_ask(self, main: Finding) -> list[str]:
+        """Return the nodes that probably answer a command at the end, the best one first."""
+        ending = self.ending
+        if nodes := ending.support.majority or ending.support.half_cut:
+            return nodes
+        if ending.cannot_commit or ending.shutdown:  # The user can have to choose which nodes run after the repair.
+            return ending.searching if main.kind == "new-voter-missing" else []
+        return [it for it in self.history.files if it in self.voters.difference(ending.down, ending.searching)]
+
     def unused_voters(self) -> dict[str, str]:
         """Return each added voter that has never answered, with its first URL or ""."""
         missing = (it for it in self.surely_missing() if it in self.ending.unreached and is_etcd_id(it))

@@ -68,7 +68,7 @@ class ClusterHistory:
         # The effect of a command is the event right after it.
         self.commanded = {at + 1 for at in timeline.postings("CommandGiven")}
         self.is_etcd = "etcd" in timeline.header.source
-        self.listen_urls, self.cluster_tokens = timeline.header.listen_urls, timeline.header.cluster_tokens
+        self.peer_urls, self.cluster_tokens = timeline.header.peer_urls, timeline.header.cluster_tokens
         self._is_recording = timeline.header.source == OWN_RAFT
         self._lists: dict[tuple[SignName, str], list[Sign]] = defaultdict(list)
         self._by_peer: dict[tuple[SignName, str, str], list[Sign]] = {}  # `about` fills this cache.

@@ -35,10 +35,10 @@ Mark = Literal[
     "added", "alive", "as_new", "asked", "asks", "before", "before_wakes", "brief", "broke", "connected", "copy_leads",
     "corrected", "crash", "crashed", "defaults", "defragmented", "elected", "empty", "ended", "error", "expelled",
     "failed", "failure", "fatal", "flags", "follows", "handover", "heard", "ignored", "joins", "jwt", "last_node",
-    "last_restored", "last_start", "last_step_down", "lasting", "late", "leader_again", "leads", "long_timeout",
-    "lookup", "meets", "mismatch", "new", "newer", "next_leader", "old", "old_leader", "old_side", "older", "other",
-    "own", "owner", "owner_panic", "panic", "plain", "promoted", "quiet", "raised", "refusal", "refused", "removed",
-    "restart", "restarted", "restored_too", "rival", "runs", "slow", "snapshot", "starts_alone", "still_slow",
-    "stopped", "timeout", "update", "wakes",
+    "last_restored", "last_start", "last_step_down", "lasting", "late", "leader_again", "leads", "listens",
+    "long_timeout", "lookup", "meets", "mismatch", "new", "newer", "next_leader", "old", "old_leader", "old_side",
+    "older", "opens", "other", "other_opens", "own", "owner", "owner_panic", "panic", "plain", "promoted", "quiet",
+    "raised", "refusal", "refused", "removed", "restart", "restarted", "restored_too", "rival", "runs", "slow",
+    "snapshot", "starts_alone", "still_slow", "stopped", "timeout", "update", "wakes",
 ]  # fmt: skip
 """A mark gives a name to an event that belongs to a case or to a period."""

@@ -193,7 +193,7 @@ def owner_remarks(known: Evidence) -> str:
     """Return sentences that say which file belongs to which node, for the nodes that have only an ID."""
     lines = (known.history.first("line", it) for it in known.history.files if is_etcd_id(it))
     files = {it.node: PurePath(at.file).name for it in lines if it and (at := known.timeline.origin(it.position))}
-    if known.is_live or len(known.history.files) < 2 or len({*files.values()}) < len(files):
+    if known.is_live or len({*known.history.files, *known.missing}) < 2 or len({*files.values()}) < len(files):
         return ""
     return sentences(*(fill(tr("{node} wrote {file}."), {"node": it, "file": files[it]}) for it in files))
 

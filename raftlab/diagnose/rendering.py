@@ -7,7 +7,10 @@ from collections import Counter
 from pathlib import PurePath
 from string import ascii_lowercase
 from textwrap import indent
-from typing import TYPE_CHECKING, Final
+from typing import TYPE_CHECKING, Final, TypeVar
+
+from msgspec import Struct
+from msgspec.structs import replace
 
 from raftlab.core.widths import cells, wrap
 from raftlab.diagnose.ending_words import SEEMS_OVER
@@ -24,10 +27,15 @@ AFTER_MAIN: Final = tr("First follow the advice for the main finding.")
 THEN: Final = tr("Then do this:")
 _IN_FULL: Final = 3
 """The terminal shows the steps and the advice for at most this many findings."""
+_ID: Final = re.compile(r"(?a)(?<![\w/.:=@-])(?!\d+\b)[0-9a-f]{14,16}(?![\w/-]|\.\w)")
+"""Matches an ID of etcd, unless it is part of a path, an address or a file name."""
+_ID_DIGITS: Final = 6
+S = TypeVar("S", bound=Struct)
 
 
 def as_text(diagnosis: Diagnosis, width: int = 100) -> str:
     """Return the answer for a terminal. Commands are never wrapped, so that you can copy them."""
+    diagnosis = _with_short_ids(diagnosis)
     lines: list[str] = []
     noted: set[str] = set()
 
@@ -67,7 +75,7 @@ def as_text(diagnosis: Diagnosis, width: int = 100) -> str:
 
 def as_markdown(diagnosis: Diagnosis) -> str:
     """Return the answer as Markdown, with all findings in full."""
-    parts = []
+    diagnosis, parts = _with_short_ids(diagnosis), []
     noted: set[str] = set()
     for number, finding in enumerate(diagnosis.findings):
         headline = tr("Also found: {headline}", headline=finding.headline) if number else finding.headline
@@ -85,6 +93,28 @@ def as_markdown(diagnosis: Diagnosis) -> str:
             parts += [_once(action.note, noted), risk, indent(action.command, " " * 4), reason]
         parts.append("" if number else _escaped(diagnosis.write_test))
     return "\n\n".join(filter(None, parts)) or _escaped(diagnosis.headline)
+
+
+def _with_short_ids(diagnosis: Diagnosis) -> Diagnosis:
+    """Keep only the first digits of each ID in the sentences. Commands, quotations and similar IDs stay whole."""
+    starts = Counter(it[:_ID_DIGITS] for it in {*_ID.findall(repr(diagnosis))})
+
+    def start(found: re.Match[str]) -> str:
+        is_code = found.string.count("`", 0, found.start()) % 2
+        return found[0] if is_code or starts[found[0][:_ID_DIGITS]] > 1 else found[0][:_ID_DIGITS]
+
+    def short(part: S, *fields: str) -> S:
+        return replace(part, **{it: _ID.sub(start, getattr(part, it)) for it in fields})
+
+    findings = (
+        replace(
+            short(finding, "headline", "effect"),
+            steps=tuple(short(it, "text") for it in finding.steps),
+            do_first=tuple(short(it, "text", "reason", "risk") for it in finding.do_first),
+        )
+        for finding in diagnosis.findings
+    )
+    return replace(short(diagnosis, "headline", "ending", "remarks", "write_test"), findings=tuple(findings))
 
 
 def next_step(diagnosis: Diagnosis) -> str:

@@ -97,7 +97,6 @@ class Imported(Struct):
     peer_urls: dict[str, str] = {}
     client_urls: dict[str, str] = {}
     plain_clients: bool = False
-    listen_urls: dict[str, str] = {}
     cluster_tokens: dict[str, str] = {}
 
 

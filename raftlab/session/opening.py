@@ -184,7 +184,6 @@ def _open(
         clock_jumps=imported.clock_jumps,
         unclear_gaps=imported.unclear_gaps,
         peer_urls=imported.peer_urls,
-        listen_urls=imported.listen_urls,
         client_urls=imported.client_urls,
         plain_clients=imported.plain_clients,
         cluster_tokens=imported.cluster_tokens,

@@ -16,6 +16,7 @@ from raftlab.core.linearizability import (
     Operation,
     Verdict,
     check,
+    explanations,
     nearby,
     partitions,
     unique_values,
@@ -198,11 +199,12 @@ def test_values_that_were_possible_in_words() -> None:
     )
 
 
-def test_values_of_what_was_in_flight_or_lost_were_possible_too() -> None:
+def test_values_of_what_was_in_flight_or_lost_were_possible_too(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(explanations, "_never_written", lambda *_: None)  # This reason would come first.
     twice = wrote("1", 0, 1), wrote("1", 20, 21), read("1", 30, 31)
 
     lost = wrote("3", 2, None), wrote("4", 5, None)
-    assert only(*twice, wrote("2", 2, 9), *lost, added(1, "9", 4, 5)).words.endswith("1, 2 or 3 at that time")
+    assert only(*twice, wrote("2", 2, 9), *lost, read("7", 4, 5)).words.endswith("1, 2 or 3 at that time")
 
 
 @pytest.mark.parametrize(

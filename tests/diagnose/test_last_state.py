@@ -44,7 +44,7 @@ def test_the_last_fatal_error_comes_before_the_warnings_of_an_earlier_start() ->
     ("pattern", "words"),
     [
         ("n3.*", "Perhaps the node at this address is not n2."),
-        ("*", "n2 has the cluster ID 61bd3c2bc6926891, so it ignores"),
+        ("*", "n2 has the cluster ID 61bd3c, so it ignores"),
     ],
 )
 def test_only_its_own_log_file_proves_the_cluster_id_of_a_node(pattern: str, words: str) -> None:
@@ -83,7 +83,7 @@ def test_the_ending_has_no_doubt_about_writes_if_the_only_known_node_is_down() -
     ("name", "words"),
     [
         ("nofilestays-34", "at 10:56:12. raftlab found no sign that this trouble has ended."),
-        ("nodial-35", "it logged the listen address http://10.99.0.3:2390."),
+        ("nodial-35", "the listen address http://10.99.0.3:2390.  (n3.log.gz:5)"),
         ("corrupt-35", "hashkv --cluster --rev=REVISION"),
         ("dead-35", "Near the end of these files (07:26:"),
         ("diskhang-35", "n2 lost its role as the leader, and its requests stayed slow or timed out."),

@@ -141,6 +141,45 @@ def test_a_long_defragmentation_explains_slow_requests(tmp_path: Path) -> None:
     assert [it.kind for it in found.findings] == ["defragmentation"]
 
 
+@pytest.mark.parametrize(("peer", "names"), [(B, "aaaaaa could not reach bbbbbb."), (f"{A[1:]}b", f"{A} could not")])
+def test_a_sentence_has_short_ids_if_they_differ_and_a_quotation_stays_whole(
+    peer: str, names: str, tmp_path: Path
+) -> None:
+    fails = f"W | rafthttp: health check for peer {peer} could not connect: dial tcp: {peer} is gone"
+
+    text = as_text(of_lines(tmp_path, LEADS, fails), 500)
+
+    assert text.startswith(names)
+    assert f"{peer} is gone`" in text
+
+
+def test_one_step_starts_all_nodes_whose_etcd_is_too_old(tmp_path: Path) -> None:
+    old = "cluster cannot be downgraded (current version: 3.3.1 is lower than determined cluster version: 3.4)"
+    for node in (A, B):
+        lines = f"I | raft: {node} became follower at term 2", f"C | etcdserver/membership: {old}"
+        (tmp_path / f"{node[0]}.log").write_text("".join(f"2026-03-09 02:14:00.000000 {it}\n" for it in lines))
+
+    start, check = diagnosed(tmp_path).findings[0].do_first
+
+    assert start.text == f"Start {A} and {B} with etcd 3.4 and their old data."
+    assert "endpoint health" in check.command
+
+
+def test_the_elections_of_a_leader_that_a_cut_off_node_made_step_down_are_no_second_cause(tmp_path: Path) -> None:
+    asks = "[INFO] raft: Node at 10.0.0.1:8300 [Candidate] entering Candidate state"
+    lines = {
+        "05": "[WARN] raft: Failed to contact 10.0.0.2:8300 in 984ms",
+        "10": "[ERR] raft: peer 10.0.0.2:8300 has newer term, stopping replication",
+        "11": "[INFO] raft: Node at 10.0.0.1:8300 [Follower] entering Follower state",
+        "29": asks,
+        "31": asks,
+        "33": asks,
+    }
+    (tmp_path / "a.log").write_text("".join(f"2026/03/09 02:14:{at} {it}\n" for at, it in lines.items()))
+
+    assert [it.kind for it in diagnosed(tmp_path).findings] == ["returning-node"]
+
+
 def test_a_log_file_cannot_put_code_into_a_command(tmp_path: Path) -> None:
     line = {"level": "warn", "ts": "2026-03-09T02:14:05.120Z", "msg": "could not resolve host a;reboot"}
     (tmp_path / "n1.log").write_text(json.dumps(line, separators=(",", ":")) + "\n", "utf-8")

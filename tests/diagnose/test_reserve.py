@@ -67,7 +67,7 @@ def test_one_file_shows_that_a_new_voter_has_no_old_data(tmp_path: Path) -> None
     for name in "ab":
         (tmp_path / "logs" / f"{name}.log").unlink()
 
-    assert "If b16b205d5e54d7fe has never run" in as_text(diagnosed(tmp_path / "logs"), 500)
+    assert "If b16b20 has never run" in as_text(diagnosed(tmp_path / "logs"), 500)
 
 
 def test_the_effect_names_the_time_of_a_fatal_error_only_once(tmp_path: Path) -> None:

@@ -99,8 +99,8 @@ def test_a_file_with_only_the_run_of_a_copy_belongs_to_the_node_at_its_address(n
 @pytest.mark.parametrize(
     ("pattern", "words"),
     [
-        ("cid-35/n3.*", r"n3 has the cluster ID 3a420fc70fcf010a\. The node at n\d's address has 61bd3c2bc6926891"),
-        ("cid-34/n2.*", r"n2 has the cluster ID 2c23f6409287d416\. The node at \w+'s address has aef1d93d1698a851"),
+        ("cid-35/n3.*", r"n3 has the cluster ID 3a420f\. The node at n\d's address has 61bd3c"),
+        ("cid-34/n2.*", r"n2 has the cluster ID 2c23f6\. The node at \w+'s address has aef1d9"),
         ("cid-35/*", "n3 was not in the same cluster as n1 and n2"),
         ("cid-35/*", "Different tokens give different cluster IDs"),
         ("cid-35/n3.*", "A different token or different URLs give a different cluster ID"),

@@ -110,6 +110,11 @@ def _is_part_of(main: Case, case: Case, stops: int) -> bool:
         return not case.values.get("away")
     if main.kind == "late-answers" and case.kind == "many-elections":
         return main.start_us - OLD_NEWS <= case.start_us and case.end_us <= main.end_us + OLD_NEWS
+    if main.kind == "returning-node" and case.kind == "many-elections" and main.has("failed"):
+        # The old leader still looks for a new one. The failed connection is a better hint than the timeouts.
+        return (
+            not main.has("new_leader") and case.nodes == [main.first.node] and 0 <= case.start_us - main.end_us < MINUTE
+        )
     if main.kind == "log-behind" and case.kind == "unreachable" and main.marks.get("failure") in case.signs:
         return not case.has("new_leader")
     if main.kind == "new-voter-missing" and case.kind == "unreachable" and never_answered(case.history, case.node):

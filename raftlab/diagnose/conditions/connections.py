@@ -189,16 +189,27 @@ def peer_runs(case: Case) -> bool:
 
 def find_new_listen_address(case: Case) -> None:
     """Add the node's listen address to the case, if other nodes try its old address or another port of this host."""
-    addresses = [it.values["value"] for it in _listen_addresses(case)]
-    addresses = addresses or [case.history.listen_urls.get(case.node, "")]
+    settings = _listen_addresses(case)
+    addresses = [it.values["value"] for it in settings]
     tried = re.search(r"dial tcp (([\d.]+):\d+)", case.values["error"])
-    if tried and not re.search(rf"0\.0\.0\.0|::|{re.escape(tried[1])}", addresses[-1]):
+    if tried and addresses and not re.search(rf"0\.0\.0\.0|::|{re.escape(tried[1])}", addresses[-1]):
         has_moved = any(tried[1] in it for it in addresses)
         case.values["other_port"] = not has_moved and f"{tried[2]}:" in re.findall(r"[\d.]+:", addresses[-1])
         case.values["new_address"] = addresses[-1] if has_moved or case.values["other_port"] else ""
         scheme = re.match(r"https?://", next((it for it in addresses if tried[1] in it), addresses[-1]))
         case.values["old_address"] = (scheme[0] if scheme else "") + tried[1]
+        case.values["url"] = _as_peer_url(case, addresses[-1])
+        case.mark("listens", settings[-1] if len({*addresses}) == 1 else None)  # A change has its own step.
     case.values["opens"] = case.has("connected") or _connects_from_new_address(case)
+
+
+def _as_peer_url(case: Case, address: str) -> str:
+    """Return the URL at which other nodes can reach the node's listen address, or "" if this URL is unknown."""
+    old = case.history.peer_urls.get(case.node, "")
+    scheme, _, host = address.rpartition("//")
+    scheme = scheme or old.partition("//")[0]  # etcd 3.4 can log the address without a scheme.
+    is_local = host.startswith(("127.", "localhost")) and "//127." not in old
+    return f"{scheme}//{host}" if scheme and "," not in address and not is_local else ""
 
 
 def _connects_from_new_address(case: Case) -> bool:

@@ -10,7 +10,7 @@ from raftlab.core.etcd_flags import DEFAULT_PEER_URL
 from raftlab.diagnose.case import Case
 from raftlab.diagnose.changes import changes_before
 from raftlab.diagnose.ending import old_side_leader, rival_of, state_at_the_end
-from raftlab.diagnose.history import EVER, OLD_NEWS, is_majority
+from raftlab.diagnose.history import EVER, MOMENT, OLD_NEWS, is_majority
 from raftlab.diagnose.signs import MINUTE, SECOND, Sign
 
 
@@ -124,6 +124,23 @@ def ids_are_swapped(case: Case) -> bool:
     return bool(owners) and set(owners) == set(owners.values()) and case.mark("other", other)
 
 
+def find_both_directories(case: Case) -> None:
+    """Add the lines that show which data directories the two processes have opened, if these directories differ."""
+    one, other = (_directory_line(case, it) for it in (case.first, case.marks["other"]))
+    if one and other and one.values["directory"] != other.values["directory"]:
+        case.marks |= {"opens": one, "other_opens": other}
+
+
+def _directory_line(case: Case, sign: Sign) -> Sign | None:
+    """Return the line with the data directory of the process that logs `sign`, or None."""
+    history = case.history
+    if not (start := history.last("started", sign.node, end_us=sign.at_us)):
+        return None
+    lines = (history.last(it, sign.node, start.at_us - OLD_NEWS, start.at_us) for it in ("flags", "place"))
+    own = (it for it in lines if it and history.file_of(it) == history.file_of(sign))
+    return max(own, key=lambda it: it.position, default=None)
+
+
 def has_another_id(case: Case) -> bool:
     """Check that the process at the node's address has the ID of another node. We call that node the owner."""
     is_removed = case.history.first("removed", case.node, end_us=case.first.at_us)
@@ -222,6 +239,15 @@ def name_all_who_stop(case: Case) -> None:
     if leads and stop and not stop.is_back and not case.history.first("down", leads.node, leads.at_us):
         case.mark("old_side", leads)
     case.values["no_later_start"] = not case.history.first("started", case.node, case.last.at_us + OLD_NEWS)
+
+
+def cite_the_removal(case: Case) -> None:
+    """Let the steps cite the line in which a node learns of its removal. Its next line tells you to delete its data."""
+    history = case.history
+    for sign in (it for it in case.marks.values() if it.name == "removed-still-running"):
+        removal = history.last("removed", sign.node, sign.at_us - MOMENT, sign.at_us)
+        if removal and history.file_of(removal) == history.file_of(sign):
+            sign.values["proof"] = removal.position
 
 
 def _refusals_of_old_data(case: Case) -> list[Sign]:

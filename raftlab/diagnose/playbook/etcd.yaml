@@ -172,8 +172,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       reason: Set `--initial-cluster` to the value that `etcdctl member add` printed.
   works-again:
     - text: "If {still_stopped} is still down, start it with its old data."
-    - text: Check that all nodes are healthy.
-      command: etcdctl endpoint health --cluster
+    - &health {text: Check that all nodes are healthy., command: etcdctl endpoint health --cluster}
   perhaps-repaired:
     - text: "{later_restore} started from a restored snapshot at {later_restore.time}. Check whether {later_restore} has the old keys before you restore again."
       command: etcdctl --endpoints=CLIENT_URL get OLD_KEY
@@ -379,7 +378,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: "{?!no_login}Give the client the current password. Check the client's user name and roles."
       command: etcdctl --user root user get USER --detail
   request-failed: [{text: "Read the failed request in the log file. Find the client that sends this request."}]
-  cleanup-fails: [{text: "Check {node}'s free disk space, and the size of its database.", command: df -h; etcdctl --endpoints=CLIENT_URL endpoint status -w table}]
+  cleanup-fails: [{text: "Check {node}'s free disk space, and the size of its database.", command: "df -h; etcdctl --endpoints={client_url} endpoint status -w table"}]
   memory-fault:
     - text: Look for `bolt` in the lines after the error. If you don't find this word, check the machine's memory and skip the next steps.
       reason: etcd's database library is called `bolt`. It causes a memory fault if the database file is too short.
@@ -522,7 +521,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       risk: *stops-writes
       reason: While both clusters accept requests, their data becomes more and more different. After the stop, {node}'s keys are still in its data directory.
     - text: "{?only_one}{?!old_side}If {node} is still running, save its keys in a file."
-      command: etcdctl --endpoints=CLIENT_URL get "" --prefix -w json > keys.json
+      command: etcdctl --endpoints={client_url} get "" --prefix -w json > keys.json
       reason: "Perhaps clients have written to {node} since {time}. If you choose the old cluster, you can copy the missing keys from `keys.json`. This file has the keys and values in Base64."
     - text: "{?only_one}{?!old_side}Choose whose data you keep: the old cluster or {node}'s cluster. If the flag was a mistake, you usually keep the old cluster."
       wipes: true
@@ -530,7 +529,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       risk: "Risk: you give up one cluster, and lose the changes that only this cluster has, even confirmed ones."
     - text: "{?only_one}{?!old_side}If you choose {node}'s cluster, stop the other nodes, and keep a copy of their data. Make sure that {node} runs, and add the other nodes to its cluster one by one. The command below adds the first node. Send it to {node}."
       wipes: true
-      command: etcdctl --endpoints=CLIENT_URL member add {next_name} --peer-urls={next_url}
+      command: etcdctl --endpoints={client_url} member add {next_name} --peer-urls={next_url}
       reason: *start-one
       risk: *start-one-risk
     - text: "{?only_one}{?!old_side}Or, if you choose the old cluster, stop {node}, and keep a copy of its data. Start the other nodes with their old data. When the old cluster has a leader, remove {node} from it. Then add {node} again. Send both commands to a node of the old cluster."
@@ -538,7 +537,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       is_fallback: true
       wipes: true
       command: *add-again
-      reason: "If etcd answers `unhealthy cluster`, wait 10 s and repeat the failed command. Then start {node} with an empty directory and `--initial-cluster-state=existing`. Set `--initial-cluster` to the value that `etcdctl member add` printed."
+      reason: "The other nodes can start, because only {node}'s data says that they were removed. If etcd answers `unhealthy cluster`, wait 10 s and repeat the failed command. Then start {node} with an empty directory and `--initial-cluster-state=existing`. Set `--initial-cluster` to the value that `etcdctl member add` printed."
     - text: "{?only_one}{old_side} leads the old cluster again. Keep a copy of {node}'s data, but don't start {node} with this data."
       wipes: true
       reason: "If {node} starts with this data, the other nodes stop. Remove {node} from their cluster, and add it again. Use `etcdctl member remove` and `etcdctl member add`. Then start {node} with an empty directory and `--initial-cluster-state=existing`."
@@ -719,8 +718,10 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       reason: "Port {raft_port} is {node}'s port for other nodes, in `--listen-peer-urls`. If you change it, the cluster must store the new URL. That needs a leader. Look up the node's ID with `etcdctl member list`, and run `etcdctl member update ID --peer-urls=NEW_URL`."
     - text: "{?address}{?!is_raft_port}{?!is_other_port}{?!back}If that process isn't an etcd node that you need, free the port or give {node} another port. Then start {node}."
       reason: If you change the port that other nodes connect to, the cluster must store the new URL. That needs a leader. Look up the node's ID with `etcdctl member list`, and run `etcdctl member update ID --peer-urls=NEW_URL`.
-  version-too-old: [{text: "Start {node} with etcd {needed_version} and its old data.", reason: "An older minor version can't use this data. To go back, follow etcd's downgrade guide, or restore a backup from before the upgrade."}]
-  version-skew: [{text: "Start {node} with the version that the cluster uses.", reason: "Upgrade only one minor version at a time. An older minor version can't use this data. To go back, follow etcd's downgrade guide, or restore a backup from before the upgrade."}]
+  version-too-old:
+    - {text: "Start {together} with etcd {needed_version} and <together:its|their> old data.", reason: "An older minor version can't use this data. To go back, follow etcd's downgrade guide, or restore a backup from before the upgrade."}
+    - *health
+  version-skew: [{text: "Start {together} with the version that the cluster uses.", reason: "Upgrade only one minor version at a time. An older minor version can't use this data. To go back, follow etcd's downgrade guide, or restore a backup from before the upgrade."}, *health]
   no-access:
     - text: "Check {node}'s setting `--data-dir`. {node} used `{old_directory}` before, but the error names `{directory}`."
       reason: If this change was a mistake, undo it and start the node. If a command line has a flag twice, etcd uses the last value.
@@ -782,7 +783,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
   slow-disk:
     - &fsync
       text: "Measure the speed of the <same_trouble:disk|disks> on {same_trouble}."
-      command: curl -s CLIENT_URL/metrics | grep -E 'wal_fsync.*(0.008"|count)'
+      command: curl -s {client_url}/metrics | grep -E 'wal_fsync.*(0.008"|count)'
       reason: Run this command twice, one minute apart. It counts the writes within 8 ms (`le="0.008"`) and all writes (`_count`). If more than 1% of the new writes took longer, the disk is probably too slow for etcd.
     - text: Move other programs to another disk, or give etcd its own SSD.
   slow-disks:
@@ -835,7 +836,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       starts: [voters]
     - &keep-address  # Without a majority, this is no alternative: it needs the steps above.
       text: "{?cannot_commit}{?new_address}If {node} must keep listening at {new_address}, give the cluster {node}'s new peer URL."
-      command: etcdctl member update {id} --peer-urls=URL
+      command: etcdctl member update {id} --peer-urls={url}
       reason: This command needs a majority. Also put this URL into the node's `--initial-advertise-peer-urls`.
     - {<<: *keep-address, text: "{?enough}{?new_address}If {node} must keep listening at {new_address}, give the cluster {node}'s new peer URL.", is_fallback: true}
     - text: "{?!new_address}Compare {node}'s `--listen-peer-urls` with {node}'s peer URL in the output of this command."

@@ -47,12 +47,15 @@ swapped:
   sign: wrong-id
   about: cluster
   when: [ids_are_swapped]
+  add: [find_both_directories]
   headline: "{nodes} had swapped their data directories or their addresses."
   effect: "From {time} on, messages reached the wrong node."
   steps:
     first: "The process at {peer}'s address has the ID of {owner}."
     other: "The process at {other.peer}'s address has the ID of {other.owner}."
     panic: "The process at {stops_at}'s address stops."
+    opens: "The process at {peer}'s address starts with the data directory `{opens.directory}`."
+    other_opens: "The process at {other.peer}'s address starts with the data directory `{other_opens.directory}`."
     stop: [&begins "{?stop.is_signal}{stop} gets a signal, and starts to shut down.", "{?stop.seen}{stop} stops."]
 old-id:
   traits: [removal]
@@ -254,9 +257,9 @@ disk-error:
   headline: ["{?full}{node}'s disk was full.", "Leader {node} could not write to its disk, and {new_leader} replaced it.", "{node} could not write to its disk."]
   together: "{nodes} could not write to their disks."
   effect: &can-be-fatal
-    - "{node} stops at {ends.time}, and restarts at {back.time}."
-    - "{?ends_at_once}{node} stops at {ends.time}."
-    - "{?ends}The files show this at {time}. {node} stops at {ends.time}."
+    - &stops-and-restarts "{node} stops at {ends.time}, and restarts at {back.time}."
+    - &stops-at-once "{?ends_at_once}{node} stops at {ends.time}."
+    - &stops-later "{?ends}The files show this at {time}. {node} stops at {ends.time}."
   steps: {first: &logs-or-stops ["{?retry}{first} stops with this message: `{text}`.", *logs], last: &again-or-stops ["After a restart at {retry.time}, {last} stops again: `{last.text}`.", "{?last.fatal}{last} stops with this message: `{last.text}`.", &again "{last} logs the same problem again. The files show it at least {count} times."], new_leader: &leads ["{new_leader} leads term {new_leader.term}.", "{new_leader} leads."]}
 
 # -- identity ----------------------------------------------------------------------------------------------------
@@ -364,7 +367,7 @@ stranger:
 forced-new-cluster:
   traits: [explained, data-can-differ, forces-out, removal]
   until: works-again
-  add: [name_all_who_stop]
+  add: [name_all_who_stop, cite_the_removal]
   headline:
     - "{node} was started with `--force-new-cluster`, but {rival} still led the old cluster."
     - "{node} was started with `--force-new-cluster`, and formed a cluster without the other nodes."
@@ -457,7 +460,7 @@ certificate-revoked:
   headline: "{node} refused a revoked certificate."
   together: "{nodes} refused revoked certificates."
   effect: *refuse
-  steps: {first: "{first} refuses the certificate with the serial number {serial}.", last: "The files show this problem at least {times}."}
+  steps: {first: "{first} refuses the certificate with the serial number `{serial}`.", last: "The files show this problem at least {times}."}
 name-not-allowed:
   headline: "{node} refused certificates, because they contained names that were not allowed."
   together: "{nodes} refused certificates, because these certificates contained names that were not allowed."
@@ -503,6 +506,7 @@ majority-removed:
   sign: removed-still-running
   about: cluster
   when: [nobody_saw_a_removal]
+  add: [cite_the_removal]
   unless: [old-id, removed-still-running]
   headline: "{nodes} stopped: another node told them that they were removed."
   effect: "The files show this at {time}. Another node was probably started with `--force-new-cluster`, because a normal removal affects only one node."
@@ -512,6 +516,7 @@ removal-unseen:
   until: works-again
   sign: removed-still-running
   when: [no_file_shows_the_removal]
+  add: [cite_the_removal]
   unless: [node, forced-new-cluster]
   headline: "{node} stopped: another node told it that it was removed."
   together: "{nodes} stopped: another node told them that they were removed."
@@ -659,7 +664,12 @@ file-limit:
     - "{?ran_out}{node} ran out of open files."
     - "{node} needed a higher limit for open files and connections."
   together: ["{?ran_out}{nodes} ran out of open files.", "{nodes} needed a higher limit for open files and connections."]
-  effect: *can-be-fatal
+  effect:
+    - "{?ran_out}{node} stops at {ends.time}, and restarts at {back.time}. Perhaps clients couldn't connect to {node} even before this stop."
+    - "{?ran_out}{?ends_at_once}{node} stops at {ends.time}. Perhaps clients couldn't connect to {node} even before this stop."
+    - *stops-and-restarts
+    - *stops-at-once
+    - *stops-later
   steps: {<<: *line-steps, first: ["{?first.fatal}{first} stops with this message: `{text}`.", *logs], new_leader: *leads}
 no-memory:
   traits: [stops-again]
@@ -951,7 +961,7 @@ not-listening:
   effect:
     - "{?opens}{others} could not open a connection to {node}. But {node} opened a connection itself. So {node} can often still get entries. But if {node} falls behind, it can't get a snapshot."
     - "{others} could not connect to {node}."
-  steps: {first: *no-connection, runs: ["{?other_port}{node} writes to its log file, so it is running. At its start, it logged the listen address {new_address}.", "{node} writes to its log file, so it is running."], connected: "{connected} has a connection with {node}, so {node} is running.", stop: *stops}
+  steps: {first: *no-connection, listens: "{node} starts with the listen address {new_address}.", runs: "{node} writes to its log file, so it is running.", connected: "{connected} has a connection with {node}, so {node} is running.", stop: *stops}
 crashed:
   sign: down
   each: sign

@@ -56,7 +56,7 @@ def settings(builder: Builder, member: Member, fact: Fact, first: int = 0) -> st
         if not text.startswith("--"):
             note = stored("raftlab found a risky setting: {setting}", setting=text)
             builder.trace.emit(e.SourceNoted, member.name, text=note)
-        elif max(map(len, values)) > 1 or _LONG_TIMEOUT.fullmatch(text):
+        elif max(map(len, values)) > 1 or _LONG_TIMEOUT.fullmatch(text) or _has_other_port(builder, member, text):
             builder.trace.emit(e.SourceNoted, member.name, text=_NO_FLAG.sub("", text))
         if text.startswith("--data-dir="):  # A repair can need the node's data directory and URL.
             place = _place_note(text.partition("=")[2], builder.names.urls(member.id))
@@ -65,6 +65,14 @@ def settings(builder: Builder, member: Member, fact: Fact, first: int = 0) -> st
             elif fact.form == "settings" or f"--initial-advertise-peer-urls={DEFAULT_PEER_URL}" in fact.args:
                 builder.trace.emit(e.SourceNoted, member.name, text=place)
     return stored("about the start or the settings of a process")
+
+
+def _has_other_port(builder: Builder, member: Member, setting: str) -> bool:
+    """Return whether a setting makes the node listen on the host of its peer URL, but not on the port of this URL."""
+    found = re.findall(r"([\d.]+:)(\d+)", setting) if setting.startswith("--listen-peer-urls=") else []
+    urls = builder.names.urls(member.id)
+    ports = [port for host, port in found if f"//{host}" in urls]
+    return bool(ports) and not any(f":{it}" in urls for it in ports)
 
 
 def failed_starts(streams: Sequence[Sequence[Fact]]) -> set[Fact]:

@@ -114,8 +114,6 @@ def build_trace(streams: Sequence[Stream], names: Names, reports: list[FileRepor
     imported.unclear_gaps = {names.key(clock): gap_us for clock, gap_us in corrections.unclear_gaps.items()}
     imported.peer_urls = {names.key(it): urls for it in names.identifiers() if (urls := names.urls(it))}
     for (flag, node), values in names.settings.items():
-        if flag == "listen-peer-urls" and node and len(values) == 1 and names.urls(node) not in values:
-            imported.listen_urls[names.key(node)] = min(values)
         if flag == "advertise-client-urls" and node and len(values) == 1:
             imported.client_urls[names.key(node)] = min(values)
     for start in (it for facts in ordered for it in facts if it.form == "process_started" and it.node):
