@@ -116,8 +116,8 @@ def _diagnosis(timeline: Timeline, name: str, history: ClusterHistory) -> Diagno
         cases.sort(key=lambda it: it.first.position)  # `find_cases` can put a finished case after a later one.
         headline = fill(kinds()[cases[-1].kind].together, {**cases[-1].values, "nodes": "…"})
         outcome = outcomes[cases[-1]]
-        ends = "back" in cases[-1].marks, outcome.works_again, outcome.state is State.NO_SIGN_OF_AN_END
-        is_alone = not headline or "other_error" in cases[-1].marks or "other_refusal" in cases[-1].marks
+        ends = cases[-1].is_back, outcome.works_again, outcome.state is State.NO_SIGN_OF_AN_END
+        is_alone = not headline or cases[-1].has("other_error") or cases[-1].has("other_refusal")
         alike.setdefault(key if is_alone else (headline, *ends), []).append(cases)
     findings = tuple(with_changes(known, joined_finding(known, groups), groups[0][-1]) for groups in alike.values())
     findings = tuple(with_lost_majority(known, it) for it in findings)
@@ -140,11 +140,7 @@ def _diagnosis(timeline: Timeline, name: str, history: ClusterHistory) -> Diagno
         can_test = writes == WRITES_UNKNOWN and not endangers_data and can_test_writes(known)
         ending = sentences(state, other_trouble(known, findings))
         is_verdict = known.has_alarm() or known.lacks_old_data() or writes == SEEMS_OVER
-        nodes = known.voters | ({*history.files} - history.gone()) if known.voters else set()
-        nodes -= known.unused_voters().keys()
-        waiting = known.ending.searching if findings[0].kind == "new-voter-missing" else []
-        running = known.ending.support.majority or known.ending.support.half_cut or waiting
-        urls = ClientUrls(timeline.header.client_urls, nodes, running, findings)
+        urls = ClientUrls(timeline.header.client_urls, known.members(), known.nodes_to_ask(findings[0]), findings)
         write_test = urls.in_text(write_test_words(known, findings[0])) if can_test else ""
         findings = tuple(map(urls.in_finding, findings))
         return Diagnosis(

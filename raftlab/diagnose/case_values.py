@@ -9,6 +9,7 @@ from raftlab.core.model import UNKNOWN, is_etcd_id
 from raftlab.diagnose.advice import next_to_add, nodes_with_data, place_of, raft_address
 from raftlab.diagnose.case import Case
 from raftlab.diagnose.changes import is_added_again, never_answered
+from raftlab.diagnose.client_urls import usable_urls
 from raftlab.diagnose.ending import has_left
 from raftlab.diagnose.evidence import UNTIMED, Evidence, has_whole_seconds
 from raftlab.diagnose.filling import node_words
@@ -42,50 +43,49 @@ def values_of(known: Evidence, case: Case) -> dict[str, Any]:
     cannot_commit = known.ending.cannot_commit or (bool(voters) and not is_majority(running, voters))
     has_name = case.node not in ("", known_id) and not case.node.startswith(UNNAMED)
     values = {
-        **place_of(case), **case.values,
+        "client_url": "", **place_of(case), **case.values,
         "id": known_id or "ID", "name": case.node if has_name else "NAME",
         "node": case.node, "nodes": case.nodes, "others": case.others, "size": len(case.voters),
         "how_many": len(case.nodes), "count": len(case.signs), "times": _times(len(case.signs)),
         "tries": _times(case.values.get("tries", 0)), "length_us": case.end_us - case.start_us,
         "time": known.time(case.start_us), "end": known.time(case.end_us),
-        "not_back": "back" not in case.marks, **nodes_with_data(case, voters, running),
+        **nodes_with_data(case, voters, running),
         "belongs": case.node not in history.gone() and not has_left(history, case.node),
         "has_log_files": not known.is_live, "cause_unknown": not _is_explained(known, case),
         "cannot_commit": cannot_commit, "enough": not cannot_commit, "several": len(voters) != 1,
         "can_be_down": bool(known.ending.down or known.missing or not voters),
-        "still_searches": any("back" not in it.marks for it in history.all("search", case.node)[-1:]),
+        "still_searches": any(not it.is_back for it in history.all("search", case.node)[-1:]),
         "no_leader_yet": not history.first("new-leader") and bool(start and start.values.get("term") == 0),
     }  # fmt: skip
-    values |= raft_address(case, values["peer_url"], known.timeline.header.peer_urls)
+    values |= raft_address(case, values["peer_url"])
     values["is_raft_port"] = values.get("address", "").endswith(f":{values['raft_port']}")
     values["is_other_port"] = values["raft_port"].isdigit() and not values["is_raft_port"]
-    values |= next_to_add(case, known.timeline.header.peer_urls)
+    values |= next_to_add(case)
     rest = {*voters} - {case.node}
     values["is_needed"] = bool(rest) and not cannot_commit and not is_majority(running, rest)
     values["is_shut_out"] = known.ending.support.has_majority and known.is_shut_out(case)
     values["rest_is_down"] = {*values.get("rest", ())} <= {*known.ending.down}
     values["all_run"] = {*case.nodes}.isdisjoint({*known.ending.down, *history.gone()})
-    values["not_needed"] = not values["is_needed"]
     if back := case.marks.get("back"):
         values["added_again"] = is_added_again(history, case.node, case.first.at_us, back.at_us)
         values["leads_itself"] = back.peer == case.node
+    if all(it.node == case.node for it in known.outcomes if it.kind == case.kind):  # Else the advice names several.
+        values["client_url"] = usable_urls(known.timeline.header.client_urls, known.members()).get(case.node, "")
     values["peer_confirms"] = _peer_confirms_its_cluster(history, case.first)
     values["never_a_leader"] = history.never_has_a_leader()
     values.setdefault("group", known.timeline.header.group)
     values["no_other_way"] = not (cannot_commit and values["can_recover"])
-    values["region"] = values["group"] if "raft-rs" in known.timeline.header.source else ""
-    values["no_group"] = not values["group"]
+    values["region"] = known.region
     _add_line_details(known, case, values)
     also = values.get("also") if case.kind == "new-voter-missing" else None
     if also and len(also) == 1 and never_answered(history, also[0]):
         values["also_url"] = known.timeline.header.peer_urls.get(also[0], "")
     # After a new connection, etcd repeats its last error for a few seconds.
     values["is_old_error"] = bool(back and 0 < case.marks["first"].at_us - back.at_us < OLD_NEWS)
-    values["not_fatal"] = "ends" not in case.marks
     values["one_try"] = case.values.get("tries") == 1
     values["elections"] = len(case.nodes) == 1 and case.values.get("tries", 0) > 1 and case.values["tries"]
     values["has_recovered"] = _has_recovered(known, case) and not (cannot_commit or values["still_searches"])
-    noticed_us = (case.marks[it].at_us for it in ("new_leader", "broke") if it in case.marks)
+    noticed_us = (case.marks[it].at_us for it in ("new_leader", "broke") if case.has(it))
     values["earliest"] = known.time(min((case.start_us, *noticed_us)))
     values["one_moment"] = values["time"] == values["end"]
     for key in [key for key in values if key.endswith("_us")]:
@@ -127,7 +127,7 @@ def _add_marks(known: Evidence, case: Case, values: dict[str, Any]) -> None:
     if outcome.works_again and outcome.sign:
         marks["works_again"] = outcome.sign
         values["same_id"] = case.node in outcome.nodes
-        if (stop := marks.get("stopped")) and stop.node in known.ending.down and "back" not in stop.marks:
+        if (stop := marks.get("stopped")) and stop.node in known.ending.down and not stop.is_back:
             values["still_stopped"] = stop.node
     for mark, sign in marks.items():
         values |= {f"{mark}.{key}": value for key, value in sign.values.items()}
