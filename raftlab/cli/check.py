@@ -25,10 +25,10 @@ from raftlab.cli.options import Number, format_option
 from raftlab.cli.output import print_json, say
 from raftlab.core.errors import RaftlabError, TraceError
 from raftlab.files import check_readable, refuse_input
+from raftlab.importers.own_raft import porcupine
 from raftlab.importers.source import Source
 from raftlab.jobs import cores
 from raftlab.language import tr
-from raftlab.own_raft import porcupine
 from raftlab.own_raft.answer import check_all
 from raftlab.own_raft.folders import check_class
 from raftlab.own_raft.runs import PORCUPINE, RECORDING, Run, by_test

@@ -8,11 +8,11 @@ from typing import Final
 
 from raftlab.cli.output import role_word, say, table
 from raftlab.core.invariants.recorded import State
+from raftlab.importers.own_raft.porcupine import read_history
+from raftlab.importers.own_raft.reader import trace_of
+from raftlab.importers.own_raft.recording import read_recording
 from raftlab.importers.source import Source
 from raftlab.language import shown, tr
-from raftlab.own_raft.porcupine import read_history
-from raftlab.own_raft.reader import trace_of
-from raftlab.own_raft.recording import read_recording
 
 _MOST_ROWS: Final = 10
 

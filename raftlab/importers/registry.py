@@ -25,6 +25,7 @@ from raftlab.importers.etcd.trace import build_trace
 from raftlab.importers.etcd.wal import reader as etcd_wal
 from raftlab.importers.etcd.wire import reader as etcd_wire
 from raftlab.importers.imported import FileReport, Imported, without_collector
+from raftlab.importers.own_raft import reader as own_raft
 from raftlab.importers.pasted import clean_head
 from raftlab.importers.patterns.events import check_samples, read_with
 from raftlab.importers.patterns.format_file import read_detect, read_format
@@ -32,7 +33,6 @@ from raftlab.importers.source import Source, Unread, gather_sources, head_of
 from raftlab.importers.text_log import INCOMPLETE
 from raftlab.importers.unrelated import check_related
 from raftlab.language import sentences, shown, stored, tr
-from raftlab.own_raft import reader as own_raft
 from raftlab.trace.writer import is_ours
 
 if TYPE_CHECKING:

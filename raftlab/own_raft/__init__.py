@@ -1,5 +1,5 @@
-"""Check a recording of a user's own Raft. A recording has one line of JSON for each change of a node's state.
+"""Run the tests of a user's own Raft, and explain the rules that their recordings break.
 
-`recording` reads the lines, and `core.invariants.recorded` checks them. `reader` turns them into events for the other
-commands. `answer` returns the result as data, for the terminal, the site and HTML pages.
+`importers.own_raft` reads the recordings. `answer` returns the result as data, for the terminal, the site and HTML
+pages.
 """

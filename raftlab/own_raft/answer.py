@@ -16,12 +16,12 @@ from raftlab.core.model import CANDIDATE, FOLLOWER, LEADER
 from raftlab.core.times import has_date
 from raftlab.core.widths import cut
 from raftlab.importers.imported import without_collector
+from raftlab.importers.own_raft.reader import kept_votes, trace_of
+from raftlab.importers.own_raft.recording import Recording, read_recording
 from raftlab.importers.source import Source
 from raftlab.language import listed, sentences, shown, tr
 from raftlab.own_raft import timers
 from raftlab.own_raft.facts import facts
-from raftlab.own_raft.reader import kept_votes, trace_of
-from raftlab.own_raft.recording import Recording, read_recording
 from raftlab.own_raft.rules import RULES, RuleTexts
 
 if TYPE_CHECKING:

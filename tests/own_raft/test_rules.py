@@ -5,8 +5,8 @@ from pathlib import Path
 import pytest
 
 from raftlab.diagnose import diagnose
+from raftlab.importers.own_raft.recording import Line
 from raftlab.own_raft.answer import check
-from raftlab.own_raft.recording import Line
 from raftlab.own_raft.rules import RULES
 from raftlab.scene.scene import Show
 from raftlab.session import open_traces

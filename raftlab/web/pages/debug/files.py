@@ -414,8 +414,8 @@ def _is_log(path: str) -> bool:
 
 
 def _is_recording(path: str) -> bool:
+    from raftlab.importers.own_raft.reader import recognises
     from raftlab.importers.source import Source  # Importing here lets the page open faster.
-    from raftlab.own_raft.reader import recognises
 
     try:
         return recognises(Source(path).head)

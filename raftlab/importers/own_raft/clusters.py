@@ -9,7 +9,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 if TYPE_CHECKING:
-    from raftlab.own_raft.recording import Line
+    from raftlab.importers.own_raft.recording import Line
 
 Lines = list[tuple["Line", str, int]]
 """A list of (line, file name, line number)."""

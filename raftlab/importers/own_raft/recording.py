@@ -17,11 +17,11 @@ from raftlab.core.log import UNKNOWN, Entry, Log
 from raftlab.core.model import FOLLOWER, LEADER, Role
 from raftlab.core.origin import OWN_RAFT
 from raftlab.importers.imported import FileReport
+from raftlab.importers.own_raft.clusters import Lines, is_numbered, split
 from raftlab.importers.printable import printable
 from raftlab.importers.source import LINE_BYTES
 from raftlab.importers.stamps import LAST_S
 from raftlab.language import stored, tr
-from raftlab.own_raft.clusters import Lines, is_numbered, split
 
 if TYPE_CHECKING:
     from collections.abc import Sequence

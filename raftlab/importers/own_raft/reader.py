@@ -12,9 +12,9 @@ from raftlab.core.log import UNKNOWN
 from raftlab.core.model import CANDIDATE, FOLLOWER, LEADER, PRE_CANDIDATE, UP, Config
 from raftlab.core.origin import Origin
 from raftlab.importers.imported import Imported
+from raftlab.importers.own_raft import porcupine
+from raftlab.importers.own_raft.recording import KIND, Recording, read_recording
 from raftlab.language import stored
-from raftlab.own_raft import porcupine
-from raftlab.own_raft.recording import KIND, Recording, read_recording
 
 if TYPE_CHECKING:
     from collections.abc import Sequence
