@@ -53,7 +53,7 @@ def ask_first(step: Step) -> None:
     """Send a PreVote to the other voters (dissertation 9.6). The node counts its own yes after its next Ready."""
     node = step.node
     step.because(step.emit(e.BecamePreCandidate(*step.stamp, "ask_first", node.current_term)))
-    step.emit(e.VoteCounted(*step.stamp, "ask_first", node.name, True, node.current_term, True))
+    step.emit(e.VoteCounted(*step.stamp, "ask_first", node.name, granted=True, term=node.current_term, pre=True))
     request = m.PreVote(node.current_term, node.log.last_index, node.log.last_term)
     for peer in voting_peers(step):
         step.send(peer, request, "ask_first")
@@ -97,11 +97,11 @@ def grant_pre_vote(step: Step, candidate: str, request: m.PreVote) -> None:
     elif not step.rules.compare_logs(step, request):
         reason = "log"
     else:
-        step.emit(e.VoteGranted(*step.stamp, "grant_pre_vote", candidate, asked, True))
-        step.send(candidate, m.PreVoteReply(request.term, True), "grant_pre_vote")
+        step.emit(e.VoteGranted(*step.stamp, "grant_pre_vote", candidate, asked, pre=True))
+        step.send(candidate, m.PreVoteReply(request.term, granted=True), "grant_pre_vote")
         return
-    step.emit(e.VoteRefused(*step.stamp, "grant_pre_vote", candidate, reason, term, True))
-    step.send(candidate, m.PreVoteReply(term, False), "grant_pre_vote")
+    step.emit(e.VoteRefused(*step.stamp, "grant_pre_vote", candidate, reason, term, pre=True))
+    step.send(candidate, m.PreVoteReply(term, granted=False), "grant_pre_vote")
 
 
 def count_vote(step: Step, voter: str, reply: m.RequestVoteReply) -> None:
@@ -147,4 +147,4 @@ def reject_stale_term(step: Step, sender: str, message: m.Message) -> None:
     """Ignore a message with a lower term (§5.1). With PreVote or CheckQuorum, tell an old leader the new term."""
     options = member_of(step).options
     if (options.check_quorum or options.pre_vote) and isinstance(message, m.AppendEntries | m.Heartbeat):
-        step.send(sender, m.AppendEntriesReply(step.node.current_term, True), "reject_stale_term")
+        step.send(sender, m.AppendEntriesReply(step.node.current_term, success=True), "reject_stale_term")

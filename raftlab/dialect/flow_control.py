@@ -54,7 +54,8 @@ def handle_append_entries(step: Step, leader: str, message: AppendEntries) -> No
         return
     if prev < node.commit_index:
         step.rules.hear_leader(step, leader)
-        step.send(leader, AppendEntriesReply(node.current_term, True, node.commit_index), "append_entries")
+        reply = AppendEntriesReply(node.current_term, success=True, match_index=node.commit_index)
+        step.send(leader, reply, "append_entries")
     elif step.rules.check_consistency(step, message):
         replication.handle_append_entries(step, leader, message)
     else:
@@ -62,7 +63,9 @@ def handle_append_entries(step: Step, leader: str, message: AppendEntries) -> No
         step.because(step.emit(AppendRefused(*step.stamp, "check_consistency", leader, prev)))
         hint = last_fitting(node.log, min(prev, node.log.last_index), message.prev_log_term)
         hint_term = node.log.term_at(hint) or 0
-        refusal = AppendEntriesReply(node.current_term, False, 0, prev, hint_term, hint + 1)
+        refusal = AppendEntriesReply(
+            node.current_term, success=False, rejected_index=prev, conflict_term=hint_term, conflict_index=hint + 1
+        )
         step.send(leader, refusal, "check_consistency")
 
 

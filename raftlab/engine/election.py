@@ -73,11 +73,11 @@ def reject_stale_term(step: Step, sender: str, message: Message) -> None:
     if isinstance(message, RequestVote | PreVote):
         pre = kind is PreVote
         step.emit(VoteRefused(*step.stamp, "reject_stale_term", sender, reason="term", term=message.term, pre=pre))
-        reply = PreVoteReply(term, False) if pre else RequestVoteReply(term, False)
+        reply = PreVoteReply(term, granted=False) if pre else RequestVoteReply(term, granted=False)
         step.send(sender, reply, "reject_stale_term")
     elif isinstance(message, AppendEntries):
         step.emit(AppendRefused(*step.stamp, "reject_stale_term", sender, message.prev_log_index, "term"))
-        refusal = AppendEntriesReply(term, False, 0, message.prev_log_index)
+        refusal = AppendEntriesReply(term, success=False, rejected_index=message.prev_log_index)
         step.send(sender, refusal, "reject_stale_term")
     elif isinstance(message, InstallSnapshot):
         step.send(sender, InstallSnapshotReply(term), "reject_stale_term")

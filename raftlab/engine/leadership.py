@@ -96,7 +96,7 @@ def grant_pre_vote(step: Step, candidate: str, request: PreVote) -> None:
         refuse_older_log(step, candidate, pre=True)
         granted = False
     else:
-        step.emit(VoteGranted(*step.stamp, "grant_pre_vote", candidate, term, True))
+        step.emit(VoteGranted(*step.stamp, "grant_pre_vote", candidate, term, pre=True))
         granted = True
     step.send(candidate, PreVoteReply(term, granted), "grant_pre_vote")
 
@@ -106,7 +106,8 @@ def count_pre_vote(step: Step, voter: str, reply: PreVoteReply) -> None:
     node = step.node
     if node.role is not PRE_CANDIDATE or voter in node.votes:
         return
-    step.because(step.emit(VoteCounted(*step.stamp, "count_pre_vote", voter, reply.granted, node.current_term, True)))
+    counted = VoteCounted(*step.stamp, "count_pre_vote", voter, reply.granted, node.current_term, pre=True)
+    step.because(step.emit(counted))
     if reply.granted and step.rules.is_quorum(step, [name for name, yes in node.votes.items() if yes]):
         step.rules.start_election(step)
 

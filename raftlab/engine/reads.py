@@ -148,7 +148,7 @@ def handle_read_index(step: Step, follower: str, message: ReadIndex) -> None:
     if step.node.role is LEADER:
         start_read(step, message.context, "", "", 0, follower)
     else:
-        step.emit(RequestIgnored(*step.stamp, "follower_read", follower, "leader", True))
+        step.emit(RequestIgnored(*step.stamp, "follower_read", follower, "leader", is_read=True))
 
 
 def handle_read_index_reply(step: Step, leader: str, message: ReadIndexReply) -> None:

@@ -221,7 +221,7 @@ def acknowledge(step: Step, leader: str, message: AppendEntries, equal_up_to: in
     This node doesn't confirm its later entries, because they might not be in the leader's log.
     """
     node = step.node
-    reply = AppendEntriesReply(node.current_term, True, equal_up_to, clock_us=message.clock_us)
+    reply = AppendEntriesReply(node.current_term, success=True, match_index=equal_up_to, clock_us=message.clock_us)
     if node.disk is None:  # `promise` would do the same, but this code runs for every heartbeat.
         step.send_to(step, leader, reply, "append_entries")
     else:
