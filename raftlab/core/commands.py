@@ -6,6 +6,10 @@ goes to the current leader. Durations are in microseconds. The groups of a parti
 
 from __future__ import annotations
 
+from functools import reduce
+from operator import or_
+from typing import TYPE_CHECKING
+
 from msgspec import Struct
 
 from raftlab.core.log import UNKNOWN
@@ -193,8 +197,7 @@ class TakeSnapshot(Command, frozen=True):
     node: str
 
 
-AnyCommand = (
-    Propose | Read | Crash | Restart | Pause | Resume | Partition | Heal | SetLink | DropMessage | DuplicateMessage
-    | SetTimer | SetParameters | TransferLeadership | ChangeMembers | LeaveJoint | Remove | TakeSnapshot | SetClock
-    | SetDisk | StallDisk | Watch | KeepAlive
-)  # fmt: skip
+if TYPE_CHECKING:
+    AnyCommand = Command
+else:  # To decode a command, msgspec needs the union of all classes.
+    AnyCommand = reduce(or_, Command.__subclasses__())

@@ -142,7 +142,7 @@ def check(cluster: Cluster, command: AnyCommand, now_us: int = 0) -> None:
         if name not in cluster.nodes:
             raise CommandError(_why_missing(cluster, name))
     if errors := _WRONG_STATUS.get(type(command)):
-        node = cluster.nodes[command.node]  # type: ignore[union-attr]
+        node = cluster.nodes[command.node]  # type: ignore[attr-defined]
         if node.status in errors:
             raise CommandError(errors[node.status].format(node=node.name))
     if isinstance(command, DropMessage | DuplicateMessage) and command.flight not in cluster.flights:
@@ -174,8 +174,6 @@ def check(cluster: Cluster, command: AnyCommand, now_us: int = 0) -> None:
         _check_timer(cluster, command, max(now_us, cluster.now_us))
     if isinstance(command, KeepAlive):
         _check_lease(cluster, command.lease, max(now_us, cluster.now_us))
-    if type(command) not in _HANDLERS:
-        raise CommandError(stored("raftlab can't simulate the command {name}", name=type(command).__name__))
 
 
 def _why_missing(cluster: Cluster, name: str) -> str:

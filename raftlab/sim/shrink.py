@@ -293,7 +293,7 @@ def _smaller_groups(search: _Search, place: int) -> None:
         number = 0
         while place < len(search.best.script):
             command = search.best.script[place].command
-            groups = smaller(command.groups, number)  # type: ignore[union-attr]
+            groups = smaller(command.groups, number)  # type: ignore[attr-defined]
             if groups is None:
                 break
             if not search.keep_command(place, replace(command, groups=groups)):

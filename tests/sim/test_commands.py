@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from typing import Any
+from typing import Any, get_args
 
 import pytest
 
@@ -32,7 +32,7 @@ from raftlab.core.model import Cluster
 from raftlab.core.scenario import Scenario
 from raftlab.documents.scenario import read_scenario
 from raftlab.sim import Simulation
-from raftlab.sim.commands import refusal, resolve
+from raftlab.sim.commands import _HANDLERS, refusal, resolve
 from raftlab.view.describe import describe
 from tests.scenarios.run import Run
 
@@ -502,3 +502,7 @@ def test_a_forwarded_command_without_a_session_is_not_repeated() -> None:
     sent = next(at for at, it in enumerate(events) if type(getattr(it, "message", None)).__name__ == "Proposal")
 
     assert not play(start + f", {{at: 1001ms, duplicate: {sent}}}]}}").all(e.MessageDuplicated)
+
+
+def test_the_simulation_has_an_effect_for_each_command() -> None:
+    assert set(_HANDLERS) == set(get_args(AnyCommand))
