@@ -2,15 +2,19 @@
 
 from __future__ import annotations
 
+import sys
+from shutil import get_terminal_size
+
 import click
+from msgspec.structs import replace
 
 from raftlab.cli.help import examples
 from raftlab.cli.options import format_option
 from raftlab.cli.output import print_json, say
 from raftlab.core.rulebook import RULES
 from raftlab.core.rulebook.rule import GUARANTEES, OTHER_PROPERTIES
-from raftlab.core.widths import cells, padded
-from raftlab.language import shown, tr
+from raftlab.core.widths import wrap
+from raftlab.language import sentences, shown, tr
 
 
 @click.command(epilog=examples("raftlab rules"))
@@ -24,23 +28,24 @@ def command(form: str) -> None:
     from raftlab.view.describe import mark_section
 
     if form == "json":
-        print_json(RULES)
+        print_json([replace(rule, sentence=sentences(*rule.sentence.splitlines())) for rule in RULES])
         return
-    width = max(len(rule.id) for rule in RULES)
-    section_width = max(cells(mark_section(rule.section)) for rule in RULES)
-    indent = " " * (width + 2)
     for rule in RULES:
-        section = padded(mark_section(rule.section), section_width)
-        say(f"{rule.id:<{width}}  {section}  {rule.sentence} [{shown(rule.property)}]")
+        say(f"{rule.id}  {mark_section(rule.section)}  [{shown(rule.property)}]")
+        for paragraph in rule.sentence.splitlines():
+            say(*_indented(paragraph), "")
         for it in rule.variants:
             known = f" ({it.known_from})" if it.known_from else ""
-            say(indent + tr("broken by {id}: {sentence}", id=it.id, sentence=it.sentence) + known)
+            say(*_indented(tr("broken by {id}: {sentence}", id=it.id, sentence=it.sentence) + known))
             names = ", ".join(map(shown, it.breaks))
-            say(
-                indent
-                + "  "
-                + tr("raftlab run {scenario} --off {id}  breaks {names}", scenario=it.scenario, id=it.id, names=names)
-            )
-    say("", tr("The names in [brackets] mean:"))
+            run = tr("raftlab run {scenario} --off {id}  breaks {names}", scenario=it.scenario, id=it.id, names=names)
+            say(f"    {run}", "")
+    say(tr("The names in [brackets] mean:"))
     for name, meaning in (GUARANTEES | OTHER_PROPERTIES).items():
         say(f"  [{shown(name)}]  {meaning}")
+
+
+def _indented(paragraph: str) -> list[str]:
+    """Return the lines of an indented paragraph. Without a terminal, return one line, so that grep can find it."""
+    width = min(100, max(40, get_terminal_size().columns - 1)) if sys.stdout.isatty() else sys.maxsize
+    return wrap(paragraph, width, initial_indent="  ", subsequent_indent="  ", break_on_hyphens=False)

@@ -13,7 +13,7 @@ from raftlab.core.rulebook import RULES, VARIANT_IDS
 def test_the_list_says_how_to_see_each_variant() -> None:
     text = CliRunner().invoke(main, ["rules"]).stdout
 
-    assert all(rule.sentence in text for rule in RULES)
+    assert all(f"\n  {paragraph}\n\n" in text for rule in RULES for paragraph in rule.sentence.splitlines())
     assert all(f"--off {variant}  breaks " in text for variant in VARIANT_IDS)
     assert "raftlab run figure-8 --off commit-old-term-by-counting  breaks Own Term, Leader Completeness" in text
     assert "(hashicorp/raft #113" in text
@@ -24,17 +24,21 @@ def test_json_has_the_same() -> None:
     found = json.loads(CliRunner().invoke(main, ["rules", "--format", "json"]).stdout)
 
     assert [rule["id"] for rule in found] == [rule.id for rule in RULES]
+    assert [rule["sentence"] for rule in found] == [rule.sentence.replace("\n", " ") for rule in RULES]
     variants = [variant for rule in found for variant in rule["variants"]]
     assert [variant["id"] for variant in variants] == list(VARIANT_IDS)
     assert set(variants[0]) == {"id", "sentence", "scenario", "breaks", "known_from"}
     assert all(isinstance(variant["breaks"], list) and variant["breaks"] for variant in variants)
 
 
-def test_the_sentences_of_all_rules_start_in_the_same_column() -> None:
-    lines = CliRunner().invoke(main, ["rules"]).stdout.partition("\n\n")[0].splitlines()
-    heads = [line for line in lines if not line.startswith(" ")]
+def test_a_rule_comes_before_its_settings_and_its_differences_from_etcd() -> None:
+    text = CliRunner().invoke(main, ["rules"]).stdout
 
-    assert len({line.index(rule.sentence[:20]) for line, rule in zip(heads, RULES, strict=True)}) == 1
+    rule, setting, etcd = text.partition("\naccept_proposal  §5.3  [Leader Append-Only]\n")[2].split("\n\n")[:3]
+
+    assert rule.startswith("  A leader stores a client's command")
+    assert setting.startswith("  With `forward-proposals`")
+    assert etcd.startswith("  In a real etcd")
 
 
 def test_each_name_of_a_property_is_explained() -> None:

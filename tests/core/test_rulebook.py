@@ -7,6 +7,7 @@ import re
 import pytest
 
 from raftlab.core.rulebook import BY_ID, RULES, Rule, Variant
+from raftlab.language import sentence_count
 
 ENTRIES: dict[str, Rule | Variant] = {it.id: it for rule in RULES for it in (rule, *rule.variants)}
 AVOIDED = re.compile(r"\b(servers?|members? of|peers?|who|whoever|stands?|unseats?|vouch\w*|acknowledg\w*)\b|;", re.I)
@@ -14,11 +15,12 @@ AVOIDED = re.compile(r"\b(servers?|members? of|peers?|who|whoever|stands?|unseat
 
 @pytest.mark.parametrize("text", [it.sentence for it in ENTRIES.values()], ids=list(ENTRIES))
 def test_a_sentence_is_short_and_names_who_does_it(text: str) -> None:
-    for sentence in re.split(r"(?<=\.) ", text):
+    for sentence in re.split(r"(?<=\.)\s", text):
         assert len(sentence.split()) <= 20, sentence
         assert sentence.endswith(".")
     assert not text.startswith(("It ", "Its ", "What "))
     assert not AVOIDED.search(text)
+    assert max(map(sentence_count, text.splitlines())) <= 6
 
 
 def test_a_majority_commits_only_an_entry_of_the_leaders_own_term() -> None:

@@ -59,8 +59,8 @@ ELECTIONS: tuple[Rule, ...] = (
         tr(
             "A node refuses requests from an older term, such as AppendEntries, InstallSnapshot, RequestVote and "
             "PreVote. The refusal contains the node's own term, which is higher. The node ignores all other messages "
-            "from an older term: answers, `TimeoutNow`, forwarded commands and forwarded reads. In a real etcd, "
-            "forwarded commands and reads have no term, so the leader accepts them."
+            "from an older term: answers, `TimeoutNow`, forwarded commands and forwarded reads.\n"
+            "In a real etcd, forwarded commands and reads have no term, so the leader accepts them."
         ),
         "Election Safety",
     ),
@@ -248,8 +248,9 @@ ELECTIONS: tuple[Rule, ...] = (
         "dissertation 9.6",
         tr(
             "A node says yes to a PreVote only if the candidate's log is not behind the node's own log. This yes is "
-            "not a vote, so a node can say yes to several candidates. In raftlab, a node can adopt a higher term from "
-            "a PreVote request. An etcd node doesn't adopt the term of a PreVote request."
+            "not a vote, so a node can say yes to several candidates.\n"
+            "In raftlab, a node can adopt a higher term from a PreVote request. An etcd node doesn't adopt the term "
+            "of a PreVote request."
         ),
         "Liveness",
     ),
@@ -263,15 +264,15 @@ ELECTIONS: tuple[Rule, ...] = (
         "keep_to_leader",
         "dissertation 4.2.3",
         tr(
-            "A node doesn't vote while it is the leader, or while it gets messages from a leader. During this time, it "
-            "also ignores the term of a vote request. But the node can still vote in a leadership transfer. And if a "
-            "leader gets an answer with a higher term, it still steps down. CheckQuorum and `read-mode: lease` turn "
-            "this rule on. With `vote-heeds-leader`, this rule applies only to real vote requests. With "
-            "`pre-vote-heeds-leader`, it applies only to PreVote requests. Without this rule, a leader with a read "
-            "lease could answer a read with "
-            "an old value. A node might restart while the leader's read lease is still valid. So with `read-mode: "
-            "lease`, a restarted node doesn't vote until the shortest election timeout has passed. In a leadership "
-            "transfer, even a restarted node can vote immediately."
+            "A node doesn't vote while it is the leader, or while it gets messages from a leader. During this time, "
+            "it also ignores the term of a vote request. But the node can still vote in a leadership transfer. And if "
+            "a leader gets an answer with a higher term, it still steps down.\n"
+            "CheckQuorum and `read-mode: lease` turn this rule on. With `vote-heeds-leader`, this rule applies only "
+            "to real vote requests. With `pre-vote-heeds-leader`, it applies only to PreVote requests.\n"
+            "Without this rule, a leader with a read lease could answer a read with an old value. A node might "
+            "restart while the leader's read lease is still valid. So with `read-mode: lease`, a restarted node "
+            "doesn't vote until the shortest election timeout has passed. In a leadership transfer, even a restarted "
+            "node can vote immediately."
         ),
         "Liveness",
         (
@@ -291,10 +292,11 @@ ELECTIONS: tuple[Rule, ...] = (
         "check_quorum",
         "dissertation 6.2",
         tr(
-            "With CheckQuorum, a leader regularly checks which followers have answered. The time between two checks is "
-            "the shortest election timeout. If no majority has answered in this time, the leader steps down. A new "
-            "voter needs time to answer. So when a voter joins, the leader acts as if this voter has just answered. A "
-            "leader that is a voter also counts itself."
+            "With CheckQuorum, a leader regularly checks which followers have answered. The time between two checks "
+            "is the shortest election timeout. If no majority has answered in this time, the leader steps down. A "
+            "leader that is a voter also counts itself.\n"
+            "A new voter needs time to answer. So when a voter joins, the leader acts as if this voter has just "
+            "answered."
         ),
         "Liveness",
         (
@@ -315,10 +317,10 @@ ELECTIONS: tuple[Rule, ...] = (
         "dissertation 3.10",
         tr(
             "In a leadership transfer, the leader asks another node to become the next leader. First the leader sends "
-            "the entries that this node doesn't have yet. During the transfer, the leader accepts no new commands and "
-            "no membership changes. If a follower forwards a command during the transfer, the leader ignores this "
-            "command. The client then gets no answer. In a joint configuration, the next leader must be in the new "
-            "list of voters."
+            "the entries that this node doesn't have yet.\n"
+            "During the transfer, the leader accepts no new commands and no membership changes. If a follower "
+            "forwards a command during the transfer, the leader ignores this command. The client then gets no answer.\n"
+            "In a joint configuration, the next leader must be in the new list of voters."
         ),
         "Liveness",
     ),
@@ -347,12 +349,13 @@ ELECTIONS: tuple[Rule, ...] = (
         "give_up_transfer",
         "dissertation 3.10",
         tr(
-            "If a leadership transfer takes longer than an election timeout, the leader cancels the transfer. Then the "
-            "leader accepts new commands again. If a membership change removes the next leader from the voters, the "
-            "leader cancels the transfer immediately. To cancel a transfer yourself, ask for a transfer to the current "
-            "leader. A `TimeoutNow` can arrive late and start an election, even after the leader has canceled the "
-            "transfer. Another node could then become the leader while the old leader's read lease is valid. So after "
-            "a transfer has started, the leader uses no read lease for the rest of its term."
+            "If a leadership transfer takes longer than an election timeout, the leader cancels the transfer. Then "
+            "the leader accepts new commands again.\n"
+            "If a membership change removes the next leader from the voters, the leader cancels the transfer "
+            "immediately. To cancel a transfer yourself, ask for a transfer to the current leader.\n"
+            "A `TimeoutNow` can arrive late and start an election, even after the leader has canceled the transfer. "
+            "Another node could then become the leader while the old leader's read lease is valid. So after a "
+            "transfer has started, the leader uses no read lease for the rest of its term."
         ),
         "Liveness",
     ),

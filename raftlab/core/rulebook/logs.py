@@ -11,7 +11,7 @@ LOGS: tuple[Rule, ...] = (
         "5.2",
         tr(
             "Once in each heartbeat interval, a leader sends a message to every other node. Usually this message is a "
-            "heartbeat, which has no entries. If a follower lacks entries, the leader can send these entries instead. "
+            "heartbeat, which has no entries. If a follower lacks entries, the leader can send these entries instead.\n"
             "In etcd, this regular message is always a heartbeat."
         ),
         "Liveness",
@@ -21,10 +21,10 @@ LOGS: tuple[Rule, ...] = (
         "5.3",
         tr(
             "A leader stores a client's command in its log and sends the command to the other nodes. A follower "
-            "refuses a client's command. If the follower knows the leader, it sends the leader's name to the client. "
+            "refuses a client's command. If the follower knows the leader, it sends the leader's name to the client.\n"
             "With `forward-proposals`, as in etcd, the follower forwards the command to the leader instead. If a "
-            "forwarded command reaches a node that is no longer the leader, this node ignores the command. In a real "
-            "etcd, this node can forward the command to the new leader."
+            "forwarded command reaches a node that is no longer the leader, this node ignores the command.\n"
+            "In a real etcd, this node can forward the command to the new leader."
         ),
         "Leader Append-Only",
     ),
@@ -43,9 +43,10 @@ LOGS: tuple[Rule, ...] = (
         tr(
             "For each follower, a leader keeps `nextIndex`: the index of the next entry to send. The leader sends "
             "entries, starting at this index. The message also has the index and term of the entry just before "
-            "`nextIndex`. With pipelining, the leader sends more entries before the answer arrives. It does not repeat "
-            "the entries that it has already sent. If `max-inflight-msgs` is above 0, pipelining starts when the "
-            "follower accepts an AppendEntries. Pipelining stops when the follower refuses new entries."
+            "`nextIndex`.\n"
+            "With pipelining, the leader sends more entries before the answer arrives. It does not repeat the entries "
+            "that it has already sent. If `max-inflight-msgs` is above 0, pipelining starts when the follower accepts "
+            "an AppendEntries. Pipelining stops when the follower refuses new entries."
         ),
         "Log Matching",
     ),
@@ -199,11 +200,12 @@ LOGS: tuple[Rule, ...] = (
         "append_noop",
         "8",
         tr(
-            "If `noop-on-election` is on, a new leader starts its term with an empty entry. etcd always does this. "
-            "When this entry is committed, all earlier entries are committed, too. The leader then knows what is "
-            "committed, so it can answer linearizable reads (section 8 of the paper). If `noop-on-election` is off, "
-            "the leader adds the empty entry only when necessary. The entry can be necessary for a read, for a key's "
-            "lease, or for an earlier leader's membership change."
+            "If `noop-on-election` is on, a new leader starts its term with an empty entry. When this entry is "
+            "committed, all earlier entries are committed, too. The leader then knows what is committed, so it can "
+            "answer linearizable reads (section 8 of the paper).\n"
+            "If `noop-on-election` is off, the leader adds the empty entry only when necessary. The entry can be "
+            "necessary for a read, for a key's lease, or for an earlier leader's membership change.\n"
+            "In etcd, a new leader always adds the empty entry."
         ),
         "Liveness",
     ),
@@ -218,8 +220,8 @@ LOGS: tuple[Rule, ...] = (
         "dissertation 6.3",
         tr(
             "A node keeps a session for each client that uses `retry`. The session remembers which request of this "
-            "client the node applied last. So the node applies a repeated request only once. A real etcd has no "
-            "sessions, so a repeated request can take effect twice."
+            "client the node applied last. So the node applies a repeated request only once.\n"
+            "A real etcd has no sessions, so a repeated request can take effect twice."
         ),
         "At Most Once",
         (

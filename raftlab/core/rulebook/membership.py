@@ -11,8 +11,8 @@ MEMBERS: tuple[Rule, ...] = (
         "6",
         tr(
             "A node uses a new configuration as soon as it stores the entry that contains this configuration. If the "
-            "node deletes this entry, it goes back to the previous configuration. With `config-on: apply`, as in "
-            "etcd, the node uses the configuration only after applying the entry."
+            "node deletes this entry, it goes back to the previous configuration.\n"
+            "With `config-on: apply`, as in etcd, the node uses the configuration only after applying the entry."
         ),
         "Election Safety",
         (
@@ -63,8 +63,9 @@ MEMBERS: tuple[Rule, ...] = (
         "one_change_pending",
         "dissertation 4.1",
         tr(
-            "A leader starts a membership change only after the previous change is committed. In etcd, the leader "
-            "must also apply the previous change first. A joint configuration must end before the next change starts."
+            "A leader starts a membership change only after the previous change is committed. A joint configuration "
+            "must end before the next change starts.\n"
+            "In etcd, the leader must also apply the previous change first."
         ),
         "Election Safety",
         (
@@ -122,11 +123,13 @@ MEMBERS: tuple[Rule, ...] = (
             "in one or more rounds. At the start of each round, the leader remembers which entry is the last one in "
             "its log. The round ends when the learner has this entry. When a round takes less than an election "
             "timeout, the learner is ready. When all future voters are ready, the leader makes them voters, unless "
-            "another rule forbids this change. If a learner is too slow or doesn't answer, the leader cancels the "
-            "change. Then the learner doesn't become a voter. If the leader crashes or steps down during the rounds, "
-            "you must ask for the membership change again. In etcd, `member add` without `--learner` adds a voter "
-            "immediately, without these rounds. In a real etcd, a learner can't become a voter while its log is far "
-            "behind the leader's log. With raftlab's preset `etcd`, such a learner can become a voter."
+            "another rule forbids this change.\n"
+            "If a learner is too slow or doesn't answer, the leader cancels the change. Then the learner doesn't "
+            "become a voter. If the leader crashes or steps down during the rounds, you must ask for the membership "
+            "change again.\n"
+            "In etcd, `member add` without `--learner` adds a voter immediately, without these rounds. In a real "
+            "etcd, a learner can't become a voter while its log is far behind the leader's log. With raftlab's preset "
+            "`etcd`, such a learner can become a voter."
         ),
         "Liveness",
     ),
@@ -144,14 +147,15 @@ MEMBERS: tuple[Rule, ...] = (
         "leave_cluster",
         "6",
         tr(
-            "A leader steps down after committing a configuration in which it is not a voter. If a node knows that its "
-            "own removal is committed, it normally starts no elections. But a removed voter might not hear about the "
-            "commit, or might forget it in a restart. Then this node can still start elections. With `config-on: "
-            "apply`, raftlab lets a removed node or a learner start an election in one more case. The node must have "
-            "entries above its commit index. And it must just have refused a vote, because the candidate's log was "
-            "behind. Otherwise this node could refuse all candidates for ever, and nobody would win. etcd doesn't "
-            "allow this election. In etcd's Raft library, a removed leader steps down only if the "
-            "option `StepDownOnRemoval` is on. In the etcd program, a removed node shuts down instead."
+            "A leader steps down after committing a configuration in which it is not a voter. If a node knows that "
+            "its own removal is committed, it normally starts no elections. But a removed voter might not hear about "
+            "the commit, or might forget it in a restart. Then this node can still start elections.\n"
+            "With `config-on: apply`, raftlab lets a removed node or a learner start an election in one more case. "
+            "The node must have entries above its commit index. And it must just have refused a vote, because the "
+            "candidate's log was behind. Otherwise this node could refuse all candidates for ever, and nobody would "
+            "win. etcd doesn't allow this election.\n"
+            "In etcd's Raft library, a removed leader steps down only if the option `StepDownOnRemoval` is on. In the "
+            "etcd program, a removed node shuts down instead."
         ),
         "Liveness",
     ),

@@ -11,10 +11,10 @@ READING: tuple[Rule, ...] = (
         "dissertation 6.4",
         tr(
             "When a read arrives, the leader remembers its current commit index. Then a majority must confirm that "
-            "this node is still the leader. The leader applies all entries up to the remembered index. Then it answers "
-            "the read. If the leader steps down before a majority has answered, it refuses the read. With a valid read "
-            "lease, the leader doesn't have to ask the other nodes. With `read-mode: log`, the leader skips these "
-            "steps and adds the read to its log."
+            "this node is still the leader. The leader applies all entries up to the remembered index. Then it "
+            "answers the read. If the leader steps down before a majority has answered, it refuses the read.\n"
+            "With a valid read lease, the leader doesn't have to ask the other nodes. With `read-mode: log`, the "
+            "leader skips these steps and adds the read to its log."
         ),
         "Linearizable Read",
         (
@@ -66,9 +66,9 @@ READING: tuple[Rule, ...] = (
             "While a leader has a read lease, it answers a read without asking other nodes. The leader gets a lease "
             "when a majority answers one of its messages. But the leader measures the lease from the moment when it "
             "sent this message. The lease lasts for the shortest election timeout, minus a safety margin. The leader "
-            "needs this margin because clocks run at different speeds. After a leadership transfer has started, the "
-            "leader uses no read lease for the rest of its term. Even with a lease, a new leader must first commit an "
-            "entry of its own term."
+            "needs this margin because clocks run at different speeds.\n"
+            "After a leadership transfer has started, the leader uses no read lease for the rest of its term. Even "
+            "with a lease, a new leader must first commit an entry of its own term."
         ),
         "Linearizable Read",
         (
@@ -88,13 +88,14 @@ READING: tuple[Rule, ...] = (
         "follower_read",
         "dissertation 6.4",
         tr(
-            "A follower asks for the leader's commit index before it answers a linearizable read. The follower applies "
-            "all entries up to this index, and then answers the read. If the leader has stepped down, it ignores the "
-            "follower's question. If no answer comes within an election timeout, the follower asks again at the next "
-            "heartbeat. If the follower doesn't know the leader when the read arrives, it refuses the read. The "
-            "follower also refuses the read if its term changes before the leader answers. If the follower gets no "
-            "more entries, the read can wait forever. This can happen to a removed node. With `read-mode: log`, the "
-            "follower treats the read like a command instead."
+            "A follower asks for the leader's commit index before it answers a linearizable read. The follower "
+            "applies all entries up to this index, and then answers the read.\n"
+            "If the leader has stepped down, it ignores the follower's question. If no answer comes within an "
+            "election timeout, the follower asks again at the next heartbeat.\n"
+            "If the follower doesn't know the leader when the read arrives, it refuses the read. The follower also "
+            "refuses the read if its term changes before the leader answers.\n"
+            "If the follower gets no more entries, the read can wait forever. This can happen to a removed node.\n"
+            "With `read-mode: log`, the follower treats the read like a command instead."
         ),
         "Linearizable Read",
     ),
@@ -112,8 +113,8 @@ READING: tuple[Rule, ...] = (
         "etcd",
         tr(
             "A client can ask a node to watch a key. When the node applies a change to this key, it tells the client. "
-            "The client gets the changes in the order of the log. If the node crashes, the watch ends. Unlike etcd, "
-            "raftlab doesn't report changes that arrive in a snapshot."
+            "The client gets the changes in the order of the log. If the node crashes, the watch ends.\n"
+            "Unlike etcd, raftlab doesn't report changes that arrive in a snapshot."
         ),
         "Order",
     ),
@@ -123,9 +124,9 @@ READING: tuple[Rule, ...] = (
         tr(
             "Keys can belong to a lease, which has a timer. Only the leader runs this timer. When the timer ends, the "
             "leader adds an entry that deletes the lease and its keys. The leader doesn't add this entry during a "
-            "leadership transfer. A new leader restarts the timer of each lease. A new leader might find an "
-            "uncommitted entry that creates or ends a lease. To commit this entry, the leader adds an empty entry of "
-            "its own term."
+            "leadership transfer.\n"
+            "A new leader restarts the timer of each lease. A new leader might find an uncommitted entry that creates "
+            "or ends a lease. To commit this entry, the leader adds an empty entry of its own term."
         ),
         "Liveness",
     ),

@@ -23,7 +23,10 @@ class Variant(Struct, frozen=True):
 
 
 class Rule(Struct, frozen=True):
-    """A rule of Raft. `section` refers to the extended Raft paper, unless it begins with "dissertation" or "etcd"."""
+    """A rule of Raft. `section` refers to the extended Raft paper, unless it begins with "dissertation" or "etcd".
+
+    `sentence` has one paragraph in each line. The rule comes first, before any settings and differences from etcd.
+    """
 
     id: str
     section: str
