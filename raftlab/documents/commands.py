@@ -88,67 +88,64 @@ def _check_members(reader: Reader, given: Mapping[str, Reader], command: c.Chang
             at.wrong(tr("{name!r} can't be used here: write the name of a node, such as n1", name=name))
 
 
-def _one(kind: Any, field: str) -> Setting:
-    return Setting(kind, (field,))
-
-
-_NODE: Final = {"node": _one(kinds.NODE, "node")}
-_CLIENT: Final = {"client": _one(kinds.TEXT, "client")}
+_NODE: Final = {"node": Setting(kinds.TEXT, "node")}
+_CLIENT: Final = {"client": Setting(kinds.TEXT, "client")}
 
 COMMANDS: Final[dict[str, Wording | None]] = {
     "propose": Wording(
-        c.Propose, {"text": _one(kinds.TEXT, "text"), **_NODE, **_CLIENT, "retry": _one(kinds.SOME_TIME, "retry_us")}
+        c.Propose,
+        {"text": Setting(kinds.TEXT, "text"), **_NODE, **_CLIENT, "retry": Setting(kinds.SOME_TIME, "retry_us")},
     ),
     "read": Wording(
         c.Read,
-        {"key": _one(kinds.TEXT, "key"), **_NODE, "consistency": _one(CONSISTENCY, "consistency"), **_CLIENT},
+        {"key": Setting(kinds.TEXT, "key"), **_NODE, "consistency": Setting(CONSISTENCY, "consistency"), **_CLIENT},
         check=_check_read,
     ),
     "crash": Wording(
-        c.Crash, {**_NODE, "lose": _one(kinds.count(), "lose"), "never-ran": _one(kinds.BOOLEAN, "never_ran")}
+        c.Crash, {**_NODE, "lose": Setting(kinds.count(), "lose"), "never-ran": Setting(kinds.BOOLEAN, "never_ran")}
     ),
     "restart": Wording(c.Restart, _NODE),
     "pause": Wording(c.Pause, _NODE),
     "resume": Wording(c.Resume, _NODE),
     "remove": Wording(c.Remove, _NODE),
-    "partition": Wording(c.Partition, {"groups": _one(kinds.GROUPS, "groups")}),
+    "partition": Wording(c.Partition, {"groups": Setting(kinds.GROUPS, "groups")}),
     "heal": Wording(c.Heal, {}),
     "link": Wording(
         c.SetLink,
         {
-            "from": _one(kinds.NODE, "source"),
-            "to": _one(kinds.NODE, "target"),
-            "both": _one(kinds.BOOLEAN, "both"),
-            "cut": _one(kinds.BOOLEAN, "cut"),
+            "from": Setting(kinds.TEXT, "source"),
+            "to": Setting(kinds.TEXT, "target"),
+            "both": Setting(kinds.BOOLEAN, "both"),
+            "cut": Setting(kinds.BOOLEAN, "cut"),
             **LINK,
         },
         alone=False,
         check=_check_link,
     ),
     "timer": Wording(
-        c.SetTimer, {**_NODE, "after": _one(kinds.TIME, "after_us"), "timer": _one(_TIMERS, "timer")}, alone=False
+        c.SetTimer, {**_NODE, "after": Setting(kinds.TIME, "after_us"), "timer": Setting(_TIMERS, "timer")}, alone=False
     ),
     "set": None,
-    "transfer": Wording(c.TransferLeadership, {"to": _one(kinds.NODE, "target")}),
+    "transfer": Wording(c.TransferLeadership, {"to": Setting(kinds.TEXT, "target")}),
     "members": Wording(
         c.ChangeMembers,
         {
-            "voters": _one(kinds.NODES, "voters"),
-            "learners": _one(kinds.NODES, "learners"),
-            "mode": _one(kinds.choice("joint", "single"), "mode"),
-            "leave": _one(kinds.choice("auto", "explicit"), "leave"),
+            "voters": Setting(kinds.NODES, "voters"),
+            "learners": Setting(kinds.NODES, "learners"),
+            "mode": Setting(kinds.choice("joint", "single"), "mode"),
+            "leave": Setting(kinds.choice("auto", "explicit"), "leave"),
         },
         check=_check_members,
     ),
     "leave-joint": Wording(c.LeaveJoint, {}),
     "snapshot": Wording(c.TakeSnapshot, _NODE),
-    "clock": Wording(c.SetClock, {**_NODE, "rate": _one(kinds.CLOCK_RATE, "rate_ppm")}, alone=False),
+    "clock": Wording(c.SetClock, {**_NODE, "rate": Setting(kinds.CLOCK_RATE, "rate_ppm")}, alone=False),
     "disk": Wording(c.SetDisk, {**_NODE, **DISK}, alone=False),
-    "stall": Wording(c.StallDisk, {**_NODE, "for": _one(kinds.TIME, "for_us")}, alone=False),
-    "watch": Wording(c.Watch, {"key": _one(kinds.TEXT, "key"), **_NODE, **_CLIENT}),
-    "keep-alive": Wording(c.KeepAlive, {"lease": _one(kinds.TEXT, "lease")}),
-    "drop": Wording(c.DropMessage, {"flight": _one(kinds.count(), "flight")}),
-    "duplicate": Wording(c.DuplicateMessage, {"flight": _one(kinds.count(), "flight")}),
+    "stall": Wording(c.StallDisk, {**_NODE, "for": Setting(kinds.TIME, "for_us")}, alone=False),
+    "watch": Wording(c.Watch, {"key": Setting(kinds.TEXT, "key"), **_NODE, **_CLIENT}),
+    "keep-alive": Wording(c.KeepAlive, {"lease": Setting(kinds.TEXT, "lease")}),
+    "drop": Wording(c.DropMessage, {"flight": Setting(kinds.count(), "flight")}),
+    "duplicate": Wording(c.DuplicateMessage, {"flight": Setting(kinds.count(), "flight")}),
 }
 """This table maps each command's name to its syntax. `set` has its own code, in `_set`.
 
@@ -169,13 +166,13 @@ def word_of(command: c.AnyCommand) -> str:
 def read_commands(fields: dict[str, Reader], at: Reader) -> list[c.AnyCommand]:
     """Return a list with the one command that `fields` describes. After a mistake, the list can be empty."""
     words = [name for name in fields if name in COMMANDS]
-    if len(words) != 1:
-        found = (
+    if not words:
+        at.wrong(tr("the command is missing: write one of {commands}", commands=", ".join(COMMANDS)))
+        return []
+    if len(words) > 1:
+        at.wrong(
             tr("there are {count} commands here ({words}): keep only one", count=len(words), words=", ".join(words))
-            if words
-            else ""
         )
-        at.wrong(found or tr("the command is missing: write one of {commands}", commands=", ".join(COMMANDS)))
         return []
     wording = COMMANDS[words[0]]
     return _set(fields[words[0]]) if wording is None else wording.read(fields[words[0]])

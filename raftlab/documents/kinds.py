@@ -20,10 +20,7 @@ from raftlab.language import tr
 
 
 class Kind(Struct, frozen=True):
-    """Describes one kind of value. `read` gets such a value from a document, and `write` turns it into YAML.
-
-    `write` raises an AssertionError for a value that no document can contain.
-    """
+    """Describes one kind of value. `read` gets such a value from a document, and `write` turns it into YAML."""
 
     read: Callable[[Reader], Any]
     write: Callable[[Any], str]
@@ -43,20 +40,23 @@ def write_text(text: str) -> str:
     return str(yaml.safe_dump(text, default_style='"', allow_unicode=True, width=float("inf"))).strip()
 
 
+def _decimal(number: int, digits: int) -> str:
+    """Return `number` with a decimal point before its last `digits` digits: `_decimal(1500, 3)` is "1.5"."""
+    whole, rest = divmod(number, 10**digits)
+    return f"{whole}.{rest:0{digits}d}".rstrip("0").removesuffix(".")
+
+
 def write_duration(time_us: int) -> str:
     """Return a time in the largest unit that keeps it short and exact: 2s, 1.5s, 250ms, 12.345678s, 40us."""
-    for unit_us, unit, digits in ((1_000_000, "s", 6), (1_000, "ms", 3)):
-        whole, rest = divmod(time_us, unit_us)
-        if whole:
-            part = f"{rest:0{digits}d}".rstrip("0")
-            return f"{whole}.{part}{unit}" if part else f"{whole}{unit}"
+    for unit, digits in (("s", 6), ("ms", 3)):
+        if time_us >= 10**digits:
+            return _decimal(time_us, digits) + unit
     return f"{time_us}us" if time_us else "0s"
 
 
 def write_part(ppm: int) -> str:
     """Return parts per million as a percentage: 10%, 0.25%."""
-    part = f"{ppm % 10_000:04d}".rstrip("0")
-    return f"{ppm // 10_000}.{part}%" if part else f"{ppm // 10_000}%"
+    return _decimal(ppm, 4) + "%"
 
 
 def write_bandwidth(rate: int) -> str:
@@ -65,12 +65,6 @@ def write_bandwidth(rate: int) -> str:
         if rate and rate % size == 0:
             return f"{rate // size}{unit}"
     return f"{rate}B/s" if rate else "0"
-
-
-def write_clock_rate(ppm: int) -> str:
-    """Return a clock's speed as a factor. For example, 1_010_000 becomes "1.01", which is 1% too fast."""
-    part = f"{ppm % 1_000_000:06d}".rstrip("0")
-    return f"{ppm // 1_000_000}.{part}" if part else f"{ppm // 1_000_000}"
 
 
 def write_list(names: Sequence[str]) -> str:
@@ -181,22 +175,17 @@ def _read_groups(reader: Reader) -> tuple[tuple[str, ...], ...]:
     return groups
 
 
-def _write_boolean(value: bool) -> str:
-    assert isinstance(value, bool), f"{value!r} is neither true nor false"
-    return "true" if value else "false"
-
-
 TIME: Final = Kind(Reader.duration, write_duration)
 SOME_TIME: Final = Kind(lambda reader: reader.duration(1), write_duration)
 """This kind is a time that is longer than 0."""
 TIMES: Final = Kind(_read_range, lambda times: f"{write_duration(times[0])}-{write_duration(times[1])}")
 """This kind is a range such as 150ms-300ms. A single time, such as 1s, means the range up to its double: 1s-2s."""
 PART: Final = Kind(_read_part, write_part)
-BOOLEAN: Final = Kind(Reader.boolean, _write_boolean)
+BOOLEAN: Final = Kind(Reader.boolean, lambda value: "true" if value else "false")
 BANDWIDTH: Final = Kind(_read_bandwidth, write_bandwidth)
-CLOCK_RATE: Final = Kind(_read_clock_rate, write_clock_rate)
+CLOCK_RATE: Final = Kind(_read_clock_rate, lambda ppm: _decimal(ppm, 6))
+"""This kind is a clock's speed as a factor. For example, 1.01 is 1% too fast."""
 TEXT: Final = Kind(Reader.text, write_text)
-NODE: Final = TEXT
 NODES: Final = Kind(Reader.texts, write_list)
 GROUPS: Final = Kind(_read_groups, lambda groups: f"[{', '.join(write_list(group) for group in groups)}]")
 
@@ -210,8 +199,4 @@ def choice(*values: str) -> Kind:
     """Return a Kind that allows only these values. In a document, `by_term` is written as `by-term`."""
     words = {value.replace("_", "-"): value for value in values}
 
-    def write(value: str) -> str:
-        assert value in values, f"{value!r} isn't one of {', '.join(values)}"
-        return value.replace("_", "-")
-
-    return Kind(lambda reader: words[reader.choice(words)], write)
+    return Kind(lambda reader: words[reader.choice(words)], lambda value: value.replace("_", "-"))

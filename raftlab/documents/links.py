@@ -15,6 +15,8 @@ from __future__ import annotations
 
 from itertools import combinations
 
+from msgspec.structs import replace
+
 from raftlab.core.model import LinkModel
 from raftlab.documents.settings import LINK, read_model, read_words
 from raftlab.documents.yaml_reader import Reader
@@ -53,8 +55,7 @@ def _read_exception(item: Reader, nodes: tuple[str, ...], base: LinkModel, links
         ways.append((target, source))
     for one, other in ways:
         model = links.get(one, {}).get(other, base)
-        settings = {field: changed.get(field, getattr(model, field)) for field in LinkModel.__struct_fields__}
-        links.setdefault(one, {})[other] = LinkModel(**settings)
+        links.setdefault(one, {})[other] = replace(model, **changed)
 
 
 def known_node(reader: Reader, nodes: tuple[str, ...]) -> str | None:

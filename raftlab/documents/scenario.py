@@ -22,7 +22,6 @@ that has this role when the command runs. The numbers follow the order of `nodes
 from __future__ import annotations
 
 import re
-from itertools import groupby
 from typing import Any, Final
 
 from msgspec.structs import replace
@@ -32,11 +31,11 @@ from raftlab.core.errors import ScenarioError
 from raftlab.core.events import InitialState
 from raftlab.core.model import DiskModel, Entry, LinkModel, Parameters, Scheduled, Workload
 from raftlab.core.operations import wrong_key
-from raftlab.core.rulebook import RULES
+from raftlab.core.rulebook import VARIANT_IDS
 from raftlab.core.scenario import MOST_NODES, TOPICS, Scenario, is_alias, names_in
 from raftlab.documents import settings
 from raftlab.documents.commands import COMMANDS, CONSISTENCY, read_commands
-from raftlab.documents.kinds import CLOCK_RATE, NODE, SOME_TIME, TEXT, TIME
+from raftlab.documents.kinds import CLOCK_RATE, SOME_TIME, TEXT, TIME
 from raftlab.documents.links import known_node, read_links
 from raftlab.documents.story import read_story
 from raftlab.documents.yaml_reader import Document, Reader
@@ -51,13 +50,13 @@ KEYS: Final = (
 )  # fmt: skip
 
 WORKLOAD: Final[dict[str, settings.Setting]] = {
-    "every": settings.Setting(SOME_TIME, ("every_us",)),
-    "text": settings.Setting(TEXT, ("text",)),
-    "start": settings.Setting(TIME, ("start_us",)),
-    "client": settings.Setting(TEXT, ("client",)),
-    "reads": settings.Setting(CONSISTENCY, ("reads",)),
-    "retry": settings.Setting(SOME_TIME, ("retry_us",)),
-    "node": settings.Setting(NODE, ("node",)),
+    "every": settings.Setting(SOME_TIME, "every_us"),
+    "text": settings.Setting(TEXT, "text"),
+    "start": settings.Setting(TIME, "start_us"),
+    "client": settings.Setting(TEXT, "client"),
+    "reads": settings.Setting(CONSISTENCY, "reads"),
+    "retry": settings.Setting(SOME_TIME, "retry_us"),
+    "node": settings.Setting(TEXT, "node"),
 }
 """This table maps the keys of a `workload` to the fields of core.clients.Workload."""
 
@@ -111,9 +110,7 @@ def read_fields(reader: Reader, name: str) -> Scenario:
         disks=_disks(fields["disks"], nodes, parameters) if "disks" in fields else {},
         topic=fields["topic"].choice(TOPICS) if "topic" in fields else "",
         beats=read_story(fields["beats"]) if "beats" in fields else (),
-        without=fields["without"].choice([it.id for rule in RULES for it in rule.variants])
-        if "without" in fields
-        else "",
+        without=fields["without"].choice(VARIANT_IDS) if "without" in fields else "",
         beats_without=read_story(fields["beats_without"]) if "beats_without" in fields else (),
     )
 
@@ -205,14 +202,15 @@ def _script(reader: Reader, nodes: tuple[str, ...], parameters: Parameters) -> t
     # A command can depend on nodes or parameters from earlier commands.
     # So check the commands in the order of their times.
     known = nodes
-    for item, group in groupby(sorted(script, key=lambda it: it[1].at_us), key=lambda it: it[0]):
-        for _, scheduled in group:
-            check_names(item, scheduled, known)
-            command = scheduled.command
-            if isinstance(command, ChangeMembers):
-                known = tuple(dict.fromkeys((*known, *command.voters, *command.learners)))
-            elif isinstance(command, SetParameters):
-                parameters = replace(parameters, **command.values)
+    for item, scheduled in sorted(script, key=lambda it: it[1].at_us):
+        check_names(item, scheduled, known)
+        command = scheduled.command
+        if isinstance(command, ChangeMembers):
+            known = tuple(dict.fromkeys((*known, *command.voters, *command.learners)))
+        elif isinstance(command, SetParameters):
+            parameters = replace(parameters, **command.values)
+            for _, message in settings.conflicts(parameters):
+                item.wrong(message)
         if len(known) > MOST_NODES:
             item.wrong(
                 tr(
@@ -221,8 +219,6 @@ def _script(reader: Reader, nodes: tuple[str, ...], parameters: Parameters) -> t
                     count=len(known),
                 )
             )
-        for _, message in settings.conflicts(parameters) if isinstance(command, SetParameters) else ():
-            item.wrong(message)
     return tuple(scheduled for _, scheduled in script)
 
 

@@ -10,7 +10,6 @@ from collections.abc import Mapping, Sequence
 from difflib import get_close_matches
 from typing import Any, Final, TypeVar
 
-from msgspec import Struct
 from msgspec.structs import replace
 
 from raftlab.core import rulebook
@@ -25,11 +24,11 @@ from raftlab.language import tr
 Model = TypeVar("Model", LinkModel, DiskModel)
 
 
-class Setting(Struct, frozen=True):
+class Setting:
     """Describes one YAML key: the kind of its value, and the field that it sets. A range sets two fields."""
 
-    kind: kinds.Kind
-    fields: tuple[str, ...]
+    def __init__(self, kind: kinds.Kind, *fields: str) -> None:
+        self.kind, self.fields = kind, fields
 
     def write(self, values: Sequence[Any]) -> str:
         """Return the setting as YAML. `values` has one value for each of its fields."""
@@ -37,32 +36,32 @@ class Setting(Struct, frozen=True):
 
 
 PARAMETERS: Final[dict[str, Setting]] = {
-    "election-timeout": Setting(kinds.TIMES, ("election_timeout_min_us", "election_timeout_max_us")),
-    "heartbeat-interval": Setting(kinds.SOME_TIME, ("heartbeat_interval_us",)),
-    "noop-on-election": Setting(kinds.BOOLEAN, ("noop_on_election",)),
-    "pre-vote": Setting(kinds.BOOLEAN, ("pre_vote",)),
-    "pre-vote-heeds-leader": Setting(kinds.BOOLEAN, ("pre_vote_heeds_leader",)),
-    "vote-heeds-leader": Setting(kinds.BOOLEAN, ("vote_heeds_leader",)),
-    "check-quorum": Setting(kinds.BOOLEAN, ("check_quorum",)),
-    "back-off": Setting(kinds.choice("by_one", "by_term"), ("back_off",)),
-    "max-entries-per-message": Setting(kinds.count(1, 10_000), ("max_entries_per_message",)),
-    "max-inflight-msgs": Setting(kinds.count(), ("max_inflight",)),
-    "batch-delay": Setting(kinds.TIME, ("batch_delay_us",)),
-    "separate-heartbeats": Setting(kinds.BOOLEAN, ("separate_heartbeats",)),
-    "forward-proposals": Setting(kinds.BOOLEAN, ("forward_proposals",)),
-    "max-request-bytes": Setting(kinds.count(1), ("max_request_bytes",)),
-    "membership": Setting(kinds.choice("joint", "single"), ("membership",)),
-    "auto-leave": Setting(kinds.BOOLEAN, ("auto_leave",)),
-    "catch-up-rounds": Setting(kinds.count(), ("catch_up_rounds",)),
-    "config-on": Setting(kinds.choice("append", "apply"), ("config_on",)),
-    "read-mode": Setting(kinds.choice("log", "read_index", "lease"), ("read_mode",)),
-    "clock-drift": Setting(kinds.PART, ("clock_drift_ppm",)),
-    "snapshot-count": Setting(kinds.count(), ("snapshot_count",)),
-    "snapshot-catchup-entries": Setting(kinds.count(), ("catch_up_entries",)),
-    "snapshot-chunk": Setting(kinds.count(), ("snapshot_chunk",)),
-    "disk-write": Setting(kinds.TIME, ("disk_write_us",)),
-    "disk-fsync": Setting(kinds.TIME, ("disk_fsync_us",)),
-    "disk-fsync-jitter": Setting(kinds.TIME, ("disk_fsync_jitter_us",)),
+    "election-timeout": Setting(kinds.TIMES, "election_timeout_min_us", "election_timeout_max_us"),
+    "heartbeat-interval": Setting(kinds.SOME_TIME, "heartbeat_interval_us"),
+    "noop-on-election": Setting(kinds.BOOLEAN, "noop_on_election"),
+    "pre-vote": Setting(kinds.BOOLEAN, "pre_vote"),
+    "pre-vote-heeds-leader": Setting(kinds.BOOLEAN, "pre_vote_heeds_leader"),
+    "vote-heeds-leader": Setting(kinds.BOOLEAN, "vote_heeds_leader"),
+    "check-quorum": Setting(kinds.BOOLEAN, "check_quorum"),
+    "back-off": Setting(kinds.choice("by_one", "by_term"), "back_off"),
+    "max-entries-per-message": Setting(kinds.count(1, 10_000), "max_entries_per_message"),
+    "max-inflight-msgs": Setting(kinds.count(), "max_inflight"),
+    "batch-delay": Setting(kinds.TIME, "batch_delay_us"),
+    "separate-heartbeats": Setting(kinds.BOOLEAN, "separate_heartbeats"),
+    "forward-proposals": Setting(kinds.BOOLEAN, "forward_proposals"),
+    "max-request-bytes": Setting(kinds.count(1), "max_request_bytes"),
+    "membership": Setting(kinds.choice("joint", "single"), "membership"),
+    "auto-leave": Setting(kinds.BOOLEAN, "auto_leave"),
+    "catch-up-rounds": Setting(kinds.count(), "catch_up_rounds"),
+    "config-on": Setting(kinds.choice("append", "apply"), "config_on"),
+    "read-mode": Setting(kinds.choice("log", "read_index", "lease"), "read_mode"),
+    "clock-drift": Setting(kinds.PART, "clock_drift_ppm"),
+    "snapshot-count": Setting(kinds.count(), "snapshot_count"),
+    "snapshot-catchup-entries": Setting(kinds.count(), "catch_up_entries"),
+    "snapshot-chunk": Setting(kinds.count(), "snapshot_chunk"),
+    "disk-write": Setting(kinds.TIME, "disk_write_us"),
+    "disk-fsync": Setting(kinds.TIME, "disk_fsync_us"),
+    "disk-fsync-jitter": Setting(kinds.TIME, "disk_fsync_jitter_us"),
 }
 """This table maps YAML keys to the fields of core.settings.Parameters."""
 
@@ -70,20 +69,20 @@ PRESET: Final = "preset"
 """This key chooses a preset (core.settings.PRESETS). The other parameters then change the preset's values."""
 
 LINK: Final[dict[str, Setting]] = {
-    "latency": Setting(kinds.TIME, ("latency_us",)),
-    "jitter": Setting(kinds.TIME, ("jitter_us",)),
-    "loss": Setting(kinds.PART, ("loss_ppm",)),
-    "duplicate": Setting(kinds.PART, ("duplicate_ppm",)),
-    "reorder": Setting(kinds.BOOLEAN, ("reorder",)),
-    "distribution": Setting(kinds.choice("uniform", "exponential", "normal", "pareto"), ("distribution",)),
-    "bandwidth": Setting(kinds.BANDWIDTH, ("bandwidth",)),
+    "latency": Setting(kinds.TIME, "latency_us"),
+    "jitter": Setting(kinds.TIME, "jitter_us"),
+    "loss": Setting(kinds.PART, "loss_ppm"),
+    "duplicate": Setting(kinds.PART, "duplicate_ppm"),
+    "reorder": Setting(kinds.BOOLEAN, "reorder"),
+    "distribution": Setting(kinds.choice("uniform", "exponential", "normal", "pareto"), "distribution"),
+    "bandwidth": Setting(kinds.BANDWIDTH, "bandwidth"),
 }
 """This table maps YAML keys to the fields of core.settings.LinkModel."""
 
 DISK: Final[dict[str, Setting]] = {
-    "write": Setting(kinds.TIME, ("write_us",)),
-    "fsync": Setting(kinds.TIME, ("fsync_us",)),
-    "jitter": Setting(kinds.TIME, ("jitter_us",)),
+    "write": Setting(kinds.TIME, "write_us"),
+    "fsync": Setting(kinds.TIME, "fsync_us"),
+    "jitter": Setting(kinds.TIME, "jitter_us"),
 }
 """This table maps YAML keys to the fields of core.settings.DiskModel."""
 

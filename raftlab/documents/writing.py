@@ -10,7 +10,6 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Mapping, Sequence
 from operator import ne
-from typing import Any
 
 from msgspec import NODEFAULT, Struct
 from msgspec.structs import astuple, fields
@@ -113,15 +112,8 @@ def _changed(words: Mapping[str, Setting], value: Struct, base: Struct) -> dict[
     for word, setting in words.items():
         values = [getattr(value, field) for field in setting.fields]
         if values != [getattr(base, field) for field in setting.fields]:
-            found[word] = _write(setting, values)
+            found[word] = setting.write(values)
     return found
-
-
-def _write(setting: Setting, values: Sequence[Any]) -> str:
-    try:
-        return setting.write(values)
-    except AssertionError as problem:
-        raise AssertionError(f"a scenario file can't contain {setting.fields[0]}={values[0]!r}: {problem}") from problem
 
 
 def _parameters(value: Parameters) -> dict[str, str]:
@@ -195,7 +187,7 @@ def _command(command: AnyCommand) -> str:
     for word, setting in wording.words.items():
         value = getattr(command, setting.fields[0])
         if usual[setting.fields[0]] is NODEFAULT or value != usual[setting.fields[0]]:
-            given[word] = _write(setting, [value])
+            given[word] = setting.write([value])
     first = next(iter(wording.words), "")
     if list(given) == [first] and (wording.alone or len(wording.words) == 1):
         return given[first]
@@ -206,6 +198,4 @@ def _set(command: SetParameters) -> str:
     """Return the YAML that follows `set:`. For a range, the command must have both the minimum and the maximum."""
     values = command.values
     words = {word: it for word, it in PARAMETERS.items() if all(field in values for field in it.fields)}
-    if sum(len(it.fields) for it in words.values()) != len(values):
-        raise AssertionError(f"a scenario file can't contain {command!r}")
-    return write_mapping({word: _write(it, [values[field] for field in it.fields]) for word, it in words.items()})
+    return write_mapping({word: it.write([values[field] for field in it.fields]) for word, it in words.items()})

@@ -220,18 +220,16 @@ class Reader:
         return str(self._node.value)
 
     def integer(self, low: int | None = None, high: int | None = None) -> int:
-        """Return a whole number from `low` to `high`, both included."""
+        """Return a whole number from `low` to `high`, both included. `high` works only together with `low`."""
         text = self._scalar()
         try:
             value = int(text)
         except ValueError:
             self.wrong(tr("{name} must be a whole number, not {shown}", name=self._name(), shown=self._shown()))
             return low or 0
-        if (low is not None and value < low) or (high is not None and value > high):
+        if low is not None and (value < low or (high is not None and value > high)):
             if high is None:
                 text = tr("{name} must be at least {low}, not {value}")
-            elif low is None:
-                text = tr("{name} must be at most {high}, not {value}")
             else:
                 text = tr("{name} must be from {low} to {high}, not {value}")
             self.wrong(text.format(name=self._name(), low=low, high=high, value=value))
@@ -270,7 +268,7 @@ class Reader:
             self.wrong(tr("{name} must be longer than {shown}", name=self._name(), shown=self._shown()))
         return max(low, time_us)
 
-    def choice(self, choices: Mapping[str, object] | Collection[str]) -> str:
+    def choice(self, choices: Collection[str]) -> str:
         """Return the value, which must be one of `choices`."""
         text = self._scalar()
         if text not in choices:

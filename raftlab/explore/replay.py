@@ -126,7 +126,7 @@ class Planned(Simulation):
         if isinstance(action, Retry):
             self.run(at_us - 1)
             cause = self.emit(RetryDue(at_us, None, None, None, SESSION))
-            clients.send_request(self, SESSION, 1, action.text, action.node, at_us, cause, None, None, wait_us)
+            clients.ask(self, SESSION, action.text, action.node, at_us, cause, retry_us=wait_us, sequence=1)
         else:
             self.give(commands.Propose(action.text, action.node, SESSION, wait_us), at_us)
 

@@ -12,7 +12,7 @@ from typing import TYPE_CHECKING
 
 from msgspec import Struct
 
-from raftlab.core.invariants import Checker
+from raftlab.core.invariants import Broken, Checker
 from raftlab.core.linearizability import CheckOutcome, ClientHistory, check
 from raftlab.core.model import LEADER, UP
 from raftlab.core.scenario import Scenario
@@ -85,26 +85,27 @@ def play(
     problems: list[str] = []
     for calm in what.calms:
         if not run_until(simulation, calm.from_us):
-            problems.append(
-                tr("too many events: {most_events} by {now} us", most_events=MOST_EVENTS, now=simulation.cluster.now_us)
-            )
+            problems.append(ran_away_text(simulation.cluster))
             break
         problems += run_calm(simulation, calm)
-    problems += [
-        tr(
-            "{invariant} at event {position}: {text}",
-            invariant=shown(it.invariant),
-            position=it.position,
-            text=shown(it.text),
-        )
-        for it in checker.broken
-    ]
+    problems += map(broken_text, checker.broken)
     verdicts = check(history.operations())
     problems += [
         f"{shown(LINEARIZABILITY)}: {it.words}" for it in verdicts if it.outcome is not CheckOutcome.LINEARIZABLE
     ]
     cluster = simulation.cluster
     return CampaignOutcome(what.scenario.seed, cluster.position, cluster.now_us, tuple(problems))
+
+
+def broken_text(broken: Broken) -> str:
+    """Return the text that reports a broken invariant."""
+    text = tr("{invariant} at event {position}: {text}")
+    return text.format(invariant=shown(broken.invariant), position=broken.position, text=shown(broken.text))
+
+
+def ran_away_text(cluster: Cluster) -> str:
+    """Return the text that reports a run with too many events."""
+    return tr("too many events: {most_events} by {now} us", most_events=MOST_EVENTS, now=cluster.now_us)
 
 
 def run_calm(simulation: Simulation, calm: Calm) -> list[str]:

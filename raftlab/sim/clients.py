@@ -47,51 +47,16 @@ def ask(
     next_us: int | None = None,
     reads: str | None = None,
     retry_us: int | None = None,
+    sequence: int | None = None,
 ) -> None:
-    """Send a client's new request to the node `name`, or to the leader if `name` is None.
+    """Send a client's request to the node `name`, or to the leader if `name` is None.
 
-    If `reads` names a consistency, `text` is the key to read. Otherwise `text` is a command.
+    If `reads` names a consistency, `text` is the key to read. Otherwise `text` is a command. To repeat a request,
+    give its `sequence` number.
     """
-    known = simulation.cluster.clients.get(client)
-    sequence = 1 if known is None else known.sequence + 1
-    send_request(simulation, client, sequence, text, name, now_us, cause, next_us, reads, retry_us)
-
-
-def retry(simulation: Simulation, client: str, now_us: int, cause: int) -> None:
-    """Let a client send its request again, to another node, because no answer came."""
-    cluster = simulation.cluster
-    for request in cluster.clients[client].outstanding:
-        if request.retry_us is not None:
-            target = _another(cluster, request)
-            send_request(
-                simulation, client, request.sequence, request.text, target, now_us, cause, None, request.reads,
-                request.retry_us,
-            )  # fmt: skip
-
-
-def _another(cluster: Cluster, request: Request) -> str | None:
-    """Choose the running node that comes after the one that the client asked last. Return None if no node runs."""
-    running = sorted(node.name for node in cluster.nodes.values() if node.status is UP)
-    if not running:
-        return None
-    after = [name for name in running if request.asked is not None and name > request.asked]
-    return after[0] if after else running[0]
-
-
-def send_request(
-    simulation: Simulation,
-    client: str,
-    sequence: int,
-    text: str,
-    name: str | None,
-    now_us: int,
-    cause: int | None,
-    next_us: int | None,
-    reads: str | None,
-    retry_us: int | None,
-) -> None:
-    """Let a client send the request with this sequence number, for the first time or again."""
     cluster, step = simulation.cluster, simulation.step
+    if sequence is None:
+        sequence = cluster.clients[client].sequence + 1 if client in cluster.clients else 1
     leader = cluster.leader()
     target = name if name is not None else (None if leader is None else leader.name)
     sent_by: str | None = None
@@ -120,3 +85,24 @@ def send_request(
         due_us = now_us + retry_us
         simulation.emit(RetryScheduled(now_us, None, cause, None, client, due_us))
         simulation.retry_at(client, due_us)
+
+
+def retry(simulation: Simulation, client: str, now_us: int, cause: int) -> None:
+    """Let a client send its request again, to another node, because no answer came."""
+    cluster = simulation.cluster
+    for request in cluster.clients[client].outstanding:
+        if request.retry_us is not None:
+            target = _another(cluster, request)
+            ask(
+                simulation, client, request.text, target, now_us, cause,
+                reads=request.reads, retry_us=request.retry_us, sequence=request.sequence,
+            )  # fmt: skip
+
+
+def _another(cluster: Cluster, request: Request) -> str | None:
+    """Choose the running node that comes after the one that the client asked last. Return None if no node runs."""
+    running = sorted(node.name for node in cluster.nodes.values() if node.status is UP)
+    if not running:
+        return None
+    after = [name for name in running if request.asked is not None and name > request.asked]
+    return after[0] if after else running[0]

@@ -82,6 +82,7 @@ from raftlab.sim import clients, disk
 if TYPE_CHECKING:
     from collections.abc import Callable
 
+    from raftlab.engine import Step
     from raftlab.sim.simulation import Simulation
 
 _NOT_RUNNING = {
@@ -304,6 +305,7 @@ def _names(command: AnyCommand) -> list[str]:
 
 def carry_out(simulation: Simulation, command: AnyCommand, now_us: int, *, scripted: bool) -> None:
     """Record a command, and run it if it is possible."""
+    command = resolve(simulation.cluster, command)
     node, refused = getattr(command, "node", None), refusal(simulation.cluster, command, now_us)
     refused = refused or _why_useless(simulation.cluster, command)
     node = node if node in simulation.cluster.nodes else None  # Perhaps no node matches a name such as `leader`.
@@ -313,15 +315,11 @@ def carry_out(simulation: Simulation, command: AnyCommand, now_us: int, *, scrip
 
 
 def _propose(simulation: Simulation, command: Propose, now_us: int, cause: int) -> None:
-    clients.ask(
-        simulation, command.client, command.text, command.node, now_us, cause, retry_us=command.retry_us
-    )  # fmt: skip
+    clients.ask(simulation, command.client, command.text, command.node, now_us, cause, retry_us=command.retry_us)
 
 
 def _read(simulation: Simulation, command: Read, now_us: int, cause: int) -> None:
-    clients.ask(
-        simulation, command.client, command.key, command.node, now_us, cause, reads=command.consistency
-    )  # fmt: skip
+    clients.ask(simulation, command.client, command.key, command.node, now_us, cause, reads=command.consistency)
 
 
 def _crash(simulation: Simulation, command: Crash, now_us: int, cause: int) -> None:
@@ -376,11 +374,8 @@ def _partition(simulation: Simulation, command: Partition, now_us: int, cause: i
 
 
 def _heal(simulation: Simulation, command: Heal, now_us: int, cause: int) -> None:
-    cluster = simulation.cluster
-    for source in cluster.nodes:
-        for target in cluster.nodes:
-            if source != target and cluster.is_cut(source, target):
-                simulation.emit(LinkChanged(now_us, None, cause, None, source, target, False))
+    all_nodes = tuple(simulation.cluster.nodes)
+    _partition(simulation, Partition((all_nodes,)), now_us, cause)
 
 
 def _set_link(simulation: Simulation, command: SetLink, now_us: int, cause: int) -> None:
@@ -405,10 +400,8 @@ def _drop(simulation: Simulation, command: DropMessage, now_us: int, cause: int)
 
 def _duplicate(simulation: Simulation, command: DuplicateMessage, now_us: int, cause: int) -> None:
     sent = simulation.cluster.flights[command.flight]
-    original = sent if isinstance(sent, MessageSent) else None
-    due_us = max(now_us, sent.due_us or now_us) + 1
-    position = command.flight if original is not None else sent.original  # type: ignore[union-attr]
-    simulation.duplicate(position, sent, now_us, due_us, cause)
+    original = command.flight if isinstance(sent, MessageSent) else sent.original
+    simulation.duplicate(original, sent, now_us, max(now_us, sent.due_us or now_us) + 1, cause)
 
 
 def _set_timer(simulation: Simulation, command: SetTimer, now_us: int, cause: int) -> None:
@@ -433,10 +426,9 @@ def _set_parameters(simulation: Simulation, command: SetParameters, now_us: int,
 
 
 def _transfer(simulation: Simulation, command: TransferLeadership, now_us: int, cause: int) -> None:
-    leader = _enter_leader(simulation, now_us, cause)
-    if leader is not None:
-        simulation.step.rules.transfer_leadership(simulation.step, command.target)
-        simulation.step.finish()
+    step = _enter_leader(simulation, now_us, cause)
+    step.rules.transfer_leadership(step, command.target)
+    step.finish()
 
 
 def _change_members(simulation: Simulation, command: ChangeMembers, now_us: int, cause: int) -> None:
@@ -445,15 +437,15 @@ def _change_members(simulation: Simulation, command: ChangeMembers, now_us: int,
         if name not in cluster.nodes:
             # A new node knows no other node. It waits until a leader sends it entries (dissertation 4.2.1).
             simulation.emit(NodeJoined(now_us, name, cause, None, None, Config()))
-    if _enter_leader(simulation, now_us, cause) is not None:
-        simulation.step.rules.change_members(simulation.step, command)
-        simulation.step.finish()
+    step = _enter_leader(simulation, now_us, cause)
+    step.rules.change_members(step, command)
+    step.finish()
 
 
 def _leave_joint(simulation: Simulation, command: LeaveJoint, now_us: int, cause: int) -> None:
-    if _enter_leader(simulation, now_us, cause) is not None:
-        simulation.step.rules.leave_on_request(simulation.step)
-        simulation.step.finish()
+    step = _enter_leader(simulation, now_us, cause)
+    step.rules.leave_on_request(step)
+    step.finish()
 
 
 def _snapshot(simulation: Simulation, command: TakeSnapshot, now_us: int, cause: int) -> None:
@@ -478,27 +470,23 @@ def _stall(simulation: Simulation, command: StallDisk, now_us: int, cause: int) 
 
 
 def _watch(simulation: Simulation, command: Watch, now_us: int, cause: int) -> None:
-    cluster = simulation.cluster
-    leader = cluster.leader()
-    name = command.node or (None if leader is None else leader.name)
-    if name is not None and cluster.nodes[name].status is UP:
-        watch = f"{command.client}/{command.key}"
-        simulation.emit(WatchStarted(now_us, name, cause, None, watch, command.key, command.client))
+    name = command.node or _enter_leader(simulation, now_us, cause).node.name
+    watch = f"{command.client}/{command.key}"
+    simulation.emit(WatchStarted(now_us, name, cause, None, watch, command.key, command.client))
 
 
 def _keep_alive(simulation: Simulation, command: KeepAlive, now_us: int, cause: int) -> None:
-    if _enter_leader(simulation, now_us, cause) is not None:
-        simulation.step.rules.renew_lease(simulation.step, command.lease)
-        simulation.step.finish()
+    step = _enter_leader(simulation, now_us, cause)
+    step.rules.renew_lease(step, command.lease)
+    step.finish()
 
 
-def _enter_leader(simulation: Simulation, now_us: int, cause: int) -> Node | None:
-    """Begin a step of the leader, and return the leader. Return None if no leader is running."""
+def _enter_leader(simulation: Simulation, now_us: int, cause: int) -> Step:
+    """Begin a step of the leader, and return it. `_why_useless` has checked that a leader is running."""
     leader = simulation.cluster.leader()
-    if leader is None or leader.status is not UP:
-        return None
+    assert leader is not None
     simulation.step.enter(leader, now_us, cause)
-    return leader
+    return simulation.step
 
 
 _HANDLERS: dict[type[AnyCommand], Callable[[Simulation, Any, int, int], None]] = {

@@ -18,8 +18,9 @@ from msgspec.structs import replace
 from raftlab.core.commands import SetParameters
 from raftlab.core.invariants import Checker
 from raftlab.core.model import UP, DiskModel
-from raftlab.language import shown, tr
-from raftlab.sim.campaign import MOST_EVENTS, NO_COMMIT, NO_LEADER, RAN_AWAY, Calm, leaders_in, run_calm, run_until
+from raftlab.language import tr
+from raftlab.sim import campaign
+from raftlab.sim.campaign import NO_COMMIT, NO_LEADER, RAN_AWAY, Calm, leaders_in, run_calm, run_until
 from raftlab.sim.shrink import PLAIN_LINK, Failure, Shrunk, shrink
 from raftlab.sim.simulation import Simulation
 from raftlab.view.quorum import is_quorum
@@ -78,21 +79,9 @@ class Safety:
             return Failure(ASSERTION, f"{ASSERTION}: {error}", simulation.cluster.now_us if simulation else 0)
         now_us = simulation.cluster.now_us
         if checker.broken:
-            first = checker.broken[0]
-            return Failure(
-                first.invariant,
-                tr(
-                    "{invariant} at event {position}: {text}",
-                    invariant=shown(first.invariant),
-                    position=first.position,
-                    text=shown(first.text),
-                ),
-                now_us,
-            )
-        if simulation.cluster.position >= MOST_EVENTS:
-            return Failure(
-                RAN_AWAY, tr("too many events: {most_events} by {now} us", most_events=MOST_EVENTS, now=now_us), now_us
-            )
+            return Failure(checker.broken[0].invariant, campaign.broken_text(checker.broken[0]), now_us)
+        if simulation.cluster.position >= campaign.MOST_EVENTS:
+            return Failure(RAN_AWAY, campaign.ran_away_text(simulation.cluster), now_us)
         return None
 
 
@@ -142,7 +131,7 @@ class Life:
         if not run_until(simulation, calm.from_us):
             return None
         majority = self._whole_majority(simulation.cluster, scenario.link)
-        calm = replace(calm, majority=majority or ())
+        calm = replace(calm, majority=majority)
         problems = run_calm(simulation, calm) if majority else []
         if not problems:
             return None

@@ -152,12 +152,9 @@ def _without(scenario: Scenario, gone: str) -> Scenario:
     new = dict(zip(left, left, strict=True))
     if scenario.nodes == _numbered(len(scenario.nodes)):
         new = dict(zip(left, _numbered(len(left)), strict=True))
-    changed: dict[str, Any] = {
-        "script": [(it.at_us, _renamed(it.command, gone, new)) for it in scenario.script],
-        "workloads": [_renamed(load, gone, new) for load in scenario.workloads],
-    }
-    changed["script"] = tuple(Scheduled(at_us, it) for at_us, it in changed["script"] if it is not None)
-    changed["workloads"] = tuple(it for it in changed["workloads"] if it is not None)
+    script = (Scheduled(it.at_us, command) for it in scenario.script if (command := _renamed(it.command, gone, new)))
+    workloads = (load for it in scenario.workloads if (load := _renamed(it, gone, new)))
+    changed: dict[str, Any] = {"script": tuple(script), "workloads": tuple(workloads)}
     for name in scenario.__struct_fields__:
         # A setting with one value for each node, such as `histories`, is a dictionary with node names as keys.
         value = getattr(scenario, name)

@@ -141,9 +141,9 @@ class Simulation:
             elif type(first) is CommandGiven and not first.scripted:
                 # The command came before other items with the same time. The limit protects from a damaged time.
                 simulation.run_limited(first.at_us - 1, cluster.position + 100_000)
-                simulation._carry_out(first.command, first.at_us, scripted=False)
+                commands.carry_out(simulation, first.command, first.at_us, scripted=False)
             elif type(first) is CommandGiven and not scripted:  # Without the script, this command isn't in the heap.
-                simulation._carry_out(first.command, first.at_us, scripted=True)
+                commands.carry_out(simulation, first.command, first.at_us, scripted=True)
             else:
                 position = cluster.position
                 while simulation._heap and cluster.position == position:  # A paused node's timer makes no event.
@@ -312,7 +312,7 @@ class Simulation:
         self.run(at_us)
         command = commands.resolve(self.cluster, command)
         commands.check(self.cluster, command, at_us)
-        self._carry_out(command, max(at_us, self.cluster.now_us), scripted=False)
+        commands.carry_out(self, command, max(at_us, self.cluster.now_us), scripted=False)
 
     def take_next(self) -> None:
         """Handle the earliest item in the heap. An outdated item, such as a cancelled timer, has no effect."""
@@ -333,7 +333,7 @@ class Simulation:
             if self.cluster.clients[what].retry_due_us == due_us:
                 clients.retry(self, what, now_us, self.emit(RetryDue(now_us, None, None, None, what)))
         else:
-            self._carry_out(what, now_us, scripted=True)
+            commands.carry_out(self, what, now_us, scripted=True)
 
     def reschedule(self) -> None:
         """Rebuild the heap from the cluster."""
@@ -428,10 +428,6 @@ class Simulation:
 
     def _number(self, client: str) -> int:
         return list(self.cluster.clients).index(client)
-
-    def _carry_out(self, command: AnyCommand, now_us: int, *, scripted: bool) -> None:
-        command = commands.resolve(self.cluster, command)
-        commands.carry_out(self, command, now_us, scripted=scripted)
 
     def _report(self, first: int, event: Event, position: int) -> None:
         assert self.checker is not None

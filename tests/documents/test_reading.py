@@ -20,7 +20,6 @@ from raftlab.documents import read_scenario
 from raftlab.documents.commands import COMMANDS
 from raftlab.documents.scenario import KEYS, WORKLOAD
 from raftlab.documents.settings import DISK, LINK, PARAMETERS, apply_settings
-from raftlab.documents.yaml_reader import Document
 from tests.runs import record
 
 
@@ -396,14 +395,6 @@ def test_a_wrong_setting_is_named_as_it_was_typed() -> None:
 def test_a_running_cluster_cannot_change_when_its_configurations_count() -> None:
     with pytest.raises(ScenarioError, match="config-on"):
         read("script: [{at: 1s, set: {config-on: apply}}]")
-
-
-def test_a_number_with_only_an_upper_limit_names_this_limit() -> None:
-    document = Document("size: 9", "a.yaml", ScenarioError)
-    document.reader().fields(("size",))["size"].integer(high=5)
-
-    with pytest.raises(ScenarioError, match="must be at most 5, not 9"):
-        document.finish()
 
 
 @pytest.mark.parametrize("text", ["150 to 400ms", "150到400ms", "150 到 400 ms", "150ms\uff5e400ms", "150~400ms"])

@@ -278,13 +278,13 @@ PLAIN = Scenario()
     ("changed", "why"),
     [
         ({"off": ("no-such",)}, "there is no variant 'no-such'"),
-        ({"script": (Scheduled(0, SetParameters({"election_timeout_min_us": 7})),)}, "can't contain SetParameters"),
+        ({"script": (Scheduled(0, SetParameters({"election_timeout_min_us": 7})),)}, "can't contain all of"),
         ({"script": (Scheduled(0, Crash("n9")),)}, "there is no node 'n9'"),
         (
             {"histories": {"n1": InitialState(1, None, (Entry(1, 1, "normal", "x=1", "c1", 1),))}},
             "can't contain all of",
         ),
-        ({"parameters": Parameters(back_off="by_luck")}, "can't contain back_off='by_luck'"),
+        ({"parameters": Parameters(back_off="by_luck")}, "can't be 'by-luck'"),
     ],
 )
 def test_what_has_no_words_is_refused_aloud(changed: dict[str, Any], why: str) -> None:
