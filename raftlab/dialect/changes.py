@@ -62,10 +62,7 @@ def changed(config: Config, changes: tuple[Change, ...], transition: str) -> Con
     if config.outgoing:
         raise ValueError(tr("the cluster is already in a joint configuration. End this joint configuration first"))
     if transition == "auto" and len(changes) == 1:
-        simple = _applied(config, (), changes)
-        if len(set(simple.voters) ^ set(config.voters)) > 1:
-            raise ValueError(tr("to change more than one voter, use a joint configuration"))
-        return simple
+        return _applied(config, (), changes)
     joint = _applied(config, config.voters, changes)
     return Config(joint.voters, joint.outgoing, joint.learners, joint.learners_next, transition != "explicit")
 
@@ -73,7 +70,7 @@ def changed(config: Config, changes: tuple[Change, ...], transition: str) -> Con
 def _applied(config: Config, outgoing: tuple[str, ...], changes: Iterable[Change]) -> Config:
     voters, learners, waiting = set(config.voters), set(config.learners), set(config.learners_next)
     for change in changes:
-        name, known = change.node, change.node in voters | learners | set(outgoing)
+        name = change.node
         if change.what == "u" or name == "0" or (change.what == "l" and name in learners):
             continue
         for names in (voters, learners, waiting):
@@ -81,7 +78,7 @@ def _applied(config: Config, outgoing: tuple[str, ...], changes: Iterable[Change
         if change.what == "v":
             voters.add(name)
         elif change.what == "l":
-            (waiting if known and name in outgoing else learners).add(name)
+            (waiting if name in outgoing else learners).add(name)
     if not voters:
         raise ValueError(tr("this change would remove the last voter"))
     return ordered(Config(tuple(voters), outgoing, tuple(learners), tuple(waiting)))

@@ -45,8 +45,8 @@ def _add_nodes(world: World, block: Block) -> None:
 
 def _campaign(world: World, block: Block) -> None:
     (name,) = named_nodes(world, block, exactly=1)
-    told = world.emit(SourceNoted(0, name, None, None, stored("it is told to start an election")))
-    elections.begin_election(world.enter(name, told))
+    asked = world.emit(SourceNoted(0, name, None, None, stored("it is told to start an election")))
+    elections.begin_election(world.enter(name, asked))
 
 
 def _propose(world: World, block: Block) -> None:
@@ -96,11 +96,11 @@ def _report_unreachable(world: World, block: Block) -> None:
     node = world.cluster.nodes[name]
     known = node.progress.get(peer)
     if node.role is LEADER and known is not None and known.state == "replicate":
-        told = world.emit(
+        asked = world.emit(
             SourceNoted(0, name, None, None, stored("it is told that {peer} can't be reached", peer=peer))
         )
         match = known.match_index
-        set_progress(world.enter(name, told), "back_off", peer, match, match + 1, match, "probe")
+        set_progress(world.enter(name, asked), "back_off", peer, match, match + 1, match, "probe")
 
 
 def _send_snapshot(world: World, block: Block) -> None:
@@ -280,12 +280,12 @@ def _status(world: World, block: Block) -> None:
     for peer in sorted(node.config.members(), key=int):
         if peer == name:
             match = member.own_match
-            world.facts.add(facts.progress(facts.Progress(0, peer, "replicate", match, match + 1)))
+            world.facts.add(facts.progress(facts.Progress(peer, "replicate", match, match + 1)))
             continue
         it = node.progress[peer]
         inflight = len(it.inflight) if it.state == "replicate" else 0
         world.facts.add(facts.progress(facts.Progress(
-            0, peer, it.state, it.match_index, it.next_index,
+            peer, it.state, it.match_index, it.next_index,
             learner=peer in node.config.learners,
             paused=it.state == "snapshot" or inflight >= most or (it.state == "probe" and bool(it.inflight)),
             pending_snapshot=it.pending_snapshot,

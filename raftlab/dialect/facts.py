@@ -41,7 +41,6 @@ class Progress(Struct, frozen=True):
     `inflight` counts the unanswered messages. If `full` is true, the leader must wait before it sends more entries.
     """
 
-    line: int
     node: str
     state: str
     match_index: int
@@ -59,36 +58,34 @@ class Facts:
 
     def __init__(self) -> None:
         self.level = "debug"
-        self._told: list[Fact] = []
+        self._facts: list[Fact] = []
 
     def add(self, fact: Fact, logged: bool = False) -> None:
         """Add a fact if the log level shows it. `logged` means that etcd shows the fact in a log line."""
         level = LEVELS.index(self.level)
         if level <= LEVELS.index("info") or (not logged and self.level != "none"):
-            self._told.append(fact)
+            self._facts.append(fact)
 
     def take(self) -> list[Fact]:
         """Return all facts since the last call."""
-        told, self._told = self._told, []
-        return told
+        taken, self._facts = self._facts, []
+        return taken
 
 
 # -- the sentences ---------------------------------------------------------------------------------------------------
 
 
-def became(name: str, role: Role, term: int, line: int = 0) -> Fact:
+def became(name: str, role: Role, term: int) -> Fact:
     """Return the fact that a node has a new role or a new term."""
-    return Fact(name, tr("node {name} became {role} at term {term}", name=name, role=_role(role), term=term), line)
+    return Fact(name, tr("node {name} became {role} at term {term}", name=name, role=_ROLES[role], term=term))
 
 
-def configuration(name: str, config: Config, line: int = 0) -> Fact:
+def configuration(name: str, config: Config) -> Fact:
     """Return the fact that a node uses a new configuration."""
-    return Fact(name, tr("node {name} switched to {config}", name=name, config=_config(config)), line)
+    return Fact(name, tr("node {name} switched to {config}", name=name, config=_config(config)))
 
 
-def started(
-    name: str, voters: Iterable[str], term: int, commit: int, last_index: int, last_term: int, line: int = 0
-) -> Fact:
+def started(name: str, voters: Iterable[str], term: int, commit: int, last_index: int, last_term: int) -> Fact:
     """Return the fact that a node has started."""
     text = tr(
         "node {name} started with {voters}, term {term}, commit {commit}, last entry {last_index}:{last_term}",
@@ -99,104 +96,83 @@ def started(
         last_index=last_index,
         last_term=last_term,
     )
-    return Fact(name, text, line)
+    return Fact(name, text)
 
 
-def soft(name: str, leader: str | None, role: Role, line: int = 0) -> Fact:
+def soft(name: str, leader: str | None, role: Role) -> Fact:
     """Return the fact that a Ready reports a new role or leader (etcd's SoftState)."""
-    return Fact(
-        name,
-        tr("node {name} is {role} and follows {leader}", name=name, role=_role(role), leader=_nobody(leader)),
-        line,
-    )
+    text = tr("node {name} is {role} and follows {leader}", name=name, role=_ROLES[role], leader=_nobody(leader))
+    return Fact(name, text)
 
 
-def hard(name: str, term: int, vote: str | None, commit: int, line: int = 0) -> Fact:
+def hard(name: str, term: int, vote: str | None, commit: int) -> Fact:
     """Return the fact that a Ready reports a new term, vote or commit index (etcd's HardState)."""
-    return Fact(
-        name,
-        tr(
-            "node {name} is in term {term}, voted for {vote}, and has commit index {commit}",
-            name=name,
-            term=term,
-            vote=_nobody(vote),
-            commit=commit,
-        ),
-        line,
+    text = tr(
+        "node {name} is in term {term}, voted for {vote}, and has commit index {commit}",
+        name=name,
+        term=term,
+        vote=_nobody(vote),
+        commit=commit,
     )
+    return Fact(name, text)
 
 
-def stores(name: str, entry: Entry, line: int = 0) -> Fact:
+def stores(name: str, entry: Entry) -> Fact:
     """Return the fact that a Ready has an entry to store."""
-    return Fact(name, tr("node {name} stores {entry}", name=name, entry=_entry(entry)), line)
+    return Fact(name, tr("node {name} stores {entry}", name=name, entry=_entry(entry)))
 
 
-def applies(name: str, entry: Entry, line: int = 0) -> Fact:
+def applies(name: str, entry: Entry) -> Fact:
     """Return the fact that a Ready has a committed entry to apply."""
-    return Fact(name, tr("node {name} applies {entry}", name=name, entry=_entry(entry)), line)
+    return Fact(name, tr("node {name} applies {entry}", name=name, entry=_entry(entry)))
 
 
-def restores(name: str, index: int, term: int, config: Config, line: int = 0) -> Fact:
+def restores(name: str, index: int, term: int, config: Config) -> Fact:
     """Return the fact that a Ready has a snapshot to store."""
-    return Fact(
-        name,
-        tr(
-            "node {name} installs a snapshot up to {index}:{term} with {config}",
-            name=name,
-            index=index,
-            term=term,
-            config=_config(config),
-        ),
-        line,
+    text = tr(
+        "node {name} installs a snapshot up to {index}:{term} with {config}",
+        name=name,
+        index=index,
+        term=term,
+        config=_config(config),
     )
+    return Fact(name, text)
 
 
-def state(name: str, role: Role, voter: bool, term: int, leader: str | None, line: int = 0) -> Fact:
+def state(name: str, role: Role, voter: bool, term: int, leader: str | None) -> Fact:
     """Return the fact for one line of `raft-state`."""
     if voter:
         text = tr("node {name} is {role}, a voter, at term {term}, follows {leader}")
     else:
         text = tr("node {name} is {role}, not a voter, at term {term}, follows {leader}")
-    return Fact("raft-state", text.format(name=name, role=_role(role), term=term, leader=_nobody(leader)), line)
+    return Fact("raft-state", text.format(name=name, role=_ROLES[role], term=term, leader=_nobody(leader)))
 
 
-def logged(entry: Entry, line: int = 0) -> Fact:
+def logged(entry: Entry) -> Fact:
     """Return the fact for one line of `raft-log`."""
-    return Fact("raft-log", tr("the log has {entry}", entry=_entry(entry)), line)
+    return Fact("raft-log", tr("the log has {entry}", entry=_entry(entry)))
 
 
-def empty_log(first_index: int, last_index: int, line: int = 0) -> Fact:
+def empty_log(first_index: int, last_index: int) -> Fact:
     """Return the fact that `raft-log` shows no entries."""
-    return Fact(
-        "raft-log",
-        tr("the log is empty, from {first_index} to {last_index}", first_index=first_index, last_index=last_index),
-        line,
-    )
+    text = tr("the log is empty, from {first_index} to {last_index}", first_index=first_index, last_index=last_index)
+    return Fact("raft-log", text)
 
 
 def progress(it: Progress) -> Fact:
     """Return the fact for one line of `status`."""
-    said = [
-        tr(
-            "node {node}: {state}, match {match_index}, next {next_index}",
-            node=it.node,
-            state=it.state,
-            match_index=it.match_index,
-            next_index=it.next_index,
-        )
+    text = tr("node {node}: {state}, match {match_index}, next {next_index}")
+    parts = [
+        text.format(node=it.node, state=it.state, match_index=it.match_index, next_index=it.next_index),
+        tr("learner") if it.learner else "",
+        tr("paused") if it.paused else "",
+        tr("pending snapshot {pending_snapshot}", pending_snapshot=it.pending_snapshot) if it.pending_snapshot else "",
+        tr("inactive") if it.inactive else "",
     ]
-    said += [tr("learner")] * it.learner + [tr("paused")] * it.paused
-    said += [tr("pending snapshot {pending_snapshot}", pending_snapshot=it.pending_snapshot)] * bool(
-        it.pending_snapshot
-    ) + [tr("inactive")] * it.inactive
     if it.inflight:
         words = tr("{inflight} in flight (full)") if it.full else tr("{inflight} in flight")
-        said.append(words.format(inflight=it.inflight))
-    return Fact("status", ", ".join(said), it.line)
-
-
-def _role(role: Role) -> str:
-    return _ROLES[role]
+        parts.append(words.format(inflight=it.inflight))
+    return Fact("status", ", ".join(filter(None, parts)))
 
 
 def _nobody(name: str | None) -> str:

@@ -10,7 +10,6 @@ from __future__ import annotations
 from typing import Final
 
 from msgspec import Struct, field
-from msgspec.structs import replace
 
 from raftlab.core import messages
 from raftlab.core.log import Entry
@@ -68,10 +67,9 @@ class OwnAck(Struct, frozen=True):
 
 
 class OwnVote(Struct, frozen=True):
-    """A candidate's message to itself: its own vote is on disk. `pre` is true for a PreVote."""
+    """A candidate's message to itself: its own vote is on disk."""
 
     term: int
-    pre: bool
 
 
 class Stored(Struct, frozen=True):
@@ -115,10 +113,6 @@ class Envelope(Struct, frozen=True):
     def node(self) -> str:
         """Return the node that puts the message on the network. For a forwarded message, this is not `sender`."""
         return self.carried_by or self.sender
-
-    def at(self, position: int) -> Envelope:
-        """Return a copy with the position of the message's MessageSent event."""
-        return replace(self, position=position)
 
     @property
     def kind(self) -> str:

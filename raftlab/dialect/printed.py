@@ -10,6 +10,8 @@ import re
 from collections.abc import Iterable, Iterator
 from typing import Final
 
+from msgspec.structs import replace
+
 from raftlab.core.model import Config, Entry, Role
 from raftlab.dialect import facts
 from raftlab.dialect.facts import Fact
@@ -51,23 +53,15 @@ def printed_facts(block: Block, handlers: Iterable[str]) -> Iterator[Fact]:
     without_heading = iter(handlers)
     node = title = ""
     for line, text in enumerate(map(str.strip, block.expected), block.expected_line):
-        match _parts(text):
+        parts = _parts(text)
+        match parts:
             case "heading", name:
                 node = name
             case ("ready",) if not title.startswith(">"):
                 node = next(without_heading, "?")
-            case "entry", term, index, kind, data:
-                entry = _entry(int(index), int(term), kind, _unquoted(data))
-                if title == "Entries:":
-                    yield facts.stores(node, entry, line)
-                elif title == "CommittedEntries:":
-                    yield facts.applies(node, entry, line)
-                elif not title.endswith("Entries:["):  # Entries after "Entries:[" belong to a message.
-                    yield facts.logged(entry, line)
-                continue
-            case parts:
-                yield from _facts_of(parts, node, line)
-        title = text
+        yield from (replace(fact, line=line) for fact in _facts_of(parts, node, title))
+        if parts[:1] != ("entry",):
+            title = text
 
 
 def _parts(text: str) -> tuple[str, ...]:
@@ -78,30 +72,39 @@ def _parts(text: str) -> tuple[str, ...]:
     return ()
 
 
-def _facts_of(parts: tuple[str, ...], node: str, line: int) -> Iterator[Fact]:
+def _facts_of(parts: tuple[str, ...], node: str, title: str) -> Iterator[Fact]:
+    """Yield the fact of one line, if it has one. `title` is the last line above it that is not an entry."""
     match parts:
+        case "entry", term, index, kind, data:
+            entry = _entry(int(index), int(term), kind, _unquoted(data))
+            if title == "Entries:":
+                yield facts.stores(node, entry)
+            elif title == "CommittedEntries:":
+                yield facts.applies(node, entry)
+            elif not title.endswith("Entries:["):  # Entries after "Entries:[" belong to a message.
+                yield facts.logged(entry)
         case "soft", leader, role:
-            yield facts.soft(node, _nobody(leader), _role(role), line)
+            yield facts.soft(node, _nobody(leader), _role(role))
         case "hard", term, vote, commit:
-            yield facts.hard(node, int(term), _nobody(vote), int(commit), line)
+            yield facts.hard(node, int(term), _nobody(vote), int(commit))
         case "snapshot", index, term, *config:
-            yield facts.restores(node, int(index), int(term), _config(config), line)
+            yield facts.restores(node, int(index), int(term), _config(config))
         case "state", name, role, voter, term, leader:
-            yield facts.state(name, _role(role), voter == "Voter", int(term), _nobody(leader), line)
+            yield facts.state(name, _role(role), voter == "Voter", int(term), _nobody(leader))
         case "empty", first, last:
-            yield facts.empty_log(int(first), int(last), line)
+            yield facts.empty_log(int(first), int(last))
         case "progress", name, state, match, following, learner, paused, pending, inactive, inflight, full:
             yield facts.progress(facts.Progress(
-                line, name, state.lower(), int(match), int(following), bool(learner), bool(paused), int(pending or 0),
+                name, state.lower(), int(match), int(following), bool(learner), bool(paused), int(pending or 0),
                 bool(inactive), int(inflight or 0), bool(full),
             ))  # fmt: skip
         case "started", name, peers, term, commit, index, log_term:
             voters = map(_decimal, re.findall(_ID, peers))
-            yield facts.started(_decimal(name), voters, int(term), int(commit), int(index), int(log_term), line)
+            yield facts.started(_decimal(name), voters, int(term), int(commit), int(index), int(log_term))
         case "became", name, role, term:
-            yield facts.became(_decimal(name), _role(role), int(term), line)
+            yield facts.became(_decimal(name), _role(role), int(term))
         case "switched", name, *config:
-            yield facts.configuration(_decimal(name), _config(config), line)
+            yield facts.configuration(_decimal(name), _config(config))
 
 
 def _decimal(identifier: str) -> str:
@@ -131,10 +134,7 @@ def _unquoted(text: str) -> str:
     """Return the text that Go has put into quotes. Bytes that aren't valid UTF-8 stay escaped."""
     if not text.startswith('"'):
         return text
-    inner = text[1:-1]
-    if "\\" not in inner:
-        return inner
-    raw = _ESCAPE.sub(_unescaped, inner)
+    raw = _ESCAPE.sub(_unescaped, text[1:-1])
     # A byte such as \xff is now the character U+DCFF. Turn these characters back into bytes, and decode them.
     return raw.encode("utf-8", "surrogateescape").decode("utf-8", "backslashreplace")
 

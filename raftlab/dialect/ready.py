@@ -76,7 +76,7 @@ def process_ready(world: World, name: str) -> None:
     for envelope in (*ready.sends, *(it for it in ready.promises if it.to != name)):
         world.release(envelope)
     for envelope in (*(it for it in ready.promises if it.to == name), *own, *([applied] if applied else [])):
-        world.tell(envelope)
+        world.deliver_own(envelope)
 
 
 def process_append(world: World, name: str) -> None:

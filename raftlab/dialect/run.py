@@ -79,14 +79,18 @@ def run_script(text: str, file: str, *, only_agreeing: bool = False) -> ScriptOu
     )
 
 
+def _commands(block: Block) -> tuple[Block, ...]:
+    """Return a command and the commands in its body. The body of `propose-conf-change` has changes instead."""
+    return (block,) if block.command == "propose-conf-change" else (block, *block.subblocks)
+
+
 def _carry_out(world: World, block: Block) -> list[str]:
     """Run a command and the commands in its body.
 
     etcd prints some Readys without a node name, so return these names.
     """
     handlers = []
-    commands = (block,) if block.command == "propose-conf-change" else (block, *block.subblocks)
-    for command in commands:
+    for command in _commands(block):
         world.line = command.line
         if command.command == "process-ready" and len(command.words) == 1 and world.facts.level != "none":
             handlers.append(command.words[0])
@@ -131,12 +135,12 @@ def compare(
                 continue
             line = block.end_line if want is None else want.line
             if first is None or line < first[0]:
-                ours_said = tr("nothing here") if have is None else have.text
-                etcd_said = tr("nothing more") if want is None else want.text
-                first = (
-                    line,
-                    tr("raftlab has: {ours_said}; etcd printed: {etcd_said}", ours_said=ours_said, etcd_said=etcd_said),
+                text = tr(
+                    "raftlab has: {ours}; etcd printed: {printed}",
+                    ours=tr("nothing here") if have is None else have.text,
+                    printed=tr("nothing more") if want is None else want.text,
                 )
+                first = line, text
             break
     return count, None if first is None else (DIFFERS, *first)
 
@@ -148,7 +152,7 @@ def _parameters(blocks: Sequence[Block]) -> Parameters:
         catch_up_rounds=0, catch_up_entries=0, max_entries_per_message=2**31 - 1, max_request_bytes=2**31 - 1,
     )  # fmt: skip
     for block in blocks:
-        for command in (block, *(() if block.command == "propose-conf-change" else block.subblocks)):
+        for command in _commands(block):
             if command.command == "add-nodes":
                 try:
                     options = options_of(command)

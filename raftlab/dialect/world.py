@@ -100,7 +100,7 @@ class World:
             position = self.emit(
                 e.MessageSent(0, envelope.node, envelope.cause, envelope.rule, envelope.to, envelope.message)
             )
-        self.network.append(envelope.at(position))
+        self.network.append(replace(envelope, position=position))
 
     def take(self, to: str, kind: str = "", *, own: bool = True) -> list[Envelope]:
         """Take the messages for a node out of the network. With `own`, include messages from the node's threads."""
@@ -119,7 +119,7 @@ class World:
     def deliver(self, envelope: Envelope) -> None:
         message, sender = envelope.message, envelope.sender
         if not isinstance(message, m.Message):
-            self.tell(envelope)
+            self.deliver_own(envelope)
             return
         node = self.cluster.nodes[envelope.to]
         position = self.emit(e.MessageReceived(0, node.name, envelope.position, None, sender, message))
@@ -152,31 +152,37 @@ class World:
 
     # -- messages from a node's own disk and state machine ----------------------------------------------------------
 
-    def tell(self, envelope: Envelope) -> None:
+    def deliver_own(self, envelope: Envelope) -> None:
         """Tell a node that its disk or its state machine has finished some work."""
-        name, told = envelope.to, envelope.message
+        name, message = envelope.to, envelope.message
         node, member = self.cluster.nodes[name], self.members[name]
         step = self.enter(name, envelope.cause)
-        if isinstance(told, OwnAck):
-            if told.term == node.current_term and node.role is LEADER and told.index > member.own_match:
-                member.own_match = told.index
+        if isinstance(message, OwnAck):
+            if message.term == node.current_term and node.role is LEADER and message.index > member.own_match:
+                member.own_match = message.index
                 if name in node.config.members():
                     storage = member.storage
-                    step.because(self.emit(e.FsyncDone(*step.stamp, "persist", told.index, storage.term, storage.vote)))
+                    step.because(
+                        self.emit(e.FsyncDone(*step.stamp, "persist", message.index, storage.term, storage.vote))
+                    )
                     self.rules.advance_commit(step)
-        elif isinstance(told, OwnVote):
-            if told.term == node.current_term and node.votes and node.role is not LEADER:
+        elif isinstance(message, OwnVote):
+            if message.term == node.current_term and node.votes and node.role is not LEADER:
                 member.own_vote = True
                 self.rules.count_votes(step)
-        elif isinstance(told, Stored):
-            if told.term == node.current_term and told.index and node.log.term_at(told.index) == told.log_term:
-                member.stable = max(member.stable, told.index)
-            if told.snapshot:
-                if member.restored is not None and member.restored[0] == told.snapshot:
+        elif isinstance(message, Stored):
+            if (
+                message.term == node.current_term
+                and message.index
+                and node.log.term_at(message.index) == message.log_term
+            ):
+                member.stable = max(member.stable, message.index)
+            if message.snapshot:
+                if member.restored is not None and member.restored[0] == message.snapshot:
                     member.restored = None
-                self._applied_to(step, told.snapshot, 0)
-        elif isinstance(told, Applied):
-            self._applied_to(step, told.index, told.size)
+                self._applied_to(step, message.snapshot, 0)
+        elif isinstance(message, Applied):
+            self._applied_to(step, message.index, message.size)
 
     def _applied_to(self, step: Step, index: int, size: int) -> None:
         member = self.members[step.node.name]
@@ -225,5 +231,4 @@ class World:
                 member.peers.pop(event.peer, None)
         if isinstance(event, e.BecameCandidate | e.BecamePreCandidate):
             member.own_vote = False
-            vote = OwnVote(node.current_term, isinstance(event, e.BecamePreCandidate))
-            member.promises.append(Envelope(member.name, member.name, vote))
+            member.promises.append(Envelope(member.name, member.name, OwnVote(node.current_term)))

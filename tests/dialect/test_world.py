@@ -23,7 +23,7 @@ def world() -> World:
 
 
 def stored(world: World, *, term: int, index: int, log_term: int, snapshot: int = 0) -> None:
-    world.tell(Envelope("1", "1", Stored(term, index, log_term, snapshot)))
+    world.deliver_own(Envelope("1", "1", Stored(term, index, log_term, snapshot)))
 
 
 def test_a_write_of_an_older_term_says_nothing_of_what_stands_there_now(world: World) -> None:
