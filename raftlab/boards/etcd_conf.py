@@ -118,15 +118,17 @@ class EtcdConf(Board, frozen=True):
             if error := _error(config):
                 return sentences(tr("{name} doesn't start.", name=config.value("name")), error)
         clusters = self._clusters()
-        said = [
+        results = [
             tr("{names} elect a leader.", names=list_or_count(it))
             if len(it) > 1
             else tr("{name} leads its own cluster.", name=it[0])
             for it in clusters
         ]
         names = [it.value("name") for it in self.configs]
-        said += [tr("{name} finds no leader.", name=name) for name in names if not any(name in it for it in clusters)]
-        return sentences(*said)
+        results += [
+            tr("{name} finds no leader.", name=name) for name in names if not any(name in it for it in clusters)
+        ]
+        return sentences(*results)
 
     def _clusters(self) -> list[list[str]]:
         """Return the names of the nodes in each cluster that has a majority."""

@@ -32,7 +32,7 @@ class EtcdQuota(Board, frozen=True):
     alarm: bool = True
     alarms: int = 0
     written: bool = False
-    said: str = _REFUSED
+    sentence: str = _REFUSED
 
     moves = ("del", "compact", "defrag", "disarm", "put")
 
@@ -57,7 +57,7 @@ class EtcdQuota(Board, frozen=True):
         )
         rows = [(Box(name), Box(f"{size} MB", "bar", colour, size / self.quota)) for name, size, colour in bars]
         alarm = Box(tr("on: etcd refuses new values"), "bad") if self.alarm else Box(tr("off"))
-        return Sheet(self.said, rows=(*rows, (Box(tr("alarm")), alarm)))
+        return Sheet(self.sentence, rows=(*rows, (Box(tr("alarm")), alarm)))
 
     def facts(self) -> dict[str, object]:
         return {name: getattr(self, name) for name in ("junk", "old", "free", "alarms", "written")}
@@ -69,31 +69,31 @@ class EtcdQuota(Board, frozen=True):
     def move(self, word: str, rest: str) -> list[Self]:
         match word:
             case "del":
-                said = (
+                sentence = (
                     tr("`del` deletes the useless keys. But etcd keeps their old values.")
                     if self.junk
                     else tr("`del` finds no useless keys.")
                 )
-                return [replace(self, junk=0, old=self.old + self.junk, said=said)]
+                return [replace(self, junk=0, old=self.old + self.junk, sentence=sentence)]
             case "compact":
-                said = (
+                sentence = (
                     tr("`compact` removes the old values. The file doesn't get smaller.")
                     if self.old
                     else tr("`compact` finds no old values.")
                 )
-                return [replace(self, old=0, free=self.free + self.old, said=said)]
+                return [replace(self, old=0, free=self.free + self.old, sentence=sentence)]
             case "defrag":
-                said = (
+                sentence = (
                     tr("`defrag` writes a new file without the empty space.")
                     if self.free
                     else tr("`defrag` finds no empty space.")
                 )
-                return [replace(self, free=0, said=said)]
+                return [replace(self, free=0, sentence=sentence)]
             case "disarm":
-                return [replace(self, alarm=False, said=tr("After `alarm disarm`, the alarm is off."))]
+                return [replace(self, alarm=False, sentence=tr("After `alarm disarm`, the alarm is off."))]
         if self.alarm:
-            return [replace(self, said=sentences(_REFUSED, tr("The alarm is still on.")))]
+            return [replace(self, sentence=sentences(_REFUSED, tr("The alarm is still on.")))]
         if self.size >= self.quota:
-            said = sentences(_REFUSED, tr("The file is still too large, so the alarm is on again."))
-            return [replace(self, alarm=True, alarms=self.alarms + 1, said=said)]
-        return [replace(self, written=True, said=tr("`put` works again."))]
+            sentence = sentences(_REFUSED, tr("The file is still too large, so the alarm is on again."))
+            return [replace(self, alarm=True, alarms=self.alarms + 1, sentence=sentence)]
+        return [replace(self, written=True, sentence=tr("`put` works again."))]

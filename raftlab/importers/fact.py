@@ -11,7 +11,7 @@ class Fact(Struct, eq=False):
     """One parsed line or record. `node` is the id that etcd uses, not the name in the trace.
 
     `form` is the kind of line, such as "vote_sent" (see etcd/raft_lines.py), and `args` are the values in it. `payload`
-    is a captured message, a WAL record or a poll. The facts in `needs` must come earlier in the trace. `told` says
+    is a captured message, a WAL record or a poll. The facts in `needs` must come earlier in the trace. `is_done` says
     whether the fact is already handled. `position` is the position of its event, if later events need it as their
     cause. `sending` and `arrival` link the two ends of a message. If the stamp has only whole seconds, the real
     time can be up to `uncertainty_us` after `at_us`.
@@ -27,7 +27,7 @@ class Fact(Struct, eq=False):
     needs: tuple[Fact, ...] = ()
     sending: Fact | None = None
     arrival: Fact | None = None
-    told: bool = False
+    is_done: bool = False
     position: int | None = None
     payload: Any = None
     uncertainty_us: int = 0
@@ -46,3 +46,9 @@ class Stream(Struct, eq=False):
     node: str = ""
     resolution_us: int = 1_000
     end_us: int = 0
+
+    def give_to(self, node: str) -> None:
+        """Record that the node with this id has written all facts, with its own clock."""
+        self.node = self.clock = node
+        for fact in self.facts:
+            fact.node = node

@@ -58,7 +58,8 @@ class FileReport(Struct):
 
     def skip(self, reason: str, lines: int = 1) -> None:
         """Count lines that gave no event."""
-        self.skipped[reason] = self.skipped.get(reason, 0) + lines
+        if lines > 0:
+            self.skipped[reason] = self.skipped.get(reason, 0) + lines
 
     def reasons(self) -> str:
         """Return the reasons for skipped lines as text, each with its count."""

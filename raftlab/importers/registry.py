@@ -14,8 +14,8 @@ from typing import TYPE_CHECKING, Final, Protocol, cast
 from raftlab.core.errors import SeveralClustersError, TraceError, UnknownFormatError
 from raftlab.importers import shiviz
 from raftlab.importers.archives import is_archive
-from raftlab.importers.etcd import log as etcd_log
 from raftlab.importers.etcd import script as etcd_script
+from raftlab.importers.etcd.log import reader as etcd_log
 from raftlab.importers.etcd.names import Names
 from raftlab.importers.etcd.ndjson import reader as etcd_ndjson
 from raftlab.importers.etcd.rotation import join_rotated
@@ -215,8 +215,7 @@ def _accounted(imported: Imported, sources: Sequence[Source], unread: list[Unrea
 
 def _read_all(chosen: list[tuple[Source, Importer | Part]], progress: Progress | None) -> Imported:
     first_source, first = chosen[0]
-    alone = next(((source, each) for source, each in chosen if each in IMPORTERS), None)
-    if alone is None:
+    if all(each in PARTS for _, each in chosen):
         return _read_cluster(cast("list[tuple[Source, Part]]", chosen), progress)
     for source, each in chosen:
         if each is not first:
@@ -301,16 +300,16 @@ def _check_one_cluster(names: Names) -> None:
         clusters[cluster] = list(dict.fromkeys([*(file for it in linked for file in clusters.pop(it)), *files]))
     if len(clusters) < 2:
         return
-    told = "; ".join(
+    listing = "; ".join(
         tr("cluster {cluster}: {found}", cluster=cluster, found=", ".join(found)) for cluster, found in clusters.items()
     )
     raise SeveralClustersError(
         tr(
-            "these files are from {count} clusters ({told}). Give the files of only one cluster. Did you expect only "
-            "one cluster? Then the nodes might have different data now. In that case, stop the clients, and don't "
+            "these files are from {count} clusters ({clusters}). Give the files of only one cluster. Did you expect "
+            "only one cluster? Then the nodes might have different data now. In that case, stop the clients, and don't "
             "delete any data. Then compare `--initial-cluster` and `--initial-cluster-token` on all nodes",
             count=len(clusters),
-            told=told,
+            clusters=listing,
         ),
         file=next(iter(clusters.values()))[0],
         clusters=clusters,

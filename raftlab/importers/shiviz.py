@@ -81,8 +81,7 @@ def _records(source: Source, number: int, report: FileReport, progress: Progress
     text = _text(source, report, progress)
     starts = [0, *(found.end() for found in re.finditer("\n", text))]
     pattern, cut, begin = _how(text, source.name)
-    if begin:
-        report.skip(stored("describes the format of the log"), bisect_right(starts, begin) - 1)
+    report.skip(stored("describes the format of the log"), bisect_right(starts, begin) - 1)
     end = len(text)
     opening = pattern.search(text, begin)  # Ignore a delimiter that comes before the first record.
     if cut and opening and (delimiter := cut.search(text, opening.end())):
@@ -91,7 +90,7 @@ def _records(source: Source, number: int, report: FileReport, progress: Progress
     reached = bisect_right(starts, begin) - 1
     for found in pattern.finditer(text, begin, end):
         first, last = bisect_right(starts, found.start()) - 1, bisect_right(starts, max(found.end() - 1, 0)) - 1
-        _skip(report, _OUTSIDE, first - reached)
+        report.skip(_OUTSIDE, first - reached)
         reached = last + 1
         record = _record(found, number, first + 1)
         if isinstance(record, str):
@@ -99,12 +98,7 @@ def _records(source: Source, number: int, report: FileReport, progress: Progress
         else:
             report.told += last - first + 1
             yield record
-    _skip(report, _OUTSIDE, report.lines - reached if end == len(text) else bisect_right(starts, end) - 1 - reached)
-
-
-def _skip(report: FileReport, reason: str, lines: int) -> None:
-    if lines > 0:
-        report.skip(reason, lines)
+    report.skip(_OUTSIDE, report.lines - reached if end == len(text) else bisect_right(starts, end) - 1 - reached)
 
 
 def _text(source: Source, report: FileReport, progress: Progress | None) -> str:

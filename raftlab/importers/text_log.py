@@ -7,6 +7,7 @@ from typing import TYPE_CHECKING, Final, TypeVar
 import msgspec
 from msgspec import Struct
 
+from raftlab.files import JSON_ERRORS
 from raftlab.importers.clock_jumps import Corrections, Link, Log, undo_jumps
 from raftlab.importers.imported import FileReport
 from raftlab.importers.weave import weave
@@ -43,7 +44,7 @@ class Line(Struct, eq=False):
     awaits: tuple[object, ...] = ()
     needs: tuple[Line, ...] = ()
     clock: dict[str, int] = {}
-    told: bool = False
+    is_done: bool = False
     position: int | None = None
 
     def cause(self) -> int | None:
@@ -114,7 +115,7 @@ def read_objects(
         report.lines = count
         try:
             found = decode(raw)
-        except (msgspec.DecodeError, UnicodeDecodeError, RecursionError) as error:
+        except JSON_ERRORS as error:
             report.skip(lacks if isinstance(error, msgspec.ValidationError) else stored("not JSON"))
         else:
             yield count, found

@@ -17,7 +17,7 @@ class Item(Protocol):
     """A line or a fact with a time."""
 
     at_us: int
-    told: bool
+    is_done: bool
 
     @property
     def needs(self) -> Sequence[Item]:
@@ -28,7 +28,7 @@ T = TypeVar("T", bound=Item)
 
 
 def weave(streams: Sequence[Sequence[T]]) -> Iterator[T]:
-    """Yield all items in one order. Set each item's `told` to True after the caller has handled it.
+    """Yield all items in one order. Set each item's `is_done` to True after the caller has handled it.
 
     If items wait for each other in a circle, the earliest item goes first. This happens at once, because the other
     streams must not run ahead.
@@ -36,7 +36,7 @@ def weave(streams: Sequence[Sequence[T]]) -> Iterator[T]:
     if len(streams) == 1:
         for item in streams[0]:
             yield item
-            item.told = True
+            item.is_done = True
         return
     place = [0] * len(streams)
     heap = [(stream[0].at_us, number) for number, stream in enumerate(streams) if stream]
@@ -48,7 +48,7 @@ def weave(streams: Sequence[Sequence[T]]) -> Iterator[T]:
     while heap:
         _, number = head = heappop(heap)
         needs = streams[number][place[number]].needs
-        missing = next((it for it in needs if not it.told and id(it) in homes), None) if needs else None
+        missing = next((it for it in needs if not it.is_done and id(it) in homes), None) if needs else None
         if missing is not None:
             held.setdefault(id(missing), []).append(head)
             waits_for[number] = homes[id(missing)]
@@ -59,7 +59,7 @@ def weave(streams: Sequence[Sequence[T]]) -> Iterator[T]:
             del waits_for[number]
         item = streams[number][place[number]]
         yield item
-        item.told = True
+        item.is_done = True
         place[number] += 1
         if place[number] < len(streams[number]):
             heappush(heap, (streams[number][place[number]].at_us, number))

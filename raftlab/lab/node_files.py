@@ -57,8 +57,8 @@ class NodeFiles:
             self.report.lines += 1
             if fields := json_object(line):
                 zap.take(self._facts, self.report.lines, fields, NAKED)
-        facts = [line.fact for line in self._facts.said if line.fact.form in HANDLERS]
-        self._facts.said.clear()
+        facts = [line.fact for line in self._facts.lines if line.fact.form in HANDLERS]
+        self._facts.lines.clear()
         for fact in facts:
             fact.node = self.id
         return facts

@@ -30,8 +30,8 @@
   old: return max((need.position
   new: return min((need.position
 - file: raftlab/importers/weave.py
-  old: number = min(heads)[1]
-  new: number = max(heads)[1]
+  old: head = min((streams
+  new: head = max((streams
 - file: raftlab/importers/patterns/pairing.py
   old: ' + slack_us and not alone:'
   new: ' + slack_us:'

@@ -8,7 +8,7 @@ import pytest
 
 from raftlab.core.events import BecameCandidate, BecameFollower, BecameLeader, NodeRemoved, SnapshotTaken, SourceNoted
 from raftlab.importers import Imported, detect, read
-from raftlab.importers.etcd import log as etcd_log
+from raftlab.importers.etcd.log import reader as etcd_log
 from tests.importers.lines import A, B, C, write, zap34
 from tests.importers.looking import of, recording, state_of
 

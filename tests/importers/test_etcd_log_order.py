@@ -6,7 +6,7 @@ from pathlib import Path
 
 from raftlab.core.events import BecameCandidate, BecameFollower, SourceNoted
 from raftlab.importers import read
-from raftlab.importers.etcd import log as etcd_log
+from raftlab.importers.etcd.log import reader as etcd_log
 from raftlab.importers.etcd.names import Names
 from raftlab.importers.etcd.rotation import join_rotated
 from raftlab.importers.fact import Stream

@@ -11,7 +11,6 @@ import msgspec
 from raftlab.core import events as e
 from raftlab.core import messages as m
 from raftlab.core.model import LEADER, UNKNOWN, Cluster
-from raftlab.importers.etcd.messages import ROLES
 from raftlab.importers.etcd.status.reader import RaftStatus
 from raftlab.lab.cluster import EtcdCluster
 from raftlab.lab.live import LiveEtcd
@@ -90,7 +89,7 @@ def check_polls(live: LiveEtcd) -> str:
     wrong, changing, no_vote, same, tight = [], 0, 0, 0, 0
     for name, start, stop, status in polls:
         during = moments[name][start : stop + 1]
-        said, shown = (status.term, ROLES[status.role], name_of(status.lead)), {it.values for it in during}
+        said, shown = (status.term, status.role, name_of(status.lead)), {it.values for it in during}
         votes = {it[3] for it in shown if it[:3] == said} & {name_of(status.vote), UNKNOWN}
         lowest, highest = min(it.lowest for it in during), during[-1].highest
         if not votes or not lowest <= status.commit <= highest:

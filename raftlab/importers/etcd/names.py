@@ -20,7 +20,7 @@ class Names:
     """Collects the ids, names and URLs of the nodes. Call `key` only after all files are read."""
 
     def __init__(self) -> None:
-        self._said: dict[str, str] = {}
+        self._names: dict[str, str] = {}
         self._urls: dict[str, tuple[str, ...]] = {}
         self._name_at_url: dict[str, str] = {}
         self._keys: dict[str, str] = {}
@@ -36,18 +36,18 @@ class Names:
 
     def say(self, identifier: str, name: str) -> None:
         """Record the name of an id. Replace an old name only if another id also has it, as after a disk swap."""
-        if identifier and name and not self.bearer(self._said.get(identifier, "")):
-            self._said[identifier] = name
+        if identifier and name and not self.bearer(self._names.get(identifier, "")):
+            self._names[identifier] = name
 
     def move(self, name: str, wrong: str, right: str) -> None:
         """Record that a name belongs to the id `right`, although a process with this name logged the id `wrong`."""
-        if self._said.get(wrong) == name:
-            del self._said[wrong]
+        if self._names.get(wrong) == name:
+            del self._names[wrong]
         self.say(right, name)
 
     def bearer(self, name: str) -> str:
         """Return the id of the node with this name. Return "" if no node or several nodes have the name."""
-        found = [identifier for identifier, said in self._said.items() if said == name]
+        found = [identifier for identifier, its_name in self._names.items() if its_name == name]
         return found[0] if len(found) == 1 else ""
 
     def lives_at(self, identifier: str, urls: tuple[str, ...]) -> None:
@@ -71,11 +71,12 @@ class Names:
         if stream.node != DEFAULT_ID:
             return
         own = [it.args[0] for it in stream.facts if it.form == "process_started" and it.args[0]]
-        if own and self._said.get(DEFAULT_ID) not in own:
-            stream.node = stream.clock = new = f"{DEFAULT_ID}@{own[0]}"
+        if own and self._names.get(DEFAULT_ID) not in own:
+            new = f"{DEFAULT_ID}@{own[0]}"
+            stream.give_to(new)
             self.say(new, own[0])
             for fact in stream.facts:
-                fact.node, fact.args = new, tuple(new if it == DEFAULT_ID else it for it in fact.args)
+                fact.args = tuple(new if it == DEFAULT_ID else it for it in fact.args)
 
     def find_added_id(self, stream: Stream) -> None:
         """If a new node can't join because of a wrong peer URL, give its stream the id that `member add` made.
@@ -85,10 +86,12 @@ class Names:
         name = next((it.args[0] for it in stream.facts if it.form == "process_started"), "")
         error = next((it.args[0] for it in stream.facts if it.form == "fatal"), "")
         listed = dict(_LISTED.findall(error))
-        added = [identifier for identifier, said in listed.items() if not said and identifier not in self._said]
-        is_new = name and not stream.node and name not in (*listed.values(), *self._said.values())
+        added = [
+            identifier for identifier, its_name in listed.items() if not its_name and identifier not in self._names
+        ]
+        is_new = name and not stream.node and name not in (*listed.values(), *self._names.values())
         if is_new and len(added) == 1 and added == _UNMATCHED.findall(error):
-            _give_id(stream, added[0])
+            stream.give_to(added[0])
             self.say(stream.node, name)
 
     def find_blocked_id(self, stream: Stream, streams: list[Stream]) -> None:
@@ -105,7 +108,7 @@ class Names:
         notes = [it for other in streams for it in other.facts if it.form == "note" and found[0] in it.args[0]]
         fails = any(it.at_us > stream.facts[-1].at_us and it.args[0].startswith(_PROBE_FAILS) for it in notes)
         if fails and not any(it.args[0].startswith("peer became active") for it in notes):  # not translated
-            _give_id(stream, found[0])
+            stream.give_to(found[0])
 
     def key(self, identifier: str) -> str:
         """Return the unique name of the node in the trace, or else its id.
@@ -115,14 +118,14 @@ class Names:
         key = self._keys.get(identifier)
         if key is None:
             owner = self._name_by_url(identifier)
-            name = self._said.get(identifier) or owner
-            if name and owner and not self.bearer(name) and owner not in self._said.values():
+            name = self._names.get(identifier) or owner
+            if name and owner and not self.bearer(name) and owner not in self._names.values():
                 name = owner  # A node was started with a copy of the owner's data, so it logs the owner's id.
-            is_anothers = identifier not in self._said and name in self._said.values()
+            is_anothers = identifier not in self._names and name in self._names.values()
             key = identifier if name is None or is_anothers or name in self._taken else name
-            if key != name and identifier in self._said and owner == name:
+            if key != name and identifier in self._names and owner == name:
                 key = next(
-                    it for number in count(1) if (it := self._said[identifier] + "+" * number) not in self._taken
+                    it for number in count(1) if (it := self._names[identifier] + "+" * number) not in self._taken
                 )
             self._taken.add(key)
             self._keys[identifier] = key
@@ -141,7 +144,7 @@ class Names:
 
     def identifiers(self) -> list[str]:
         """Return all ids with a name or a URL."""
-        return [*self._said, *(each for each in self._urls if each not in self._said)]
+        return [*self._names, *(each for each in self._urls if each not in self._names)]
 
     def unique_ids(self) -> tuple[str, ...]:
         """Return the ids that the files mention. Leave out the default id, because many clusters share it."""
@@ -149,16 +152,10 @@ class Names:
 
     def identifier(self, word: str) -> str:
         """Return the id of the node with this name. If there is no such node, return `word`."""
-        if word in self._said:
+        if word in self._names:
             return word
-        return next((identifier for identifier, name in self._said.items() if name == word), word)
+        return next((identifier for identifier, name in self._names.items() if name == word), word)
 
     def _name_by_url(self, identifier: str) -> str | None:
         found = (self._name_at_url.get(url) for url in self._urls.get(identifier, ()))
         return next((name for name in found if name), None)
-
-
-def _give_id(stream: Stream, identifier: str) -> None:
-    stream.node = stream.clock = identifier
-    for fact in stream.facts:
-        fact.node = identifier

@@ -87,9 +87,7 @@ def _owned(streams: Sequence[Stream], reports: Sequence[FileReport]) -> Iterable
             if len(found) != 1:
                 reports[stream.facts[0].source].skip(NO_OWNER, len(stream.facts))
                 continue
-            stream.clock = stream.node = next(iter(found))
-            for fact in stream.facts:
-                fact.node = stream.node
+            stream.give_to(*found)
         yield stream
 
 

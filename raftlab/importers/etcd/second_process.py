@@ -47,9 +47,8 @@ def without_borrowed_ids(streams: Sequence[Stream], names: Names) -> list[Stream
         place = _SENDER[fact.form]
         fact.args = (*fact.args[:place], host, *fact.args[place + 1 :])
     for copy, host in displaced.items():
-        borrowed, copy.node, copy.clock = copy.node, host, host
-        for fact in copy.facts:
-            fact.node = host
+        borrowed = copy.node
+        copy.give_to(host)
         if before := _earlier_run(copy, host, kept):
             before.facts = sorted(before.facts + copy.facts, key=attrgetter("line"))
             before.end_us = max(before.end_us, copy.end_us)

@@ -6,7 +6,7 @@ from typing import TYPE_CHECKING, Any, Final
 
 from raftlab.core import messages as m
 from raftlab.core.events import SourceNoted, VoteCounted, VoteGranted, VoteRefused
-from raftlab.importers.etcd.pairing import kind_of_answer, kind_of_request
+from raftlab.importers.etcd.pairing import kind_of_request
 
 if TYPE_CHECKING:
     from collections.abc import Callable
@@ -98,7 +98,7 @@ def _reason(member: Member, fact: Fact) -> str:
 def vote_received(builder: Builder, member: Member, fact: Fact) -> None:
     """Emit that a candidate counts a vote or a refusal. Its own vote comes without a message."""
     word, rejection, voter, term = fact.args
-    pre, granted = kind_of_answer(word) == "MsgPreVoteResp", not rejection
+    pre, granted = word == "MsgPreVoteResp", not rejection
     if voter == member.id:
         cause = member.because(fact)
     else:

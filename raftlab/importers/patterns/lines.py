@@ -80,8 +80,7 @@ class Log:
             else:
                 line.line, line.group = number, line.group or run
                 self.lines.append(line)
-        if others:
-            report.skip(NOT_RAFT, others)
+        report.skip(NOT_RAFT, others)
 
     def _split(self, source: int, text: str) -> LogLine | str:
         """Return the parsed line, or the reason why it is skipped."""

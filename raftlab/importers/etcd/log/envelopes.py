@@ -10,6 +10,7 @@ from typing import TYPE_CHECKING, Any, Final, NamedTuple
 
 import msgspec
 
+from raftlab.files import JSON_ERRORS
 from raftlab.importers.etcd.log.shapes import TEXT
 from raftlab.importers.pasted import read_prefix
 
@@ -134,7 +135,7 @@ def unwrap_docker(line: bytes, wrapping: Wrapping) -> tuple[bytes, Wrapping] | N
     """Unwrap a line of docker's json-file driver or of fluent-bit. Return None for other lines."""
     try:
         found = _docker(line)
-    except (msgspec.DecodeError, UnicodeDecodeError, RecursionError):
+    except JSON_ERRORS:
         return None
     pod = found.kubernetes.get("pod_name", "")
     return found.log.encode(), wrapping.inside(str(pod), found.time)
@@ -182,5 +183,5 @@ def json_object(line: bytes) -> dict[str, Any] | None:
     """Return the fields of a JSON object, or None for other lines."""
     try:
         return _decode(line)
-    except (msgspec.DecodeError, UnicodeDecodeError, RecursionError):
+    except JSON_ERRORS:
         return None

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+from collections import Counter
 from typing import TYPE_CHECKING, Final
 
 from msgspec import Struct
@@ -47,7 +48,7 @@ class FileFacts:
     def __init__(self, number: int, report: FileReport, names: Names, modified_us: int) -> None:
         self.number, self.report, self.names = number, report, names
         self.modified_us = modified_us
-        self.said: list[FactLine] = []
+        self.lines: list[FactLine] = []
         self.fine: dict[Key, bytes] = {}
         self.dated_us: list[tuple[int, int]] = []
 
@@ -73,18 +74,18 @@ class FileFacts:
             # This warning means that nodes of two clusters talk to each other. So accept the files of both clusters.
             self.names.belongs(self.report.file, "another")
         fact = Fact(self.number, line, at_us, stamp, node, form, args)
-        self.said.append(FactLine(fact, wrapping.key, yearless, dict(self.fine) if whole else None, channel))
+        self.lines.append(FactLine(fact, wrapping.key, yearless, dict(self.fine) if whole else None, channel))
         return None
 
     def finish(self) -> list[Stream]:
         """Return one stream for each node."""
-        said = self._of_one_group()
-        self._date(said)
-        for fact in (each.fact for each in said if each.fact.form in _NAMERS):
+        lines = self._of_one_group()
+        self._date(lines)
+        for fact in (each.fact for each in lines if each.fact.form in _NAMERS):
             self.names.say(fact.node, fact.args[0])
-        settle_owners([(each.key, each.fact) for each in said], self.names)
+        settle_owners([(each.key, each.fact) for each in lines], self.names)
         by_node: dict[str, list[FactLine]] = {}
-        for each in said:
+        for each in lines:
             by_node.setdefault(each.fact.node, []).append(each)
         if "" in by_node and len(by_node) > 1:
             several = len(by_node) > 2
@@ -92,37 +93,34 @@ class FileFacts:
             among_several = stored("a line from an unknown node, in a file with several nodes")
             self.report.skip(among_several if several else NO_OWNER, unowned)
         # If the file has only one node, writers without lines about Raft can also give us exact times.
-        silent = set(self.fine) - {each.key for each in said} if len(by_node) == 1 else set()
-        streams = [self._stream(node, lines, silent) for node, lines in by_node.items()]
+        silent = set(self.fine) - {each.key for each in lines} if len(by_node) == 1 else set()
+        streams = [self._stream(node, own, silent) for node, own in by_node.items()]
         if len(streams) == 1:  # A line without a fact also shows that the process still runs.
             streams[0].end_us = max([streams[0].end_us, *(micros(it.decode()) or 0 for it in self.fine.values())])
         return streams
 
     def _of_one_group(self) -> list[FactLine]:
         """Return the lines of one Raft group. In Hyperledger Fabric, choose the largest channel of the first file."""
-        counts: dict[str, int] = {}
-        for each in self.said:
-            if each.channel:
-                counts[each.channel] = counts.get(each.channel, 0) + 1
+        counts = Counter(each.channel for each in self.lines if each.channel)
         if not counts:
-            return self.said
+            return self.lines
         if not self.names.group:
             self.names.group = max(counts, key=lambda channel: counts[channel])
-        told = self.names.group
+        chosen = self.names.group
         for channel, count in counts.items():
-            if channel != told:
+            if channel != chosen:
                 self.report.skip(
                     stored(
-                        "from channel {channel}, which is another Raft group (raftlab shows {told})",
+                        "from channel {channel}, which is another Raft group (raftlab shows {chosen})",
                         channel=channel,
-                        told=told,
+                        chosen=chosen,
                     ),
                     count,
                 )
-        return [each for each in self.said if each.channel in ("", told)]
+        return [each for each in self.lines if each.channel in ("", chosen)]
 
-    def _date(self, said: list[FactLine]) -> None:
-        lacking = [each for each in said if each.yearless is not None]
+    def _date(self, lines: list[FactLine]) -> None:
+        lacking = [each for each in lines if each.yearless is not None]
         dates = [(each.fact.line, each.yearless) for each in lacking if each.yearless is not None]
         for each, at_us in zip(lacking, years_for(dates, self.dated_us, self.modified_us), strict=True):
             each.fact.at_us = at_us
@@ -175,7 +173,7 @@ _ONLY_NAMES: Final = frozenset({"local", "named"})
 _PROCESS: Final = re.compile(r"\[\d+\]$| \d+$")
 
 
-def settle_owners(said: Sequence[tuple[Key, Fact]], names: Names) -> None:
+def settle_owners(lines: Sequence[tuple[Key, Fact]], names: Names) -> None:
     """Add the missing node id to each fact, if other lines show this id for certain.
 
     Only the lines of the Raft library begin with a node's id. We treat each writer (a host or a container) separately.
@@ -184,7 +182,7 @@ def settle_owners(said: Sequence[tuple[Key, Fact]], names: Names) -> None:
     the other processes of the same program.
     """
     by_writer: dict[Key, list[Fact]] = {}
-    for key, fact in said:
+    for key, fact in lines:
         by_writer.setdefault(key, []).append(fact)
     known: dict[Key, set[str]] = {}
     for key, facts in by_writer.items():

@@ -87,8 +87,7 @@ class _Reader:
                 skipped[reason] = skipped.get(reason, 0) + 1
         skipped[NOT_RAFT] += others
         for reason, count in skipped.items():
-            if count:
-                self.facts.report.skip(reason, count)
+            self.facts.report.skip(reason, count)
 
     def _take(self, number: int, line: bytes) -> str | None:
         """Read one line. Return the reason if it is skipped."""

@@ -57,7 +57,7 @@ def take_bare(facts: FileFacts, number: int, line: bytes, wrapping: Wrapping) ->
 
 def _repeats_a_panic(facts: FileFacts, text: str) -> bool:
     """Return whether Go only repeats the panic that etcd has just logged."""
-    last = facts.said[-1].fact if facts.said else None
+    last = facts.lines[-1].fact if facts.lines else None
     return last is not None and last.form == "fatal" and text.removeprefix("panic: ") in last.args[0]
 
 
@@ -68,7 +68,7 @@ def _own_time(facts: FileFacts, wrapping: Wrapping) -> str:
     fine = facts.fine.get(wrapping.key)
     if fine is not None:
         return fine.decode()
-    last = facts.said[-1].fact if facts.said else None
+    last = facts.lines[-1].fact if facts.lines else None
     return last.stamp if last is not None and last.form != "fatal" else ""
 
 

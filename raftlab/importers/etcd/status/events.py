@@ -6,7 +6,7 @@ from typing import TYPE_CHECKING, Any
 
 from raftlab.core import events as e
 from raftlab.core.model import CANDIDATE, LEADER, UNKNOWN, Node, Role
-from raftlab.importers.etcd.status.reader import ROLES, Poll, RaftStatus
+from raftlab.importers.etcd.status.reader import Poll, RaftStatus
 from raftlab.language import stored
 
 if TYPE_CHECKING:
@@ -71,8 +71,7 @@ def _is_late(state: Node, status: RaftStatus) -> bool:
     now = state.current_term
     if now is UNKNOWN or now < status.term:
         return False
-    role = ROLES[status.role.removeprefix("State")]
-    return now > status.term or (state.role is not UNKNOWN and _rank(role) < _rank(state.role))
+    return now > status.term or (state.role is not UNKNOWN and _rank(status.role) < _rank(state.role))
 
 
 def _rank(role: Role) -> int:
@@ -82,15 +81,14 @@ def _rank(role: Role) -> int:
 def _show_role(observer: Observer, member: Member, status: RaftStatus) -> None:
     """Emit the term, role, leader and vote of a node whose log file we don't have."""
     builder, state = observer.builder, observer.state(member)
-    role = ROLES[status.role.removeprefix("State")]
-    said = {
+    polled = {
         "term": (status.term, state.current_term),
         "vote": (builder.name(status.vote), state.voted_for),
-        "role": (role, state.role),
+        "role": (status.role, state.role),
         "leader": (builder.name(status.lead), state.leader),
     }
-    news: dict[str, Any] = {name: now for name, (now, known) in said.items() if now != known}
-    elects = role is LEADER and (member.id, status.term) not in observer.led
+    news: dict[str, Any] = {name: now for name, (now, known) in polled.items() if now != known}
+    elects = status.role is LEADER and (member.id, status.term) not in observer.led
     if elects:
         news.pop("role", None)
         news.pop("leader", None)
@@ -132,7 +130,7 @@ def _indices(observer: Observer, member: Member, status: RaftStatus) -> None:
 def _leader_view(observer: Observer, member: Member, status: RaftStatus) -> None:
     """Emit the leader's matchIndex and nextIndex for each follower. Its own matchIndex is its last index."""
     state = observer.state(member)
-    if status.role.removeprefix("State") != "Leader":
+    if status.role is not LEADER:
         if member.id in observer.ends_polled:
             observer.ends_polled.discard(member.id)
             if not observer.is_wired and member.id not in observer.logged:
@@ -174,11 +172,11 @@ def _endpoint(observer: Observer, member: Member, answer: Poll, logged: bool) ->
     leader = None if answer.leader is None else observer.builder.name(answer.leader)
     if not logged and answer.leader is not None and state.leader != leader:
         news["leader"] = leader
-    for field, said, known in (
+    for field, polled, known in (
         ("commit", answer.index, state.commit_index),
         ("applied", answer.applied, state.last_applied),
     ):
-        if said is not None and (known is UNKNOWN or said > known):
-            news[field] = said
+        if polled is not None and (known is UNKNOWN or polled > known):
+            news[field] = polled
     if news:
         member.emit(e.NodeObserved, **news)

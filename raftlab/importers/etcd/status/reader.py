@@ -14,6 +14,7 @@ from raftlab.importers.text_log import NO_TIME, read_objects
 from raftlab.language import stored
 
 if TYPE_CHECKING:
+    from raftlab.core.model import Role
     from raftlab.importers.etcd.names import Names
     from raftlab.importers.imported import FileReport
     from raftlab.importers.source import Progress, Source
@@ -41,7 +42,7 @@ class PeerProgress(Struct, frozen=True):
 class RaftStatus(Struct, frozen=True):
     """The status of the Raft library, as /debug/vars prints it. Ids are hexadecimal, and "0" means nobody."""
 
-    role: str = field(default="", name="raftState")
+    raft_state: str = field(default="", name="raftState")
     term: int = 0
     vote: str = "0"
     lead: str = "0"
@@ -49,11 +50,16 @@ class RaftStatus(Struct, frozen=True):
     applied: int = 0
     progress: dict[str, PeerProgress] | None = None
 
+    @property
+    def role(self) -> Role:
+        """Return the node's role. The status must be possible."""
+        return ROLES[self.raft_state.removeprefix("State")]
+
     def is_possible(self) -> bool:
         """Return whether the role exists and all numbers are in their range."""
         numbers = [self.term, self.commit, self.applied]
         numbers.extend(number for peer in (self.progress or {}).values() for number in (peer.match, peer.next))
-        return min(numbers) >= 0 and max(numbers) < MOST and self.role.removeprefix("State") in ROLES
+        return min(numbers) >= 0 and max(numbers) < MOST and self.raft_state.removeprefix("State") in ROLES
 
 
 class Poll(Struct, frozen=True):

@@ -131,7 +131,6 @@ def _snapshot(wire: Wire, names: Names) -> InstallSnapshot:
     return InstallSnapshot(wire.term, held.index, held.term, config=config)
 
 
-_MOST_MICROS: Final = 1 << 62
 _decode: Final = msgspec.json.Decoder(Wire, strict=False).decode
 
 
@@ -184,7 +183,7 @@ def time_of(stamp: float | str) -> int | None:
             at_us = micros(float(stamp))
     except (ValueError, OverflowError):
         return None
-    return at_us if at_us is not None and 0 <= at_us < _MOST_MICROS else None
+    return at_us if at_us is not None and at_us >= 0 else None
 
 
 def member_id(name: str, identifier: str, ids: dict[str, str], names: Names) -> str:
