@@ -11,9 +11,8 @@ import click
 from click.core import ParameterSource
 from msgspec.structs import asdict, replace
 
-from raftlab.cli.etcd_compare import etcd_option
 from raftlab.cli.help import examples
-from raftlab.cli.options import Number, format_option
+from raftlab.cli.options import Number, etcd_option, format_option
 from raftlab.cli.output import print_json, progress_bar, say
 from raftlab.lab.bench import text
 from raftlab.lab.bench.rows import ARTICLE, ARTICLE_CPUS, LINEARIZABLE, PUT, SERIALIZABLE, Load, Row
@@ -221,7 +220,7 @@ def _plots(name: str, seconds: float, etcd: Path | None, form: str) -> None:
     plots: dict[str, list[tuple[int, Row]]] = {it: [] for it in ([name] if name else PLOTS)}
     for plot, points in plots.items():
         with progress_bar(tr("Measuring")) as show:
-            for point in measure_plot(plot, PLOTS[plot], seconds, etcd):
+            for point in measure_plot(plot, seconds, etcd):
                 points.append(point)
                 show(len(points) / len(PLOTS[plot]))
         if form == "text":

@@ -9,7 +9,7 @@ import click
 
 from raftlab.cli.errors import with_verdict
 from raftlab.cli.help import examples
-from raftlab.cli.options import format_option
+from raftlab.cli.options import etcd_option, format_option
 from raftlab.cli.output import print_json, say
 from raftlab.core.widths import padded, wrap
 from raftlab.language import tr, tr_as
@@ -18,9 +18,6 @@ if TYPE_CHECKING:
     from raftlab.lab.compare.cases import Comparison
     from raftlab.lab.compare.side import SideOutcome
 
-etcd_option = click.option(
-    "--etcd", type=click.Path(exists=True, dir_okay=False, path_type=Path), help=tr("The etcd program to start.")
-)
 _INTRODUCTION = tr(
     "A, B, C and D are nodes, and a, b and c are keys. A is the first leader.\n"
     "`2:A` means that A leads term 2. etcd begins in term 1. The simulation begins in term 0.\n"

@@ -6,9 +6,8 @@ from pathlib import Path
 
 import click
 
-from raftlab.cli.etcd_compare import etcd_option
 from raftlab.cli.help import examples
-from raftlab.cli.options import format_option
+from raftlab.cli.options import etcd_option, format_option
 from raftlab.cli.output import print_json, say
 from raftlab.core.widths import wrap
 from raftlab.language import tr

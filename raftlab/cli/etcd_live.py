@@ -14,7 +14,7 @@ from typing import TYPE_CHECKING
 import click
 
 from raftlab.cli.help import examples
-from raftlab.cli.options import Number, format_option, trace_option
+from raftlab.cli.options import Number, etcd_option, format_option, trace_option
 from raftlab.cli.output import json_time, print_json, say, shown_time
 from raftlab.core.errors import RaftlabError, TraceError
 from raftlab.files import STANDARD_OUTPUT, refuse_input
@@ -37,7 +37,7 @@ _seconds_option = click.option(
 @click.argument("flags", nargs=-1, metavar="[-- ETCD_FLAG...]")
 @click.option("--nodes", type=Number(1, 7), default=3, show_default=True, help=tr("The number of nodes at the start."))
 @click.option("--window", is_flag=True, help=tr("Show the cluster in the large window of `raftlab show`."))
-@click.option("--etcd", type=_FILE, help=tr("The etcd program to start."))
+@etcd_option
 @_seconds_option
 @trace_option()
 @format_option
@@ -45,7 +45,7 @@ def up(
     flags: tuple[str, ...],
     nodes: int,
     window: bool,
-    etcd: str | None,
+    etcd: Path | None,
     seconds: int | None,
     trace: str | None,
     form: str,
@@ -61,7 +61,7 @@ def up(
         raise click.UsageError(
             tr("{flags!r} is not a flag of etcd. To set the number of nodes, use --nodes", flags=flags[0])
         )
-    live = LiveEtcd(nodes, etcd=Path(etcd) if etcd else None, flags=flags)
+    live = LiveEtcd(nodes, etcd=etcd, flags=flags)
     has_screen = not window and _has_screen(seconds, form)
     if window:
         from raftlab.window.window import check_display

@@ -151,11 +151,10 @@ def document(timeline: Timeline, position: int) -> dict[str, Any]:
 def _kind(name: str) -> str:
     """Return the class name for a kind of event: "became-leader" and "became_leader" both give "BecameLeader"."""
     kinds = {kind.__name__.lower(): kind.__name__ for kind in Event.__subclasses__()}
-    found = kinds.get(re.sub(r"[-_ ]", "", name).lower())
+    word = re.sub(r"[-_ ]", "", name).lower()
+    found = kinds.get(word)
     if found is None:
-        from difflib import get_close_matches
-
-        close = [kinds[it] for it in get_close_matches(re.sub(r"[-_ ]", "", name).lower(), kinds, 3)]
+        close = [kinds[it] for it in get_close_matches(word, kinds, 3)]
         hint = tr("Did you mean {names}?", names=tr_as("list", " or ").join(close)) if close else ""
         raise RaftlabError(
             sentences(

@@ -79,10 +79,10 @@ class FinalChecks:
 
     def lines(self) -> list[str]:
         """Return lines of text about the client histories. If the liveness check has passed, add a line about it."""
-        said = [histories_line(self._verdicts, self._history.left_out(), len(self._history.serializable))]
+        lines = [histories_line(self._verdicts, self._history.left_out(), len(self._history.serializable))]
         if self._writes is not None and self._writes.lives:
-            said.append(f"{shown(LIVENESS)}: {self._writes.words()}")
-        return [*said, *self.doubts()]
+            lines.append(f"{shown(LIVENESS)}: {self._writes.words()}")
+        return [*lines, *self.doubts()]
 
     def doubts(self) -> list[str]:
         """Return a line for each check that has no result."""

@@ -12,7 +12,7 @@ from msgspec.structs import replace
 from raftlab.cli.errors import with_verdict
 from raftlab.cli.help import examples
 from raftlab.cli.options import format_option, kind_option, named, trace_option
-from raftlab.cli.output import beside_trace, print_json, progress_bar, say
+from raftlab.cli.output import beside_trace, print_json, progress_bar, say_note
 from raftlab.cli.summary import Summary, print_summary
 from raftlab.core.errors import TraceError
 from raftlab.exports.json_ import broken_documents
@@ -37,7 +37,7 @@ def command(files: tuple[str, ...], trace: str, kind: str | None, form: str) -> 
         opened = open_traces(files, kind, progress)
     timeline = opened.timeline
     if timeline.cut_short:
-        say(tr("note: {text}", text=shown(timeline.cut_short)), err=True)
+        say_note(shown(timeline.cut_short))
     summary = Summary()
     with TraceWriter(trace, replace(timeline.header, cut_short=timeline.cut_short)) as writer:
         for position, event in enumerate(timeline):
@@ -68,7 +68,7 @@ def command(files: tuple[str, ...], trace: str, kind: str | None, form: str) -> 
     )
     clocks = clock_sentences(timeline.header)
     if form == "json" and clocks:
-        say(tr("note: {text}", text=sentences(*clocks)), err=True)
+        say_note(sentences(*clocks))
     with beside_trace(trace):
         print_json(document) if form == "json" else print_summary(document, clocks)
     if summary.broken:
@@ -89,4 +89,4 @@ def _keep_other_recording(path: Path, new: Timeline) -> None:
     if not begins_inside or len(new) < (old.header.events or len(old)):
         copy = shutil.copy2(path, free_name(path, "old"))
         text = tr("{path} had other events of a real cluster. raftlab keeps them in {copy}", path=path, copy=copy)
-        say(tr("note: {text}", text=text), err=True)
+        say_note(text)

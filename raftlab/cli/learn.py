@@ -8,7 +8,7 @@ import click
 
 from raftlab.cli.help import examples
 from raftlab.cli.options import lessons_option
-from raftlab.cli.output import say
+from raftlab.cli.output import say, say_note
 from raftlab.core.errors import RaftlabError
 from raftlab.core.widths import cells, padded
 from raftlab.language import tr
@@ -55,7 +55,7 @@ def _list() -> None:
 
     progress = Progress.open()
     if progress.notice:
-        say(tr("note: {text}", text=progress.notice), err=True)
+        say_note(progress.notice)
     lessons = [lesson for group in course() for lesson in group.lessons]
     width = max((cells(lesson.name) for lesson in lessons), default=0)
     for group in course():

@@ -11,7 +11,7 @@ import click
 from raftlab.cli.errors import with_verdict
 from raftlab.cli.help import examples
 from raftlab.cli.options import format_option, lessons_option
-from raftlab.cli.output import print_json, say
+from raftlab.cli.output import print_json, say, say_note
 from raftlab.core.errors import LessonError
 from raftlab.core.widths import cells, padded
 from raftlab.language import LANGUAGE, LANGUAGES, tr, tr_as
@@ -56,7 +56,7 @@ def _list(names: tuple[str, ...], form: str) -> None:
 
     progress = Progress.open()
     if progress.notice:
-        say(tr("note: {text}", text=progress.notice), err=True)
+        say_note(progress.notice)
     rows, mistakes = [], []
     for name in names:
         try:

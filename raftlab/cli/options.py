@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import os
 from collections.abc import Callable
+from pathlib import Path
 from typing import Any
 
 import click
@@ -50,6 +51,10 @@ format_option = click.option(
     show_default=True,
 )
 dask_option = click.option("--dask", metavar="ADDRESS", help=tr("Use the workers of the Dask cluster at this address."))
+etcd_option = click.option(
+    "--etcd", type=click.Path(exists=True, dir_okay=False, path_type=Path), help=tr("The etcd program to start.")
+)
+
 kind_option = click.option(
     "--kind",
     "--import-kind",

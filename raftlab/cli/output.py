@@ -39,6 +39,11 @@ def say(*lines: str, err: bool = False) -> None:
         click.echo(screen_text(line), err=err)
 
 
+def say_note(text: str) -> None:
+    """Print "note: " and a text on standard error."""
+    say(tr("note: {text}", text=text), err=True)
+
+
 def styled(text: str, **style: Any) -> str:
     """Make control characters in a text harmless, and then add a colour or another style with `click.style`."""
     return click.style(screen_text(text), **style)
@@ -124,7 +129,7 @@ def warn_of_source(timeline: Timeline, form: str) -> None:
     from raftlab.view.modified import modified_label, variants_of
 
     if timeline.cut_short:
-        say(tr("note: {text}", text=shown(timeline.cut_short)), err=True)
+        say_note(shown(timeline.cut_short))
     label = modified_label(variants_of(timeline))
     if label:
         say(label, err=form == "json")
@@ -144,12 +149,10 @@ def progress_bar(what: str) -> Iterator[Callable[[float], None]]:
         if sys.stderr.isatty() and time.monotonic() - begin > 0.5:
             is_drawn = True
             filled = round(part * 30)
-            sys.stderr.write(f"\r{what} [{'█' * filled}{'·' * (30 - filled)}] {part:4.0%}")
-            sys.stderr.flush()
+            say_progress(f"{what} [{'█' * filled}{'·' * (30 - filled)}] {part:4.0%}")
 
     try:
         yield show
     finally:
         if is_drawn:
-            sys.stderr.write("\r\x1b[K")
-            sys.stderr.flush()
+            say_progress()

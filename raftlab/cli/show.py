@@ -13,7 +13,7 @@ import click
 
 from raftlab.cli.help import examples
 from raftlab.cli.options import Number, from_option, kind_option, lessons_option, to_option
-from raftlab.cli.output import progress_bar, say
+from raftlab.cli.output import progress_bar, say, say_note
 from raftlab.content import data_path
 from raftlab.core.errors import RaftlabError, ScenarioError
 from raftlab.core.widths import wrap
@@ -81,7 +81,7 @@ def command(
         if what and first is None and last is None:
             found += parts.sequel_of(what)
 
-        def tell(number: int) -> None:
+        def print_notes(number: int) -> None:
             if (part := presenter.parts[number]).notes:  # The teacher can add scenes to this list.
                 width = min(100, get_terminal_size().columns)
                 notes = (wrap(it, width, initial_indent="- ", subsequent_indent="  ") for it in part.notes.splitlines())
@@ -91,7 +91,7 @@ def command(
         presenter.show_title()
         if what is None:
             presenter.press("s")
-        Window(presenter, THEMES[theme], pixels, full=fullscreen, told=tell).run()
+        Window(presenter, THEMES[theme], pixels, full=fullscreen, told=print_notes).run()
         return
     from raftlab.window.film import ENDINGS, STORYBOARDS, check_export, export, storyboard
 
@@ -104,7 +104,7 @@ def command(
     found = find_parts(what or "healthy-cluster", kind, first, last, short=short)
     shows = [part.begin().whole_show() for part in found]
     if (moment := shows[0].moment(0)) and moment[0].cut_short:
-        say(tr("note: {text}", text=shown(moment[0].cut_short)), err=True)
+        say_note(shown(moment[0].cut_short))
     if target is not None:
         with progress_bar(tr("drawing")) as progress:
             export(shows[0], Path(target), THEMES[theme], pixels, fps, progress)

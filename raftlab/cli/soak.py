@@ -5,7 +5,7 @@ from __future__ import annotations
 import shlex
 import sys
 import time
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from itertools import count, cycle
 from pathlib import Path
 
@@ -25,15 +25,6 @@ _CHUNK = 20
 
 _BUDGET = 400
 """raftlab tries at most this many runs to make one failing scenario smaller. About 100 are usually enough."""
-
-
-class Task(Struct, frozen=True):
-    """A task for one process: `count` runs whose seeds start at `first`. `off` names the rules to break."""
-
-    first: int
-    count: int
-    off: tuple[str, ...] = ()
-    shrink: bool = True
 
 
 class Small(Struct, frozen=True):
@@ -177,28 +168,28 @@ def runs_of(
     seed: int, runs: int, jobs: int, off: tuple[str, ...] = (), shrink: bool = False, dask: str | None = None
 ) -> Iterator[SeedResult]:
     """Play the runs, in several processes if `jobs` or `dask` is set. Yield the results in the order of their seeds."""
-    starts = range(seed, seed + runs, _CHUNK)
-    tasks = [Task(start, min(_CHUNK, seed + runs - start), off, shrink) for start in starts]
+    seeds = range(seed, seed + runs)
     if jobs == 1 and dask is None:
-        for one in range(seed, seed + runs):
-            yield from play_seeds(Task(one, 1, off, shrink))
+        for one in seeds:
+            yield from play_seeds([one], off, shrink)
         return
     from raftlab.jobs.workers import workers
 
-    with workers(min(jobs, len(tasks)) if jobs > 1 else 0, dask) as others:
-        for played in [worker.submit(play_seeds, task) for worker, task in zip(cycle(others), tasks)]:
+    chunks = [seeds[start : start + _CHUNK] for start in range(0, runs, _CHUNK)]
+    with workers(min(jobs, len(chunks)) if jobs > 1 else 0, dask) as others:
+        for played in [worker.submit(play_seeds, it, off, shrink) for worker, it in zip(cycle(others), chunks)]:
             yield from played.result()
 
 
-def play_seeds(task: Task) -> list[SeedResult]:
-    """Play a task's runs, and return their results. With `task.shrink`, also make each failing scenario smaller."""
+def play_seeds(seeds: Sequence[int], off: tuple[str, ...], shrink: bool) -> list[SeedResult]:
+    """Play a run for each seed, with the rules in `off` broken. With `shrink`, make each failing scenario smaller."""
     import gc
 
     gc.set_threshold(100_000, 50, 1000)
-    return [_play(seed, task) for seed in range(task.first, task.first + task.count)]
+    return [_play(seed, off, shrink) for seed in seeds]
 
 
-def _play(seed: int, task: Task) -> SeedResult:
+def _play(seed: int, off: tuple[str, ...], shrink: bool) -> SeedResult:
 
     from raftlab.documents.writing import write_scenario
     from raftlab.sim.campaign import play
@@ -207,7 +198,7 @@ def _play(seed: int, task: Task) -> SeedResult:
     from raftlab.sim.shrink import without_strangers
 
     what = campaign(seed)
-    what = replace(what, scenario=replace(what.scenario, off=task.off))
+    what = replace(what, scenario=replace(what.scenario, off=off))
     try:
         outcome = play(what)
     except AssertionError as error:
@@ -218,7 +209,7 @@ def _play(seed: int, task: Task) -> SeedResult:
     if not run.problems:
         return run
     small = None
-    shrunk = shrink_campaign(what, budget=_BUDGET) if task.shrink else None
+    shrunk = shrink_campaign(what, budget=_BUDGET) if shrink else None
     if shrunk is not None:  # `shrink_campaign` checks liveness in another way, so it can miss the failure.
         it = shrunk.scenario
         text = write_scenario(it)

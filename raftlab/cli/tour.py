@@ -18,12 +18,12 @@ from raftlab.view.describe import describe, section
 
 
 class Chapter(Struct, frozen=True):
-    """A chapter of the tour. `words` introduces it, and `tell` says how many events of each kind to print."""
+    """A chapter of the tour. `words` introduces it, and `counts` says how many events of each kind to print."""
 
     title: str
     words: str
     until_us: int
-    tell: dict[str, int]
+    counts: dict[str, int]
 
 
 SCENARIO = "symmetric-partition"
@@ -98,7 +98,7 @@ def tour() -> Iterator[str]:
         yield ""
         yield chapter.title
         yield chapter.words
-        yield from _told(lane, chapter)
+        yield from _event_lines(lane, chapter)
     yield ""
     yield from _logs(lane)
     yield ""
@@ -110,11 +110,11 @@ def tour() -> Iterator[str]:
     )
 
 
-def _told(lane: Lane, chapter: Chapter) -> Iterator[str]:
+def _event_lines(lane: Lane, chapter: Chapter) -> Iterator[str]:
     """Run the simulation to the end of a chapter, and yield a line for each event that the chapter shows."""
     first = lane.position + 1
     lane.move_to(chapter.until_us)
-    left = dict(chapter.tell)
+    left = dict(chapter.counts)
     for event in lane.timeline.events(first, lane.position + 1):
         kind = type(event).__name__
         if left.get(kind, 0) > 0:

@@ -47,6 +47,11 @@ def _varint(value: int) -> bytes:
     return bytes((value,)) if value < 128 else bytes((value & 127 | 128,)) + _varint(value >> 7)
 
 
+def encode_field(number: int, data: bytes) -> bytes:
+    """Encode `data` as the protobuf field with this number."""
+    return bytes((number << 3 | 2,)) + _varint(len(data)) + data
+
+
 def message_frames(stream: BufferedIOBase) -> Frames:
     """Yield the frames of etcd's stream /raft/stream/message. Each frame has a length and a message."""
     while True:
@@ -68,7 +73,7 @@ def append_frames(stream: BufferedIOBase) -> Frames:
             continue
         if kind == b"\1":
             entries = [read_exactly(stream, _number(stream)) for _ in range(_number(stream))]
-            body = b"".join([b"\x3a" + _varint(len(entry)) + entry for entry in entries])
+            body = b"".join([encode_field(7, entry) for entry in entries])
             # Add the protobuf fields 6 (index), 7 (entries) and 8 (commit).
             data = head + b"\x30" + _varint(index) + body + b"\x40" + _varint(_number(stream))
             index += len(entries)

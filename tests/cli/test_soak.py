@@ -13,7 +13,7 @@ import pytest
 from click.testing import CliRunner, Result
 
 from raftlab.cli import main
-from raftlab.cli.soak import Task, play_seeds
+from raftlab.cli.soak import play_seeds
 from raftlab.core import rulebook
 from raftlab.engine.variants import VARIANTS
 from raftlab.sim.chaos import campaign
@@ -105,9 +105,7 @@ def test_sound_rules_fail_nowhere_and_save_nothing(tmp_path: Path) -> None:
 
 
 def test_what_a_process_finds_can_be_handed_over() -> None:
-    task = Task(12, 1, (VARIANT,))
-
-    (run,) = play_seeds(pickle.loads(pickle.dumps(task)))
+    (run,) = play_seeds([12], (VARIANT,), shrink=True)
 
     assert run.shrunk is not None
     assert pickle.loads(pickle.dumps(run)) == run

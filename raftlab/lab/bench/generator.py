@@ -18,6 +18,7 @@ from msgspec.structs import replace
 
 from raftlab.lab.bench.rows import PUT, SERIALIZABLE, Load, Row, Speed
 from raftlab.lab.endpoint import Endpoint, EtcdError, encode
+from raftlab.lab.wire import encode_field
 from raftlab.language import tr
 
 TIMEOUT_S = 60
@@ -129,9 +130,9 @@ class LoadGenerator:
     def _request(self, load: Load) -> bytes:
         """Return a RangeRequest, a PutRequest or a TxnRequest, with the field numbers of etcd's rpc.proto."""
         if load.kind != PUT:
-            return _field(1, self._key_to_read(load).encode()) + bytes([7 << 3, load.kind == SERIALIZABLE])
-        puts = [_field(1, self._key(load)) + _field(2, b"v" * load.val_size) for _ in range(load.batch)]
-        return puts[0] if load.batch == 1 else b"".join(_field(2, _field(2, put)) for put in puts)
+            return encode_field(1, self._key_to_read(load).encode()) + bytes([7 << 3, load.kind == SERIALIZABLE])
+        puts = [encode_field(1, self._key(load)) + encode_field(2, b"v" * load.val_size) for _ in range(load.batch)]
+        return puts[0] if load.batch == 1 else b"".join(encode_field(2, encode_field(2, put)) for put in puts)
 
     def _key_to_read(self, load: Load) -> str:
         return load.key or self.prefix + "r" * load.key_size
@@ -150,15 +151,6 @@ def import_grpc() -> Any:
     except ImportError:
         raise EtcdError(tr("The benchmark needs gRPC. Install it with `pip install grpcio`.")) from None
     return grpc
-
-
-def _field(number: int, data: bytes) -> bytes:
-    """Encode `data` as the protobuf field with this number."""
-    head, size = [number << 3 | 2], len(data)
-    while size > 127:
-        head.append(size & 127 | 128)
-        size >>= 7
-    return bytes([*head, size]) + data
 
 
 def _metric(endpoint: Endpoint, name: str) -> float:

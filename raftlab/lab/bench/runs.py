@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator
 from itertools import permutations
 from pathlib import Path
 from typing import Final
@@ -36,12 +36,12 @@ def with_single_clients(load: Load) -> list[Load]:
     return [*(replace(single, kind=kind) for kind in kinds if (kind, 1) != (load.kind, load.clients)), load]
 
 
-def measure_plot(name: str, values: Sequence[int], seconds: float, etcd: Path | None) -> Iterator[tuple[int, Row]]:
+def measure_plot(name: str, seconds: float, etcd: Path | None) -> Iterator[tuple[int, Row]]:
     """Measure each value of a plot, and yield it with its result.
 
     Use a new cluster each time, so no old keys remain.
     """
-    for value in values:
+    for value in PLOTS[name]:
         with EtcdCluster(value if name == "nodes" else 3, etcd=etcd, proxy=name == "distance") as cluster:
             yield value, measure_point(cluster, name, value, seconds)
 
