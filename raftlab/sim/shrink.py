@@ -152,12 +152,9 @@ def _without(scenario: Scenario, gone: str) -> Scenario:
     new = dict(zip(left, left, strict=True))
     if scenario.nodes == _numbered(len(scenario.nodes)):
         new = dict(zip(left, _numbered(len(left)), strict=True))
-    changed: dict[str, Any] = {
-        "script": [(it.at_us, _renamed(it.command, gone, new)) for it in scenario.script],
-        "workloads": [_renamed(load, gone, new) for load in scenario.workloads],
-    }
-    changed["script"] = tuple(Scheduled(at_us, it) for at_us, it in changed["script"] if it is not None)
-    changed["workloads"] = tuple(it for it in changed["workloads"] if it is not None)
+    script = (Scheduled(it.at_us, command) for it in scenario.script if (command := _renamed(it.command, gone, new)))
+    workloads = (load for it in scenario.workloads if (load := _renamed(it, gone, new)))
+    changed: dict[str, Any] = {"script": tuple(script), "workloads": tuple(workloads)}
     for name in scenario.__struct_fields__:
         # A setting with one value for each node, such as `histories`, is a dictionary with node names as keys.
         value = getattr(scenario, name)
@@ -293,7 +290,7 @@ def _smaller_groups(search: _Search, place: int) -> None:
         number = 0
         while place < len(search.best.script):
             command = search.best.script[place].command
-            groups = smaller(command.groups, number)  # type: ignore[union-attr]
+            groups = smaller(command.groups, number)  # type: ignore[attr-defined]
             if groups is None:
                 break
             if not search.keep_command(place, replace(command, groups=groups)):
