@@ -46,7 +46,7 @@ class Table(Struct, frozen=True):
     def rows(self, timeline: Timeline, position: int, *, heading: bool = False) -> Rows:
         """Return the rows of the table after the event at `position`."""
         title, make = KINDS[self.kind]
-        names = (tr(it) if self.kind == "round-trips" else tr("you") if it == "you" else it for it in self.names)
+        names = [tr(it) if self.kind == "round-trips" else tr("you") if it == "you" else it for it in self.names]
         if self.kind == "sessions":  # The table of the clients has a row with the same name.
             names = [tr("{client}'s number", client=it) for it in names]
         rows = [(Box(name), *row) for name, row in zip(names, make(self, timeline, position), strict=True)]
