@@ -19,7 +19,7 @@ from raftlab.exports.json_ import broken_documents
 from raftlab.files import free_name, is_stream, refuse_input
 from raftlab.language import sentences, shown, tr
 from raftlab.session import open_traces
-from raftlab.trace import Timeline
+from raftlab.trace import Timeline, TraceLoader
 from raftlab.trace.writer import TraceWriter
 from raftlab.view.clock_words import clock_sentences
 
@@ -80,7 +80,7 @@ def _keep_other_recording(path: Path, new: Timeline) -> None:
     if is_stream(str(path)) or not path.exists():
         return
     try:
-        old = Timeline.open(path)
+        old = TraceLoader(path).timeline
     except TraceError:
         return
     if old.header.is_simulation or not len(old):

@@ -63,8 +63,8 @@ class Following:
         Raises:
             TraceError: a file is gone or damaged. The events that are already loaded stay.
         """
-        if self.ours:
-            return self.opened if self.opened.timeline.refresh() else None
+        if loader := self.opened.loader:
+            return self.opened if loader.refresh() else None
         self._catch_up()
         if monotonic() < self._rest_until:
             return None

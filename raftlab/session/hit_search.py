@@ -308,8 +308,7 @@ class HitSearch:
 
     def _waits(self) -> bool:
         """Return whether the search goes forward and the trace is still loading."""
-        timeline = self._tracks.timeline
-        return self.way > 0 and not timeline.complete and timeline.failure is None
+        return self.way > 0 and not self._tracks.timeline.complete
 
     def _here(self) -> Iterator[int]:
         for track in self._wanted:

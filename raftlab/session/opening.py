@@ -16,7 +16,7 @@ from raftlab.content import data_path
 from raftlab.core.errors import ScenarioError, TraceError
 from raftlab.files import check_readable, is_notes, problem_text, read_text_file, temporary_folder
 from raftlab.language import tr
-from raftlab.trace import Timeline, TraceHeader
+from raftlab.trace import Timeline, TraceHeader, TraceLoader
 from raftlab.trace.codec import VERSION
 from raftlab.trace.writer import is_ours
 
@@ -50,6 +50,8 @@ class Opened(Struct):
     input_copy: str = ""
     """This is the path of the temporary copy of standard input. The copy is gone, but events still refer to it."""
     ids: tuple[str, ...] = ()
+    loader: TraceLoader | None = None
+    """Only a raftlab trace has a loader. It reads the rest of the file, and the lines that come later."""
 
     def name_of(self, file: str) -> str:
         """Return a file's path, but "stdin" for the copy of standard input."""
@@ -123,7 +125,7 @@ def open_traces(
     """Open one raftlab trace, or log files as the nodes of one cluster. The path "-" is standard input.
 
     Args:
-        whole: with False, return when the first events of a raftlab trace are loaded. The caller loads the rest.
+        whole: with False, return when the first events of a raftlab trace are loaded. `loader` reads the rest.
         skip: the fraction (0 to 1) to leave out at the beginning of each log file.
         copies: the files to read instead of some log files.
 
@@ -159,10 +161,10 @@ def _open(
     if kind is None and not copies and any(is_ours(path) for path in paths):
         if len(paths) > 1:
             raise TraceError(tr("you can't open a trace together with other files. Open the trace alone"))
-        timeline = Timeline.open(paths[0])
+        loader = TraceLoader(paths[0])
         if whole:
-            timeline.load(progress)
-        return Opened(timeline, [], [])
+            loader.load(progress)
+        return Opened(loader.timeline, [], [], loader=loader)
     # Import these modules only now, because a raftlab trace needs neither of them and must open quickly.
     from raftlab.core.invariants import Checker
     from raftlab.importers import read

@@ -95,23 +95,24 @@ def trace_part(paths: list[str], kind: str | None = None, first: str | None = No
     Raises:
         TraceError: a file is missing, or raftlab doesn't understand it.
     """
-    timeline = open_traces(paths, kind, whole=False).timeline
-    name = Path(paths[0]).name
+    opened = open_traces(paths, kind, whole=False)
+    timeline, loader, name = opened.timeline, opened.loader, Path(paths[0]).name
+
+    def load_range() -> range:
+        return asked_range(loader.load() if loader else timeline, first, last)
 
     def find() -> Show:
-        timeline.load()
-        asked = asked_range(timeline, first, last)
+        asked = load_range()
         return Show(timeline, start=asked.start, stop=asked.stop)
 
     def begin() -> Player:
         lane = Lane(timeline, title=name)
-        while len(timeline) < LONG and timeline.load_some(4):
+        while loader and len(timeline) < LONG and loader.load_some(4):
             pass
         return Player(lane, find()) if timeline.complete and len(timeline) < LONG else Player.finding(lane, find)
 
     if first is not None or last is not None:
-        timeline.load()
-        asked_range(timeline, first, last)  # Report a wrong range before a window opens.
+        load_range()  # Report a wrong range before a window opens.
     return Part(name, name, begin)
 
 

@@ -122,6 +122,4 @@ class TextSearch:
 
     def _waits(self) -> bool:
         """Return whether the search still has events to check, or the trace is still loading."""
-        timeline = self._timeline
-        loading = not timeline.complete and timeline.failure is None
-        return loading or self._at < len(timeline)
+        return not self._timeline.complete or self._at < len(self._timeline)

@@ -5,6 +5,7 @@ way.
 """
 
 from raftlab.trace.codec import TraceHeader
+from raftlab.trace.loader import TraceLoader
 from raftlab.trace.timeline import Timeline
 
-__all__ = ["Timeline", "TraceHeader"]
+__all__ = ["Timeline", "TraceHeader", "TraceLoader"]

@@ -343,9 +343,6 @@ class FileStore:
         except (IndexError, *JSON_ERRORS):
             raise self._changed() from None
 
-    def close(self) -> None:
-        self._file.close()
-
 
 def _lines_in(data: bytes) -> list[bytes]:
     """Return the lines that aren't empty."""

@@ -15,32 +15,22 @@ from __future__ import annotations
 
 import threading
 from bisect import bisect_right
-from itertools import pairwise
-from operator import le
-from pathlib import Path
 from typing import TYPE_CHECKING
 
-from raftlab.core.errors import TraceError
-from raftlab.core.events import ClusterCreated
 from raftlab.core.model import Cluster
-from raftlab.language import tr
-from raftlab.trace.checks import checked_fold
 from raftlab.trace.codec import BLOCK, VERSION, TraceHeader
 from raftlab.trace.postings import Postings
-from raftlab.trace.search import KeyMatcher, QueryMatcher, nearest
+from raftlab.trace.search import KeyMatcher, nearest
 from raftlab.trace.sentences import Sentences
 from raftlab.trace.store import FileStore, ForkStore, MemoryStore, Store
 
 if TYPE_CHECKING:
     from array import array
-    from collections.abc import Callable, Iterator, Sequence
+    from collections.abc import Callable, Iterator
 
     from raftlab.core.events import Event
     from raftlab.core.origin import Origin
-    from raftlab.trace.query import Query
 
-_CLOCK_TIMES_US = range(-62_135_596_800_000_000, 253_402_300_800_000_000)
-"""These are the years 1 to 9999. Python can't show other dates."""
 _RECENT_STATES = 16
 """A picture needs several states near each other. Without them, each step back starts at the beginning of a block."""
 
@@ -49,6 +39,9 @@ class Timeline:
     """A timeline has the events of one trace, and gives the state after each event.
 
     `store` keeps the events. Without a store, the timeline starts empty and keeps its events in memory.
+
+    A `TraceLoader` fills the timeline of a file. `progress` says how much is loaded, from 0 to 1. `complete` means that
+    loading has ended, at the end of the file or with the error `failure`.
     """
 
     def __init__(self, header: TraceHeader | None = None, store: Store | None = None) -> None:
@@ -56,36 +49,19 @@ class Timeline:
         self.store: Store = MemoryStore() if store is None else store
         self.cut_short = ""
         self.is_from_file = isinstance(store, FileStore)
+        self.complete = not self.is_from_file
+        self.progress = float(self.complete)
+        self.failure: Exception | None = None
         self._length = 0
-        self._names_its_nodes = False  # In real logs, a node can appear at any time.
-        self._last_us = -(1 << 62)
         self._keyframes: list[Cluster] = [Cluster.empty()]  # `_keyframes[b]` is the state before block b.
         self._live: Cluster | None = None
         self._starts: list[int] = []  # This list has the time of each block's first event.
-        self._complete = not isinstance(self.store, FileStore)
         self._recent: dict[int, Cluster] = {}  # This dict has the last results of `state`, by position.
         self._postings = Postings()
         self._sentences: dict[Callable[[Event], str], Sentences] = {}
         self._lock = threading.Lock()
 
     # -- growing ---------------------------------------------------------------------------------------------
-
-    @classmethod
-    def open(cls, path: Path | str) -> Timeline:
-        """Open a trace file and load its first events. `load` reads the rest.
-
-        Raises:
-            TraceError: The file is unreadable or isn't a trace, or its first event is bad. A later bad event only
-                sets `failure`.
-        """
-        store = FileStore(Path(path))
-        timeline = cls(store.header, store)
-        try:
-            timeline.load_some(2)
-        except TraceError:
-            if not len(timeline):
-                raise
-        return timeline
 
     def append(self, event: Event, origin: Origin | None = None) -> None:
         """Add an event at the end of the timeline."""
@@ -119,138 +95,16 @@ class Timeline:
         state.fold(block)
         self._keyframes.append(state)
 
-    def load_some(self, blocks: int) -> bool:
-        """Load more of a file. Return False at the end of the file.
-
-        Raises:
-            TraceError: A line isn't a valid event. The events that are already loaded stay.
-        """
-        store = self.store
-        if self._complete or not isinstance(store, FileStore):
-            return False
-        more = store.index_some(blocks)
-        try:
-            self._fold_new(store)
-        except Exception as error:
-            self.failure, self._complete = error, True
-            raise
-        if not more:
-            self.cut_short = store.cut_short
-            self._complete = True
-        return more
-
-    def _fold_new(self, store: FileStore) -> None:
-        """Add the store's new events. Stop before the first bad event, and raise TraceError."""
-        try:
-            while self._length < len(store):
-                self._fold_block(store)
-        except TraceError:
-            store.forget_from(self._length)
-            try:
-                while store.index_one():
-                    self._fold_block(store)
-            finally:
-                store.forget_from(self._length)
-            raise
-
-    def _fold_block(self, store: FileStore) -> None:
+    def add_stored(self, block: list[Event], state: Cluster) -> None:
+        """Add the new events of a block that the store already has. `state` is the state after these events."""
         number, place = divmod(self._length, BLOCK)
-        events = store.block(number)
-        if self._length == 0:
-            self._names_its_nodes = self.header.is_simulation and isinstance(events[0], ClusterCreated)
-        state = checked_fold(self._keyframes[number], events, str(store.path), names_its_nodes=self._names_its_nodes)
-        self._check(events[place:], self._length, str(store.path))
         if place == 0:
-            self._starts.append(events[0].at_us)
-        self._postings.extend(number * BLOCK, events)
-        if len(events) == BLOCK:
+            self._starts.append(block[0].at_us)
+        self._postings.extend(number * BLOCK, block)
+        if len(block) == BLOCK:
             self._keyframes.append(state)
         # Set the length last, because another thread can read the new events at once.
-        self._length = number * BLOCK + len(events)
-
-    def _check(self, events: Sequence[Event], first: int, file: str) -> None:
-        """Raise TraceError if the time goes backward or is too large, or if an event's cause isn't an earlier event."""
-        times = [self._last_us, *[event.at_us for event in events]]
-        if not all(map(le, times, times[1:])):
-            place = next(at for at, (one, other) in enumerate(pairwise(times), first) if other < one)
-            raise TraceError(
-                tr(
-                    "event {place} is earlier than the event before it. Use an unchanged copy of the trace", place=place
-                ),
-                file=file,
-            )
-        possible = _CLOCK_TIMES_US if self.header.unit == "clock" else range(-1 << 63, 1 << 63)
-        if events and not (times[1] in possible and times[-1] in possible):
-            place = next(at for at, event in enumerate(events, first) if event.at_us not in possible)
-            raise TraceError(
-                tr("event {place} has an impossible time. Use an unchanged copy of the trace", place=place), file=file
-            )
-        late = [at for at, event in enumerate(events, first) if event.cause is not None and not 0 <= event.cause < at]
-        if late:
-            cause = events[late[0] - first].cause
-            raise TraceError(
-                tr(
-                    "event {position} has an impossible cause: event {cause}. Use an unchanged copy of the trace",
-                    position=late[0],
-                    cause=cause,
-                ),
-                file=file,
-            )
-        self._last_us = times[-1]
-
-    def refresh(self) -> int:
-        """Check whether a fully loaded file has grown. Return the number of new events.
-
-        If nothing is new, this costs two system calls. If the last line is incomplete, the timeline leaves it out and
-        sets `cut_short`.
-
-        Raises:
-            TraceError: `TraceFile.grow` refuses the file, or a new line isn't an event. Loaded events stay.
-        """
-        store, before = self.store, self._length
-        if not self._complete or not isinstance(store, FileStore):
-            return 0
-        if not store.grow() and len(store) == before:
-            return 0
-        more = True
-        while more:
-            more = store.index_some(16)
-            self._fold_new(store)
-        self.cut_short = store.cut_short
-        return self._length - before
-
-    def load(self, progress: Callable[[float], bool | None] | None = None) -> None:
-        """Load the whole file. Call `progress` with the loaded fraction (0 to 1), and stop if it returns False."""
-        while self.load_some(16):
-            if progress is not None and progress(self.progress) is False:
-                return
-        if self.failure is not None:
-            raise self.failure
-
-    def load_in_background(self, progress: Callable[[float], bool | None] | None = None) -> threading.Thread:
-        """Load the file in a new thread. If loading fails, store the error in `failure`."""
-
-        def work() -> None:
-            try:
-                self.load(progress)
-            except Exception as error:
-                self.failure = error
-
-        thread = threading.Thread(target=work, name="load trace", daemon=True)  # not translated
-        thread.start()
-        return thread
-
-    failure: Exception | None = None
-
-    @property
-    def complete(self) -> bool:
-        """Return whether loading has ended, at the end of the file or with an error."""
-        return self._complete
-
-    @property
-    def progress(self) -> float:
-        """Return how much of the file is loaded, from 0 to 1."""
-        return 1.0 if self._complete or not isinstance(self.store, FileStore) else self.store.progress
+        self._length = number * BLOCK + len(block)
 
     # -- looking ---------------------------------------------------------------------------------------------
 
@@ -336,13 +190,13 @@ class Timeline:
 
     # -- searching -------------------------------------------------------------------------------------------
 
-    def next(self, query: Query | str, position: int) -> int | None:
-        """Return the first match after `position`, or None. `query` can also be an index key such as "node:n1"."""
-        return nearest(self, _matcher(query), position + 1, len(self), 1)
+    def next(self, key: str, position: int) -> int | None:
+        """Return the first event after `position` that has an index key, such as "node:n1", or None."""
+        return nearest(self, KeyMatcher((key,)), position + 1, len(self), 1)
 
-    def prev(self, query: Query | str, position: int) -> int | None:
-        """Return the last match before `position`, or None. `query` can also be an index key such as "node:n1"."""
-        return nearest(self, _matcher(query), 0, position, -1)
+    def prev(self, key: str, position: int) -> int | None:
+        """Return the last event before `position` that has an index key, such as "node:n1", or None."""
+        return nearest(self, KeyMatcher((key,)), 0, position, -1)
 
     def postings(self, key: str) -> array[int]:
         """Return the sorted positions of the events with a key, such as "BecameLeader", "node:n1" or "term:3"."""
@@ -374,14 +228,9 @@ class Timeline:
         twin.is_from_file = self.is_from_file
         twin._keyframes = self._keyframes[: length // BLOCK + 1]
         twin._starts = self._starts[: (length + BLOCK - 1) // BLOCK]
-        twin._complete = True
         twin._postings = self._postings.first(length)
         return twin
 
 
 def _at_us(event: Event) -> int:
     return event.at_us
-
-
-def _matcher(query: Query | str) -> KeyMatcher | QueryMatcher:
-    return KeyMatcher((query,)) if isinstance(query, str) else QueryMatcher(query)

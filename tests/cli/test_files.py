@@ -17,7 +17,7 @@ import pytest
 
 from raftlab.core.errors import RaftlabError
 from raftlab.session import Lane, open_traces
-from raftlab.trace import Timeline
+from raftlab.trace import TraceLoader
 from tests.cli.test_contract import LOGS, raftlab
 from tests.runs import BUSY_CRASH
 
@@ -126,8 +126,7 @@ def test_an_old_trace_without_a_number_of_events_is_whole(trace: Path, tmp_path:
     old = tmp_path / "old.trace"
     old.write_bytes(header.rstrip().partition(b',"events"')[0] + b"}\n" + rest)
 
-    opened = Timeline.open(old)
-    opened.load()
+    opened = TraceLoader(old).load()
 
     assert len(opened) == len(rest.splitlines())
     assert opened.cut_short == ""

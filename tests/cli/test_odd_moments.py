@@ -12,7 +12,7 @@ from markdown_it import MarkdownIt
 from raftlab.cli import explore, main
 from raftlab.core.errors import LessonError, RaftlabError
 from raftlab.diagnose.rendering import _escaped
-from raftlab.trace import Timeline
+from raftlab.trace import Timeline, TraceLoader
 from raftlab.trace.codec import TraceHeader, encode_header
 from raftlab.trace.writer import TraceWriter, is_ours
 from raftlab.tutor.progress import read_records
@@ -49,7 +49,7 @@ def test_a_real_trace_that_appears_during_a_simulation_is_kept() -> None:
     with pytest.raises(RaftlabError, match="other-1"), TraceWriter("race", TraceHeader(1)):
         Path("race").write_bytes(encode_header(TraceHeader(1, source="etcd")))
 
-    assert Timeline.open(Path("race")).header.source == "etcd"
+    assert TraceLoader("race").timeline.header.source == "etcd"
 
 
 def test_a_trace_keeps_a_file_that_appears_during_the_run():

@@ -145,8 +145,8 @@
   new: first = sum(self._file.read(
   why: The message about a damaged line in a trace names the line before it.
 - file: raftlab/trace/timeline.py
-  old: "self._near = (position, cluster)\n            return cluster.copy()"
-  new: "self._near = (position, cluster)\n            return cluster"
+  old: "del recent[next(iter(recent))]\n            return cluster.copy()"
+  new: "del recent[next(iter(recent))]\n            return cluster"
   why: A caller gets the timeline's own state. A simulation that continues from it (fork) changes it, and the next state of the old timeline is wrong.
 - file: raftlab/trace/broken_reasons.py
   old: return event.entries[0].index <= index <= event.entries[-1].index

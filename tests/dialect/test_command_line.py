@@ -9,7 +9,7 @@ import pytest
 from click.testing import CliRunner, Result
 
 from raftlab.cli import main
-from raftlab.trace import Timeline
+from raftlab.trace import TraceLoader
 from tests.dialect.scripts import ELECTION, LOST
 
 if TYPE_CHECKING:
@@ -59,8 +59,7 @@ def test_a_run_is_a_trace_without_a_clock(good: str, tmp_path: Path) -> None:
     trace = str(tmp_path / "run.trace")
 
     assert raftlab(good, "-o", trace).exit_code == 0
-    timeline = Timeline.open(trace)
-    timeline.load()
+    timeline = TraceLoader(trace).load()
     leader = timeline.state(len(timeline) - 1).leader()
     origin = timeline.origin(len(timeline) - 1)
 

@@ -251,7 +251,7 @@ def test_a_search_waits_for_what_is_still_being_loaded() -> None:
     timeline = Timeline(recorded().header)
     for event in recorded().events(0, BLOCK + 100):
         timeline.append(event)
-    timeline._complete = False
+    timeline.complete = False
     found = Breakpoints(Tracks(timeline), NODES)
     found.add("kind BecameLeader if term > 1")
     search = found.search(-1, 1)
@@ -261,7 +261,7 @@ def test_a_search_waits_for_what_is_still_being_loaded() -> None:
 
     for event in recorded().events(BLOCK + 100):
         timeline.append(event)
-    timeline._complete = True
+    timeline.complete = True
     assert find_now(search) == hits("kind BecameLeader")[1]
 
 

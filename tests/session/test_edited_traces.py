@@ -15,7 +15,7 @@ from raftlab.core.settings import LinkModel
 from raftlab.scene.picture import snapshot_text
 from raftlab.scene.scene import Show
 from raftlab.session import Lane, open_scenario
-from raftlab.trace import Timeline
+from raftlab.trace import Timeline, TraceLoader
 from raftlab.trace.codec import encode_block, encode_header
 from raftlab.view.describe import describe
 
@@ -25,9 +25,7 @@ RUN = Lane.begin(open_scenario("healthy-cluster"), 400_000).timeline
 def opened(folder: Path, *events: e.Event) -> Timeline:
     path = folder / "edited.trace"
     path.write_bytes(encode_header(RUN.header) + encode_block(events))
-    timeline = Timeline.open(path)
-    timeline.load()
-    return timeline
+    return TraceLoader(path).load()
 
 
 @pytest.mark.parametrize(

@@ -208,7 +208,7 @@ def test_notes_ahead_of_what_is_loaded_wait(trace: Path) -> None:
     notes.put(1, recorded().time_of(1))
     part = Timeline(recorded().header)
     part.append(recorded().event(0))
-    part._complete = False
+    part.complete = False
 
     assert notes.settle(part) == 0
     assert notes.at(2_000) is not None
@@ -218,7 +218,7 @@ def test_notes_in_the_loaded_part_are_found_again_before_the_rest_is_loaded(trac
     part = Timeline(recorded().header)
     for event in recorded().events(0, 100):
         part.append(event)
-    part._complete = False
+    part.complete = False
     at = part.index_at(part.time_of(60))
     notes = Notes(trace)
     notes.put(at - 20, part.time_of(at), "the leader")
@@ -366,7 +366,7 @@ def test_a_note_belongs_to_a_simulated_run_up_to_its_last_microsecond(after_us: 
 @pytest.mark.parametrize(("is_complete", "after", "moved"), [(False, -1, 1), (False, 0, 0), (True, 0, 1)])
 def test_a_note_after_the_last_loaded_event_waits_for_the_rest(is_complete: bool, after: int, moved: int) -> None:
     timeline, notes = stories.timeline(), Notes(None)
-    timeline._complete = is_complete
+    timeline.complete = is_complete
     notes.put(len(timeline) + after, timeline.time_of(3))
 
     assert notes.settle(timeline) == moved

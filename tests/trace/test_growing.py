@@ -14,7 +14,7 @@ from hypothesis import strategies as st
 from raftlab.core.errors import TraceError
 from raftlab.core.events import SourceNoted
 from raftlab.session.lane import header_of
-from raftlab.trace import Timeline
+from raftlab.trace import Timeline, TraceLoader
 from raftlab.trace.codec import encode_block, encode_header
 from raftlab.trace.store import FileStore
 from raftlab.trace.trace_file import TraceFile
@@ -27,9 +27,7 @@ BODY = encode_block(EVENTS)
 
 
 def opened(path: Path) -> Timeline:
-    timeline = Timeline.open(path)
-    timeline.load()
-    return timeline
+    return TraceLoader(path).load()
 
 
 def add(path: Path, data: bytes) -> None:
@@ -49,12 +47,13 @@ def path(tmp_path: Path) -> Path:
 def test_whatever_the_pieces_it_is_what_was_written(tmp_path: Path, cuts: list[int]) -> None:
     path = tmp_path / "growing.trace"
     path.write_bytes(HEADER)
-    timeline = opened(path)
+    loader = TraceLoader(path)
+    timeline = loader.load()
     ends = [*sorted(cuts), len(BODY)]
     for start, stop in zip([0, *ends], ends, strict=False):
         add(path, BODY[start:stop])
         before = len(timeline)
-        assert timeline.refresh() == len(timeline) - before
+        assert loader.refresh() == len(timeline) - before
         # A line is there when its last brace is, whether its end of line is or not.
         whole = BODY[:stop].count(b"\n") + (BODY[:stop].endswith(b"}") and BODY[stop : stop + 1] == b"\n")
         assert len(timeline) == whole
@@ -70,64 +69,70 @@ def test_whatever_the_pieces_it_is_what_was_written(tmp_path: Path, cuts: list[i
 
 
 def test_nothing_new_costs_nothing_and_changes_nothing(path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    timeline = opened(path)
+    loader = TraceLoader(path)
+    timeline = loader.load()
 
     def never(*_: object) -> bytes:
         raise AssertionError("read although nothing is new")
 
     monkeypatch.setattr("raftlab.trace.trace_file.TraceFile.read", never)
-    assert timeline.refresh() == 0
+    assert loader.refresh() == 0
     assert len(timeline) == 700
 
 
 def test_what_grows_while_it_is_loaded_comes_afterwards(path: Path) -> None:
-    timeline = Timeline.open(path)
+    loader = TraceLoader(path)
+    timeline = loader.timeline
     add(path, encode_block(EVENTS[700:]))
-    assert timeline.refresh() == 0 or timeline.complete
-    timeline.load()
-    timeline.refresh()
+    assert loader.refresh() == 0 or timeline.complete
+    loader.load()
+    loader.refresh()
     assert list(timeline) == EVENTS
 
 
 def test_a_reader_that_was_late_leaves_no_old_end_of_a_block_behind(path: Path) -> None:
-    timeline = opened(path)
+    loader = TraceLoader(path)
+    timeline = loader.load()
     store = timeline.store
     assert isinstance(store, FileStore)
     before = store.block(1)
     add(path, encode_block(EVENTS[700:800]))
-    timeline.refresh()
+    loader.refresh()
     store._blocks[1] = before  # as a thread does that had begun to read it earlier
     assert timeline.event(750) == EVENTS[750]
 
 
 def test_an_end_of_line_that_comes_late_begins_no_new_line(path: Path) -> None:
     add(path, encode_block(EVENTS[700:701])[:-1])
-    timeline = opened(path)
+    loader = TraceLoader(path)
+    timeline = loader.load()
     assert len(timeline) == 701
     add(path, b"\n")
-    assert timeline.refresh() == 0
+    assert loader.refresh() == 0
     add(path, encode_block(EVENTS[701:800]))
-    assert timeline.refresh() == 99
+    assert loader.refresh() == 99
     assert timeline.cut_short == ""
     assert list(timeline) == EVENTS[:800]
 
 
 def test_a_line_that_is_no_event_is_told_and_what_stood_there_stays(path: Path) -> None:
-    timeline = opened(path)
+    loader = TraceLoader(path)
+    timeline = loader.load()
     add(path, encode_block(EVENTS[700:710]) + b'{"kind":"Nonsense"}\n')
     for _ in range(2):
         with pytest.raises(TraceError, match=r"growing\.trace:712: this line isn't an event"):
-            timeline.refresh()
+            loader.refresh()
         assert list(timeline) == EVENTS[:700]
 
 
 def test_a_new_block_with_a_line_that_is_no_event_is_told_every_time(path: Path) -> None:
     path.write_bytes(HEADER + encode_block(EVENTS[:512]))
-    timeline = opened(path)
+    loader = TraceLoader(path)
+    timeline = loader.load()
     add(path, encode_block(EVENTS[512:520]) + b'{"kind":"Nonsense"}\n')
     for _ in range(2):
         with pytest.raises(TraceError, match=r"growing\.trace:522: this line isn't an event"):
-            timeline.refresh()
+            loader.refresh()
         assert list(timeline) == EVENTS[:520]
 
 
@@ -135,12 +140,13 @@ def test_a_new_block_with_a_line_that_is_no_event_is_told_every_time(path: Path)
 def test_empty_lines_at_the_end_are_no_events(count: int, tmp_path: Path) -> None:
     path = tmp_path / "edited.trace"
     path.write_bytes(HEADER + encode_block(EVENTS[:count]) + b"\n\n\n")
-    timeline = opened(path)
+    loader = TraceLoader(path)
+    timeline = loader.load()
     assert list(timeline) == EVENTS[:count]
     assert timeline.cut_short == ""
-    assert timeline.refresh() == 0
+    assert loader.refresh() == 0
     add(path, encode_block(EVENTS[count:720]))
-    assert timeline.refresh() == 720 - count
+    assert loader.refresh() == 720 - count
     assert list(timeline) == EVENTS[:720]
 
 
@@ -148,18 +154,20 @@ def test_empty_lines_at_the_end_are_no_events(count: int, tmp_path: Path) -> Non
 def test_empty_lines_among_events_are_passed_over_and_counted_as_lines(before: int, tmp_path: Path) -> None:
     path = tmp_path / "edited.trace"
     path.write_bytes(HEADER + encode_block(EVENTS[:before]) + b"\n\n" + encode_block(EVENTS[before:1100]))
-    timeline = opened(path)
+    loader = TraceLoader(path)
+    timeline = loader.load()
     assert list(timeline) == EVENTS[:1100]
     assert timeline.origin(before) is None
     add(path, b'\n{"kind":"Nonsense"}\n')
     with pytest.raises(TraceError, match=r"edited\.trace:1105: this line isn't an event"):
-        timeline.refresh()
+        loader.refresh()
 
 
 def test_origins_of_what_came_later(path: Path) -> None:
-    timeline = opened(path)
+    loader = TraceLoader(path)
+    timeline = loader.load()
     add(path, encode_block(EVENTS[700:701])[:-2] + b',"origin":{"file":"n1.log","line":7,"stamp":""}}\n')
-    timeline.refresh()
+    loader.refresh()
     origin = timeline.origin(700)
     assert origin is not None
     assert (origin.file, origin.line) == ("n1.log", 7)
@@ -193,11 +201,12 @@ def replace(path: Path) -> None:
     ],
 )
 def test_a_file_that_is_no_longer_the_same_is_told(action: object, message: str, path: Path) -> None:
-    timeline = opened(path)
+    loader = TraceLoader(path)
+    timeline = loader.load()
     assert callable(action)
     action(path)
     with pytest.raises(TraceError, match=message):
-        timeline.refresh()
+        loader.refresh()
     assert len(timeline) == 700
 
 
@@ -212,23 +221,25 @@ def test_looking_at_a_file_that_was_cut_is_an_error_not_a_crash(path: Path) -> N
 def test_a_packed_trace_is_not_followed(tmp_path: Path) -> None:
     path = tmp_path / "run.trace.gz"
     path.write_bytes(gzip.compress(HEADER + BODY))
-    timeline = opened(path)
+    loader = TraceLoader(path)
+    timeline = loader.load()
     assert list(timeline) == EVENTS
     with pytest.raises(TraceError, match="packed"):
-        timeline.refresh()
+        loader.refresh()
 
 
 def test_a_packed_trace_is_unpacked_only_as_far_as_it_is_looked_at(tmp_path: Path) -> None:
     path = tmp_path / "run.trace.gz"
     notes = encode_block([SourceNoted(at, None, None, None, "x" * 500) for at in range(10_000)])
     path.write_bytes(gzip.compress(HEADER + notes, 1))
-    timeline = Timeline.open(path)
+    loader = TraceLoader(path)
+    timeline = loader.timeline
     store = timeline.store
     assert isinstance(store, FileStore)
     assert 0 < len(timeline) <= 1024
     assert store._file.size < len(notes) / 2
     assert 0 < timeline.progress < 1
-    timeline.load()
+    loader.load()
     assert store._file.size == len(HEADER + notes)
     assert len(timeline) == 10_000
     assert timeline.progress == 1
@@ -274,13 +285,14 @@ def test_lines_are_found_whatever_the_size_of_the_pieces_that_are_read(
     chunk: int, path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr("raftlab.trace.store._CHUNK", chunk)
-    timeline = opened(path)
+    loader = TraceLoader(path)
+    timeline = loader.load()
     assert list(timeline) == EVENTS[:700]
 
     add(path, encode_block(EVENTS[700:720]) + b'{"kind":"Nonsense"}\n')
 
     with pytest.raises(TraceError, match=r"growing\.trace:722: this line isn't an event"):
-        timeline.refresh()
+        loader.refresh()
 
 
 @pytest.mark.parametrize(("packed", "parts"), [(False, [0.0, 0.5, 1.0, 1.0]), (True, [0.0, 0.0, 0.0, 0.0])])

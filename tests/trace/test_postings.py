@@ -11,10 +11,10 @@ from hypothesis import strategies as st
 
 from raftlab.core.events import Event, TimerFired
 from raftlab.session.lane import header_of
-from raftlab.trace import Timeline
+from raftlab.trace import Timeline, TraceLoader
 from raftlab.trace.postings import Postings
 from raftlab.trace.query import Query
-from raftlab.trace.search import QueryMatcher, sweep
+from raftlab.trace.search import QueryMatcher, nearest, sweep
 from raftlab.trace.terms import event_terms, message_type
 from raftlab.trace.writer import TraceWriter
 from tests.runs import faulted, record
@@ -52,9 +52,7 @@ def path(tmp_path_factory: pytest.TempPathFactory) -> Path:
 
 @pytest.fixture(scope="module")
 def timeline(path: Path) -> Timeline:
-    timeline = Timeline.open(path)
-    timeline.load()
-    return timeline
+    return TraceLoader(path).load()
 
 
 def test_every_event_stands_in_the_lists_of_what_it_is(timeline: Timeline) -> None:
@@ -71,9 +69,10 @@ def test_every_kind_of_event_is_posted_right() -> None:
 
 
 def test_while_it_is_loaded_the_lists_hold_what_is_there(path: Path) -> None:
-    timeline = Timeline.open(path)
+    loader = TraceLoader(path)
+    timeline = loader.timeline
     assert 0 < timeline._postings.length == len(timeline) < len(EVENTS)
-    timeline.load()
+    loader.load()
     assert timeline._postings.length == len(EVENTS)  # built while loading: nobody waits for them later
 
 
@@ -193,8 +192,7 @@ def test_searches_find_what_looking_at_every_event_finds(text: str, start: int, 
     for way in (1, -1):
         found = [at for _, part in sweep(timeline, QueryMatcher(query), start, stop, way) for at in part]
         assert found == within[::way]
-    assert timeline.next(query, start) == next((at for at in expected if at > start), None)
-    assert timeline.prev(query, start) == next((at for at in reversed(expected) if at < start), None)
+        assert nearest(timeline, QueryMatcher(query), start, stop, way) == next(iter(found), None)
 
 
 TIMELINE = Timeline()

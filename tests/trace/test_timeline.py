@@ -17,10 +17,8 @@ from raftlab.core.model import Cluster
 from raftlab.core.origin import Origin
 from raftlab.session import Lane, open_scenario
 from raftlab.session.lane import header_of
-from raftlab.trace import Timeline, TraceHeader
+from raftlab.trace import Timeline, TraceHeader, TraceLoader
 from raftlab.trace.codec import BLOCK
-from raftlab.trace.query import Query
-from raftlab.trace.store import FileStore
 from raftlab.trace.writer import TraceWriter
 from tests.runs import faulted, record
 
@@ -41,9 +39,7 @@ def write(path: Path) -> Path:
 
 
 def opened(path: Path) -> Timeline:
-    timeline = Timeline.open(path)
-    timeline.load()
-    return timeline
+    return TraceLoader(path).load()
 
 
 def test_a_file_gives_back_what_was_written(path: Path) -> None:
@@ -64,20 +60,21 @@ def test_the_same_run_writes_the_same_bytes(tmp_path: Path) -> None:
 
 
 def test_first_events_are_there_before_the_rest(path: Path) -> None:
-    timeline = Timeline.open(path)
+    loader = TraceLoader(path)
+    timeline = loader.timeline
     assert 0 < len(timeline) <= 1024
     assert not timeline.complete
     before = len(timeline)
     state = timeline.state(before - 1)
-    timeline.load_in_background().join()
+    loader.load_in_background().join()
     assert timeline.complete
     assert len(timeline) == len(EVENTS)
     assert timeline.state(before - 1) == state
 
 
 def test_while_a_file_is_loaded_every_event_that_is_there_has_its_state(path: Path) -> None:
-    store, seen = FileStore(path), []
-    timeline = Timeline(store.header, store)
+    loader, seen = TraceLoader(path), []
+    timeline = loader.timeline
 
     class Keyframes(list[Cluster]):
         def append(self, state: Cluster) -> None:
@@ -87,7 +84,7 @@ def test_while_a_file_is_loaded_every_event_that_is_there_has_its_state(path: Pa
             super().append(state)
 
     timeline._keyframes = Keyframes(timeline._keyframes)
-    timeline.load()
+    loader.load()
 
     assert len(seen) > 1
 
@@ -138,7 +135,7 @@ def test_what_is_no_trace_is_refused(data: bytes, message: str, tmp_path: Path) 
     bad = tmp_path / "bad.trace"
     bad.write_bytes(data)
     with pytest.raises(TraceError, match=message):
-        Timeline.open(bad)
+        TraceLoader(bad)
 
 
 def test_a_line_that_does_not_end_is_refused(path: Path) -> None:
@@ -150,9 +147,9 @@ def test_a_line_that_does_not_end_is_refused(path: Path) -> None:
 
 def test_a_missing_file_and_a_directory_are_refused(tmp_path: Path) -> None:
     with pytest.raises(TraceError, match="no such file"):
-        Timeline.open(tmp_path / "none")
+        TraceLoader(tmp_path / "none")
     with pytest.raises(TraceError, match="this is a folder"):
-        Timeline.open(tmp_path)
+        TraceLoader(tmp_path)
 
 
 @pytest.mark.parametrize("has_two_events", [False, True])
@@ -161,9 +158,10 @@ def test_a_bad_line_is_named_and_what_stands_before_it_stays(path: Path, tmp_pat
     lines[1200] = lines[1200] * 2 if has_two_events else b'{"kind":"Nonsense"}'
     bad = tmp_path / "bad.trace"
     bad.write_bytes(b"\n".join(lines))
-    timeline = Timeline.open(bad)
+    loader = TraceLoader(bad)
+    timeline = loader.timeline
     with pytest.raises(TraceError, match=r"bad\.trace:1201: this line isn't an event"):
-        timeline.load()
+        loader.load()
     assert list(timeline) == EVENTS[:1199]
 
 
@@ -181,10 +179,11 @@ def test_the_events_before_an_impossible_event_stay(position: int, tmp_path: Pat
     with TraceWriter(tmp_path / "a.trace", header_of(SCENARIO)) as writer:
         for event in [*EVENTS[:position], replace(EVENTS[position], at_us=0), *EVENTS[position + 1 :]]:
             writer.append(event)
-    timeline = Timeline.open(tmp_path / "a.trace")
+    loader = TraceLoader(tmp_path / "a.trace")
+    timeline = loader.timeline
 
     with pytest.raises(TraceError, match=f"event {position} is earlier"):
-        timeline.load()
+        loader.load()
 
     assert list(timeline) == EVENTS[:position]
     assert timeline.index_at(9_000_000) == timeline.state(position - 1).position - 1 == position - 1
@@ -220,15 +219,14 @@ def test_index_at_finds_the_last_event_at_or_before_a_time(path: Path) -> None:
     assert timeline.index_at(-1) == -1
 
 
-def test_next_and_previous_by_kind_and_query(path: Path) -> None:
+def test_next_and_previous_by_kind(path: Path) -> None:
     timeline = opened(path)
     elections = [at for at, event in enumerate(EVENTS) if type(event) is BecameLeader]
     assert elections
-    for query in ("BecameLeader", Query('kind == "BecameLeader"'), Query('text == "x" or kind == "BecameLeader"')):
-        assert timeline.next(query, -1) == elections[0]
-        assert timeline.prev(query, len(EVENTS)) == elections[-1]
-        assert timeline.next(query, elections[-1]) is None
-        assert timeline.prev(query, elections[0]) is None
+    assert timeline.next("BecameLeader", -1) == elections[0]
+    assert timeline.prev("BecameLeader", len(EVENTS)) == elections[-1]
+    assert timeline.next("BecameLeader", elections[-1]) is None
+    assert timeline.prev("BecameLeader", elections[0]) is None
 
 
 def test_a_fork_shares_the_past_and_goes_its_own_way(path: Path) -> None:
@@ -269,7 +267,7 @@ def test_a_packed_trace_that_would_fill_the_disk_is_refused(tmp_path: Path) -> N
             file.write(b"x" * (1 << 20) + b"\n")
 
     with pytest.raises(TraceError, match="200 times larger"):
-        Timeline.open(path).load()
+        TraceLoader(path).load()
 
 
 def test_a_state_is_the_same_whatever_was_asked_before(path: Path) -> None:
@@ -352,7 +350,7 @@ def test_a_trace_that_somebody_has_changed_is_refused(tmp_path: Path, change: tu
     path.write_text(path.read_text().replace(*change, 1) if "cause" in change[0] else path.read_text().replace(*change))
 
     with pytest.raises(TraceError, match=words):
-        Timeline.open(path).load()
+        TraceLoader(path).load()
 
 
 def test_an_empty_timeline_answers_all_the_same() -> None:
@@ -385,16 +383,16 @@ def test_an_event_that_isnt_there_is_an_error() -> None:
 
 
 def test_loading_tells_how_far_it_is_and_can_be_stopped(path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    whole, stopped, told = Timeline.open(path), Timeline.open(path), list[float]()
-    monkeypatch.setattr(Timeline, "load_some", lambda self, _, load=Timeline.load_some: load(self, 1))
+    whole, stopped, told = TraceLoader(path), TraceLoader(path), list[float]()
+    monkeypatch.setattr(TraceLoader, "load_some", lambda self, _, load=TraceLoader.load_some: load(self, 1))
 
     stopped.load(lambda part: False)
     whole.load(told.append)
 
-    assert (len(stopped), stopped.complete) == (3 * BLOCK, False)
+    assert (len(stopped.timeline), stopped.timeline.complete) == (3 * BLOCK, False)
     assert told == sorted(told)
     assert 0 < told[0] < told[-1] <= 1
-    assert (len(whole), whole.complete) == (len(EVENTS), True)
+    assert (len(whole.timeline), whole.timeline.complete) == (len(EVENTS), True)
 
 
 def test_the_blocks_that_were_read_last_are_kept(path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
@@ -452,12 +450,23 @@ def test_an_error_while_loading_in_the_background_is_kept(path: Path) -> None:
     lines = path.read_bytes().split(b"\n")
     lines[1200] = b'{"kind":"Nonsense"}'
     path.write_bytes(b"\n".join(lines))
-    timeline = Timeline.open(path)
+    loader = TraceLoader(path)
+    timeline = loader.timeline
 
-    timeline.load_in_background().join()
+    loader.load_in_background().join()
 
     assert isinstance(timeline.failure, TraceError)
     assert (len(timeline), timeline.complete) == (1199, True)
+
+
+def test_loading_ends_at_a_flood_of_empty_lines(path: Path) -> None:
+    path.write_bytes(path.read_bytes() + b"\n" * 20_000)
+    loader = TraceLoader(path)
+
+    loader.load_in_background().join()
+
+    assert "empty lines" in str(loader.timeline.failure)
+    assert loader.timeline.complete
 
 
 def test_a_store_has_nothing_behind_its_end(path: Path) -> None:

@@ -12,7 +12,7 @@ from textual.events import Key
 from raftlab.core.events import BecameCandidate, ClusterCreated, CommitAdvanced, Event
 from raftlab.session import open_traces
 from raftlab.session.debug_view import words_of
-from raftlab.trace import Timeline, TraceHeader
+from raftlab.trace import Timeline, TraceHeader, TraceLoader
 from raftlab.trace.codec import VERSION
 from raftlab.trace.writer import TraceWriter
 from raftlab.tui.app import TooSmall
@@ -83,19 +83,19 @@ async def test_a_trace_that_is_cut_while_it_is_open_closes_nothing(
 
 @pytest.mark.parametrize(("keys", "goes_on"), [(["end"], True), (["end", "left"], False)])
 async def test_end_goes_on_to_the_last_event_when_the_trace_is_loaded(
-    tmp_path: Path, monkeypatch: pytest.MonkeyPatch, keys: list[str], goes_on: bool
+    tmp_path: Path, keys: list[str], goes_on: bool
 ) -> None:
-    monkeypatch.setattr(Timeline, "load_in_background", lambda self: None)
     with TraceWriter(tmp_path / "a.trace", recorded().header) as writer:
         for event in recorded():
             writer.append(event)
-    timeline = Timeline.open(tmp_path / "a.trace")
+    loader = TraceLoader(tmp_path / "a.trace")
+    timeline = loader.timeline
     loaded = len(timeline)
 
     async with showing(lambda: debugger(timeline)) as (app, pilot):
         assert isinstance(app.screen, DebugScreen)
         await pilot.press(*keys)
-        timeline.load()
+        loader.load()
         app.screen.update_views()
 
         assert len(timeline) > loaded

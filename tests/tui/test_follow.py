@@ -260,7 +260,7 @@ async def test_the_title_says_without_a_key_that_following_has_stopped(tmp_path:
     opened = open_traces([path])
     screen = debug_screen(opened, [path], following=Following([path], None, opened))
     async with showing(lambda: screen, WIDE) as (app, pilot):
-        screen.session.timeline.load()
+        opened.loader.load()
         CliRunner().invoke(main, ["run", "leader-crash", "--until", "2s", "-o", path])
 
         screen._follow.look()
@@ -275,7 +275,7 @@ async def test_the_title_says_that_following_has_stopped_after_a_failure_in_load
     opened = open_traces([path])
     screen = debug_screen(opened, [path], following=Following([path], None, opened))
     async with showing(lambda: screen, WIDE) as (app, pilot):
-        screen.session.timeline.load()
+        opened.loader.load()
         screen.session.timeline.failure = TraceError("the file has changed")
 
         screen._follow.look()

@@ -7,7 +7,7 @@ from pathlib import Path
 import pytest
 
 from raftlab.session import Lane, Session
-from raftlab.trace import Timeline, TraceHeader
+from raftlab.trace import Timeline, TraceHeader, TraceLoader
 from raftlab.trace.writer import TraceWriter
 from raftlab.tui.chooser import Chooser
 from raftlab.tui.columns import CutScreen
@@ -89,8 +89,7 @@ async def test_a_digit_pressed_twice_at_home_opens_one_lesson() -> None:
 
 async def test_a_trace_that_is_recorded_again_stays_open_as_it_was(tmp_path: Path) -> None:
     path = a_trace(tmp_path)
-    timeline = Timeline.open(path)
-    timeline.load()
+    timeline = TraceLoader(path).load()
     async with showing(lambda: DebugScreen(Session([Lane(timeline)]))) as (app, pilot):
         with TraceWriter(path, timeline.header):
             pass  # a new run, without any event yet

@@ -16,7 +16,7 @@ from pathlib import Path
 
 import msgspec
 
-from raftlab.trace import Timeline
+from raftlab.trace import Timeline, TraceLoader
 from raftlab.trace.query import Query
 from raftlab.trace.search import Matcher, QueryMatcher, TextMatcher, nearest
 
@@ -34,10 +34,11 @@ _SEARCHED = 1_000_000
 def measure(path: str, size: str) -> dict[str, float]:
     """Measure the trace at `path`, and return the results by name. `size` is "one" or "ten" (million events)."""
     begin = time.perf_counter()
-    timeline = Timeline.open(path)
+    loader = TraceLoader(path)
+    timeline = loader.timeline
     timeline.state(len(timeline) - 1)
     first = time.perf_counter() - begin
-    timeline.load()
+    loader.load()
     found = {"open_first_s": first, "open_whole_s": time.perf_counter() - begin}
     found["open_rss_mb" if size == "one" else "rss_mb"] = _rss_mb()
     seeks = sorted(_ms(timeline.state, place) for place in _places(timeline, _SEEKS))

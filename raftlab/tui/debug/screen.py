@@ -188,8 +188,8 @@ class DebugScreen(Screen[None]):
         if self.workbench.notes.problem:
             self.bring("notes")
             self.say(self.workbench.notes.problem)
-        if not self.session.timeline.complete:
-            self.session.timeline.load_in_background()
+        if self._is_loading and self._opened and self._opened.loader:
+            self._opened.loader.load_in_background()
         self.update_views()
 
     def _diagnose(self, opened: Opened, *, show: bool) -> None:
@@ -427,7 +427,7 @@ class DebugScreen(Screen[None]):
 
     @property
     def _is_loading(self) -> bool:
-        return not self.session.timeline.complete and self.session.timeline.failure is None
+        return not self.session.timeline.complete
 
     @property
     def _is_behind(self) -> bool:
