@@ -56,11 +56,13 @@ class Known:
 
 
 class Moments:
-    """Makes a scene for any event of a run. `partitions` has the positions of the events that cut the network."""
+    """Makes a scene for any event of a run. `partitions` has the positions of the events that cut the network.
 
-    def __init__(self, timeline: Timeline, partitions: Sequence[int] = ()) -> None:
-        self.timeline = timeline
-        self.restored: Collection[str] = ()  # These nodes got their ID from a restore.
+    The nodes in `restored` got their ID from a restore.
+    """
+
+    def __init__(self, timeline: Timeline, partitions: Sequence[int] = (), restored: Collection[str] = ()) -> None:
+        self.timeline, self.restored = timeline, restored
         self._known = Known()
         self._first = first_proven(timeline) if timeline.header.source == OWN_RAFT else None
         ends = (timeline.index_at(timeline.time_of(position)) for position in partitions[:PARTITIONS])

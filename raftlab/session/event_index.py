@@ -56,16 +56,23 @@ class EventIndex:
         """Return whether the scan still has events to read."""
         return self.seen < len(self.timeline)
 
-    def catch_up(self, budget_s: float = 0.004) -> bool:
-        """Scan more events for about `budget_s` seconds. Return False if there was nothing to scan."""
-        if not self.behind:
-            return False
+    @property
+    def nodes(self) -> tuple[str, ...]:
+        """Return all nodes that are known so far."""
+        return tuple(dict.fromkeys((*self.timeline.header.nodes, *self.overview.nodes)))
+
+    @property
+    def partitions(self) -> list[int]:
+        """Return the positions of the scanned events that cut the network."""
+        return [it.position for it in self.overview.marks if it.kind == "partition"]
+
+    def catch_up(self, budget_s: float = 0.004) -> None:
+        """Scan more events for about `budget_s` seconds."""
         until = perf_counter() + budget_s
         while self.behind:
             self._take(self.seen, min(self.seen + _SLICE, len(self.timeline)))
             if perf_counter() >= until:
-                break
-        return True
+                return
 
     def _take(self, start: int, stop: int) -> None:
         events = self.timeline.events(start, stop)

@@ -135,7 +135,7 @@ async def test_the_picture_shows_a_pause_that_the_diagnosis_has_found() -> None:
     opened = open_traces([str(it) for it in sorted((OUTAGES / "pause-34").iterdir())])
     screen = DebugScreen(Session([Lane(opened.timeline)], speed=1.0), opened, "logs")
     async with showing(lambda: screen, WIDE):
-        assert "NodePaused" in [type(event).__name__ for event, _ in screen._down]
+        assert "NodePaused" in [type(event).__name__ for event, _ in screen.view.down]
 
 
 async def test_in_a_narrow_window_down_scrolls_the_diagnosis() -> None:

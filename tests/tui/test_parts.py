@@ -23,8 +23,8 @@ from tests.tui.screens import recorded
 
 def scanned(timeline: Timeline) -> EventIndex:
     scan = EventIndex(timeline)
-    while scan.catch_up(0.0):
-        pass
+    while scan.behind:
+        scan.catch_up(0.0)
     return scan
 
 
@@ -33,8 +33,8 @@ def test_a_scan_goes_on_in_slices_until_it_has_seen_all() -> None:
 
     scan.catch_up(0.0)
     first = scan.seen
-    while scan.catch_up(0.0):
-        pass
+    while scan.behind:
+        scan.catch_up(0.0)
 
     assert 0 < first < scan.seen == len(recorded())
     assert not scan.behind

@@ -26,6 +26,7 @@ from raftlab.scene.picture import Picture, Row, short_name
 from raftlab.scene.places import WIDE
 from raftlab.session import Lane, Opened
 from raftlab.session.debug_view import line_of
+from raftlab.session.diagnosed_run import DiagnosedRun
 from raftlab.session.opening import open_traces
 from raftlab.trace import Timeline
 from raftlab.web.elements import abbreviated, tag
@@ -453,7 +454,7 @@ def test_a_step_skips_events_that_only_forget_values():
 
 def test_the_list_leaves_out_what_the_files_do_not_show_and_no_node_is_pale():
     opened = open_traces([str(it) for it in LOGS])
-    stepper = Stepper(Browser(), Lane(opened.timeline), opened, lambda file, line: "")
+    stepper = Stepper(Browser(), Lane(opened.timeline), DiagnosedRun.without_findings(opened), lambda file, line: "")
     stepper.front = "events"
     unseen = opened.timeline.postings("MessageDropped")[0]
 
@@ -476,7 +477,9 @@ def test_all_crashes_have_the_same_sign():
 def test_your_own_command_needs_no_cause():
     timeline = Timeline()
     timeline.append(CommandGiven(at_us=0, node=None, cause=None, rule="", command=Crash("n1")))
-    stepper = Stepper(Mock(theme=DARK, width=1440), Lane(timeline), Opened(timeline, [], []), Mock())
+    stepper = Stepper(
+        Mock(theme=DARK, width=1440), Lane(timeline), DiagnosedRun.without_findings(Opened(timeline, [], [])), Mock()
+    )
 
     stepper.seek(0)
 

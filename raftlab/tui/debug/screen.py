@@ -12,16 +12,13 @@ from textual.containers import Horizontal, Vertical
 from textual.screen import Screen
 
 from raftlab.core.errors import RaftlabError, TraceError
-from raftlab.core.events import Event
 from raftlab.core.origin import LIVE_ETCD, OWN_RAFT
-from raftlab.diagnose import Diagnosis, diagnose
-from raftlab.diagnose.answer import history_of
-from raftlab.diagnose.periods import down_ranges, hidden_losses, periods
 from raftlab.language import tr, tr_count
 from raftlab.scene.moment import Moments
 from raftlab.session.clock import short_time
 from raftlab.session.criteria import parse_criteria
 from raftlab.session.debug_view import FILTERS, View, look
+from raftlab.session.diagnosed_run import DiagnosedRun
 from raftlab.session.event_index import EventIndex
 from raftlab.session.event_list import Listing
 from raftlab.session.following import same_place
@@ -105,8 +102,7 @@ class DebugScreen(Screen[None]):
         self._opened, self._title = opened, title or session.lane.title
         self._following = following
         self._follow = None if following is None else Follow(self, following)
-        self._diagnosis: Diagnosis | None = None
-        self._down: list[tuple[Event, range]] = []
+        self._run: DiagnosedRun | None = None
         self._asked: set[str] = set()
         self._listing: Listing | None = None
         self._level = 0
@@ -194,17 +190,14 @@ class DebugScreen(Screen[None]):
 
     def _diagnose(self, opened: Opened, *, show: bool) -> None:
         """Diagnose the run. With `show`, open the diagnosis at once if the run comes from log files."""
-        history = history_of(opened.timeline, opened.broken) if opened.files else None
-        self._diagnosis = diagnose(opened.timeline, self._title, opened.broken, history, has_picture=True)
-        self._down = down_ranges(history, opened.timeline, self._diagnosis.findings) if history else []
-        if history:
-            times = periods(history, self._diagnosis.findings, opened.timeline.end_us)
-            self.workbench.breakpoints.set_losses(hidden_losses(times, opened.timeline))
+        self._run = run = DiagnosedRun.of(opened, self._title)
+        if opened.files:
+            self.workbench.breakpoints.set_losses(run.losses)
         if opened.files and show:
             self.front = "diagnosis"
             self.add_class("-picture")
-            if self._diagnosis.findings:
-                self.session.seek(self._diagnosis.findings[0].main)
+            if run.diagnosis.findings:
+                self.session.seek(run.diagnosis.findings[0].main)
 
     def _diagnose_soon(self, opened: Opened) -> None:
         """Diagnose a small trace now. For a large trace, draw the screen first.
@@ -238,11 +231,10 @@ class DebugScreen(Screen[None]):
         position = len(new) - 1 if session.position >= self.seen - 1 else place(session.position)
         if new is not old:
             mark = workbench.mark
-            workbench.move_to(new, (*self.named, *new.header.nodes), [it.position for it in opened.broken])
+            workbench.move_to(new, (*self.event_index.nodes, *new.header.nodes), [it.position for it in opened.broken])
             workbench.mark = None if mark is None else place(mark)
             workbench.trail.move(place)
             self._jumped_from = None if self._jumped_from is None else place(self._jumped_from)
-            self._down = []
             self.searches.stop()
         self._opened, self.seen, self._is_settled = opened, len(new), False
         session.lane.timeline = new
@@ -253,16 +245,14 @@ class DebugScreen(Screen[None]):
     # -- what is seen ---------------------------------------------------------------------------------------------
 
     @property
-    def named(self) -> tuple[str, ...]:
-        """All nodes that are known so far."""
-        return tuple(dict.fromkeys((*self.session.timeline.header.nodes, *self.event_index.overview.nodes)))
-
-    @property
     def view(self) -> View:
         """The current event and all data that the widgets need to show it."""
+        run = self._run
+        # After log files have grown, the old diagnosis stays for a moment. But its positions can be wrong.
+        down = run.corrections if run and run.opened.files and run.timeline is self.session.timeline else ()
         return look(
-            self.session.lane, self.event_index, self.workbench, self._down, level=self._level, listing=self._listing,
-            needle=self.searches.needle, node=self._node, diagnosis=self._diagnosis,
+            self.session.lane, self.event_index, self.workbench, down, level=self._level, listing=self._listing,
+            needle=self.searches.needle, node=self._node, diagnosis=run.diagnosis if run else None,
         )  # fmt: skip
 
     @property
@@ -270,7 +260,7 @@ class DebugScreen(Screen[None]):
         """The names of the visible tabs. An empty tab is hidden until the user opens it."""
         workbench = self.workbench
         full = {
-            "diagnosis": self._diagnosis is not None, "breaks": bool(workbench.breakpoints.all),
+            "diagnosis": self._run is not None, "breaks": bool(workbench.breakpoints.all),
             "watches": bool(workbench.watches.all), "notes": bool(len(workbench.notes)),
         }  # fmt: skip
         hidden = {name for name, is_full in full.items() if not is_full and name not in self._asked}
@@ -330,9 +320,9 @@ class DebugScreen(Screen[None]):
             self.event_index = EventIndex(timeline)
         self.event_index.catch_up()
         if workbench.timeline is timeline:
-            workbench.know(self.named)
+            workbench.know(self.event_index.nodes)
         else:
-            workbench.move_to(timeline, self.named)
+            workbench.move_to(timeline, self.event_index.nodes)
             self.searches.stop()
         old, criteria = self._listing, workbench.criteria
         if criteria is None:
@@ -364,8 +354,7 @@ class DebugScreen(Screen[None]):
         timeline = view.timeline
         key = (timeline, len(timeline), view.event_index.behind)
         if self._moments is None or self._moments[0] != key:
-            cuts = [mark.position for mark in view.event_index.overview.marks if mark.kind == "partition"]
-            self._moments = key, Moments(timeline, cuts)
+            self._moments = key, Moments(timeline, view.event_index.partitions)
         if view.event is None:
             return self._moments[1].scene(-1, view.sentence, tr("→ goes to the first event."))
         origin, unit = timeline.origin(view.position), timeline.header.unit
@@ -393,7 +382,7 @@ class DebugScreen(Screen[None]):
         pane.display, diagram.display = not is_diagram, is_diagram
         self.query_one(SceneView).display = not is_diagram  # The diagram takes the place of the picture.
         if is_diagram:
-            diagram.show(view.timeline, view.position, self.named)
+            diagram.show(view.timeline, view.position, self.event_index.nodes)
         else:
             above = [] if self.front == "diagnosis" else warning(view)  # The diagnosis has the warning itself.
             lines = above + DETAILS[self.front](view)
@@ -629,8 +618,8 @@ class DebugScreen(Screen[None]):
 
     def action_number(self, number: int) -> None:
         """If the diagnosis is open, go to its step with this number. Otherwise show the node with this number."""
-        if self.front == "diagnosis" and self._diagnosis is not None and self._diagnosis.findings:
-            steps = self._diagnosis.findings[0].steps
+        if self.front == "diagnosis" and self._run and self._run.diagnosis.findings:
+            steps = self._run.diagnosis.findings[0].steps
             if number <= len(steps):
                 self.seek(steps[number - 1].event)
             return
@@ -656,14 +645,14 @@ class DebugScreen(Screen[None]):
         old = self.workbench.criteria
 
         def take(text: str) -> None:
-            self.workbench.criteria = parse_criteria(text, self.named) if text else None
+            self.workbench.criteria = parse_criteria(text, self.event_index.nodes) if text else None
             self.update_views()
             self.say(tr("Press esc to list all events again.") if text else "")
 
         Prompt(
             tr('list only'), value=old.words if old is not None else "", empty=True,
             hint=tr('such as  node n1 kind VoteGranted term 3 text "lease"   Leave it empty to list all events.'),
-            check=lambda text: parse_criteria(text, self.named), following=words_after(self),
+            check=lambda text: parse_criteria(text, self.event_index.nodes), following=words_after(self),
         ).ask(self, take)  # fmt: skip
 
     def action_mark(self) -> None:

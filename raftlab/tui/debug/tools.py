@@ -171,7 +171,7 @@ def _hits(workbench: Workbench, track: Track, position: int) -> str:
 def words_after(screen: DebugScreen) -> dict[str, tuple[str, ...]]:
     """Return suggestions for typing a condition. The result maps a word to the words that can follow it."""
     found = screen.workbench.suggestions()
-    for node in screen.named:
+    for node in screen.event_index.nodes:
         found[f"{node}."] = tuple(f"{node}.{word}" for word in NODE_WORDS)
     return found
 
@@ -194,7 +194,7 @@ class Watches:
             self.screen.bring("watches")
 
         nodes = {key: words for key, words in words_after(self.screen).items() if key.endswith(".")}
-        words = {"": (*self.screen.named, "leader", "leaders", "term", "commit", "quorum"), **nodes}
+        words = {"": (*self.screen.event_index.nodes, "leader", "leaders", "term", "commit", "quorum"), **nodes}
         hint = tr("a value, such as  n1.commit  leader  len(leaders)  [n.term for n in nodes]")
         value = "" if old is None else old.words
         Prompt(tr_as("value", "watch"), value=value, hint=hint, check=watches.expression, following=words).ask(

@@ -20,6 +20,7 @@ from raftlab.own_raft.results import RESULTS
 from raftlab.scene.scene import Scene
 from raftlab.session import Lane, open_traces
 from raftlab.session.clock import short_time
+from raftlab.session.diagnosed_run import DiagnosedRun
 from raftlab.web.elements import Child, Element, button, header, marked, menu, tag
 from raftlab.web.finding import command, headline
 from raftlab.web.page import Address, Browser, Page
@@ -106,7 +107,8 @@ class Check(Page):
         if answer.lines >= _LEAST_LINES_FOR_PROGRESS:
             self._show_progress(answer.file)
         opened = open_traces(answer.files, OWN_RAFT)
-        stepper = Stepper(self._browser, Lane(opened.timeline), opened, partial(_place, answer))
+        run = DiagnosedRun.without_findings(opened)  # This page shows the checker's answer instead.
+        stepper = Stepper(self._browser, Lane(opened.timeline), run, partial(_place, answer))
         if len(self._answers) > 1:
             stepper.panels, stepper.front = {"all": (tr("Recordings"), self._list), **stepper.panels}, "all"
         elif not answer.first:

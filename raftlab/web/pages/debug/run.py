@@ -13,19 +13,12 @@ from msgspec.structs import replace
 
 from raftlab.core.commands import AnyCommand
 from raftlab.core.model import is_etcd_id, original_name
-from raftlab.diagnose.answer import diagnose, history_of
 from raftlab.diagnose.ending import state_at_the_end
-from raftlab.diagnose.filling import node_words
-from raftlab.diagnose.finding import Diagnosis, Finding, ProofStep
-from raftlab.diagnose.history import UNNAMED, ClusterHistory
+from raftlab.diagnose.finding import Diagnosis
 from raftlab.diagnose.periods import (
     Period,
-    down_ranges,
-    hidden_losses,
     last_lines,
     lifetimes,
-    periods,
-    shown_at,
     without_untimed_crashes,
 )
 from raftlab.language import sentences, shown, tr
@@ -33,6 +26,7 @@ from raftlab.scene.picture import short_name
 from raftlab.session import Lane, Opened
 from raftlab.session.clock import short_time
 from raftlab.session.debug_view import words_of
+from raftlab.session.diagnosed_run import DiagnosedRun
 from raftlab.session.what_if import compared, course, instead, without
 from raftlab.view.clock_words import clock_note, date_and_zone, span
 from raftlab.view.modified import modified_label, variants_of
@@ -60,7 +54,8 @@ class RunView:
         self._other: Lane | None = None
         self._table: list[tuple[str, str, str]] = []
         self._acting = Acting(lambda: self.stepper.lane.state(), self._give)
-        self.stepper = Stepper(browser, self._real, opened, place)
+        run = DiagnosedRun.of(opened)
+        self.stepper = Stepper(browser, self._real, run, place)
         if self._real.can_fork:
             self.stepper.panels["what-if"] = tr("What if?"), self._what_if
         timeline = opened.timeline
@@ -74,86 +69,48 @@ class RunView:
         for report in opened.files:
             cut_short = cut_short.replace(report.file, PurePath(report.file).name)
         self.about = " · ".join(filter(None, (title, when, clock_note(timeline.header), modified, cut_short)))
-        self._diagnose()
+        self._show(run)
         leaders = timeline.postings("BecameLeader")
         self._go(self._findings.chosen.main if self._findings.chosen else leaders[0] if leaders else 0, scrolls=False)
 
-    def _diagnose(self) -> None:
-        timeline = self.stepper.lane.timeline
-        history = history_of(timeline, self.opened.broken)
-        found = diagnose(timeline, history=history, has_picture=True)
+    def _show(self, run: DiagnosedRun) -> None:
+        """Make the diagnosis and the time scale for the stepper's run."""
+        history, nodes = run.history, self.stepper.nodes
+        found = replace(run.diagnosis, findings=run.shown_findings)
         self.lacks_files = bool(self.opened.files) and (bool(found.missing) or len(history.files) == 1)
         self.can_use_more_files = self.lacks_files or (bool(self.opened.files) and not history.voters())
-        # A removed voter needs no log file any more, but it can have caused the trouble.
-        texts = [it.headline for it in found.findings]
-        texts += [step.text for it in found.findings if it.kind == "new-voter-missing" for step in it.steps]
-        named = (it for it in sorted(history.gone()) if any(node_words(it) in text for text in texts))
-        missing = *found.missing, *(it for it in named if it not in history.files)
-        # Without a list of voters, we still give each known leader a row, even if it has no file.
-        # But if a file has no node name, it can be the leader's file. Then this node would get two rows.
-        has_names = not any(it.startswith(UNNAMED) for it in history.files)
-        leaders = [it.node for it in history.all("new-leader") if has_names and not history.voters()]
-        lanes = dict.fromkeys(history.files, True)
-        lanes |= {it: False for it in (*missing, *leaders) if it not in lanes}
-        if history.simulated:
-            lanes = dict.fromkeys(self.stepper.nodes, True)
-            found = replace(found, findings=tuple(map(_simulated, found.findings)))
-        self.stepper.proofs, self.stepper.missing = {}, missing
-        peers = {it.peer for it in history.signs if it.peer} if has_names else set()
-        in_headline = {it for it in peers if node_words(it) in found.headline} - set(history.files)
-        self.stepper.without_lines = sorted(in_headline.union(it for it, has_lines in lanes.items() if not has_lines))
-        found = replace(found, findings=tuple(self._as_shown(it, history) for it in found.findings))
-        ending = state_at_the_end(history)
-        self._short = _short_names({*lanes, *self.stepper.nodes, *(it.peer for it in history.signs)})
-        restored = self.stepper.moments.restored = history.restored_names()
-        new_ids = {it: plain_name(it, restored) for it in self.stepper.nodes if it != original_name(it)}
+        lanes = dict.fromkeys(nodes if history.simulated else history.files, True)
+        lanes |= dict.fromkeys(run.without_file, False)
+        short = _short_names({*lanes, *nodes, *(it.peer for it in history.signs)})
         words = found.remarks + "".join(step.text for it in found.findings[:1] for step in it.steps)
-        mentioned = dict.fromkeys((*lanes, *sorted(it for it in self._short if it in words)))
-        self._findings = Findings(
-            _with_id_note(found, [it for it in mentioned if it in self._short]), self._proof, self._go
-        )
-        self._short = new_ids | self._short
-        self.stepper.findings = lambda: sorted(found.findings, key=lambda it: it is not self._findings.chosen)
-        self.stepper.id_owner = history.id_owner
-        self.stepper.corrections = down_ranges(history, timeline, found.findings)
-        times = periods(history, found.findings, timeline.end_us)
-        is_unsure = not history.simulated and (self.lacks_files or ending.no_leader)
+        mentioned = dict.fromkeys((*lanes, *sorted(it for it in short if it in words)))
+        found = _with_id_note(found, [it for it in mentioned if it in short])
+        self._findings = Findings(found, lambda step: self.stepper.place(run.proofs[step]), self._go)
+        self._short = {it: plain_name(it, history.restored_names()) for it in nodes if it != original_name(it)} | short
+        self._scale = self._time_scale(run, lanes)
+
+    def _time_scale(self, run: DiagnosedRun, lanes: dict[str, bool]) -> TimeScale:
+        """Return a time scale with a row for each node in `lanes`. The dict says whether the node has log lines."""
+        history, timeline, times = run.history, run.timeline, list(run.periods)
+        is_unsure = not history.simulated and (self.lacks_files or state_at_the_end(history).no_leader)
         gaps_us = [it.from_us for it in times if it.kind == "gap"]
         # Before the first known leader, the files can miss one.
         is_unsure = is_unsure or bool(gaps_us and not history.first("new-leader", end_us=min(gaps_us)))
-        if not history.simulated:
-            self.stepper.ends = [it for it in times if it.kind in ("stopped", "down", "crashed")]
-            self.stepper.breakpoints.set_losses(hidden_losses(times, timeline))
-        labels = history.picture_names()
-        self.stepper.unnamed = {name: node.removeprefix(UNNAMED) for node, name in labels.items()}
-        steps = [step for it in found.findings for step in it.steps]
+        steps = [step for it in run.shown_findings for step in it.steps]
         begins_us, unknown = lifetimes(history, timeline)
         # Without a mark, a node whose first line is at the very end would seem to have no line.
         firsts = (it for it in unknown if not history.first("line", it.node, end_us=it.from_us))
         times += [Period("first-line", it.node, it.to_us, it.to_us) for it in firsts]
         times += [] if history.simulated else last_lines(history, timeline, times + unknown)
-        if any(it.kind == "forced-new-cluster" for it in found.findings):  # Only the new cluster has removed nodes.
+        if any(it.kind == "forced-new-cluster" for it in run.shown_findings):  # Only the new cluster has removed nodes.
             times = [it for it in times if it.kind != "removed"]
-        self._scale = TimeScale(
+        return TimeScale(
             self._browser, timeline, lanes, without_untimed_crashes(times) + unknown, is_unsure=is_unsure,
-            steps=steps, added_us=begins_us, labels=labels | self._short,
+            steps=steps, added_us=begins_us, labels=history.picture_names() | self._short,
         )  # fmt: skip
 
-    def _as_shown(self, finding: Finding, history: ClusterHistory) -> Finding:
-        """Return a copy of the finding, in which each step points to the event that shows the step's effect."""
-        moved = {it.event: shown_at(it, history, self.stepper.lane.timeline) for it in finding.steps}
-        proofs = {replace(it, event=moved[it.event]): it.event for it in finding.steps}
-        self.stepper.proofs |= proofs
-        main = moved.get(finding.main, finding.main)
-        # Before the first node starts, the picture is empty.
-        drawn = (it for it in (main, *moved.values()) if self.stepper.lane.timeline.state(it).nodes)
-        return replace(finding, steps=tuple(proofs), main=next(drawn, main))
-
-    def _proof(self, step: ProofStep) -> str:
-        return self.stepper.place(self.stepper.proofs[step])
-
     def _go(self, position: int, *, scrolls: bool = True) -> None:
-        self.stepper.show_step(position, scrolls=scrolls)
+        self.stepper.show_step(position, self._findings.chosen, scrolls=scrolls)
         if finding := self._findings.chosen:
             self._scale.show([it.at_us for it in finding.steps])
 
@@ -216,8 +173,9 @@ class RunView:
     def _turn_to(self, lane: Lane) -> None:
         self._acting.close()
         lane.move_to(self.stepper.lane.now_us)
-        self.stepper.turn_to(lane)
-        self._diagnose()
+        run = DiagnosedRun.of(replace(self.opened, timeline=lane.timeline))
+        self.stepper.turn_to(lane, run)
+        self._show(run)
 
 
 def _short_id(node: str) -> str:
@@ -244,9 +202,3 @@ def _with_id_note(found: Diagnosis, shortened: list[str]) -> Diagnosis:
     if found.findings:
         return replace(found, remarks=sentences(found.remarks, note))
     return replace(found, headline=sentences(found.headline, note))
-
-
-def _simulated(finding: Finding) -> Finding:
-    """Return the finding with short time labels and without advice. The advice only helps with real machines."""
-    steps = tuple(replace(it, when=short_time(it.at_us, "us")) for it in finding.steps)
-    return replace(finding, steps=steps, do_first=())

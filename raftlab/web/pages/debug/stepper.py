@@ -30,7 +30,7 @@ from raftlab.core.screen_text import screen_text
 from raftlab.diagnose.answer import id_warning
 from raftlab.diagnose.evidence import UNTIMED, has_whole_seconds
 from raftlab.diagnose.finding import Finding, ProofStep
-from raftlab.diagnose.periods import Period
+from raftlab.diagnose.history import UNNAMED
 from raftlab.diagnose.playbook import kinds, kinds_with
 from raftlab.importers.etcd.roles import is_about_a_directory
 from raftlab.language import sentences, shown, tr
@@ -39,10 +39,11 @@ from raftlab.scene.moment import Moments
 from raftlab.scene.picture import UNTOLD, Row, short_name
 from raftlab.scene.reach import members
 from raftlab.scene.scene import Scene
-from raftlab.session import Lane, Opened
+from raftlab.session import Lane
 from raftlab.session.breakpoints import Breakpoint, Breakpoints
 from raftlab.session.clock import position_at, row_time, short_time
 from raftlab.session.debug_view import FILTERS, View, line_of, lines_around, look, with_corrections
+from raftlab.session.diagnosed_run import DiagnosedRun
 from raftlab.session.event_index import EventIndex
 from raftlab.session.hit_search import HitSearch
 from raftlab.session.log_state import with_nodes, with_voters, with_whole_line
@@ -86,32 +87,23 @@ class Stepper:
     `panels` maps each panel's name to its title and to a function for its content. `front` names the open panel.
     """
 
-    def __init__(self, browser: Browser, lane: Lane, opened: Opened, place: Callable[[str, int], str]) -> None:
+    def __init__(self, browser: Browser, lane: Lane, run: DiagnosedRun, place: Callable[[str, int], str]) -> None:
         self._browser, self._place, self._stage = browser, place, Stage(browser)
-        self._has_lines = bool(opened.files)
-        self._files = [it.file for it in opened.files]
+        self._has_lines = bool(run.opened.files)
+        self._files = [it.file for it in run.opened.files]
         self._scene: Scene
         self._now: View
         self._step_line: Child  # After a click on a step, the card shows this log line.
         self._quote = ""  # The current event repeats these words from a log file.
         self._reveals = 0  # When this number grows, the page scrolls to the picture.
         self._panel_reveals = 0  # When this number grows, the page scrolls to the panel.
-        self._workbench = Workbench(lane.timeline, broken={it.position for it in opened.broken})
+        self._workbench = Workbench(lane.timeline, broken={it.position for it in run.opened.broken})
         self._search: TextSearch | HitSearch | None = None
         # If the first search finds nothing, this search starts at the other end of the trace.
         self._second_search: TextSearch | None = None
         self._level = 0
         self._shows_context = False
         self._typed = {"find": "", "break": ""}
-        # Log files can miss a crash or a start. Each of these events corrects the state at its range of positions.
-        self.corrections: list[tuple[Event, range]] = []
-        self.id_owner: Callable[[str, int], str] = lambda node, at_us: ""
-        self.ends: list[Period] = []  # These periods give the label of a node that is down.
-        self.findings: Callable[[], list[Finding]] = list
-        self.missing: tuple[str, ...] = ()  # These voters have no log lines, so we add their rows to the picture.
-        self.without_lines: list[str] = []  # If one of these nodes has no row, a note below the picture says why.
-        self.unnamed: dict[str, str] = {}  # This maps a name such as "unnamed-1" to the node's log file.
-        self.proofs: dict[ProofStep, int] = {}
         self.front = "why"
         self.panels: dict[str, tuple[str, Callable[[], Child]]] = {
             "why": (tr("Why?"), self._why),
@@ -119,20 +111,21 @@ class Stepper:
             "nodes": (tr("Nodes"), self._nodes),
             "breaks": (tr("Breakpoints"), self._breakpoints),
         }
-        self.turn_to(lane)
+        self.turn_to(lane, run)
 
     @property
     def breakpoints(self) -> Breakpoints:
         return self._workbench.breakpoints
 
-    def turn_to(self, lane: Lane) -> None:
+    def turn_to(self, lane: Lane, run: DiagnosedRun) -> None:
         """Show another run. The breakpoints stay."""
-        self.lane, self._event_index = lane, EventIndex(lane.timeline)
+        self.lane, self._run, self._event_index = lane, run, EventIndex(lane.timeline)
+        self._findings: Sequence[Finding] = run.shown_findings  # The finding that the reader has chosen comes first.
         self._event_index.catch_up(inf)
-        overview = self._event_index.overview
-        self.nodes = tuple(dict.fromkeys((*lane.timeline.header.nodes, *overview.nodes)))
+        self.nodes = self._event_index.nodes
         self._workbench.move_to(lane.timeline, self.nodes)
-        self.moments = Moments(lane.timeline, [it.position for it in overview.marks if it.kind == "partition"])
+        self._workbench.breakpoints.set_losses(run.losses)
+        self._moments = Moments(lane.timeline, self._event_index.partitions, run.history.restored_names())
         self._group = shown_group(lane.timeline)
         self.seek(lane.position)
 
@@ -148,31 +141,32 @@ class Stepper:
             if min(later.causes) < self._asked and self._asked in later.causes:
                 self._explained = later
 
-    def show_step(self, position: int, *, scrolls: bool) -> None:
-        """Go to a step of the diagnosis. If the event there doesn't match the step, show the step's text instead."""
+    def show_step(self, position: int, chosen: Finding | None, *, scrolls: bool) -> None:
+        """Go to a step of the `chosen` finding. If the event there doesn't match the step, show the step's text."""
+        self._findings = sorted(self._run.shown_findings, key=lambda it: it is not chosen)
         self.seek(position)
         self._reveals = self._reveals + 1 if scrolls else 0
-        for step in (it for finding in self.findings()[:1] for it in finding.steps if it.event == position):
-            event, proof = self.lane.timeline.event(position), self.lane.timeline.event(self.proofs[step])
+        for step in (it for finding in self._findings[:1] for it in finding.steps if it.event == position):
+            event, proof = self.lane.timeline.event(position), self.lane.timeline.event(self._run.proofs[step])
             if event.node != proof.node or event.at_us < proof.at_us:
                 self._is_named_by_step, self.now_us = True, step.at_us
             # The picture can show a later event, such as the node's own vote. But all panels cite the step's line.
-            is_later = isinstance(event, VoteCounted) or self.place(self.proofs[step]) != self.place(position)
+            is_later = isinstance(event, VoteCounted) or self.place(self._run.proofs[step]) != self.place(position)
             if is_later or self._is_named_by_step:
                 self._scene = replace(self._scene, sentence=screen_text(step.text), reason=step.when)
-                self._marked = self.proofs[step]
+                self._marked = self._run.proofs[step]
             elif self._needs_explanation(event, step):
                 self._scene = replace(self._scene, sentence=screen_text(step.text))
             # The panel also shows the step's line, but the panel can be far below the advice.
-            self._step_line = self._line(self.proofs[step], "blockquote.line", step.text)
+            self._step_line = self._line(self._run.proofs[step], "blockquote.line", step.text)
 
     def _needs_explanation(self, event: Event, step: ProofStep) -> bool:
         """Return whether the event's own sentence hides why the event is a step of the diagnosis."""
-        if self.findings()[0].kind in kinds_with("unseen-pause"):
+        if self._findings[0].kind in kinds_with("unseen-pause"):
             return True  # No event shows a pause of a real node.
         if not isinstance(event, SourceNoted):
             return isinstance(event, NodeObserved)  # Its sentence only lists values.
-        corrections = (it for it, where in self.corrections if where.start == step.event)
+        corrections = (it for it, where in self._run.corrections if where.start == step.event)
         proves_a_crash = any(isinstance(it, NodeCrashed) and it.node != event.node for it in corrections)
         message = self._quote.partition(" (")[0]
         step_adds_words = bool(message) and f"`{message[:30]}" not in step.text
@@ -190,11 +184,11 @@ class Stepper:
         self._step_line = None
         self._marked = position  # The lists highlight this event. It differs if the card shows a step's text.
         self._found_line: Child = None
-        self._now = look(self.lane, self._event_index, self._workbench, self.corrections, level=self._level)
+        self._now = look(self.lane, self._event_index, self._workbench, self._run.corrections, level=self._level)
         cluster = with_whole_line(self._now.cluster, timeline, position, can_read_lines=self._has_lines)
         self._now = replace(self._now, cluster=self._with_missing(cluster))
         title, self._quote = self._quoted(position, reads_line=True) or (self._now.sentence, "")
-        scene = self.moments.scene(position, screen_text(title), self._when(), self._now.cluster)
+        scene = self._moments.scene(position, screen_text(title), self._when(), self._now.cluster)
         # No node is pale, because the sentence can be about any node. A pale node also looks crashed.
         picture = scene.after.without_pale_nodes()
         picture = replace(picture, rows=tuple(map(self._with_process_state, picture.rows)))
@@ -225,14 +219,14 @@ class Stepper:
 
     def _with_process_state(self, row: Row) -> Row:
         """Return the row with what only the diagnosis knows, such as a clean stop or a wrong ID."""
-        forced = (it for it in self.findings() if it.kind == "forced-new-cluster" and row.name not in it.nodes)
+        forced = (it for it in self._findings if it.kind == "forced-new-cluster" and row.name not in it.nodes)
         if row.is_removed and (finding := next(forced, None)) and self._now.now_us >= finding.from_us:
             # The old cluster can still list this node.
             row = replace(row, is_removed=False, remark=tr("not in {node}'s cluster", node=finding.nodes[0]), last="")
-        corrections = (it for it, where in self.corrections if self.lane.position in where and it.node == row.name)
+        corrections = (it for it, where in self._run.corrections if self.lane.position in where and it.node == row.name)
         if row.status == "up" and any(isinstance(it, NodeObserved) for it in corrections):
             return replace(row, remark=tr("a new process can't start"), last="")
-        if row.status == "up" and (owner := self.id_owner(row.name, self._now.now_us)):
+        if row.status == "up" and (owner := self._run.history.id_owner(row.name, self._now.now_us)):
             return replace(row, remark=tr("runs with {node}'s ID", node=owner), last="")
         event = self._now.event
         if isinstance(event, SourceNoted) and (event.node, event.text) == (row.name, FORCED_START):
@@ -245,7 +239,7 @@ class Stepper:
 
     def _is_stopped(self, row: Row) -> bool:
         """Return whether a node is down, and the time scale shows no crash for it."""
-        ends = (it for it in self.ends if it.node == row.name and it.from_us <= self._now.now_us)
+        ends = (it for it in self._run.ends if it.node == row.name and it.from_us <= self._now.now_us)
         last = max(ends, key=lambda it: (it.from_us, it.is_error), default=None)
         return row.status == "crashed" and not row.never_ran and last is not None and last.kind != "crashed"
 
@@ -255,7 +249,7 @@ class Stepper:
         later = [it for it in self.nodes if self._has_lines and original_name(it) not in members(cluster)]
         if self._has_two_clusters():  # Each cluster has its own IDs for the same nodes.
             later = [it for it in later if not is_etcd_id(it)]
-        cluster = with_voters(cluster, (*self.missing, *later))
+        cluster = with_voters(cluster, (*self._run.missing, *later))
         if not cluster.nodes and (event := self._now.event) and event.node:
             return with_nodes(cluster, [event.node])  # A node logs its settings before its state.
         return cluster
@@ -352,7 +346,7 @@ class Stepper:
         place = self._place if self._has_lines else None
         return TextSearch(self.lane.timeline, text, start, way, place=place, is_hidden=self._tells_nothing)
 
-    def _run(self, way: int) -> None:
+    def _run_on(self, way: int) -> None:
         self._search = self._workbench.breakpoints.search(self.lane.position, way)
 
     # -- what the reader sees -----------------------------------------------------------------------------------------
@@ -395,14 +389,14 @@ class Stepper:
             picture_notes(
                 self._scene.after,
                 self._group,
-                self.without_lines,
+                self._run.without_lines,
                 is_recording=self.lane.timeline.header.source == OWN_RAFT,
             ),
         )
         moment = tag("div.card", content, data_reveal=self._reveals or None)
         if above:
             moment = tag("div.pictures", above, moment)
-        text = screen_text(id_warning(self.findings()))
+        text = screen_text(id_warning(self._findings))
         warning = bool(text) and tag("p", tag("b", marked(text)))
         body = tag("div.panel-body", warning, panel, self._name_note(), data_reveal=self._panel_reveals or None)
         # The browser can scroll only to a box: that is `body` in two columns, and `panels` in one column.
@@ -421,7 +415,7 @@ class Stepper:
         self._panel_reveals += 1
 
     def _has_two_clusters(self) -> bool:
-        return any(kinds()[it.kind].sign == "other-cluster" for it in self.findings() if it.kind in kinds())
+        return any(kinds()[it.kind].sign == "other-cluster" for it in self._findings if it.kind in kinds())
 
     def _name_note(self) -> Child:
         """Return a note that explains a node name which is an ID, or which raftlab has chosen."""
@@ -429,7 +423,8 @@ class Stepper:
             text = tr("A node can have a different ID in each cluster. So the picture can show the same node twice.")
             return tag("p.muted", text)
         text = tr("The circle {sign} is {node}, the node that wrote {file}.")
-        notes = (text.format(sign=short_name(node), node=node, file=file) for node, file in self.unnamed.items())
+        files = {name: node.removeprefix(UNNAMED) for node, name in self._run.history.picture_names().items()}
+        notes = (text.format(sign=short_name(node), node=node, file=file) for node, file in files.items())
         return [tag("p.muted", screen_text(it)) for it in notes]
 
     def _lines_of(self, position: int) -> Child:
@@ -505,7 +500,7 @@ class Stepper:
 
     def _why(self) -> Child:
         if self._is_named_by_step:  # The current event doesn't match the step, so its causes would mislead.
-            proof = (self._row(self.proofs[it], self.seek, step=it) for it in self.findings()[0].steps)
+            proof = (self._row(self._run.proofs[it], self.seek, step=it) for it in self._findings[0].steps)
             return self._list(tag("p.muted", tr("These are the steps of the diagnosis:")), proof)
         remark, causes, steps = self._chain() if len(self._explained.causes) > 1 else self._without_chain()
         effects = [self._row(it, self._visit) for it in self._explained.effects]
@@ -533,7 +528,7 @@ class Stepper:
         causes, timeline = self._explained.causes, self.lane.timeline
         # Only a quoted log line needs the plainer words of its step.
         steps = {at: it for at, it in self._own_finding()[1].items() if isinstance(timeline.event(at), SourceNoted)}
-        numbers = [at for it in self.findings()[:1] for at, step in enumerate(it.steps, 1) if step.event == self._asked]
+        numbers = [at for it in self._findings[:1] for at, step in enumerate(it.steps, 1) if step.event == self._asked]
         if numbers:  # The last event of the chain can differ from the step's text.
             remark = tr("Step {number} of the diagnosis is part of this chain of events:", number=numbers[0])
         elif isinstance(timeline.event(max(causes)), InvariantBroken):
@@ -550,16 +545,16 @@ class Stepper:
             remark = tr("This event is a step of this diagnosis: {headline}", headline=screen_text(finding.headline))
             return remark if self._asked in steps else "", dict.fromkeys(steps, ""), steps
         asked = self.lane.timeline.event(self._asked)
-        if isinstance(asked, SourceNoted) and (ongoing := _finding_at(self.findings(), asked.at_us)):
+        if isinstance(asked, SourceNoted) and (ongoing := _finding_at(self._findings, asked.at_us)):
             return tr("The diagnosis for this time: {headline}", headline=screen_text(ongoing.headline)), causes, {}
         is_command = isinstance(asked, CommandGiven)
         return "" if is_command else tr("raftlab found no earlier event that caused this event."), causes, {}
 
     def _own_finding(self) -> tuple[Finding | None, dict[int, ProofStep]]:
         """Return the finding in which the explained event is a step, and this finding's steps by their positions."""
-        finding = next((it for it in self.findings() if any(step.event == self._asked for step in it.steps)), None)
+        finding = next((it for it in self._findings if any(step.event == self._asked for step in it.steps)), None)
         # A step can point to a later event than its proof. Show the step's text at the proof.
-        return finding, {self.proofs[it]: it for it in finding.steps} if finding else {}
+        return finding, {self._run.proofs[it]: it for it in finding.steps} if finding else {}
 
     def _why_down(self) -> Child:
         """Return a note if the current log line comes from a node that the picture shows as down."""
@@ -615,7 +610,7 @@ class Stepper:
 
     def _nodes(self) -> Child:
         timeline, previous = self.lane.timeline, self.lane.position - 1
-        before = self._with_missing(with_corrections(timeline.state(previous), previous, self.corrections))
+        before = self._with_missing(with_corrections(timeline.state(previous), previous, self._run.corrections))
         is_from_files = self._has_lines or timeline.origin(0)
         return node_table(self._now, before, self._when(), self._last_event if is_from_files else None)
 
@@ -655,8 +650,14 @@ class Stepper:
         hint = tr("Type a condition, such as `no leader`, `term > 2` or `{node}.leads`.", node=node)
         hint = sentences(hint, tr("If a condition stays true, raftlab stops only when it becomes true."))
         runs = (
-            button(tr("Run back"), partial(self._run, -1), disabled=is_off, data_keys="R"),
-            button(tr("Run to the next breakpoint"), partial(self._run, 1), main=True, disabled=is_off, data_keys="r"),
+            button(tr("Run back"), partial(self._run_on, -1), disabled=is_off, data_keys="R"),
+            button(
+                tr("Run to the next breakpoint"),
+                partial(self._run_on, 1),
+                main=True,
+                disabled=is_off,
+                data_keys="r",
+            ),
         )
         return (
             tag("div.tools", self._field("break", tr("Where do you want to stop?"), add), button(tr("Add"), add)),

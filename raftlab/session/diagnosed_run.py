@@ -1,0 +1,134 @@
+"""Diagnose a run, and work out what the diagnosis adds to a debugger's picture."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+from functools import cached_property
+from typing import TYPE_CHECKING
+
+from msgspec.structs import replace
+
+from raftlab.diagnose.answer import diagnose, history_of
+from raftlab.diagnose.filling import node_words
+from raftlab.diagnose.finding import Diagnosis
+from raftlab.diagnose.history import UNNAMED, ClusterHistory
+from raftlab.diagnose.periods import down_ranges, hidden_losses, periods, shown_at
+from raftlab.session.clock import short_time
+
+if TYPE_CHECKING:
+    from collections.abc import Collection, Sequence
+
+    from raftlab.core.events import Event
+    from raftlab.diagnose.finding import Finding, ProofStep
+    from raftlab.diagnose.periods import Period
+    from raftlab.session.opening import Opened
+    from raftlab.trace import Timeline
+
+
+@dataclass(frozen=True)
+class DiagnosedRun:
+    """A whole run and its diagnosis. Each property is computed only if a screen asks for it."""
+
+    opened: Opened
+    history: ClusterHistory
+    diagnosis: Diagnosis
+
+    @classmethod
+    def of(cls, opened: Opened, name: str = "trace") -> DiagnosedRun:
+        """Diagnose a run. A step shows the file name `name` if its event doesn't come from a log file."""
+        history = history_of(opened.timeline, opened.broken)
+        return cls(opened, history, diagnose(opened.timeline, name, history=history, has_picture=True))
+
+    @classmethod
+    def without_findings(cls, opened: Opened) -> DiagnosedRun:
+        """Return the run with an empty diagnosis. Then the picture shows only what the events say."""
+        return cls(opened, ClusterHistory(opened.timeline, [], simulated=False), Diagnosis(None, ""))
+
+    @property
+    def timeline(self) -> Timeline:
+        return self.opened.timeline
+
+    # -- what the events don't show -----------------------------------------------------------------------------------
+
+    @cached_property
+    def periods(self) -> Sequence[Period]:
+        """The times in which a node leads or is down, and the times without a leader."""
+        return periods(self.history, self.diagnosis.findings, self.timeline.end_us)
+
+    @cached_property
+    def corrections(self) -> Sequence[tuple[Event, range]]:
+        """Log files can miss a crash or a start. Each of these events corrects the state at its range of positions."""
+        return down_ranges(self.history, self.timeline, self.diagnosis.findings)
+
+    @cached_property
+    def losses(self) -> Collection[int]:
+        """The positions at which a real cluster loses its leader, although no leader steps down there."""
+        return () if self.history.simulated else hidden_losses(self.periods, self.timeline)
+
+    @cached_property
+    def ends(self) -> Sequence[Period]:
+        """The periods in which a real node is down. Their kind says whether the node has crashed."""
+        periods = () if self.history.simulated else self.periods
+        return [it for it in periods if it.kind in ("stopped", "down", "crashed")]
+
+    # -- nodes without log lines --------------------------------------------------------------------------------------
+
+    @cached_property
+    def missing(self) -> tuple[str, ...]:
+        """The voters that have no log lines. A removed voter counts only if it can have caused the trouble."""
+        history, findings = self.history, self.diagnosis.findings
+        texts = [it.headline for it in findings]
+        texts += [step.text for it in findings if it.kind == "new-voter-missing" for step in it.steps]
+        named = (it for it in sorted(history.gone()) if any(node_words(it) in text for text in texts))
+        return *self.diagnosis.missing, *(it for it in named if it not in history.files)
+
+    @cached_property
+    def without_file(self) -> Sequence[str]:
+        """The missing voters. If no file has a list of voters, the known leaders without a file count, too."""
+        history = self.history
+        leaders = [it.node for it in history.all("new-leader")] if self._has_names and not history.voters() else []
+        return [] if history.simulated else [it for it in (*self.missing, *leaders) if it not in history.files]
+
+    @cached_property
+    def without_lines(self) -> Sequence[str]:
+        """The nodes in `without_file`, and the nodes in the headline that have no file either."""
+        peers = {it.peer for it in self.history.signs if it.peer} if self._has_names else set()
+        in_headline = {it for it in peers if node_words(it) in self.diagnosis.headline} - set(self.history.files)
+        return sorted(in_headline.union(self.without_file))
+
+    @property
+    def _has_names(self) -> bool:
+        """Whether each file has a node name. A file without a name can belong to any node that seems to have none."""
+        return not any(it.startswith(UNNAMED) for it in self.history.files)
+
+    # -- findings beside a picture ------------------------------------------------------------------------------------
+
+    @cached_property
+    def shown_findings(self) -> tuple[Finding, ...]:
+        """Copies of the findings, in which each step points to the event that shows the step's effect."""
+        return tuple(finding for finding, _ in self._shown)
+
+    @cached_property
+    def proofs(self) -> dict[ProofStep, int]:
+        """A map from each step of `shown_findings` to the event of the log line that proves the step."""
+        return {step: event for _, proofs in self._shown for step, event in proofs.items()}
+
+    @cached_property
+    def _shown(self) -> list[tuple[Finding, dict[ProofStep, int]]]:
+        findings = self.diagnosis.findings
+        return [self._as_shown(_simulated(it) if self.history.simulated else it) for it in findings]
+
+    def _as_shown(self, finding: Finding) -> tuple[Finding, dict[ProofStep, int]]:
+        """Return the shown copy of a finding, and the proofs of its steps."""
+        moved = {it.event: shown_at(it, self.history, self.timeline) for it in finding.steps}
+        proofs = {replace(it, event=moved[it.event]): it.event for it in finding.steps}
+        main = moved.get(finding.main, finding.main)
+        # Before the first node starts, the picture is empty.
+        drawn = (it for it in (main, *moved.values()) if self.timeline.state(it).nodes)
+        return replace(finding, steps=tuple(proofs), main=next(drawn, main)), proofs
+
+
+def _simulated(finding: Finding) -> Finding:
+    """Return the finding with short time labels and without advice. The advice only helps with real machines."""
+    steps = tuple(replace(it, when=short_time(it.at_us, "us")) for it in finding.steps)
+    return replace(finding, steps=steps, do_first=())
