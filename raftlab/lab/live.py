@@ -59,7 +59,7 @@ _KNOWS: Final = (
 
 
 class LiveEtcd:
-    """A real etcd cluster with the interface `core.live.Live`. A `with` block starts it and waits for a leader.
+    """A real etcd cluster that adds its events to a timeline. A `with` block starts it and waits for a leader.
 
     Times are microseconds since 1970. `timeline` grows only while you call a method of this class. Commands run in the
     background, and their error messages become `SourceNoted` events.
@@ -123,10 +123,6 @@ class LiveEtcd:
         time.sleep(max(0, until_us - now_us()) / 1e6)
         while not self.read_some() and self.timeline.end_us < until_us:
             pass
-
-    def next_due_us(self) -> int | None:
-        """Return the time at which the caller should ask for new events, or None if no node runs."""
-        return now_us() + POLL_US if any(node.running for node in self.cluster.nodes.values()) else None
 
     def state(self) -> Cluster:
         """Return the cluster as it is now."""

@@ -23,7 +23,6 @@ if TYPE_CHECKING:
 
     from raftlab.core.commands import AnyCommand
     from raftlab.core.events import Event
-    from raftlab.core.live import Live
     from raftlab.core.model import Cluster
     from raftlab.core.scenario import Scenario
     from raftlab.sim import Simulation
@@ -45,26 +44,6 @@ def continuing(timeline: Timeline) -> Iterator[None]:
         raise CommandError(tr("raftlab can't continue this trace. Record the trace again")) from error
 
 
-class Simulated:
-    """Wraps a `Simulation`, so that it has the interface `core.live.Live`."""
-
-    def __init__(self, simulation: Simulation) -> None:
-        self._simulation = simulation
-        simulation.limit_events()
-
-    def do(self, command: AnyCommand, at_us: int) -> None:
-        self._simulation.give(command, at_us)
-
-    def run(self, until_us: int) -> None:
-        self._simulation.run(until_us)
-
-    def run_limited(self, until_us: int, most: int) -> None:
-        self._simulation.run_limited(until_us, most)
-
-    def next_due_us(self) -> int | None:
-        return self._simulation.next_due_us()
-
-
 class Lane:
     """A lane is one run of a cluster. It has the run's timeline, and the position that the user sees.
 
@@ -72,7 +51,7 @@ class Lane:
     With `scripted`, the rest of the scenario's script continues after a fork.
     """
 
-    def __init__(self, timeline: Timeline, *, live: Live | None = None, title: str = "") -> None:
+    def __init__(self, timeline: Timeline, *, live: Simulation | None = None, title: str = "") -> None:
         self.timeline = timeline
         self.live = live
         self.title = title
@@ -98,7 +77,8 @@ class Lane:
         timeline.follow(simulation.cluster)
         if until_us:
             simulation.run_limited(until_us)
-        return cls(timeline, live=Simulated(simulation), title=scenario.title or scenario.name)
+        simulation.limit_events()
+        return cls(timeline, live=simulation, title=scenario.title or scenario.name)
 
     @property
     def can_fork(self) -> bool:
@@ -132,7 +112,7 @@ class Lane:
 
     def run_limited(self, until_us: int, most: int) -> None:
         """Simulate until a time. Raise ScenarioError if the run gets more than `most` events."""
-        assert isinstance(self.live, Simulated)
+        assert self.live is not None
         with continuing(self.timeline):
             self.live.run_limited(until_us, most)
 
@@ -168,7 +148,7 @@ class Lane:
         assert self.live is not None
         try:
             with continuing(self.timeline):
-                self.live.do(command, at_us)
+                self.live.give(command, at_us)
         except CommandError:
             self.timeline, self.live, self.position = before
             raise
@@ -203,7 +183,8 @@ class Lane:
                 raise ValueError(done[-1])  # The event's time is damaged. Simulating up to it could take hours.
         self.timeline = timeline
         timeline.follow(simulation.cluster)
-        self.live = Simulated(simulation)
+        simulation.limit_events()
+        self.live = simulation
         self.position = len(self.timeline) - 1
 
     def require_simulation(self) -> None:

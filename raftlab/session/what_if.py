@@ -13,7 +13,7 @@ from msgspec import Struct
 from raftlab.core.errors import CommandError
 from raftlab.core.events import CommandGiven, CommandLeftOut
 from raftlab.language import tr, tr_as
-from raftlab.session.lane import Lane, Simulated, continuing
+from raftlab.session.lane import Lane, continuing
 from raftlab.view.clock_words import span
 from raftlab.view.command_words import describe_command
 from raftlab.view.overview import Overview
@@ -58,9 +58,8 @@ def without(lane: Lane, position: int) -> Lane:
     with continuing(old):
         simulation = Simulation.resume(cluster, timeline.append, checker=checker)
     timeline.follow(simulation.cluster)
-    other = Lane(
-        timeline, live=Simulated(simulation), title=tr("without: {command}", command=describe_command(given.command))
-    )
+    simulation.limit_events()
+    other = Lane(timeline, live=simulation, title=tr("without: {command}", command=describe_command(given.command)))
     other.move_to(old.end_us)
     return other
 

@@ -435,7 +435,7 @@ def test_a_found_run_can_go_on_from_each_event() -> None:
         lane = Lane.forked(timeline, position, "")
         lane.do(Crash("n1"), lane.now_us)
 
-        assert lane.state() == lane.live._simulation.cluster  # type: ignore[union-attr]
+        assert lane.state() == lane.live.cluster  # type: ignore[union-attr]
 
 
 @pytest.mark.parametrize(

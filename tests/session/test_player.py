@@ -16,7 +16,7 @@ def test_a_run_that_leaves_its_script_keeps_the_scripts_last_command():
     lane.position, lane.scripted = lane.timeline.postings("NodeCrashed")[0], False
     lane.fork()
     with pytest.raises(CommandError, match="crashed"):
-        lane.live.do(Crash("s1"), lane.now_us)
+        lane.live.give(Crash("s1"), lane.now_us)
 
 
 def test_a_run_can_end_with_the_last_vote_of_a_split_election():
