@@ -136,6 +136,11 @@ class Breakpoint:
     def words(self) -> str:
         return self.condition.words
 
+    @property
+    def label(self) -> str:
+        """Return the number and the condition, such as "breakpoint 2: kind BecameLeader"."""
+        return tr("breakpoint {number}: {words}", number=self.number, words=self.words)
+
 
 class Breakpoints:
     """Keeps the breakpoints in the order of their numbers.
@@ -216,9 +221,7 @@ class Breakpoints:
 
     def hit_words(self, position: int) -> str:
         """Return a text that names the breakpoints at `position`, such as "breakpoint 2: kind BecameLeader"."""
-        return " · ".join(
-            tr("breakpoint {number}: {words}", number=it.number, words=it.words) for it in self.at(position)
-        )
+        return " · ".join(it.label for it in self.at(position))
 
 
 def _says_no_leader(text: str) -> bool:

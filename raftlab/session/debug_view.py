@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+from bisect import bisect_right
 from functools import lru_cache
 from itertools import chain, islice
 from typing import TYPE_CHECKING, Any, Final
@@ -115,7 +116,7 @@ class View(Struct, frozen=True):
 
     def row_of(self, position: int) -> int:
         """Return the row of the last listed event at or before `position`, or -1 if there is none."""
-        return self.event_index.row_of(self.level, position) if self.listing is None else self.listing.row_of(position)
+        return bisect_right(self.listed, position) - 1
 
     @property
     def is_behind(self) -> bool:

@@ -85,10 +85,6 @@ class EventIndex:
         """Return the positions of the scanned events with an importance of at least `level`. Level 0 has all events."""
         return range(len(self.timeline)) if level == 0 else self._levels[level]
 
-    def row_of(self, level: int, position: int) -> int:
-        """Return the row of the last listed event at or before `position`, or -1 if there is none."""
-        return position if level == 0 else bisect_right(self._levels[level], position) - 1
-
     def jump(self, kind: str, position: int, way: int) -> int | None:
         """Return the position of the nearest event of a kind after (`way` 1) or before (-1) `position`, or None.
 

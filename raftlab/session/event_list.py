@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from array import array
-from bisect import bisect_right
 from time import perf_counter
 from typing import TYPE_CHECKING
 
@@ -27,10 +26,6 @@ class Listing:
         """Return whether the filter still has events to check."""
         return self.seen < len(self.timeline)
 
-    @property
-    def words(self) -> str:
-        return self.criteria.words
-
     def catch_up(self, budget_s: float = 0.004) -> None:
         """Add the next matching events to the list. Stop after about `budget_s` seconds."""
         until = perf_counter() + budget_s
@@ -46,7 +41,3 @@ class Listing:
             self.seen = stop
             if perf_counter() >= until:
                 return
-
-    def row_of(self, position: int) -> int:
-        """Return the row of the last listed event at or before `position`, or -1 if there is none."""
-        return bisect_right(self.positions, position) - 1

@@ -118,11 +118,6 @@ class Tracks:
         """Return whether at least one breakpoint or watch still has events to check."""
         return not all(self.whole(track) for track in self.tracks)
 
-    def progress(self) -> float:
-        """Return the fraction of the work that is done, from 0 to 1."""
-        whole = len(self.timeline) * len(self.tracks)
-        return sum(track.looked_at for track in self.tracks) / whole if whole else 1.0
-
     def whole(self, track: Track) -> bool:
         """Return whether this track has checked all events of the timeline."""
         return track.looked_at >= len(self.timeline)
@@ -269,11 +264,6 @@ class HitSearch:
         self.over = False
         self._tracks, self._wanted, self._start = tracks, list(wanted), start
         self._number = max(start, 0) // BLOCK
-
-    @property
-    def by(self) -> list[Track]:
-        """Return the tracks with a hit at `found`."""
-        return [track for track in self._wanted if self.found is not None and track.has(self.found)]
 
     @property
     def words(self) -> str:

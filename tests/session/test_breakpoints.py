@@ -386,18 +386,6 @@ def test_the_words_of_a_search_say_its_way_and_how_far_it_is() -> None:
     assert back.words == "searching back for a breakpoint 50% · esc stops"
 
 
-def test_progress_counts_all_events_for_all_tracks() -> None:
-    found = breakpoints()
-    assert found.tracks.progress() == 1.0, "nobody looks for anything"
-    found.add("kind BecameLeader")
-    found.add("kind VoteGranted")
-    assert found.tracks.progress() == 0.0
-
-    found.tracks.look(0, found.tracks.tracks[:1])
-
-    assert found.tracks.progress() == BLOCK / (2 * len(recorded()))
-
-
 def test_marks_of_a_crowded_track_are_thinned_out() -> None:
     found = breakpoints()
     track = found.add("kind TimerSet").track

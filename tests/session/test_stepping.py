@@ -141,8 +141,6 @@ def test_a_listing_keeps_what_meets_the_criteria_and_weighs_enough() -> None:
     ]
     assert list(listing.positions) == expected
     assert expected
-    assert listing.row_of(expected[-1]) == len(expected) - 1
-    assert listing.row_of(-1) == -1
     assert Listing(timeline, Criteria()).words == ""
 
 

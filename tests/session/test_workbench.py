@@ -2,8 +2,11 @@
 
 from __future__ import annotations
 
+from raftlab.session import Lane
 from raftlab.session.breakpoints import Breakpoint
 from raftlab.session.criteria import KINDS, MESSAGES, WORDS, parse_criteria
+from raftlab.session.debug_view import look
+from raftlab.session.event_index import EventIndex
 from raftlab.session.event_list import Listing
 from raftlab.session.workbench import Workbench
 from tests.session.searches import find_now
@@ -91,7 +94,8 @@ def test_a_row_of_the_list_is_found_by_the_position_of_an_event() -> None:
         listing.catch_up(0.0)
     first, second = listing.positions
 
-    assert [listing.row_of(at) for at in (first - 1, first, first + 1, second - 1, second, second + 1)] == [
+    rows = look(Lane(listing.timeline), EventIndex(listing.timeline), Workbench(listing.timeline), listing=listing)
+    assert [rows.row_of(at) for at in (first - 1, first, first + 1, second - 1, second, second + 1)] == [
         -1, 0, 0, 0, 1, 1,
     ]  # fmt: skip
-    assert listing.words == "kind BecameLeader"
+    assert listing.criteria.words == "kind BecameLeader"

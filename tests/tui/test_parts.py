@@ -47,7 +47,6 @@ def test_a_filter_leaves_what_matters_enough() -> None:
     for level in range(LEVELS):
         wanted = [at for at, event in enumerate(timeline) if event.importance() >= level]
         assert list(scan.listed(level)) == wanted
-        assert scan.row_of(level, len(timeline) - 1) == len(wanted) - 1
 
 
 def test_jumps_find_the_nearest_one_each_way() -> None:

@@ -197,6 +197,6 @@ def _title(view: View) -> str:
         title = tr("only {words}: {count:,} of {total:,}")
         if view.is_behind:
             title = tr("only {words}: {count:,} of {total:,} so far")
-        return title.format(words=view.listing.words + level, count=len(view.listed), total=len(view.timeline))
+        return title.format(words=view.listing.criteria.words + level, count=len(view.listed), total=len(view.timeline))
     hidden = len(view.timeline) - len(view.listed)
     return tr("{filter}, {hidden:,} hidden", filter=FILTERS[view.level], hidden=hidden) if view.level else ""

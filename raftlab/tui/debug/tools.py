@@ -83,7 +83,7 @@ class Breaks:
                 breakpoints.change(old, text)
             found = old or breakpoints.add(text)
             self.screen.update_views()
-            self.screen.say(tr("breakpoint {number}: {words}", number=found.number, words=found.words))
+            self.screen.say(found.label)
 
         hint = sentences(tr("Type where to stop, such as `kind BecameLeader` or `n1.term > 2`."), self._this_event())
         value = "" if old is None else old.condition.text
@@ -120,12 +120,11 @@ class Breaks:
 
         def run(value: str, way: int = 1) -> None:
             it = at(value)
-            words = tr("breakpoint {number}: {words}", number=it.number, words=it.words)
             text = tr("searching for breakpoint {number}: {words} {part:.0%} · esc stops")
             status = partial(text.format, number=it.number, words=it.words)
             search = HitSearch(self.screen.workbench.tracks, [it.track], self.screen.session.position, way, status)
             nothing = tr("{words}: no later event matches.") if way > 0 else tr("{words}: no earlier event matches.")
-            self.screen.searches.begin(search, nothing.format(words=words), lambda _: words)
+            self.screen.searches.begin(search, nothing.format(words=it.label), lambda _: it.label)
 
         actions = (
             RowAction("right,n", tr_as("match", "next"), run),
