@@ -24,7 +24,7 @@ from raftlab.scene.story.choose import damage_in
 from raftlab.scene.tickets import buyer_of
 from raftlab.session.changes import LEAST_HEARTBEAT_US, OFFERED
 from raftlab.session.lane import Lane
-from raftlab.session.opening import open_scenario, scenario_names
+from raftlab.session.opening import built_in_scenario
 from raftlab.session.parts import WITHOUT_END_US
 from raftlab.session.player import Player
 
@@ -47,9 +47,7 @@ class Experiment:
     """
 
     def __init__(self, name: str, options: Mapping[str, str]) -> None:
-        if name not in scenario_names():  # The name may come from a web link, so never treat it as the path of a file.
-            raise RaftlabError(tr("raftlab has no scenario with this name."))
-        self.scenario = it = open_scenario(name)
+        self.scenario = it = built_in_scenario(name)
         self.seed, self.off = number_in(options, "seed", it.seed), options.get("off", "")
         if self.off and self.off not in VARIANTS:
             raise RaftlabError(_DAMAGED)

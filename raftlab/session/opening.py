@@ -13,7 +13,7 @@ from typing import TYPE_CHECKING, Final
 from msgspec import Struct
 
 from raftlab.content import data_path
-from raftlab.core.errors import ScenarioError, TraceError
+from raftlab.core.errors import RaftlabError, ScenarioError, TraceError
 from raftlab.files import check_readable, is_notes, problem_text, read_text_file, temporary_folder
 from raftlab.language import tr
 from raftlab.trace import Timeline, TraceHeader, TraceLoader
@@ -312,9 +312,12 @@ def shipped_scenarios() -> list[Scenario]:
 
 
 @cache
-def _built_in_scenario(name: str) -> Scenario:
+def built_in_scenario(name: str) -> Scenario:
+    """Load a built-in scenario, or raise a RaftlabError. A name from a web link must never open another file."""
     from raftlab.documents import read_scenario
 
+    if name not in scenario_names():
+        raise RaftlabError(tr("raftlab has no scenario with this name."))
     path = data_path("lessons", "scenarios", f"{name}.yaml")
     return read_scenario(path.read_text("utf-8"), name, path.name)
 
@@ -332,7 +335,7 @@ def open_scenario(name: str) -> Scenario:
     path = Path(name)
     names = scenario_names()
     if name in names:
-        return _built_in_scenario(name)
+        return built_in_scenario(name)
     if not path.suffix and not path.exists():
         close = get_close_matches(name, names, 1)
         hint = (

@@ -44,6 +44,12 @@ def recorded(scenario: Scenario) -> Lane:
     return Lane(lane.timeline, title=scenario.title)
 
 
+def scenario_player(scenario: Scenario) -> Player:
+    """Simulate a scenario to its end, and return a player with the scenario's own captions."""
+    lane = recorded(scenario)
+    return Player(lane, Show(lane.timeline, scenario.topic, scenario.teaches, scenario.beats))
+
+
 def scenario_part(name: str, first: str | None = None, last: str | None = None) -> Part:
     """Return a scene that plays a scenario. `name` can be a file. `first` and `last` limit the range of events.
 
@@ -53,9 +59,9 @@ def scenario_part(name: str, first: str | None = None, last: str | None = None) 
     scenario = open_scenario(name)
 
     def begin() -> Player:
-        lane = recorded(scenario)
         if first is None and last is None:
-            return Player(lane, Show(lane.timeline, scenario.topic, scenario.teaches, scenario.beats))
+            return scenario_player(scenario)
+        lane = recorded(scenario)
         asked = asked_range(lane.timeline, first, last)
         return Player(lane, Show(lane.timeline, scenario.topic, start=asked.start, stop=asked.stop))
 

@@ -48,14 +48,10 @@ def debug_screen(opened: Opened, paths: Sequence[str], following: Following | No
 
 def watch_screen(scenario: Scenario) -> WatchScreen:
     """Return the screen that plays a scenario."""
-    from raftlab.scene.scene import Show
-    from raftlab.session.parts import recorded
-    from raftlab.session.player import Player
+    from raftlab.session.parts import scenario_player
     from raftlab.tui.watch import WatchScreen
 
-    lane = recorded(scenario)
-    show = Show(lane.timeline, scenario.topic, scenario.teaches, scenario.beats)
-    return WatchScreen(Player(lane, show), tr(scenario.title) or scenario.name)
+    return WatchScreen(scenario_player(scenario), tr(scenario.title) or scenario.name)
 
 
 def watch_etcd(live: LiveEtcd, save: Callable[[], None]) -> None:

@@ -14,13 +14,13 @@ from typing import TYPE_CHECKING, Final, NamedTuple
 from urllib.parse import urlencode
 
 from raftlab.content import data_path
-from raftlab.core.errors import RaftlabError, SeveralClustersError, TraceError, UnknownFormatError, UnrelatedFilesError
+from raftlab.core.errors import SeveralClustersError, TraceError, UnknownFormatError, UnrelatedFilesError
 from raftlab.core.screen_text import screen_text
 from raftlab.diagnose import diagnose_clusters
 from raftlab.diagnose.answer import history_of
 from raftlab.files import is_notes
 from raftlab.language import listed, tr, tr_as, tr_count
-from raftlab.session.opening import Opened, open_scenario, open_traces, scenario_names
+from raftlab.session.opening import Opened, built_in_scenario, open_traces
 from raftlab.web.elements import Child, Element, button, header, marked, menu, tag
 from raftlab.web.finding import Findings, command, headline
 from raftlab.web.page import Browser, Page
@@ -103,9 +103,7 @@ class Debug(Page):
         """Run a built-in scenario. Refuse all other names, because a link must not open a path."""
         from raftlab.session.parts import recorded
 
-        if name not in scenario_names():
-            raise RaftlabError(tr("raftlab has no scenario with this name."))
-        lane = recorded(open_scenario(name))
+        lane = recorded(built_in_scenario(name))
         self._show(Opened(lane.timeline, [], []), lane.title)
 
     def open_moment(self, options: dict[str, str]) -> None:
