@@ -11,6 +11,7 @@ from typing import TYPE_CHECKING, Final
 
 from raftlab.core import events as e
 from raftlab.language import tr
+from raftlab.trace.silence_reasons import mentions
 from raftlab.trace.why import Reason
 
 if TYPE_CHECKING:
@@ -32,7 +33,7 @@ def broken(past: Past, event: e.InvariantBroken) -> list[Reason]:
     """
     if event.proofs:
         return [Reason(at, tr("at this point: {text}", text=text.rstrip(".。")), True) for at, text in event.proofs]
-    named = [name for name in past.timeline.header.nodes if re.search(rf"(?<!\w){re.escape(name)}(?!\w)", event.text)]
+    named = [name for name in past.timeline.header.nodes if mentions(event.text, name)]
     terms = [int(number) for number in re.findall(r"\bterm (\d+)", event.text)]
     indices = [int(number) for number in re.findall(r"\bentry (\d+)", event.text)]
     kinds = _KINDS.get(event.invariant)

@@ -17,7 +17,7 @@ from raftlab.language import tr
 from raftlab.trace.broken_reasons import broken
 from raftlab.trace.looking_back import Past
 from raftlab.trace.silence_reasons import from_leader, heard_nobody, quorum_lost, stopped_message
-from raftlab.trace.why import Reason
+from raftlab.trace.why import Reason, if_found
 
 if TYPE_CHECKING:
     from collections.abc import Callable
@@ -45,13 +45,9 @@ def reasons(timeline: Timeline, position: int) -> list[Reason]:
     return found if more is None else [*found, *more(past, event)]
 
 
-def _reason(position: int | None, words: str, *, ends: bool = True) -> list[Reason]:
-    return [] if position is None else [Reason(position, words, ends)]
-
-
 def _leads(past: Past, event: e.TimerFired) -> list[Reason]:
     elected = past.last(e.BecameLeader, node=event.node)
-    return _reason(elected, tr("only a leader has this timer"))
+    return if_found(elected, tr("only a leader has this timer"))
 
 
 def _cause(timeline: Timeline, event: e.Event) -> int | None:
@@ -105,7 +101,7 @@ def _term_begun(past: Past, term: int, name: str, sender: str) -> list[Reason]:
     stood = [at for at, it in past.back(e.BecameCandidate) if it.term == term and it.node == sender]
     if not stood:
         stood = [at for at, it in past.back(e.BecameCandidate) if it.term == term and it.node != name]
-    return _reason(stood[-1] if stood else None, tr("this election raised the term to {term}", term=term), ends=False)
+    return if_found(stood[-1] if stood else None, tr("this election raised the term to {term}", term=term), ends=False)
 
 
 def _follower(past: Past, event: e.BecameFollower) -> list[Reason]:
@@ -113,8 +109,8 @@ def _follower(past: Past, event: e.BecameFollower) -> list[Reason]:
     found = quorum_lost(past, event) if "quorum" in event.reason else []
     cause = None if event.cause is None else past.timeline.event(event.cause)
     if cause is None:
-        found += _reason(_near(past, event, e.TermAdvanced, e.NodeRestarted), tr("at the same time"), ends=False)
-        return found + _reason(_near(past, event, e.SourceNoted), tr("the trace has this note at the same time"))
+        found += if_found(_near(past, event, e.TermAdvanced, e.NodeRestarted), tr("at the same time"), ends=False)
+        return found + if_found(_near(past, event, e.SourceNoted), tr("the trace has this note at the same time"))
     raised = past.last(e.TermAdvanced, node=event.node, since=(event.cause or 0) + 1)
     if isinstance(cause, e.MessageReceived) and raised is not None:
         found += _term_begun(past, event.term, str(event.node), cause.sender)
@@ -126,7 +122,7 @@ def _sent(past: Past, event: e.MessageSent) -> list[Reason]:
     if not isinstance(event.message, m.TimeoutNow):
         return []
     begun = past.last(e.TransferStarted, node=event.node, where=lambda it: it.target == event.to)
-    return _reason(begun, tr("as a result, {node} asked {to} to start an election", node=event.node, to=event.to))
+    return if_found(begun, tr("as a result, {node} asked {to} to start an election", node=event.node, to=event.to))
 
 
 def _received(past: Past, event: e.MessageReceived) -> list[Reason]:
@@ -134,7 +130,7 @@ def _received(past: Past, event: e.MessageReceived) -> list[Reason]:
     if event.cause is not None or not from_leader(event):
         return []
     elected = past.last(e.BecameLeader, node=event.sender)
-    return _reason(elected, tr("as a result, {sender} sent messages as the leader", sender=event.sender))
+    return if_found(elected, tr("as a result, {sender} sent messages as the leader", sender=event.sender))
 
 
 def _near(past: Past, event: e.Event, *kinds: type[e.Event]) -> int | None:
@@ -160,7 +156,7 @@ def _forced_start(past: Past, name: str) -> list[Reason]:
         return []
     led = past.last(e.BecameLeader, node=name) or 0
     forced = past.last(e.SourceNoted, node=name, since=led, where=lambda it: it.text == FORCED_START)
-    return _reason(forced, tr("after this start, {name} was the only voter", name=name))
+    return if_found(forced, tr("after this start, {name} was the only voter", name=name))
 
 
 def _counted(past: Past, event: e.VoteCounted) -> list[Reason]:
@@ -172,7 +168,7 @@ def _counted(past: Past, event: e.VoteCounted) -> list[Reason]:
         node=event.voter,
         where=lambda it: it.candidate == event.node and it.term == event.term and it.pre == event.pre,
     )
-    return _reason(granted, tr("this was the voter's answer"), ends=False)
+    return if_found(granted, tr("this was the voter's answer"), ends=False)
 
 
 def _refused(past: Past, event: e.VoteRefused) -> list[Reason]:
@@ -182,10 +178,12 @@ def _refused(past: Past, event: e.VoteRefused) -> list[Reason]:
         return _heard(past, str(name))
     if event.reason == "voted":
         given = past.last(e.VoteGranted, node=name, where=lambda it: not it.pre and it.term == event.term)
-        return _reason(given, tr("as a result, {name} could not vote again in term {term}", name=name, term=event.term))
+        return if_found(
+            given, tr("as a result, {name} could not vote again in term {term}", name=name, term=event.term)
+        )
     if event.reason == "log":
         stored = past.last(e.EntryAppended, e.EntriesAppended, e.SnapshotInstalled, node=name)
-        return _reason(stored, tr("as a result, the log of {candidate} was behind", candidate=event.candidate))
+        return if_found(stored, tr("as a result, the log of {candidate} was behind", candidate=event.candidate))
     if event.reason == "term":
         return _own_term(past, event)
     return []
@@ -195,7 +193,7 @@ def _append_refused(past: Past, event: e.AppendRefused) -> list[Reason]:
     if event.reason == "term":
         return _own_term(past, event)
     changed = past.last(e.EntryAppended, e.EntriesAppended, e.LogTruncated, e.SnapshotInstalled, node=event.node)
-    return _reason(changed, tr("this was the last change in the log of {node}", node=event.node))
+    return if_found(changed, tr("this was the last change in the log of {node}", node=event.node))
 
 
 def _noted(past: Past, event: e.SourceNoted) -> list[Reason]:
@@ -204,7 +202,7 @@ def _noted(past: Past, event: e.SourceNoted) -> list[Reason]:
 
 def _own_term(past: Past, event: e.Event) -> list[Reason]:
     raised = past.last(e.TermAdvanced, node=event.node)
-    return _reason(raised, tr("as a result, {node} was already in a higher term", node=event.node))
+    return if_found(raised, tr("as a result, {node} was already in a higher term", node=event.node))
 
 
 def _heard(past: Past, name: str) -> list[Reason]:
@@ -212,8 +210,8 @@ def _heard(past: Past, name: str) -> list[Reason]:
     heard = past.last(e.MessageReceived, node=name, where=from_leader)
     learned = past.last(e.LeaderLearned, node=name, where=lambda it: it.leader is not None)
     if heard is None or (learned is not None and learned > heard):
-        return _reason(learned, tr("{name} followed this leader", name=name))
-    return _reason(heard, tr("this was the last message that {name} got from a leader", name=name))
+        return if_found(learned, tr("{name} followed this leader", name=name))
+    return if_found(heard, tr("this was the last message that {name} got from a leader", name=name))
 
 
 def _commit(past: Past, event: e.CommitAdvanced) -> list[Reason]:
@@ -224,7 +222,7 @@ def _commit(past: Past, event: e.CommitAdvanced) -> list[Reason]:
         return []
     if node.role is not LEADER:
         committed = past.last(e.CommitAdvanced, where=lambda it: it.node == node.leader and it.index >= index)
-        return _reason(committed, tr("as a result, entry {index} was already committed", index=index), ends=False)
+        return if_found(committed, tr("as a result, entry {index} was already committed", index=index), ends=False)
     return [*_stored(past, name, index), *_answers(past, node, index, event.cause)]
 
 
@@ -251,7 +249,7 @@ def _answers(past: Past, leader: Node, index: int, cause: int | None) -> list[Re
 def _stored(past: Past, name: str, index: int) -> list[Reason]:
     """Find the event in which a node stored the entry at an index."""
     stored = past.last(e.EntryAppended, e.EntriesAppended, node=name, where=lambda it: holds(it, index))
-    return _reason(stored, tr("later, {name} commits entry {index}", name=name, index=index), ends=False)
+    return if_found(stored, tr("later, {name} commits entry {index}", name=name, index=index), ends=False)
 
 
 def holds(event: Any, index: int) -> bool:
@@ -264,7 +262,9 @@ def _truncated(past: Past, event: e.LogTruncated) -> list[Reason]:
     stored = past.last(
         e.EntryAppended, e.EntriesAppended, node=event.node, where=lambda it: holds(it, event.from_index)
     )
-    return _reason(stored, tr("later, {node} deletes entry {from_index}", node=event.node, from_index=event.from_index))
+    return if_found(
+        stored, tr("later, {node} deletes entry {from_index}", node=event.node, from_index=event.from_index)
+    )
 
 
 _MORE: dict[type[e.Event], Callable[[Past, Any], list[Reason]]] = {

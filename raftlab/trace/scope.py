@@ -107,21 +107,19 @@ class Scope(dict[str, Any]):
             return FUNCTIONS[name]
         if name == EITHER:
             return either
+        if name == AS_NODE:
+            return self.as_node
         if name in EVENT_NAMES:
             return self._of_event(name)
         cluster = self.cluster
         if cluster is None:
             if name == "at" and self.event is not None:
                 return self.event.at_us / 1e6
-            if name == AS_NODE:
-                return self.as_node
             raise KeyError(name)
         if name in CLUSTER_NAMES:
             return _of_cluster(name, cluster)
         if name in cluster.nodes:
             return NodeView(cluster.nodes[name], cluster)
-        if name == AS_NODE:
-            return self.as_node
         raise KeyError(name)
 
     def _of_event(self, name: str) -> Any:

@@ -15,7 +15,7 @@ from raftlab.core import messages as m
 from raftlab.core.origin import OWN_RAFT
 from raftlab.language import listed, tr
 from raftlab.trace.looking_back import Past
-from raftlab.trace.why import Reason
+from raftlab.trace.why import Reason, if_found
 
 _NOTES: Final = 3
 _RECENT_US: Final = 5_000_000
@@ -61,7 +61,7 @@ def _leader_of(past: Past, name: str | None) -> tuple[int | None, str | None]:
 def _failed_election(past: Past, name: str | None, since: int) -> list[Reason]:
     """Find the last election that the node started after the position `since`. The node didn't win it."""
     tried = past.last(e.BecameCandidate, e.BecamePreCandidate, node=name, since=since)
-    return [] if tried is None else [Reason(tried, tr("{name} did not get a majority", name=name), True)]
+    return if_found(tried, tr("{name} did not get a majority", name=name))
 
 
 def _kept_away(past: Past, leader: str, name: str | None, learned: int, heard: int) -> list[Reason]:
@@ -116,42 +116,28 @@ def _notes(past: Past, name: str | None, other: str, since: int) -> list[Reason]
     if past.last(e.SourceNoted, node=name, since=since, where=lambda it: it.text.startswith(_SIGNAL)):
         return []
     lines = (it for it in past.back(e.SourceNoted, node=name, since=since) if not it[1].text.startswith(_CONNECTED))
-    notes = (at for at, note in lines if note.at_us >= start_us and _names(note.text, other))
+    notes = (at for at, note in lines if note.at_us >= start_us and mentions(note.text, other))
     return [
         Reason(at, tr("this line mentions {other}, and perhaps shows the cause", other=other), True)
         for at in islice(notes, _NOTES)
     ]
 
 
-def _names(text: str, name: str) -> bool:
+def mentions(text: str, name: str) -> bool:
+    """Return whether a text has a node's name as a whole word."""
     return re.search(rf"(?<!\w){re.escape(name)}(?!\w)", text) is not None
 
 
 def _between(past: Past, source: str, target: str | None, since: int) -> list[Reason]:
     """Find why messages didn't reach a node: a cut link, or a lost message."""
-    found: list[Reason] = []
     dropped = past.last(e.MessageDropped, node=target, since=since, where=lambda it: _died(it, source))
     cut = _cut(past, source, target)
     if cut is None and dropped is not None:
         # The link may have been repaired later, so check it at the time when the message was lost.
         cut = _cut(Past(past.timeline, dropped), source, target)
-    if cut is not None:
-        found.append(
-            Reason(
-                cut,
-                tr("this change stopped the messages from {source} to {target}", source=source, target=target),
-                True,
-            )
-        )
-    if dropped is not None:
-        found.append(
-            Reason(
-                dropped,
-                tr("as a result, {target} didn't get a message from {source}", target=target, source=source),
-                True,
-            )
-        )
-    return found
+    stopped = tr("this change stopped the messages from {source} to {target}", source=source, target=target)
+    lost = tr("as a result, {target} didn't get a message from {source}", target=target, source=source)
+    return if_found(cut, stopped) + if_found(dropped, lost)
 
 
 def _died(event: e.MessageDropped, source: str) -> bool:
@@ -195,15 +181,8 @@ def _silent_peer(past: Past, name: str, other: str, elected: int) -> list[Reason
     turned = past.last(
         e.LeaderLearned, e.BecameLeader, node=other, since=elected, where=lambda it: _leader_in(it) not in (name, None)
     )
-    return _notes(past, name, other, heard) + _turned(turned, name, other)
-
-
-def _turned(position: int | None, name: str, other: str) -> list[Reason]:
-    return (
-        []
-        if position is None
-        else [Reason(position, tr("as a result, {other} no longer followed {name}", other=other, name=name), True)]
-    )
+    words = tr("as a result, {other} no longer followed {name}", other=other, name=name)
+    return _notes(past, name, other, heard) + if_found(turned, words)
 
 
 def _leader_in(event: e.LeaderLearned | e.BecameLeader) -> str | None:
@@ -214,8 +193,8 @@ def stopped_message(past: Past, event: e.MessageDropped) -> list[Reason]:
     """Find the event that stopped a message: the cut of its link, or the crash or removal of its receiver."""
     if event.reason == "cut":
         cut = _cut(past, event.sender, event.node)
-        return [] if cut is None else [Reason(cut, tr("as a result, the message was lost"), True)]
+        return if_found(cut, tr("as a result, the message was lost"))
     if event.reason == "down":
         down = past.last(e.NodeCrashed, e.NodeRemoved, node=event.node)
-        return [] if down is None else [Reason(down, tr("as a result, the message was lost"), True)]
+        return if_found(down, tr("as a result, the message was lost"))
     return []

@@ -35,6 +35,11 @@ class Reason(Struct, frozen=True, gc=False):
     ends: bool = False
 
 
+def if_found(position: int | None, words: str, *, ends: bool = True) -> list[Reason]:
+    """Return a list with one reason, or [] if the search for its event has given None."""
+    return [] if position is None else [Reason(position, words, ends)]
+
+
 def explain(timeline: Timeline, position: int) -> list[Reason]:
     """Return a `Reason` for each event that led to the event at `position`, oldest first.
 
