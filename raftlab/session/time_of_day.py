@@ -58,11 +58,7 @@ def _first_of(text: str, timeline: Timeline) -> int:
     """Return the event number for `--from`. If `text` is a time, choose the first event at or after that time."""
     if text.removeprefix("-").isdecimal() and len(text) < 20:
         return int(text)
-    position = parse_position(text, timeline)
-    time_us = parse_time(text, timeline)
-    while position >= 0 and timeline.time_of(position) == time_us:
-        position -= 1
-    return position + 1
+    return timeline.index_at(parse_time(text, timeline) - 1) + 1
 
 
 def known_events(timeline: Timeline) -> str:
