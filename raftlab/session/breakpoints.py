@@ -72,7 +72,7 @@ class Condition:
         self.state_alone = not self._each and self._query is not None and self._query.about_state_alone
         self.state_alone = self.state_alone and not self._losses
         self.required: Sequence[Alternatives] = [
-            *(self._criteria.required(broken_told=not broken) if self._criteria is not None else ()),
+            *(self._criteria.required(has_broken_events=not broken) if self._criteria is not None else ()),
             *(self._query.required if self._query is not None and self._each else ()),
         ]
         self._ask = self._query.asker() if self._query is not None else None

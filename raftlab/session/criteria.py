@@ -71,11 +71,11 @@ class Criteria(Struct, frozen=True):
             return False
         return not self.texts or self._has_text(event)
 
-    def required(self, *, broken_told: bool = True) -> list[Alternatives]:
+    def required(self, *, has_broken_events: bool = True) -> list[Alternatives]:
         """Return groups of index keys (see `trace.postings`). A matching event has one key of each group.
 
         Args:
-            broken_told: True if the trace has an event for each broken invariant.
+            has_broken_events: True if the trace has an event for each broken invariant.
         """
         found: list[Alternatives] = []
         if self.kinds:
@@ -88,7 +88,7 @@ class Criteria(Struct, frozen=True):
             # A `MessageDropped` doesn't contain its message, so the `message:` lists miss this event.
             # Check all dropped messages, too.
             found.append((*(f"message:{name}" for name in sorted(self.messages)), "MessageDropped"))
-        if self.broken and broken_told:
+        if self.broken and has_broken_events:
             found.append(("InvariantBroken",))
         return found
 
@@ -111,10 +111,10 @@ class Criteria(Struct, frozen=True):
             ("message", sorted(self.messages)),
             ("text", [f'"{text}"' for text in self.texts]),
         ]
-        said = [f"{word} {', '.join(values)}" for word, values in parts if values]
+        typed = [f"{word} {', '.join(values)}" for word, values in parts if values]
         if self.broken:
-            said.append(f"invariant {', '.join(sorted(self.invariants))}".rstrip())  # not translated
-        return " ".join(said)
+            typed.append(f"invariant {', '.join(sorted(self.invariants))}".rstrip())  # not translated
+        return " ".join(typed)
 
 
 def message_of(event: Event, timeline: Timeline) -> str | None:

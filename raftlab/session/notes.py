@@ -275,11 +275,11 @@ class Notes:
         """
         deleted = self._shown.get(position)
         self._take({key: note for key, note in self._notes.items() if key != deleted})
-        told = "" if self.where is None else self._save()
+        message = "" if self.where is None else self._save()
         return (
             tr("Somebody else has written a note at this event. raftlab keeps that note.")
             if deleted in self._notes
-            else told
+            else message
         )
 
     def save_again(self) -> list[str]:

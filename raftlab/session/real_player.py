@@ -100,9 +100,9 @@ class RealPlayer(Player):
         if self._news_ms >= SETTLE_MS and (self._action or self.shows_now):
             # Without PreVote, a node that is cut off starts elections for ever.
             # If nothing else is new, play no animation.
-            is_story = self._has_news(but="BecameCandidate")
+            plays = self._has_news(but="BecameCandidate")
             self.skip_to_now()
-            if is_story:
+            if plays:
                 self.playing = True
                 self._begin(0, by_key=False)
         elif self.playing or self._moves:
@@ -113,7 +113,7 @@ class RealPlayer(Player):
     def skip_to_now(self) -> None:
         """Show the newest picture."""
         if self._has_news():
-            self._tell(self._action or self._stop)
+            self._make_beats(self._action or self._stop)
         self._action = None
         self.go(len(self.show.beats) - 1)
 
@@ -130,7 +130,7 @@ class RealPlayer(Player):
     def _has_news(self, but: str = "") -> bool:
         return any(at >= self._stop for kind in _NEWS if kind != but for at in self.live.timeline.postings(kind)[-1:])
 
-    def _tell(self, start: int) -> None:
+    def _make_beats(self, start: int) -> None:
         timeline = self.live.timeline
         self._start, self._stop = max(start, len(timeline) - LONGEST), len(timeline)
         self.show = _show(timeline, self._start)
@@ -140,7 +140,7 @@ class RealPlayer(Player):
         if self._action or self.shows_now or not self._has_news():
             return
         before, beat = (self.show, self._start, self._stop), self.show.beats[self.beat]
-        self._tell(self._start)
+        self._make_beats(self._start)
         places = [(it.kind, it.position) for it in self.show.beats]
         if (beat.kind, beat.position) in places:
             self.beat = places.index((beat.kind, beat.position))

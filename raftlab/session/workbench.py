@@ -70,7 +70,7 @@ class Workbench:
         """Set the node names that breakpoints and watches can use."""
         self.breakpoints.nodes = self.watches.nodes = tuple(dict.fromkeys(nodes))
 
-    def signs(self, position: int) -> str:
+    def symbols(self, position: int) -> str:
         """Return the symbols beside an event in the list: "⚑" for the mark, "✎" for a note, "●" for a breakpoint."""
         hit = "●" if self.breakpoints.at(position) else ""
         note = "✎" if self.notes.at(position) is not None else ""

@@ -78,18 +78,18 @@ class Postings:
                 nodes[event.node](position)
                 part = parts.get(kind)
                 if part is None:
-                    part = parts[kind] = _telling_part(kind)
-                # Half of all events have a message. For speed, this branch doesn't call `_speak`.
+                    part = parts[kind] = _field_with_term(kind)
+                # Half of all events have a message. For speed, this branch doesn't call `_add_terms`.
                 if part == "message":
                     if (message := event.message) is not None:  # type: ignore[attr-defined]
                         messages[type(message)](position)
                         if message.term is not UNKNOWN:
                             terms[message.term](position)
                 elif part:
-                    self._speak(position, event, part)
+                    self._add_terms(position, event, part)
             self.length = start + len(events)
 
-    def _speak(self, position: int, event: Any, part: str) -> None:
+    def _add_terms(self, position: int, event: Any, part: str) -> None:
         """Add an event to the list of each term that it names. `part` is the field that has the term."""
         if part == "term":
             term = event.term
@@ -163,7 +163,7 @@ class Postings:
         return at
 
 
-def _telling_part(kind: type[Event]) -> str:
+def _field_with_term(kind: type[Event]) -> str:
     """Name the field that has the term in this kind of event. Return "" for no term, and "all" for several terms."""
     fields = [name for name in ("term", "message", "entry", "entries") if hasattr(kind, name)]
     if fields == ["entries"] or len(fields) > 1:

@@ -42,16 +42,16 @@ class TitleLine(Cells):
         canvas.text(1, 0, "raftlab", theme.ink, "", BOLD)
         x = 9
         if self._label:
-            said = fit(f" {self._label} ", width - 11)
-            canvas.text(x, 0, said, theme.pill_text, theme.pill, BOLD)
-            x += cell_len(said) + 1
+            fitted = fit(f" {self._label} ", width - 11)
+            canvas.text(x, 0, fitted, theme.pill_text, theme.pill, BOLD)
+            x += cell_len(fitted) + 1
             right = right if x + cell_len(right) < width else ""
             room = width - cell_len(right) - 3
         for text, ink in ((self._title, theme.muted), (self._notes, theme.muted), (self._alarm, theme.bad_text)):
             if text and x + 1 < room:
-                said = fit(text, room - x - 1)
-                canvas.text(x + 1, 0, said, ink, "", BOLD if ink == theme.bad_text else 0)
-                x += cell_len(said) + 3
+                fitted = fit(text, room - x - 1)
+                canvas.text(x + 1, 0, fitted, ink, "", BOLD if ink == theme.bad_text else 0)
+                x += cell_len(fitted) + 3
         canvas.text(width - cell_len(right) - 1, 0, right, theme.muted)
         return canvas
 

@@ -19,7 +19,7 @@ from raftlab.session.menus import Option as Option
 from raftlab.tui.fitting import join, key_rows, wrap
 from raftlab.tui.keys import hidden, shown
 from raftlab.tui.modal import Box, Modal
-from raftlab.tui.pane import Line, Pane, Said
+from raftlab.tui.pane import Line, Pane, Piece
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Sequence
@@ -107,25 +107,25 @@ class Chooser(Modal[str]):
         self._places = []
         for place, option in enumerate(self._options):
             if option.group and (place == 0 or option.group != self._options[place - 1].group):
-                found.append((Said(option.group, "gold_text", BOLD),))
+                found.append((Piece(option.group, "gold_text", BOLD),))
                 self._places.append(None)
             is_here = place == self._current
             note = option.note if is_whole else re.split(r"\. |。", option.note)[0]
             digit = self._digits[place] if place < _DIGITS and not self._typed and not self._actions else " "
             found.append(
                 (
-                    Said("▸ " if is_here else "  ", "gold_text"),
-                    Said(f"{digit} " if not self._actions else "", "gold_text" if option.possible else "muted", BOLD),
-                    Said(
+                    Piece("▸ " if is_here else "  ", "gold_text"),
+                    Piece(f"{digit} " if not self._actions else "", "gold_text" if option.possible else "muted", BOLD),
+                    Piece(
                         padded(option.label, width if is_noted else 0),
                         "ink" if option.possible else "muted",
                         BOLD if is_here else 0,
                     ),
-                    Said(f"   {note}" if is_noted and note else "", "muted"),
+                    Piece(f"   {note}" if is_noted and note else "", "muted"),
                 )
             )
             self._places.append(place)
-        return found or [(Said(self._empty, "muted"),)]
+        return found or [(Piece(self._empty, "muted"),)]
 
     def _fits(self, least: int = 0) -> bool:
         """Return whether all notes fit beside their options. With `least`, a note needs only that many columns."""
@@ -156,9 +156,9 @@ class Chooser(Modal[str]):
             keys = join([found, tr("backspace: delete a letter · esc: delete all")])
         else:
             keys = tr("type to search · a digit, or ↑ ↓ and enter: choose · esc: close")
-        hints = [(Said(row, "muted"),) for row in key_rows(keys, self._width() - 2)]
+        hints = [(Piece(row, "muted"),) for row in key_rows(keys, self._width() - 2)]
         explanation = [*wrap(self._hint, self._width() - 2), ""] if self._hint else []
-        return [(), *((Said(row),) for row in [*explanation, *note, *[""] * (rows - len(note))]), *hints]
+        return [(), *((Piece(row),) for row in [*explanation, *note, *[""] * (rows - len(note))]), *hints]
 
     def _room(self) -> int:
         """Return the largest width that a text in the box can have, in columns."""

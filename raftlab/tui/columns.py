@@ -15,7 +15,7 @@ from raftlab.session.menus import node_label
 from raftlab.tui.fitting import wrap
 from raftlab.tui.keys import hidden, shown
 from raftlab.tui.modal import Modal, Result
-from raftlab.tui.pane import Line, Said
+from raftlab.tui.pane import Line, Piece
 
 if TYPE_CHECKING:
     from textual import events
@@ -45,15 +45,15 @@ class Columns(Modal[Result]):
 
     def rows(self) -> list[Line]:
         """Return a line with the column headings, and then a line for each node."""
-        found: list[Line] = [(Said("     "), Said("".join(padded(it, _WIDTH) for it in self._columns), "muted"))]
+        found: list[Line] = [(Piece("     "), Piece("".join(padded(it, _WIDTH) for it in self._columns), "muted"))]
         for number, (name, place) in enumerate(self.places.items()):
             here = number == self._current
             label = node_label(self._cluster, name) if name in self._cluster.nodes else tr("+ {name} new", name=name)
             found.append(
                 (
-                    Said("▸ " if here else "  ", "gold_text"),
-                    Said(f"{number + 1}  ", "gold_text", BOLD),
-                    Said(f"{' ' * (_WIDTH * place)}{label}", "ink", BOLD if here else 0),
+                    Piece("▸ " if here else "  ", "gold_text"),
+                    Piece(f"{number + 1}  ", "gold_text", BOLD),
+                    Piece(f"{' ' * (_WIDTH * place)}{label}", "ink", BOLD if here else 0),
                 )
             )
         return found
@@ -99,9 +99,9 @@ class CutScreen(Columns[tuple[AnyCommand, ...]]):
         return [
             *self.rows(),
             (),
-            (Said(what),),
-            (Said(tr("a digit or space: move a node · enter: cut · esc: close"), "muted"),),
-            *([(Said(tr("o: cut one direction, or both"), "muted"),)] if self._offers_one_way else []),
+            (Piece(what),),
+            (Piece(tr("a digit or space: move a node · enter: cut · esc: close"), "muted"),),
+            *([(Piece(tr("o: cut one direction, or both"), "muted"),)] if self._offers_one_way else []),
         ]
 
     def action_one_way(self) -> None:
@@ -135,7 +135,7 @@ class MembersScreen(Columns[ChangeMembers]):
     def lines(self) -> list[Line]:
         draft = self.draft
         colour = "muted" if not draft.is_new else "ink" if draft.commands() else "bad_text"
-        rows: list[Line] = [(Said(row, colour),) for row in wrap(draft.words(), 3 * _WIDTH)]
+        rows: list[Line] = [(Piece(row, colour),) for row in wrap(draft.words(), 3 * _WIDTH)]
         # The text always gets 3 rows, so the box keeps its height.
         return [
             *self.rows(),
@@ -173,7 +173,7 @@ class MembersScreen(Columns[ChangeMembers]):
 
 
 _HINTS: Final[tuple[Line, ...]] = (
-    (Said(tr("a digit or space: move a node · a: add a new node"), "muted"),),
-    (Said(tr("w: choose how the voters change · s: stay in joint consensus"), "muted"),),
-    (Said(tr("enter: send the change · esc: close"), "muted"),),
+    (Piece(tr("a digit or space: move a node · a: add a new node"), "muted"),),
+    (Piece(tr("w: choose how the voters change · s: stay in joint consensus"), "muted"),),
+    (Piece(tr("enter: send the change · esc: close"), "muted"),),
 )

@@ -27,7 +27,7 @@ from raftlab.tui.debug.event_list import EventList
 from raftlab.tui.debug.keys import STEP_KEYS
 from raftlab.tui.keys import KeyLine, hidden, shown
 from raftlab.tui.modal import is_open
-from raftlab.tui.pane import Line, Pane, Said
+from raftlab.tui.pane import Line, Pane, Piece
 from raftlab.tui.playing import Playing
 from raftlab.tui.scene_view import SceneView
 
@@ -149,9 +149,9 @@ def _table(was: RunSummary, would: RunSummary) -> list[Line]:
     width = max(cell_len(one) for _, one, _ in rows) + 4
     return [
         (
-            Said(padded(name, 16), "muted"),
-            Said(padded(one, width)),
-            Said(other, "ink", BOLD if name and one != other else 0),
+            Piece(padded(name, 16), "muted"),
+            Piece(padded(one, width)),
+            Piece(other, "ink", BOLD if name and one != other else 0),
         )
         for name, one, other in rows
     ]

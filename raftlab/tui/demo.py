@@ -20,7 +20,7 @@ from raftlab.scene.cells import BOLD
 from raftlab.tui.bars import TitleLine
 from raftlab.tui.chooser import Chooser, Option
 from raftlab.tui.keys import KeyLine, hidden, shown
-from raftlab.tui.pane import Line, Pane, Said
+from raftlab.tui.pane import Line, Pane, Piece
 from raftlab.tui.prose import ProsePane, prose
 from raftlab.tui.real_etcd import RealEtcdScreen
 
@@ -126,7 +126,7 @@ class DemoScreen(Screen[None]):
         if run.is_over and not run.problem:
             self.app.pop_screen()
             return
-        nodes = [_node_line(*node) for node in run.nodes.items()] or [(Said(tr("No node is running yet."), "muted"),)]
+        nodes = [_node_line(*node) for node in run.nodes.items()] or [(Piece(tr("No node is running yet."), "muted"),)]
         self.query_one("#real-nodes", Pane).show_lines([(), *nodes])
         lines = [line for step in run.steps for line in (*prose(step), ())]
         lines += prose(tr("Waiting for etcd ..."), "muted") if run.is_busy else prose(run.problem, "bad_text")
@@ -146,11 +146,13 @@ class DemoScreen(Screen[None]):
 
 
 def _node_line(name: str, status: dict[str, Any] | None) -> Line:
-    label = Said(f"{name:<5}", "ink", BOLD)
+    label = Piece(f"{name:<5}", "ink", BOLD)
     if not status:
-        return label, Said(tr("crashed"), "bad_text") if status is None else Said(
+        return label, Piece(tr("crashed"), "bad_text") if status is None else Piece(
             tr("runs, but doesn't answer"), "muted"
         )
-    role = Said(padded(_ROLES[status["raftState"]], 15), "gold_text" if status["raftState"] == "StateLeader" else "ink")
-    term = Said(f" {tr('term {term}', term=status['term'])} ", term=status["term"])
-    return label, role, term, Said("   "), Said(tr("commit index {index:,}", index=status["commit"]), "muted")
+    role = Piece(
+        padded(_ROLES[status["raftState"]], 15), "gold_text" if status["raftState"] == "StateLeader" else "ink"
+    )
+    term = Piece(f" {tr('term {term}', term=status['term'])} ", term=status["term"])
+    return label, role, term, Piece("   "), Piece(tr("commit index {index:,}", index=status["commit"]), "muted")

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from itertools import zip_longest
-from typing import TYPE_CHECKING, ClassVar, Final
+from typing import TYPE_CHECKING, Any, ClassVar, Final
 
 from rich.cells import cell_len
 from textual.binding import BindingType
@@ -14,7 +14,7 @@ from raftlab.scene.cells.canvas import CROWN
 from raftlab.tui.fitting import right_aligned, wrap
 from raftlab.tui.keys import bindings_of, hidden, is_enabled, key_words
 from raftlab.tui.modal import Modal
-from raftlab.tui.pane import Line, Said
+from raftlab.tui.pane import Line, Piece
 
 if TYPE_CHECKING:
     from collections.abc import Iterable
@@ -46,37 +46,40 @@ class KeyHelp(Modal[None]):
         self._owners = list(owners)
 
     def lines(self) -> list[Line]:
-        own = (sign for owner in self._owners for sign in getattr(owner, "signs", list)())
-        unused = [sign for owner in self._owners for sign in getattr(owner, "unused_signs", list)()]
-        parts = [*self._keys(unused), _signs(own, unused)]
+        symbols = _symbols(self._from_owners("symbols"), self._from_owners("unused_symbols"))
+        parts = [*self._keys(), symbols]
         room = self.app.size.width - 10  # The frame and the margins need the rest.
         if self.app.size.width < _TWO_COLUMNS:
             return [line for part in parts for line in (*_wrapped(part, room), ())][:-1]
         return _side_by_side([_wrapped(part, (room - _GAP) // 2) for part in parts])
 
-    def _keys(self, unused: Iterable[str] = ()) -> list[list[Line]]:
-        """Return a list of lines for each group of keys. Leave out the `unused` keys."""
+    def _from_owners(self, method: str) -> list[Any]:
+        """Call a method on each screen or widget that has it, and join the results."""
+        return [it for owner in self._owners for it in getattr(owner, method, list)()]
+
+    def _keys(self) -> list[list[Line]]:
+        """Return a list of lines for each group of keys. Leave out the keys that a screen calls unused."""
         found: dict[str, list[Line]] = {}
-        said = set(unused)
+        seen = set(self._from_owners("unused_keys"))
         for owner in self._owners:
             for binding in (*getattr(owner, "button_keys", list)(), *bindings_of(owner)):
                 words = binding.tooltip or binding.description
-                if not words or binding.key in said or not is_enabled(owner, binding):
+                if not words or binding.key in seen or not is_enabled(owner, binding):
                     continue
-                said.add(binding.key)
+                seen.add(binding.key)
                 title = binding.group.description if binding.group is not None else ""
                 title = title or (tr("everywhere") if owner is self.app else tr("on this screen"))
-                lines = found.setdefault(title, [(Said(title, "muted", BOLD),)])
-                lines.append((Said(f"{key_words(binding):>{_KEYS}}", "gold_text", BOLD), Said(f"   {words}")))
+                lines = found.setdefault(title, [(Piece(title, "muted", BOLD),)])
+                lines.append((Piece(f"{key_words(binding):>{_KEYS}}", "gold_text", BOLD), Piece(f"   {words}")))
         return list(found.values())
 
     def action_scroll(self, rows: int) -> None:
         self.pane.scroll_lines(rows)
 
 
-def _signs(of_screen: Iterable[tuple[str, str]], unused: list[str]) -> list[Line]:
+def _symbols(of_screen: Iterable[tuple[str, str]], unused: list[str]) -> list[Line]:
     """Return lines that explain the symbols, except the `unused` ones. `of_screen` adds or replaces symbols."""
-    signs = [
+    symbols = [
         ("n1  2", tr("node n1 in term 2. Each term has a colour")),
         (CROWN, tr("the leader")),
         ("■ ■ ┃ □", tr("2 of 3 nodes said yes. ┃ marks a majority")),
@@ -90,9 +93,9 @@ def _signs(of_screen: Iterable[tuple[str, str]], unused: list[str]) -> list[Line
         (tr("dashed"), tr("not known to be committed")),
         ("● ✎ ⚑", tr("a breakpoint, a note, the marked event")),
     ]
-    signs = [it for it in dict([*signs, *of_screen]).items() if it[0] not in unused]
-    rows: list[Line] = [(Said(right_aligned(sign, _KEYS), "ink", BOLD), Said(f"   {words}")) for sign, words in signs]
-    return [(Said(tr("signs"), "muted", BOLD),), *rows]
+    symbols = [it for it in dict([*symbols, *of_screen]).items() if it[0] not in unused]
+    rows: list[Line] = [(Piece(right_aligned(it, _KEYS), "ink", BOLD), Piece(f"   {words}")) for it, words in symbols]
+    return [(Piece(tr("signs"), "muted", BOLD),), *rows]
 
 
 def _wrapped(group: list[Line], width: int) -> list[Line]:
@@ -101,8 +104,8 @@ def _wrapped(group: list[Line], width: int) -> list[Line]:
     found = [title]
     for key, words in lines:
         first, *more = wrap(words.text.strip(), width - cell_len(key.text) - 3)
-        found.append((key, Said(f"   {first}")))
-        found += [(Said(" " * _KEYS), Said(f"   {row}")) for row in more]
+        found.append((key, Piece(f"   {first}")))
+        found += [(Piece(" " * _KEYS), Piece(f"   {row}")) for row in more]
     return found
 
 
@@ -114,9 +117,9 @@ def _side_by_side(parts: list[list[Line]]) -> list[Line]:
     for part in parts:
         column = left if not right and len(left) + len(part) / 2 < whole / 2 else right
         column += [*([()] if column else []), *part]
-    width = max(sum(cell_len(said.text) for said in line) for line in left) + _GAP
+    width = max(sum(cell_len(piece.text) for piece in line) for line in left) + _GAP
     found: list[Line] = []
     for one, other in zip_longest(left, right, fillvalue=()):
-        used = sum(cell_len(said.text) for said in one)
-        found.append((*one, Said(" " * (width - used)), *other) if other else one or ())
+        used = sum(cell_len(piece.text) for piece in one)
+        found.append((*one, Piece(" " * (width - used)), *other) if other else one or ())
     return found

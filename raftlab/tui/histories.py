@@ -13,7 +13,7 @@ from raftlab.scene.cells import BOLD
 from raftlab.tui.fitting import wrap
 from raftlab.tui.keys import shown
 from raftlab.tui.modal import Modal
-from raftlab.tui.pane import Line, Said
+from raftlab.tui.pane import Line, Piece
 from raftlab.view.history_words import histories_line
 
 if TYPE_CHECKING:
@@ -89,17 +89,17 @@ class HistoriesScreen(Modal[int]):
 
     def lines(self) -> list[Line]:
         width = min(72, self.app.size.width - 12)
-        found: list[Line] = [(Said(row, "ink", BOLD),) for row in wrap(self._words, width)]
+        found: list[Line] = [(Piece(row, "ink", BOLD),) for row in wrap(self._words, width)]
         for verdict in self.verdicts:
             if verdict.outcome is not CheckOutcome.LINEARIZABLE:
                 ink = "bad_text" if _is_wrong(verdict) else "muted"
-                found += [(), *((Said(row, ink),) for row in wrap(verdict.words, width))]
+                found += [(), *((Piece(row, ink),) for row in wrap(verdict.words, width))]
         hint = (
             tr("esc: close")
             if self.wrong is None
             else tr("enter: go to the wrong answer, event {wrong:,} · esc: close", wrong=self.wrong)
         )
-        return [*found, (), (Said(hint, "muted"),)]
+        return [*found, (), (Piece(hint, "muted"),)]
 
     def action_take(self) -> None:
         self.dismiss(self.wrong)

@@ -23,7 +23,7 @@ from raftlab.tui.chooser import Chooser, Option
 from raftlab.tui.fitting import fit, join
 from raftlab.tui.keys import KeyLine, hidden, shown
 from raftlab.tui.modal import is_open
-from raftlab.tui.pane import Line, Pane, Said
+from raftlab.tui.pane import Line, Pane, Piece
 from raftlab.tui.prompt import Prompt
 from raftlab.tui.prose import ProsePane, prose
 from raftlab.tui.recent import remember, remembered
@@ -157,7 +157,7 @@ class HomeScreen(Screen[None]):
         lines: list[Line] = []
         self._rows = []
         for term, group in enumerate(self._groups, 1):
-            lines += [*([()] if lines else []), (Said(group.title, "ink", BOLD),)]
+            lines += [*([()] if lines else []), (Piece(group.title, "ink", BOLD),)]
             self._rows += [None] * (len(lines) - len(self._rows))
             for lesson in group.lessons:
                 # A finished lesson looks like a committed entry. A started lesson looks like an uncommitted entry.
@@ -167,8 +167,8 @@ class HomeScreen(Screen[None]):
                 ink = "ink" if style or record.steps or record.done else "muted"
                 state = lesson.progress(record)
                 room = max(1, width - cell_len(state) - 7)
-                entry = Said(f"{edge}{lesson.number:>2}{edge}", ink, style, term if record.done else 0)
-                lines.append((entry, Said(f" {padded(fit(lesson.title, room), room)} {state} ", ink, style)))
+                entry = Piece(f"{edge}{lesson.number:>2}{edge}", ink, style, term if record.done else 0)
+                lines.append((entry, Piece(f" {padded(fit(lesson.title, room), room)} {state} ", ink, style)))
                 self._rows.append(lesson.number - 1)
         return lines
 
@@ -179,8 +179,8 @@ class HomeScreen(Screen[None]):
         lesson = self._lessons[self._current]
         state = lesson.progress(self._progress.lesson(lesson.name)) or tr("{minutes} minutes", minutes=lesson.minutes)
         lines: list[Line] = [
-            (Said(join([tr("Lesson {number}: {title}", number=lesson.number, title=lesson.title), state]), "muted"),),
-            (Said(lesson.problem or lesson.summary, "bad_text" if lesson.problem else "ink", BOLD),),
+            (Piece(join([tr("Lesson {number}: {title}", number=lesson.number, title=lesson.title), state]), "muted"),),
+            (Piece(lesson.problem or lesson.summary, "bad_text" if lesson.problem else "ink", BOLD),),
         ]
         if self.size.width < _WIDE:
             return [(), *lines]

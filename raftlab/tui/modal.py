@@ -93,7 +93,7 @@ class Modal(Window[Result]):
         if not self.display:  # The screen is closing.
             return
         lines, pane = self.lines(), self.pane
-        widest = max((sum(cell_len(said.text) for said in line) for line in lines), default=0)
+        widest = max((sum(cell_len(piece.text) for piece in line) for line in lines), default=0)
         pane.styles.width = max(40, min(widest + 2, self.app.size.width - 8))
         pane.styles.height = max(1, min(len(lines), self.app.size.height - 6))
         pane.show_lines(lines)

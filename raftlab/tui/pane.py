@@ -18,7 +18,7 @@ if TYPE_CHECKING:
     from raftlab.scene.cells import Canvas
 
 
-class Said(Struct, frozen=True):
+class Piece(Struct, frozen=True):
     """A piece of a line in one style. `ink` names a colour of the theme, such as "muted" or "bad_text".
 
     With a `term`, the piece looks like a committed entry of that term.
@@ -30,7 +30,7 @@ class Said(Struct, frozen=True):
     term: int = 0
 
 
-Line = tuple[Said, ...]
+Line = tuple[Piece, ...]
 
 
 class Pane(Cells):
@@ -69,14 +69,14 @@ class Pane(Cells):
         self.top = max(0, min(self.top, len(rows) - height))
         for y, row in enumerate(rows[self.top : self.top + height]):
             x = self._margin
-            for said in row:
+            for piece in row:
                 left = width - self._margin - x
-                text = said.text[: max(0, left)] if said.text.startswith("──") else fit(said.text, left)
-                canvas.text(x, y, text, getattr(theme, said.ink), "", said.attributes)
-                if said.term:
-                    canvas.text(x, y, text, self.palette.on_fills[hue(said.term)], self.palette.fills[hue(said.term)])
+                text = piece.text[: max(0, left)] if piece.text.startswith("──") else fit(piece.text, left)
+                canvas.text(x, y, text, getattr(theme, piece.ink), "", piece.attributes)
+                if piece.term:
+                    canvas.text(x, y, text, self.palette.on_fills[hue(piece.term)], self.palette.fills[hue(piece.term)])
                 x += cell_len(text)
-                if text != said.text:
+                if text != piece.text:
                     break  # The rest of the row has no room.
         if below := self.count(rows[self.top + height :]):
             self._mark(canvas, height - 1, rows[self.top + height - 1], f"{self.scroll_key}↓", below)
@@ -96,19 +96,19 @@ class Pane(Cells):
         """Return the rows that a line needs at a width of `room` cells."""
         if len(line) != 1:
             return [line]
-        said = line[0]
-        inset = " " * (len(said.text) - len(re.sub(r"^(\d  )? *", "", said.text)))  # A step's number stays alone.
-        fits = cell_len(said.text) <= room
-        first, *rest = wrap(said.text, room) if fits else wrap(said.text, max(8, room - len(inset)))
+        piece = line[0]
+        inset = " " * (len(piece.text) - len(re.sub(r"^(\d  )? *", "", piece.text)))  # A step's number stays alone.
+        fits = cell_len(piece.text) <= room
+        first, *rest = wrap(piece.text, room) if fits else wrap(piece.text, max(8, room - len(inset)))
         return [
-            (Said(first, said.ink, said.attributes),),
-            *((Said(inset + more, said.ink, said.attributes),) for more in rest),
+            (Piece(first, piece.ink, piece.attributes),),
+            *((Piece(inset + more, piece.ink, piece.attributes),) for more in rest),
         ]
 
     def _mark(self, canvas: Canvas, y: int, row: Line, arrow: str, hidden: int) -> None:
         """Draw a label such as "↓ 3 more lines". If the label would cover text, draw only the arrow, in the margin."""
         theme, text = self.word_colours, f" {self.more(arrow, hidden)} "
-        covers = self._margin + cell_len("".join(said.text for said in row).rstrip(" ─") + text) > canvas.width
+        covers = self._margin + cell_len("".join(piece.text for piece in row).rstrip(" ─") + text) > canvas.width
         if covers and self.scroll_key and y > 0:  # Nobody can guess this key, so the label replaces the row.
             text = f" {self.more(arrow, hidden + 1)} "
             canvas.text(0, y, " " * canvas.width, theme.ink, theme.ground)

@@ -10,7 +10,7 @@ from rich.cells import cell_len
 from raftlab.core.widths import WORD
 from raftlab.scene.cells import BOLD
 from raftlab.tui.cells import ITALIC, REVERSE
-from raftlab.tui.pane import Line, Pane, Said
+from raftlab.tui.pane import Line, Pane, Piece
 from raftlab.view.markdown import blocks, spans
 
 _STYLES: Final = {"strong": BOLD, "em": ITALIC}
@@ -19,7 +19,7 @@ _STYLES: Final = {"strong": BOLD, "em": ITALIC}
 def prose(text: str, ink: str = "ink", attributes: int = 0) -> list[Line]:
     """Return a line for each paragraph, list item and line of code. A ProsePane wraps these lines later."""
     return [
-        (Said(f"    {words}", "muted"),)
+        (Piece(f"    {words}", "muted"),)
         if kind == "code"
         else marked(f"{mark} {words}" if mark else words, ink, attributes)
         for kind, words, mark in blocks(text)
@@ -29,7 +29,7 @@ def prose(text: str, ink: str = "ink", attributes: int = 0) -> list[Line]:
 def marked(line: str, ink: str = "ink", attributes: int = 0) -> Line:
     """Convert the Markdown in one line, such as **bold**, into pieces with styles."""
     return tuple(
-        Said(text, "gold_text" if "code" in (outer, inner) else ink, attributes | _STYLES.get(outer, 0))
+        Piece(text, "gold_text" if "code" in (outer, inner) else ink, attributes | _STYLES.get(outer, 0))
         for outer, part in spans(line)
         for inner, text in (spans(part) if outer == "strong" else [("", part)])
     )
@@ -46,9 +46,9 @@ class ProsePane(Pane):
     def rows(self, line: Line, room: int) -> list[Line]:
         rows = flow(line, room)
         if line and line[0].attributes & REVERSE:  # The highlight of a chosen line fills the whole width.
-            widths = (sum(cell_len(said.text) for said in row) for row in rows)
+            widths = (sum(cell_len(piece.text) for piece in row) for row in rows)
             return [
-                (*row, Said(" " * (room - width), row[0].ink, row[0].attributes))
+                (*row, Piece(" " * (room - width), row[0].ink, row[0].attributes))
                 for row, width in zip(rows, widths, strict=True)
             ]
         return rows
@@ -56,7 +56,7 @@ class ProsePane(Pane):
 
 def flow(line: Line, room: int) -> list[Line]:
     """Wrap a line at `room` cells. Indent the later rows of a list item."""
-    text = "".join(said.text for said in line)
+    text = "".join(piece.text for piece in line)
     if cell_len(text) <= room or re.fullmatch(WORD, text):
         return [line]
     mark = re.match(r"\s*(?:[•▸]|\d+[.) ])\s+", text)
@@ -71,15 +71,15 @@ def flow(line: Line, room: int) -> list[Line]:
             start = word.start()
         stop = word.end()
     rows.append(_part(line, start, stop))
-    space = [Said(" " * inset, line[0].ink, line[0].attributes & REVERSE)] if inset else []
+    space = [Piece(" " * inset, line[0].ink, line[0].attributes & REVERSE)] if inset else []
     return [rows[0], *((*space, *row) for row in rows[1:])]
 
 
 def _part(line: Line, start: int, stop: int) -> Line:
     """Return the characters of a line from `start` up to `stop`, with their styles."""
     found, at = [], 0
-    for said in line:
-        if text := said.text[max(0, start - at) : max(0, stop - at)]:
-            found.append(Said(text, said.ink, said.attributes))
-        at += len(said.text)
+    for piece in line:
+        if text := piece.text[max(0, start - at) : max(0, stop - at)]:
+            found.append(Piece(text, piece.ink, piece.attributes))
+        at += len(piece.text)
     return tuple(found)

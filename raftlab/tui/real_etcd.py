@@ -25,7 +25,7 @@ from raftlab.tui.choosing import ProposeScreen
 from raftlab.tui.columns import MembersScreen
 from raftlab.tui.keys import KeyLine
 from raftlab.tui.modal import is_open
-from raftlab.tui.pane import Line, Said
+from raftlab.tui.pane import Line, Piece
 from raftlab.tui.prose import ProsePane, flow, marked
 from raftlab.tui.scene_view import SceneView
 from raftlab.tui.watch import WatchScreen
@@ -79,7 +79,7 @@ class Guide(ProsePane):
             rows = flow(marked(text), width - len(when))[:most]
             if len(history) + len(rows) > most:
                 break
-            history[:0] = [(Said(" " * len(when) if number else when), *row) for number, row in enumerate(rows)]
+            history[:0] = [(Piece(" " * len(when) if number else when), *row) for number, row in enumerate(rows)]
         # If there are too few lines, leave out the first explanations.
         meanings = meanings[max(0, len(meanings) + len(history) - room) :]
         gap: list[Line] = [()] * (room - len(history) - len(meanings))
@@ -138,7 +138,7 @@ class _Growing(Following):
 class RealEtcdScreen(WatchScreen):
     """Shows a real cluster. It has the keys of WatchScreen, except those that work only in a simulation."""
 
-    def signs(self) -> list[tuple[str, str]]:
+    def symbols(self) -> list[tuple[str, str]]:
         """Return the symbols that only this screen has, for the help."""
         return [
             ("–", tr("an empty entry")),

@@ -24,7 +24,7 @@ from raftlab.tui.bars import TitleLine
 from raftlab.tui.cells import REVERSE
 from raftlab.tui.keys import KeyLine, hidden, shown
 from raftlab.tui.modal import is_open
-from raftlab.tui.pane import Line, Pane, Said
+from raftlab.tui.pane import Line, Pane, Piece
 from raftlab.tui.playing import Clock
 from raftlab.tui.prose import ProsePane, flow, prose
 from raftlab.tui.scene_view import LEAST, SceneView
@@ -82,7 +82,7 @@ class RoomScreen(Acting):
         shown("q", "app.go_back", tr_as("key", "quit"), tr("go back, or leave")),
     ]
 
-    def signs(self) -> list[tuple[str, str]]:
+    def symbols(self) -> list[tuple[str, str]]:
         """Return the symbols that only this screen has, for the help."""
         return [
             ("–", tr("an empty entry")),
@@ -176,18 +176,20 @@ class RoomScreen(Acting):
         room = (height - 2) // len(panel.options)
         for place, it in enumerate(panel.options):
             if heading != (heading := it.group or panel.heading):
-                lines += [*([()] if lines else []), (Said(heading, "gold_text", BOLD),)]
+                lines += [*([()] if lines else []), (Piece(heading, "gold_text", BOLD),)]
             if room > 2:
                 lines.append(())
             style = BOLD | REVERSE if place == cursor else BOLD
-            mark = Said(f" {_ON}  ", term=_GREEN) if it.look == "switch" else Said(f"{it.key or '•':^5}", "ink", style)
-            label = Said(padded(f" {it.label}", width - 6 - cell_len(it.badge)), "ink", style)
+            mark = (
+                Piece(f" {_ON}  ", term=_GREEN) if it.look == "switch" else Piece(f"{it.key or '•':^5}", "ink", style)
+            )
+            label = Piece(padded(f" {it.label}", width - 6 - cell_len(it.badge)), "ink", style)
             ink = "ink" if place == cursor else "bad_text" if it.look == "bad" else "muted"
             self._rows[len(lines)] = place
-            lines.append((mark, label, Said(f"{it.badge} ", ink, style & REVERSE)))
+            lines.append((mark, label, Piece(f"{it.badge} ", ink, style & REVERSE)))
             if it.note and (room > 1 or place == cursor):
                 lines.append(
-                    (Said(" " * min(6, width - cell_len(it.note.replace("`", "")))), *prose(it.note, "muted")[0])
+                    (Piece(" " * min(6, width - cell_len(it.note.replace("`", "")))), *prose(it.note, "muted")[0])
                 )
             if place == cursor:
                 self._list.top = max(0, min(max(self._list.top, len(lines) + 1 - height), len(lines) - 4))
@@ -208,7 +210,7 @@ class RoomScreen(Acting):
         keys = ((key, it.label) for it in self.room.panel().buttons for key in it.key.split() if key.isalnum())
         return [hidden(key, f"press('{key}')", label) for key, label in keys if len(key) == 1]
 
-    def unused_signs(self) -> list[str]:
+    def unused_symbols(self) -> list[str]:
         """Return the symbols that the help window leaves out, because no picture of this page has them."""
         never = ["● ✎ ⚑"]
         return [*never, "║", "┆n4  2┆", "–", "+n4 -n4", "━ ━ →"] if self.room.name == "game" else never
@@ -340,15 +342,15 @@ def _words(panel: Panel, width: int, *, has_room: bool = True) -> list[Line]:
     Without `has_room`, leave out the legend, and say only "on" or "off" before the rule.
     """
     is_wide = width >= _WIDE
-    lines: list[Line] = [(Said(panel.title, "ink", BOLD),), ()] if is_wide else []
+    lines: list[Line] = [(Piece(panel.title, "ink", BOLD),), ()] if is_wide else []
     if panel.switch:
         sentence, is_on = panel.switch
         label = tr("rule on") if is_on else tr("rule off")
         if has_room:
             label = tr("This rule is on") if is_on else tr("This rule is off")
             sentence = tr("It says: {sentence}", sentence=sentence)
-        state = Said(f" {label} ", "ink" if is_on else "bad_text", BOLD | REVERSE)
-        lines += [(Said(""), state, Said(f" {sentence}")), ()]
+        state = Piece(f" {label} ", "ink" if is_on else "bad_text", BOLD | REVERSE)
+        lines += [(Piece(""), state, Piece(f" {sentence}")), ()]
     for text in filter(None, (panel.text, panel.note, panel.news, panel.hint, panel.harm if is_wide else "")):
         lines += [*prose(text), ()]
     others: list[Line] = []
@@ -356,9 +358,9 @@ def _words(panel: Panel, width: int, *, has_room: bool = True) -> list[Line]:
         key = _KEYS.get(it.key, it.key.split()[0]).ljust(6 if is_wide else 0)
         if "enter" in it.key or it.look == "answer":
             label = f" {key} {it.label.replace('`', '')}"
-            lines += [(Said(label, "ink", BOLD | REVERSE),), ()]
+            lines += [(Piece(label, "ink", BOLD | REVERSE),), ()]
         else:
-            others.append((Said(f" {key} ", "ink", BOLD), Said(f"{it.label}  ", "muted")))
+            others.append((Piece(f" {key} ", "ink", BOLD), Piece(f"{it.label}  ", "muted")))
     about_terms = tr("Each entry shows its term first, and then its command.")
     legend = prose(about_terms, "muted") * (has_room and panel.id != "words" and _has_entries(panel.player))
     if is_wide:

@@ -186,15 +186,15 @@ class SpaceTime(Cells):
         assert self._timeline is not None
         unit, found, before = self._timeline.header.unit, [], ""
         for row in seen:
-            said = _stamp(row.moment.at_us, unit, width)
-            found.append("" if said == before else said)
-            before = said
+            label = _stamp(row.moment.at_us, unit, width)
+            found.append("" if label == before else label)
+            before = label
         return found
 
     def _plan(self, width: int, seen: list[Row], times: list[str]) -> Plan:
         """Choose the nodes that fit into `width`. Give each of them a column."""
         assert self._timeline is not None
-        time_width = max([cell_len(said) for said in times] or [0])
+        time_width = max([cell_len(label) for label in times] or [0])
         left = 2 + time_width + 1
         space = width - left
         here = self._timeline.event(self._position) if self._position >= 0 else None

@@ -42,7 +42,7 @@ if TYPE_CHECKING:
     from raftlab.view.space_time.moments import Moment
     from raftlab.view.space_time.window import Row
 
-RELATION_SIGNS: Final = {
+RELATION_SYMBOLS: Final = {
     Relation.HERE: "▸", Relation.CAUSE: "▲", Relation.BEFORE: "△", Relation.AFTER: "▽", Relation.CONSEQUENCE: "▼",
     Relation.CONCURRENT: "∥",
 }  # fmt: skip
@@ -87,7 +87,7 @@ class Plan(Struct, frozen=True):
 class Words(Struct, frozen=True):
     """The texts of one row. `few` has its short labels. `sentence` and `level` describe its main event."""
 
-    sign: str
+    symbol: str
     few: list[str]
     sentence: str
     level: int
@@ -126,7 +126,7 @@ class Diagram:
     def draw(self) -> Canvas:
         self.visible = range(self.top, min(len(self.rows), self.top + max(0, self.canvas.height - 1 - self.foot)))
         self.marks: set[str] = set()
-        self.arrow_signs: set[str] = set()
+        self.arrow_symbols: set[str] = set()
         self.places = Places(self.rows)
         self.losses: list[tuple[int, int, str]] = []
         self.aside = self.rows_with_open_ends()
@@ -168,19 +168,19 @@ class Diagram:
         for name, x in plan.columns.items():
             state = self.now.get(name, ABSENT)
             glyph = GLYPHS[state.look] if name in self.now else " "
-            said = f"{glyph} {name}"
-            canvas.text(x, 0, fit(said, plan.room + 1), theme.ink, theme.panel, BOLD)
-            if state.term is not None and cell_len(said) + len(str(state.term)) + 3 <= plan.room + 1:
-                self.chip(x + cell_len(said) + 1, 0, state.term)
+            label = f"{glyph} {name}"
+            canvas.text(x, 0, fit(label, plan.room + 1), theme.ink, theme.panel, BOLD)
+            if state.term is not None and cell_len(label) + len(str(state.term)) + 3 <= plan.room + 1:
+                self.chip(x + cell_len(label) + 1, 0, state.term)
         if plan.sentences:
             canvas.text(plan.sentences, 0, tr("what happens"), theme.muted, theme.panel)
 
     def chip(self, x: int, y: int, term: int) -> int:
         """Draw a term's number on a background in the term's colour. Return the width in cells."""
-        said = f"[{term}]" if self.mono else str(term)
+        label = f"[{term}]" if self.mono else str(term)
         colour = term_colour(term)
-        self.canvas.text(x, y, said, text_on_term(term), colour, BOLD)
-        return cell_len(said)
+        self.canvas.text(x, y, label, text_on_term(term), colour, BOLD)
+        return cell_len(label)
 
     def paint_ground(self) -> None:
         """Highlight the row of the current event."""
@@ -209,7 +209,7 @@ class Diagram:
         text = "".join(cell[0] for row in self.canvas.rows for cell in row[: self.plan.sentences or None])
         found = [
             *(words for it, words in _RELATION_WORDS.items() if it in relations),
-            *(words for it, words in _ARROW_WORDS.items() if it in self.arrow_signs),
+            *(words for it, words in _ARROW_WORDS.items() if it in self.arrow_symbols),
             *(f"{GLYPHS[it]}{_LINES[it].strip()} {state_word(it)}" for it in Look if it in looks),
             *(words for it, words in _MARK_WORDS.items() if it in self.marks),
             *(words for it, words in _LABEL_WORDS.items() if it in text),
@@ -236,7 +236,7 @@ class Diagram:
         A cell with two arrows gets all dots, in the later arrow's colour.
         """
         cells: dict[tuple[int, int], tuple[int, str]] = {}
-        signs: list[tuple[int, int, str, str]] = []
+        symbols: list[tuple[int, int, str, str]] = []
         columns, now = self.plan.columns, self.now_row
         lanes, first, last = set(columns.values()), self.visible.start, self.visible.stop - 1
         for arrow in self.arrows:
@@ -250,17 +250,17 @@ class Diagram:
             for x, row, dots in way.cells():
                 if first <= row <= last and x not in lanes:
                     cells[x, row] = cells.get((x, row), (0, ""))[0] | dots, inks[row > now]
-            signs += [(x, row, sign, inks[row > now]) for x, row, sign in way.signs]
+            symbols += [(x, row, symbol, inks[row > now]) for x, row, symbol in way.symbols]
             if arrow.fate is Fate.LOST:
                 self.losses.append((*way.end, message_label(arrow.message)))
         for (x, row), (dots, ink) in cells.items():
             self.put(x, self.y(row), chr(0x2800 + dots), ink, self.faint(row > now))
-        for x, row, sign, ink in signs:
+        for x, row, symbol, ink in symbols:
             if first <= row <= last:
-                self.arrow_signs.add(sign)
+                self.arrow_symbols.add(symbol)
             if first <= row <= last and x not in lanes:
                 self.put(
-                    x, self.y(row), sign, self.theme.bad_text if sign == "✕" else ink, BOLD | self.faint(row > now)
+                    x, self.y(row), symbol, self.theme.bad_text if symbol == "✕" else ink, BOLD | self.faint(row > now)
                 )
 
     def can_be_seen(self, arrow: Arrow) -> bool:
@@ -299,7 +299,7 @@ class Diagram:
         strong = relation in _STRONG
         ink = theme.gold_text if here else theme.ink if strong else theme.muted
         if self.position >= 0:
-            canvas.text(0, y, RELATION_SIGNS[relation], ink, "", extra | (BOLD if strong else 0))
+            canvas.text(0, y, RELATION_SYMBOLS[relation], ink, "", extra | (BOLD if strong else 0))
         canvas.text(2, y, self.times[place - self.top], theme.muted, "", extra)
         if moment.lane in self.plan.columns:
             self.paint_mark(place, relation, extra)
@@ -308,8 +308,8 @@ class Diagram:
         if self.plan.sentences:
             event = moment.event(self.position) if here else None
             words = self.words(moment)
-            said = (words.sentence, words.level) if event is None else (describe(event), event.importance())
-            self.sentence(y, *said, place, here, extra)
+            sentence, level = (words.sentence, words.level) if event is None else (describe(event), event.importance())
+            self.sentence(y, sentence, level, place, here, extra)
 
     def words(self, moment: Moment) -> Words:
         """Return the texts for the row of `moment`, from the cache if possible."""
@@ -329,12 +329,12 @@ class Diagram:
         name = str(row.moment.lane)
         x, future = plan.columns[name], self.is_future(place)
         words, term = self.words(row.moment), self.new_term(place)
-        sign = words.sign
-        if sign == "●" and relation is Relation.CONCURRENT and self.position >= 0:
-            sign = "○"
-        self.marks.add(sign)
-        ink = theme.bad_text if sign in "✕!" else theme.muted if future else theme.ink
-        self.canvas.text(x, y, sign, ink, "", extra | BOLD)
+        symbol = words.symbol
+        if symbol == "●" and relation is Relation.CONCURRENT and self.position >= 0:
+            symbol = "○"
+        self.marks.add(symbol)
+        ink = theme.bad_text if symbol in "✕!" else theme.muted if future else theme.ink
+        self.canvas.text(x, y, symbol, ink, "", extra | BOLD)
         at, left = self.words_at(place)
         if term is not None:
             taken = self.chip(at, y, term) + 1
@@ -352,9 +352,9 @@ class Diagram:
             at, left = self.words_at(place)
             chip = 0 if term is None else len(str(term)) + 1 + 2 * self.mono
             few = self.words(moment).few
-            said = words_that_fit(few, _room_for(few, left - chip))
+            label = words_that_fit(few, _room_for(few, left - chip))
             x = self.plan.columns[moment.lane]
-            self.places.written[place] = range(min(x, at) - 1, max(x + 2, at + chip + cell_len(said) + 1))
+            self.places.written[place] = range(min(x, at) - 1, max(x + 2, at + chip + cell_len(label) + 1))
 
     def words_at(self, place: int) -> tuple[int, int]:
         """Return the first column and the available width for the labels beside a row's symbol."""
@@ -415,14 +415,14 @@ class Diagram:
             letters = [cell[0] for cell in self.canvas.rows[self.y(row)]]
             free = next((at for at in range(x + 1, len(letters)) if not is_line(letters[at])), len(letters))
             room = free - x - 2
-            if said := next((it for it in (label, label.split()[0]) if cell_len(it) < room), ""):
-                self.write(x + 1, self.y(row), f" {said}", room, self.theme.muted)
+            if fitting := next((it for it in (label, label.split()[0]) if cell_len(it) < room), ""):
+                self.write(x + 1, self.y(row), f" {fitting}", room, self.theme.muted)
 
     def write(self, x: int, y: int, text: str, room: int, ink: str, attributes: int = 0) -> None:
         """Write a text over the arrows. If an arrow follows the text directly, put a space between them."""
-        said = fit(text, room)
-        after = self.canvas.rows[y][x + cell_len(said) : x + cell_len(said) + 1]
-        self.canvas.text(x, y, f"{said} " if said and after and is_line(after[0][0]) else said, ink, "", attributes)
+        label = fit(text, room)
+        after = self.canvas.rows[y][x + cell_len(label) : x + cell_len(label) + 1]
+        self.canvas.text(x, y, f"{label} " if label and after and is_line(after[0][0]) else label, ink, "", attributes)
 
     def sentence(self, y: int, text: str, level: int, place: int, here: bool, extra: int) -> None:
         theme, left = self.theme, self.plan.sentences
@@ -443,11 +443,11 @@ def _room_for(words: list[str], room: int) -> int:
 
 def words_that_fit(words: list[str], room: int) -> str:
     """Join as many labels as fit into `room` cells. Cut the first label if it is too long."""
-    said = fit(words[0], room) if words else ""
+    label = fit(words[0], room) if words else ""
     for more in words[1:]:
-        if cell_len(said) + cell_len(more) + 3 <= room:
-            said = f"{said} · {more}"
-    return said
+        if cell_len(label) + cell_len(more) + 3 <= room:
+            label = f"{label} · {more}"
+    return label
 
 
 def not_shown(missing: list[str]) -> str:

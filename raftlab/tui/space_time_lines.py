@@ -25,14 +25,14 @@ _LOST_AT: Final = (0.62, 0.5, 0.75, 0.38, 0.87, 0.25)
 class Way(Struct, frozen=True):
     """A straight line from `start` to `end`, both given as (column, row). A `broken` line is dashed.
 
-    Each item of `signs` is (column, row, symbol). Row 0 is the first row of the layout. A line can begin or end outside
-    the layout.
+    Each item of `symbols` is (column, row, symbol). Row 0 is the first row of the layout. A line can begin or end
+    outside the layout.
     """
 
     start: tuple[int, int]
     end: tuple[int, int]
     broken: bool
-    signs: tuple[tuple[int, int, str], ...]
+    symbols: tuple[tuple[int, int, str], ...]
 
     def cells(self) -> Iterable[tuple[int, int, int]]:
         """Yield the column, the row and the braille dots of each cell that the line crosses."""
@@ -57,8 +57,8 @@ def arrow_way(arrow: Arrow, places: Places, columns: Mapping[str, int]) -> Way |
         return Way((left, ends - 1 if sent is None else sent), (at, ends), False, ((at, ends, "✕"),))
     if arrow.fate is Fate.UNSENT and arrow.ends is not None:  # A short dashed line ends at the receiver.
         ends, stub = places.row_of(arrow.ends), _stub(target, source)
-        signs = (reached - step * stub, ends, "?"), (reached, ends, head)
-        return Way((reached - step * (stub - 1), ends), (reached, ends), True, signs)
+        symbols = (reached - step * stub, ends, "?"), (reached, ends, head)
+        return Way((reached - step * (stub - 1), ends), (reached, ends), True, symbols)
     if sent is None:
         return None
     if arrow.fate is Fate.UNSEEN:  # A short dashed line starts at the sender.

@@ -12,7 +12,7 @@ from raftlab.core.log import UNKNOWN
 from raftlab.core.widths import padded
 from raftlab.language import tr, tr_as
 from raftlab.scene.cells import BOLD
-from raftlab.tui.pane import Line, Said
+from raftlab.tui.pane import Line, Piece
 from raftlab.view.message_words import entry_text
 from raftlab.view.node_words import node_facts
 
@@ -89,17 +89,17 @@ def _runs(changes: list[EntryChange]) -> Iterable[list[EntryChange]]:
 
 
 def _entry_line(where: str, fate: str, old: str, new: str) -> Line:
-    head = Said(f"  {where}  ", "muted")
+    head = Piece(f"  {where}  ", "muted")
     if fate == "added":
-        return head, Said(f"+ {new}", "ink", BOLD)
+        return head, Piece(f"+ {new}", "ink", BOLD)
     if fate == "removed":
-        return head, Said(f"- {old}  " + tr_as("entry", "removed"), "bad_text")
+        return head, Piece(f"- {old}  " + tr_as("entry", "removed"), "bad_text")
     return (
         head,
-        Said(f"{old}", "bad_text"),
-        Said(" → ", "muted"),
-        Said(new, "ink", BOLD),
-        Said("  " + tr_as("entry", "overwritten"), "bad_text"),
+        Piece(f"{old}", "bad_text"),
+        Piece(" → ", "muted"),
+        Piece(new, "ink", BOLD),
+        Piece("  " + tr_as("entry", "overwritten"), "bad_text"),
     )
 
 
@@ -119,15 +119,15 @@ def node_lines(old: Node | None, new: Node) -> list[Line]:
         lines += entry_lines(entry_changes(old.log, new.log))
     elif old is None and new.log is not UNKNOWN:
         lines += entry_lines([EntryChange(entry.index, None, entry) for entry in new.log])
-    return [(Said(new.name, "gold_text", BOLD),), *lines] if lines else []
+    return [(Piece(new.name, "gold_text", BOLD),), *lines] if lines else []
 
 
 def _field_line(head: str, old: str, new: str) -> Line:
     if not old:
-        return Said(head, "muted"), Said(f"+ {new}", "ink", BOLD)
+        return Piece(head, "muted"), Piece(f"+ {new}", "ink", BOLD)
     if not new:
-        return Said(head, "muted"), Said(f"- {old}", "bad_text")
-    return Said(head, "muted"), Said(old, "muted"), Said(" → ", "muted"), Said(new, "ink", BOLD)
+        return Piece(head, "muted"), Piece(f"- {old}", "bad_text")
+    return Piece(head, "muted"), Piece(old, "muted"), Piece(" → ", "muted"), Piece(new, "ink", BOLD)
 
 
 def cluster_lines(old: Cluster, new: Cluster) -> list[Line]:
@@ -139,11 +139,11 @@ def cluster_lines(old: Cluster, new: Cluster) -> list[Line]:
     links = [(f"{one} → {other}", tr_as("link", "cut")) for one, other in sorted(now - was)]
     links += [(f"{one} → {other}", tr_as("link", "repaired")) for one, other in sorted(was - now)]
     if links:
-        found.append((Said(tr("links"), "gold_text", BOLD),))
-        found += [(Said(f"  {link}  ", "muted"), Said(state, "ink", BOLD)) for link, state in links]
+        found.append((Piece(tr("links"), "gold_text", BOLD),))
+        found += [(Piece(f"  {link}  ", "muted"), Piece(state, "ink", BOLD)) for link, state in links]
     gone, come = old.flights.keys() - new.flights.keys(), new.flights.keys() - old.flights.keys()
     if gone or come:
-        found.append((Said(tr("network"), "gold_text", BOLD),))
+        found.append((Piece(tr("network"), "gold_text", BOLD),))
         found.append(_field_line(f"  {tr('messages in flight')}  ", str(len(old.flights)), str(len(new.flights))))
     return found
 

@@ -9,7 +9,7 @@ from raftlab.core.errors import LessonError
 from raftlab.language import tr
 from raftlab.scene.cells import BOLD
 from raftlab.tui.cells import REVERSE
-from raftlab.tui.pane import Line, Said
+from raftlab.tui.pane import Line, Piece
 from raftlab.tui.prose import prose
 from raftlab.tutor.course import lesson_after
 from raftlab.view.markdown import without_buttons
@@ -32,7 +32,7 @@ def _reply(controls: LessonControls) -> list[Line]:
         lines += [(), *prose(without_buttons(hint), "muted")]
     if reply := controls.reply():
         right, title, words, where = reply
-        lines += [(), *([(Said(title, "ink" if right else "bad_text", BOLD),)] if title else [])]
+        lines += [(), *([(Piece(title, "ink" if right else "bad_text", BOLD),)] if title else [])]
         lines += prose(without_buttons(words))
         if where:
             lines += [(), *prose(where, "muted")]
@@ -76,5 +76,5 @@ def _answers(controls: LessonControls) -> list[Line]:
         else:
             sign = "✓ " if right and not marked else ""
             ink, attributes = "ink", BOLD | REVERSE if marked or right else 0
-        found.append((Said(f" {place + 1}  {sign}", ink, attributes | BOLD), *prose(label, ink, attributes)[0]))
+        found.append((Piece(f" {place + 1}  {sign}", ink, attributes | BOLD), *prose(label, ink, attributes)[0]))
     return found

@@ -56,7 +56,7 @@ class Findings:
         steps = (tag("li", self._step(number, it, position)) for number, it in enumerate(finding.steps, 1))
         main, *less_important = diagnosis.findings
         others = self._list([it for it in less_important if it is not finding])
-        story = (
+        texts = (
             headline(finding.headline, self._reveals),
             tag("p.effect", _words(finding.effect)),
             self.ending(),
@@ -70,7 +70,7 @@ class Findings:
         copy = tag("button", tr("Copy the command"), data_copy=diagnosis.write_command)
         test = bool(diagnosis.write_test) and tag("p.muted.write-test", _words(diagnosis.write_test), " ", copy)
         advice = bool(finding.do_first) and _advice(*finding.do_first, to_main=to_main, over=next_step(diagnosis))
-        return tag("section.finding", tag("div", story), advice, finding is main and test)
+        return tag("section.finding", tag("div", texts), advice, finding is main and test)
 
     def _list(self, findings: list[Finding]) -> list[Element]:
         """Return links in time order. If nobody can write, the most important link comes first instead.

@@ -25,14 +25,15 @@ _PLACES: Final = Places(
 """This layout has room for two entries or one bar. The node in front of the entries is not visible."""
 _FIRST: Final = Cell(1, 1, "x=1", "committed")
 _SECOND: Final = Cell(2, 1, "y=2", "committed", starts_term=False)
-_Signs = dict[str, tuple[Row | Cell | Bar, ...]]
+_Symbols = dict[str, tuple[Row | Cell | Bar, ...]]
 
 
 def legend(browser: Browser, lesson: Lesson) -> Element:
     """Return a button and the legend that it opens. The browser opens and closes the legend without calling Python."""
-    signs: _Signs = {
+    symbols: _Symbols = {
         tr("A **circle** is a node. A leader has a crown."): (Row("n1", "leader", term=1), Row("n2", term=1)),
-        **({} if lesson.hides_terms else _signs_of_elections()),  # Further down, a low screen would hide these signs.
+        # Further down, a low screen would hide these symbols.
+        **({} if lesson.hides_terms else _symbols_of_elections()),
         tr("A **grey crown** marks an old leader. Another node has won a later election."): (Row("n1", "old", term=1),),
         tr("The **boxes** beside a node are the entries of its log. The number above an entry is its index."): (
             _FIRST,
@@ -60,18 +61,18 @@ def legend(browser: Browser, lesson: Lesson) -> Element:
     }
     if any(it.parameters.pre_vote for it in lesson.clusters.values()):
         asking = tr("A node with a **dashed ring** asks the others whether they would vote for it (PreVote).")
-        signs[asking] = (Row("n2", "candidate", term=1, is_pre_candidate=True),)
+        symbols[asking] = (Row("n2", "candidate", term=1, is_pre_candidate=True),)
     if any(it.histories for it in lesson.clusters.values()):
         old = tr("Some clusters start with old logs. Their entries are dashed until we see a commit.")
-        signs[old] = (replace(_FIRST, state="waiting"),)
+        symbols[old] = (replace(_FIRST, state="waiting"),)
     if not lesson.has_simple_commits:
-        signs |= _rare_signs()
+        symbols |= _rare_symbols()
     title = tag("h2", tr("How to read the picture of a Raft cluster"))
     close = tag("button.button", tr("Close"), popovertarget="legend")
     area = (-12, -20, _PLACES.width + 24, 220)  # A crown and a ring need room around their node.
     rows = (
-        tag("div", picture(partial(_sign, browser.theme, parts, lesson.hides_terms), area, ""), tag("p", inline(words)))
-        for words, parts in signs.items()
+        tag("div", picture(partial(_drawn, browser.theme, parts, lesson.hides_terms), area, ""), tag("p", inline(it)))
+        for it, parts in symbols.items()
     )
     return tag(
         "div",
@@ -80,7 +81,7 @@ def legend(browser: Browser, lesson: Lesson) -> Element:
     )
 
 
-def _signs_of_elections() -> _Signs:
+def _symbols_of_elections() -> _Symbols:
     return {
         tr(
             "The **colour and small number of a node** show its term. Each election starts a higher term."
@@ -97,7 +98,7 @@ def _signs_of_elections() -> _Signs:
     }
 
 
-def _rare_signs() -> _Signs:
+def _rare_symbols() -> _Symbols:
     return {
         tr("An empty **dashed circle** without a crown is a node that isn't a voter."): (
             Row("n2", term=1, is_learner=True),
@@ -109,7 +110,7 @@ def _rare_signs() -> _Signs:
 
 
 @cache
-def _sign(theme: Theme, parts: tuple[Row | Cell | Bar, ...], without_terms: bool) -> Frame:
+def _drawn(theme: Theme, parts: tuple[Row | Cell | Bar, ...], without_terms: bool) -> Frame:
     """Return the shapes of some nodes, entries or bars, side by side."""
     shapes = []
     for place, part in enumerate(parts):

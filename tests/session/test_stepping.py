@@ -141,7 +141,7 @@ def test_a_listing_keeps_what_meets_the_criteria_and_weighs_enough() -> None:
     ]
     assert list(listing.positions) == expected
     assert expected
-    assert Listing(timeline, Criteria()).words == ""
+    assert Criteria().words == ""
 
 
 def test_a_trail_is_forgotten_when_somebody_went_elsewhere() -> None:

@@ -31,9 +31,9 @@ def test_signs_stand_beside_the_events() -> None:
     bench.notes.put(place + 1, 0)
     bench.mark = place
 
-    assert [bench.signs(at) for at in (place - 1, place, place + 1)] == ["", "⚑✎●", "✎"]
+    assert [bench.symbols(at) for at in (place - 1, place, place + 1)] == ["", "⚑✎●", "✎"]
     breakpoint.enabled = False
-    assert bench.signs(place) == "⚑✎"
+    assert bench.symbols(place) == "⚑✎"
 
 
 def test_the_marks_of_the_overview_follow_what_is_enabled_and_found() -> None:

@@ -13,7 +13,7 @@ from raftlab.session.text_search import TextSearch
 from raftlab.trace import Timeline, TraceHeader
 from raftlab.trace.codec import VERSION
 from raftlab.trace.query import Query
-from raftlab.tui.pane import Said
+from raftlab.tui.pane import Piece
 from raftlab.tui.prose import flow, prose
 from raftlab.tui.state_diff import cluster_lines
 from raftlab.view.node_words import node_facts
@@ -117,8 +117,8 @@ def test_a_source_without_a_clock_takes_only_numbers() -> None:
 def test_prose_has_strong_words_code_and_items() -> None:
     lines = prose("A **majority** of `5`:\nis 3.\n\n- one\n- two")
 
-    assert lines[0][1] == Said("majority", "ink", BOLD)
-    assert lines[0][3] == Said("5", "gold_text")
+    assert lines[0][1] == Piece("majority", "ink", BOLD)
+    assert lines[0][3] == Piece("5", "gold_text")
     assert "".join(said.text for said in lines[0]) == "A majority of 5: is 3."
     assert [line[0].text for line in lines[2:]] == ["• one", "• two"]
 

@@ -9,7 +9,7 @@ from textual.widgets import Static
 from raftlab.session.menus import Option
 from raftlab.tui.chooser import Chooser, RowAction
 from raftlab.tui.modal import Modal
-from raftlab.tui.pane import Pane, Said
+from raftlab.tui.pane import Pane, Piece
 from tests.tui.screens import SMALL, showing, words_in
 
 
@@ -28,7 +28,7 @@ async def test_the_arrow_beside_a_full_line_covers_nothing_and_looks_like_no_lab
         await pilot.pause()
         pane = app.screen.query_one(Pane)
         text = "节" * (pane.size.width // 2 - 1)
-        pane.show_lines([(Said(text),)] * 3)
+        pane.show_lines([(Piece(text),)] * 3)
 
         assert words_in(app, "#box-lines").replace(" ", "") == f"{text}↓"
         assert pane.canvas.rows[0][-1][2] == pane.canvas.rows[0][0][2]

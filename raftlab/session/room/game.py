@@ -388,8 +388,8 @@ class Game:
             undo = tr('To act again, use "Undo my last action".')
             text = undo if has_ended(player) else tr("First watch what your last action does.")
         # The actions disappear only when the player can see why.
-        is_told = experiment is _OWN or is_last(player) or any(it < player.beat for it in experiment.surprises)
-        can_act = not (self.run.broken and is_told)
+        is_explained = experiment is _OWN or is_last(player) or any(it < player.beat for it in experiment.surprises)
+        can_act = not (self.run.broken and is_explained)
         panel = Panel("running", _numbered(experiment), text, note=experiment.about * can_act, can_act=can_act)
         is_over = self.run.broken or (left == [] and not self.run.is_paused)
         if not (has_ended(player) if is_over else is_last(player)) or caption_waits(player):

@@ -118,20 +118,20 @@ class SecretRun:
             _give(lane, command, number * _TURN_US)
             broken = _problems(timeline, start, checked)
             stop = broken[0][0] + 1 if broken else len(timeline)
-            told = step_beats(timeline, start, stop)
-            if told and not broken:  # A broken run stops before the election has a result.
-                _tell_lost_election(told[0], timeline.events(start))
+            new = step_beats(timeline, start, stop)
+            if new and not broken:  # A broken run stops before the election has a result.
+                _name_lost_election(new[0], timeline.events(start))
             is_alone = sum(it.status is UP for it in lane.state().nodes.values()) == 1
-            if told and is_alone and isinstance(command, SetTimer | Propose) and not told[0].reason:
-                told[0].reason = tr("Only 1 of 3 nodes runs. That is not a majority.")
-            if told and is_solved and isinstance(command, Restart):
-                told[0].reason = _vote_after_restart(timeline, start, command.node) or told[0].reason
-            told = [it for beat in told for it in (*_on_its_way(timeline, beat), beat)]
-            if is_paused and (checks := [at for at, it in enumerate(told) if "check" in it.facts]):
-                beats += told[: checks[0] + 1]
+            if new and is_alone and isinstance(command, SetTimer | Propose) and not new[0].reason:
+                new[0].reason = tr("Only 1 of 3 nodes runs. That is not a majority.")
+            if new and is_solved and isinstance(command, Restart):
+                new[0].reason = _vote_after_restart(timeline, start, command.node) or new[0].reason
+            new = [it for beat in new for it in (*_on_its_way(timeline, beat), beat)]
+            if is_paused and (checks := [at for at, it in enumerate(new) if "check" in it.facts]):
+                beats += new[: checks[0] + 1]
                 break
             before = timeline.state(start - 1)
-            beats += told or [_beat(lane, _quiet_words(command, before), _quiet_reason(command, before))]
+            beats += new or [_beat(lane, _quiet_words(command, before), _quiet_reason(command, before))]
             if not broken:
                 beats += _commit_news(timeline, max(start, beats[-1].position + 1))
                 beats += [_beat(lane, *words) for words in dict.fromkeys(unanswered_reads(timeline, start))]
@@ -259,15 +259,15 @@ def _on_its_way(timeline: Timeline, beat: Beat) -> Iterator[Beat]:
 def _commit_news(timeline: Timeline, start: int) -> Iterator[Beat]:
     """Yield a beat if followers hear of a commit after `start`. Otherwise their entries would fill without a reason."""
     events = enumerate(timeline.events(start), start)
-    told = {at: timeline.state(at).nodes[str(it.node)] for at, it in events if isinstance(it, CommitAdvanced)}
-    told = {at: it for at, it in told.items() if it.leader != it.name}
-    if told and (leader := told[max(told)].leader):
-        names = listed(sorted({it.name for it in told.values()}))
+    followers = {at: timeline.state(at).nodes[str(it.node)] for at, it in events if isinstance(it, CommitAdvanced)}
+    followers = {at: it for at, it in followers.items() if it.leader != it.name}
+    if followers and (leader := followers[max(followers)].leader):
+        names = listed(sorted({it.name for it in followers.values()}))
         sentence = tr("{leader} tells {names} of the commit.", leader=leader, names=names)
-        yield Beat("own", max(told), timeline.time_of(max(told)), {}, sentence=sentence)
+        yield Beat("own", max(followers), timeline.time_of(max(followers)), {}, sentence=sentence)
 
 
-def _tell_lost_election(beat: Beat, events: list[Event]) -> None:
+def _name_lost_election(beat: Beat, events: list[Event]) -> None:
     """If the beat shows an election without a win, say so. The result appears after the messages arrive."""
     winners = {it.node for it in events if isinstance(it, BecameLeader)}
     for it in events:

@@ -108,7 +108,7 @@ class Trial:
     def panel(self) -> Panel:
         """Return what the screen shows now."""
         if self._players and not self._searches_again:
-            return self._story_with_rule(self._players[1]) if self._is_on else self._story(self._players[0])
+            return self._run_with_rule(self._players[1]) if self._is_on else self._run_without_rule(self._players[0])
         if self._search:
             return self._searching(self._search)
         options = [
@@ -158,7 +158,7 @@ class Trial:
         stage = "searching" if result is None else "searched"
         return Panel(stage, self._title, text, news, buttons, self._switch())
 
-    def _story(self, player: Player) -> Panel:
+    def _run_without_rule(self, player: Player) -> Panel:
         text, news = tr("Your prediction: {symptom}", symptom=content().symptoms[self._guess]), ""
         main = Button(tr("Next"), partial(step_on, player), "enter")
         if is_last(player):
@@ -176,7 +176,7 @@ class Trial:
         panel = Panel(stage, self._title, "", news, buttons, self._switch(), player=player, note=text, harm=harm)
         return replace(panel, look="verdict") if is_last(player) and not news else panel
 
-    def _story_with_rule(self, player: Player) -> Panel:
+    def _run_with_rule(self, player: Player) -> Panel:
         note, news = tr("You see the same run again. But now the nodes follow the rule."), ""
         main = Button(tr("Next"), partial(step_on, player), "enter")
         if player.beat == self._first_beat > 0:

@@ -22,7 +22,7 @@ from raftlab.scene.cells import BOLD
 from raftlab.session.clock import full_time, row_time
 from raftlab.session.debug_view import line_of, words_of
 from raftlab.tui.debug.tools import break_options, detail, note_lines, watch_options
-from raftlab.tui.pane import Line, Said
+from raftlab.tui.pane import Line, Piece
 from raftlab.tui.state_diff import cluster_lines
 from raftlab.view.describe import section
 from raftlab.view.node_words import log_words, node_facts, without_guesses
@@ -49,7 +49,7 @@ LABELS: Final = {
 
 
 def _muted(text: str) -> list[Line]:
-    return [(Said(text, "muted"),)]
+    return [(Piece(text, "muted"),)]
 
 
 # -- the diagnosis ------------------------------------------------------------------------------------------------
@@ -61,7 +61,7 @@ def diagnosis(view: View) -> list[Line]:
     if found is None:
         return _muted(tr("There is no diagnosis for this run."))
     headline = id_warning(found.findings[:1]) or found.headline
-    lines: list[Line] = [(Said(headline, "ink", BOLD),)]
+    lines: list[Line] = [(Piece(headline, "ink", BOLD),)]
     is_recording, broken = view.timeline.header.source == OWN_RAFT, view.timeline.postings("InvariantBroken")
     if is_recording and isinstance(view.event, InvariantBroken) and view.position > broken[0]:
         rule = RULES.get(view.event.invariant)
@@ -76,22 +76,22 @@ def diagnosis(view: View) -> list[Line]:
     for finding in found.findings[:1]:
         for number, step in enumerate(finding.steps, 1):
             text = f"{number}  {step.when}  {step.text}  {line_name(view.timeline, step.file, step.line)}"
-            lines.append((Said(text, "ink", BOLD if step.event == view.position else 0),))
+            lines.append((Piece(text, "ink", BOLD if step.event == view.position else 0),))
         lines += _muted(sentences(finding.effect, found.ending, found.remarks))
         lines.append(())
         for number, (action, head) in enumerate(numbered(finding.do_first)):
             head = head.removeprefix("1. ")  # The numbered steps follow the first advice.
-            advice: list[Line] = [(Said(head + labelled(action, number, is_over=found.is_over), "gold_text", BOLD),)]
+            advice: list[Line] = [(Piece(head + labelled(action, number, is_over=found.is_over), "gold_text", BOLD),)]
             advice[:0] = _muted(next_step(found)) if found.is_over and not number else []
             advice += _muted(action.note) if action.note else []
             advice += _muted(action.risk) if action.risk else []
-            advice += [(Said(row, "ink", BOLD),) for row in action.command.splitlines()]
+            advice += [(Piece(row, "ink", BOLD),) for row in action.command.splitlines()]
             advice += _muted(action.reason) if action.reason else []
             place = len(lines) if number else top
             lines[place:place] = advice
         lines += _muted(found.write_test) if found.write_test else []
     others = (id_warning([it]) or it.headline for it in found.findings[1:])
-    return lines + [(Said(tr("Also found: {headline}", headline=it), "ink", BOLD),) for it in others]
+    return lines + [(Piece(tr("Also found: {headline}", headline=it), "ink", BOLD),) for it in others]
 
 
 def line_name(timeline: Timeline, file: str, line: int) -> str:
@@ -104,7 +104,7 @@ def line_name(timeline: Timeline, file: str, line: int) -> str:
 def warning(view: View) -> list[Line]:
     """Return a line that warns of wrong names, if a process has the ID of another node."""
     text = id_warning(view.diagnosis.findings) if view.diagnosis else ""
-    return [(Said(text, "gold_text", BOLD),)] if text else []
+    return [(Piece(text, "gold_text", BOLD),)] if text else []
 
 
 # -- why ----------------------------------------------------------------------------------------------------------
@@ -123,20 +123,20 @@ def why(view: View) -> list[Line]:
         lines += [(), *_muted(tr("The trace names no earlier event as the cause of this event."))]
     effects = view.effects
     if effects:
-        lines += [(), (Said(tr("It led to"), "muted"),), *(_event(view.timeline, place) for place in effects)]
+        lines += [(), (Piece(tr("It led to"), "muted"),), *(_event(view.timeline, place) for place in effects)]
     return lines
 
 
 def _proof(timeline: Timeline, position: int, text: str) -> Line:
     when, origin = row_time(timeline.time_of(position), timeline.header.unit), timeline.origin(position)
     place = f"  {line_name(timeline, origin.file, origin.line)}" if origin else ""
-    return Said(f"{when}  ", "muted"), Said(shown(text).replace("`", "")), Said(place, "muted")
+    return Piece(f"{when}  ", "muted"), Piece(shown(text).replace("`", "")), Piece(place, "muted")
 
 
 def _event(timeline: Timeline, position: int, words: str = "", *, is_here: bool = False) -> Line:
     event = timeline.event(position)
-    when = Said(f"{row_time(event.at_us, timeline.header.unit):>9}  ", "muted")
-    return when, Said(words_of(event), "ink", BOLD if is_here else 0), Said(f"  ({words})" if words else "", "muted")
+    when = Piece(f"{row_time(event.at_us, timeline.header.unit):>9}  ", "muted")
+    return when, Piece(words_of(event), "ink", BOLD if is_here else 0), Piece(f"  ({words})" if words else "", "muted")
 
 
 # -- a node -------------------------------------------------------------------------------------------------------
@@ -154,10 +154,10 @@ def node(view: View) -> list[Line]:
     others = "   " + tr(
         "keys 1 to {last}: choose a node (1 is {first}) · 0: the event's node", last=len(names), first=names[0]
     )
-    lines: list[Line] = [(Said(found.name, "ink", BOLD), Said(others, "muted"))]
-    lines += [(Said(f"{padded(field, width)}  ", "muted"), Said(value)) for field, value in facts.items()]
+    lines: list[Line] = [(Piece(found.name, "ink", BOLD), Piece(others, "muted"))]
+    lines += [(Piece(f"{padded(field, width)}  ", "muted"), Piece(value)) for field, value in facts.items()]
     if found.log is not UNKNOWN and len(found.log):
-        lines += [(), (Said(tr("log, newest first"), "muted", BOLD),), *((Said(line),) for line in log_words(found))]
+        lines += [(), (Piece(tr("log, newest first"), "muted", BOLD),), *((Piece(line),) for line in log_words(found))]
     missing = tr_as("list", ", ").join(word for part, word in PARTS.items() if part not in view.timeline.header.knows)
     return [*lines, (), *_muted(tr("These files don't show: {missing}.", missing=missing))] if missing else lines
 
@@ -178,7 +178,7 @@ def diff(view: View) -> list[Line]:
             title = tr("from event {first:,} (the mark) to event {last:,} (here)", first=first, last=last)
         else:
             title = tr("from event {first:,} (here) to event {last:,} (the mark)", first=first, last=last)
-        head: list[Line] = [(Said(title, "ink", BOLD),), ()]
+        head: list[Line] = [(Piece(title, "ink", BOLD),), ()]
         return head + (_changes(timeline, first, last) or _muted(tr("Nothing is different.")))
     if position < 0:
         return _muted(tr("Nothing has changed yet."))
@@ -227,7 +227,12 @@ def line(view: View) -> list[Line]:
         if '"boot": ' in text
         else []
     )
-    return [*((Said(f"{padded(name, 5)}  ", "muted"), Said(value)) for name, value in facts), (), (Said(text),), *note]
+    return [
+        *((Piece(f"{padded(name, 5)}  ", "muted"), Piece(value)) for name, value in facts),
+        (),
+        (Piece(text),),
+        *note,
+    ]
 
 
 DETAILS: Final[dict[str, Callable[[View], list[Line]]]] = {

@@ -161,8 +161,8 @@ class EventList(Cells):
         elif is_cause:
             for line_y in range(y, y + len(lines)):
                 canvas.text(0, line_y, "┃", palette.lines[hue(view.term)], style=BOLD)
-        if signs := view.workbench.signs(position):
-            canvas.text(1, y, signs[-1], ink if ground else palette.gold, style=BOLD)
+        if symbols := view.workbench.symbols(position):
+            canvas.text(1, y, symbols[-1], ink if ground else palette.gold, style=BOLD)
         faint = palette.muted if level > NOISE or is_cause else palette.slot
         if when != before or is_chosen:
             canvas.text(2, y, when.rjust(left - 3), ink if ground else faint)

@@ -109,7 +109,7 @@ class DebugScreen(Screen[None]):
         self._node: str | None = None
         self._moments: tuple[tuple[object, ...], Moments] | None = None
         self._jumped_from: int | None = None
-        self._said = ""
+        self._message = ""
         self._shown = session.position
         self._is_settled = False
         self._wants_end: int | None = None  # The position after the user pressed End during loading.
@@ -167,7 +167,7 @@ class DebugScreen(Screen[None]):
             return "" if is_broken == ("broken" in action) else None
         return ""
 
-    def signs(self) -> Iterator[tuple[str, str]]:
+    def symbols(self) -> Iterator[tuple[str, str]]:
         """Yield this screen's own symbols for the help window, each with its meaning."""
         yield "─ n1 ─", tr("time scale: in this time, n1 leads")
         yield "▼ / !", tr("time scale: now, a cut, a broken rule")
@@ -175,7 +175,7 @@ class DebugScreen(Screen[None]):
             yield tr("filled"), tr("an entry up to its node's own commit index")
             yield tr("dashed"), tr("an entry after its node's own commit index")
 
-    def unused_signs(self) -> list[str]:
+    def unused_keys(self) -> list[str]:
         """Return the keys that the help window leaves out, because they work only in a simulation."""
         return [] if self.session.lane.can_fork else ["K", "w"]
 
@@ -338,10 +338,10 @@ class DebugScreen(Screen[None]):
                 if timeline.header.source == LIVE_ETCD and self._follow is None and self.session.position <= 0:
                     # Skip the events in which the nodes start, and go to the user's first command.
                     self.session.seek(min(timeline.postings("CommandGiven"), default=self.session.position))
-            elif self._opened is not None and len(timeline) > LONGEST and not self._said:
-                self._said = tr("This trace is too long to diagnose here. Use `raftlab diagnose`.")
+            elif self._opened is not None and len(timeline) > LONGEST and not self._message:
+                self._message = tr("This trace is too long to diagnose here. Use `raftlab diagnose`.")
             if moved := workbench.notes.settle(timeline):
-                self._said = tr_count(
+                self._message = tr_count(
                     "raftlab moved {count} note, because the events have changed.",
                     "raftlab moved {count} notes, because the events have changed.",
                     moved,
@@ -364,7 +364,7 @@ class DebugScreen(Screen[None]):
             else line_name(timeline, origin.file, origin.line)
         )
         note = self.workbench.notes.at(view.position)
-        said = (
+        notes = (
             f"{place}   {short_time(view.event.at_us, unit)}",
             "" if note is None else f"✎ {note.text or tr('bookmark')}",
             "" if note is None else written_for(note, timeline),
@@ -372,7 +372,7 @@ class DebugScreen(Screen[None]):
             self.workbench.breakpoints.hit_words(view.position),
         )
         cluster = with_voters(view.cluster, view.diagnosis.missing if view.diagnosis else ())
-        return self._moments[1].scene(view.position, view.sentence, join(said, "   "), cluster)
+        return self._moments[1].scene(view.position, view.sentence, join(notes, "   "), cluster)
 
     def _show_detail(self, view: View) -> None:
         if self.front not in self.tabs:
@@ -453,15 +453,15 @@ class DebugScreen(Screen[None]):
 
     def say(self, message: str) -> None:
         """Show a message in the last line of the screen."""
-        self._said = message
+        self._message = message
         self._show_foot()
 
     def _show_foot(self) -> None:
         search, timeline = self.searches.search, self.session.timeline
         if search is not None:
             words = search.words
-        elif self._said:
-            words = self._said
+        elif self._message:
+            words = self._message
         elif self._is_loading:
             words = tr("loading {progress:.0%}", progress=timeline.progress)
         elif self.event_index.behind:
@@ -477,7 +477,7 @@ class DebugScreen(Screen[None]):
         here = self.session.position
         if abs(position - here) > 1:
             self._jumped_from = here
-        self._said = ""
+        self._message = ""
         self.session.playing = False
         with self.catching_trace_errors():
             self.session.seek(position)
@@ -486,7 +486,7 @@ class DebugScreen(Screen[None]):
     def action_step(self, way: int) -> None:
         self.session.playing = False
         moved = self.session.step() if way > 0 else self.session.step_back()
-        self._said = "" if moved else tr("This is the last event.") if way > 0 else tr("There is no earlier event.")
+        self._message = "" if moved else tr("This is the last event.") if way > 0 else tr("There is no earlier event.")
         self.update_views()
 
     def action_over(self, way: int) -> None:
@@ -569,7 +569,7 @@ class DebugScreen(Screen[None]):
         self._wants_end = self.session.position if way > 0 and self._is_loading else None
 
     def action_play(self) -> None:
-        self.session.playing, self._said = not self.session.playing, ""
+        self.session.playing, self._message = not self.session.playing, ""
         self.update_views()
 
     def action_speed(self, way: int) -> None:
@@ -583,7 +583,7 @@ class DebugScreen(Screen[None]):
         """Stop searching or playing. If neither is going on, clear the filter of the list."""
         if not (self.searches.stop() or self.session.playing) and self.workbench.criteria is not None:
             self.workbench.criteria = None
-        self.session.playing, self._said = False, ""
+        self.session.playing, self._message = False, ""
         self.update_views()
 
     # -- details and the list -------------------------------------------------------------------------------------

@@ -22,7 +22,7 @@ if TYPE_CHECKING:
     from raftlab.session.debug_view import View
     from raftlab.view.overview import Span
 
-SIGNS: Final = {"crash": "×", "partition": "/", "cut": "/", "broken": "!"}
+SYMBOLS: Final = {"crash": "×", "partition": "/", "cut": "/", "broken": "!"}
 """The symbol for each kind of fault. Other kinds of events get no symbol, so the scale stays readable."""
 WORDS: Final = {
     "▼": tr_as("scale", "now"), "!": tr_as("scale", "broken"), "×": tr_as("scale", "down"),
@@ -74,18 +74,18 @@ class TimeScale(Cells):
         for span in overview.spans:
             if span.term is not None:
                 self._span(canvas, view, span)
-        self._signs(canvas, view, view.workbench.break_times(), "●", palette.gold)
-        self._signs(canvas, view, (note.at_us for note in view.workbench.notes), "✎", palette.gold)
+        self._symbols(canvas, view, view.workbench.break_times(), "●", palette.gold)
+        self._symbols(canvas, view, (note.at_us for note in view.workbench.notes), "✎", palette.gold)
         last = (it for it, where in view.down if isinstance(it, NodeCrashed) and where.stop == len(view.timeline))
         # Add the crashes of nodes that stay down until the end. `_faults` has all other crashes.
-        crashes = {self._x(view, it.at_us): SIGNS["crash"] for it in last}
-        signs = sorted((crashes | self._faults(view) | {self._x(view, view.now_us): "▼"}).items())
-        for x, sign in signs:
-            canvas.text(x, 0, sign, palette.ink if sign == "▼" else palette.bad, style=BOLD)
-        for sign, word in WORDS.items():
+        crashes = {self._x(view, it.at_us): SYMBOLS["crash"] for it in last}
+        symbols = sorted((crashes | self._faults(view) | {self._x(view, view.now_us): "▼"}).items())
+        for x, symbol in symbols:
+            canvas.text(x, 0, symbol, palette.ink if symbol == "▼" else palette.bad, style=BOLD)
+        for symbol, word in WORDS.items():
             width = cell_len(word) + 3  # The word is nearer to its own symbol than to the next one.
-            right = ((x + 1, x + 2) for x, it in signs if it == sign and x + width < canvas.width)
-            left = ((x - width, x - width + 2) for x, it in signs if it == sign and x >= width)
+            right = ((x + 1, x + 2) for x, it in symbols if it == symbol and x + width < canvas.width)
+            left = ((x - width, x - width + 2) for x, it in symbols if it == symbol and x >= width)
             if x := next((x for start, x in (*right, *left) if canvas.is_free(start, 0, width)), 0):
                 canvas.text(x, 0, word, palette.muted)
         self._times(canvas, view)
@@ -98,8 +98,8 @@ class TimeScale(Cells):
         """
         key = (len(view.event_index.overview.marks), self._bounds(view), self.size.width)
         if self._found[0] != key:
-            marks = (mark for mark in view.event_index.overview.marks if mark.kind in SIGNS)
-            self._found = key, {self._x(view, mark.at_us): SIGNS[mark.kind] for mark in marks}
+            marks = (mark for mark in view.event_index.overview.marks if mark.kind in SYMBOLS)
+            self._found = key, {self._x(view, mark.at_us): SYMBOLS[mark.kind] for mark in marks}
         return self._found[1]
 
     def _span(self, canvas: Canvas, view: View, span: Span) -> None:
@@ -119,9 +119,9 @@ class TimeScale(Cells):
                 canvas.text(left + 1, 1, words, palette.on_fills[term])
                 break
 
-    def _signs(self, canvas: Canvas, view: View, times: Iterable[int], sign: str, ink: str) -> None:
+    def _symbols(self, canvas: Canvas, view: View, times: Iterable[int], symbol: str, ink: str) -> None:
         for x in {self._x(view, time_us) for time_us in times}:
-            canvas.text(x, 0, sign, ink, style=BOLD)
+            canvas.text(x, 0, symbol, ink, style=BOLD)
 
     def _times(self, canvas: Canvas, view: View) -> None:
         """Draw the time labels at round values, such as whole seconds."""

@@ -17,7 +17,7 @@ from raftlab.session.hit_search import HitSearch
 from raftlab.session.notes import Note, fits, note_for
 from raftlab.tui.chooser import Chooser, Option, RowAction
 from raftlab.tui.fitting import join
-from raftlab.tui.pane import Line, Said
+from raftlab.tui.pane import Line, Piece
 from raftlab.tui.prompt import Prompt
 from raftlab.view.clauses import followed_by, one_after_another
 from raftlab.view.describe import describe
@@ -50,9 +50,9 @@ def detail(options: Sequence[Option], hint: str) -> list[Line]:
     """Return the lines of a tab: a line for each option, and then the hint."""
     width = max((cell_len(option.label) for option in options), default=0)
     rows: list[Line] = [
-        (Said(padded(option.label, width), "ink", BOLD), Said(f"  {option.note}", "muted")) for option in options
+        (Piece(padded(option.label, width), "ink", BOLD), Piece(f"  {option.note}", "muted")) for option in options
     ]
-    return [*rows, *([()] if rows else []), (Said(hint, "muted"),)]
+    return [*rows, *([()] if rows else []), (Piece(hint, "muted"),)]
 
 
 class Breaks:
@@ -316,9 +316,9 @@ class Notes:
     def _put(self, note: Note, text: str) -> None:
         notes = self.screen.workbench.notes
         try:
-            told = notes.put(note.position, note.at_us, text, note.what, note.stamp)
+            message = notes.put(note.position, note.at_us, text, note.what, note.stamp)
         except RaftlabError as error:
-            told = str(error)
+            message = str(error)
         notes.settle(self.screen.session.timeline)  # Saving also loads the notes that another debugger has saved.
         self.screen.update_views()
         if notes.where is None:
@@ -327,16 +327,16 @@ class Notes:
             where = tr("The note is stored in {name}.", name=notes.where.name)
         else:
             where = tr("The bookmark is stored in {name}.", name=notes.where.name)
-        self.screen.say(told or where)
+        self.screen.say(message or where)
 
     def _remove(self, position: int) -> None:
         try:
-            told = self.screen.workbench.notes.remove(position)
+            message = self.screen.workbench.notes.remove(position)
         except RaftlabError as error:
-            told = str(error)
+            message = str(error)
         self.screen.workbench.notes.settle(self.screen.session.timeline)
         self.screen.update_views()
-        self.screen.say(told or tr("You deleted the note or bookmark."))
+        self.screen.say(message or tr("You deleted the note or bookmark."))
 
     def go(self, way: int) -> None:
         """Go to the next (`way` = 1) or the previous (-1) note or bookmark."""
@@ -404,7 +404,7 @@ def note_lines(view: View) -> list[Line]:
     if notes.problem:
         lines.append(
             (
-                Said(
+                Piece(
                     followed_by(
                         notes.problem, tr("If you write a note, raftlab renames this file and begins a new one")
                     ),
@@ -417,4 +417,4 @@ def note_lines(view: View) -> list[Line]:
         if notes.where is None
         else tr("The notes are in {where}.", where=notes.where)
     )
-    return [*lines, (Said(where, "muted"),)]
+    return [*lines, (Piece(where, "muted"),)]

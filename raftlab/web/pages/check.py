@@ -135,11 +135,11 @@ class Check(Page):
         remarks = [tag("p.remarks", marked(it)) for it in notes]
         if first := answer.first:
             steps = tag("ol", (_step(answer, stepper, *it) for it in enumerate(first.steps, 1)))
-            story: Child = headline(first.text), tag("p.effect", first.rule.effect), errors, steps
+            texts: Child = headline(first.text), tag("p.effect", first.rule.effect), errors, steps
         else:
             more = limits(self._answers)
-            story = headline(tr("raftlab finds no broken rule.")), tag("p.effect", more), remarks, errors
-        finding = tag("section.finding", tag("div", story), _rule(first, remarks) if first else None)
+            texts = headline(tr("raftlab finds no broken rule.")), tag("p.effect", more), remarks, errors
+        finding = tag("section.finding", tag("div", texts), _rule(first, remarks) if first else None)
         top = header(chips(*map(_name, answer.files)), size, other)
         return tag("div.debug.check", top, tag("main", finding, stepper.view(_zoomed), id="run"))
 

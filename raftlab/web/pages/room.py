@@ -87,9 +87,9 @@ class RoomPage(Page):
             news = tag(box, prose(result), role="status", data_reveal=result or None, data_look=panel.look)
             hint = tag("div.news", prose(panel.hint), role="status", data_reveal=panel.hint or None, data_look="plain")
             own = panel.can_act and (tag("h2", tr("Try it yourself")), self._acting.view())
-            told = tag("div.told", tag("div.note", prose(note)), news)
+            messages = tag("div.messages", tag("div.note", prose(note)), news)
             # Beside a list of options, `news` has the hints. The button "Hint" must stay in its place.
-            onward = tag("div.onward", (buttons, told) if panel.options else (told, buttons), hint, own)
+            onward = tag("div.onward", (buttons, messages) if panel.options else (messages, buttons), hint, own)
             body = tag("main.trial", tag("div.intro", intro), self._card(panel), onward)
         else:
             groups = groupby(panel.options, lambda it: it.group)
@@ -125,7 +125,7 @@ class RoomPage(Page):
 
     def _card(self, panel: Panel) -> Element | None:
         if panel.player:
-            return self._story(panel.player, panel)
+            return self._playing(panel.player, panel)
         if panel.page:
             return tag("div.card.words", prose(panel.page), id=f"card-{panel.id}")
         if panel.options:
@@ -133,7 +133,7 @@ class RoomPage(Page):
             return tag("div.card", tag("h2", panel.heading), tiles, id=f"card-{panel.id}")
         return None
 
-    def _story(self, player: Player, panel: Panel) -> Element:
+    def _playing(self, player: Player, panel: Panel) -> Element:
         scene = player.scene()
         picture = self._acting.picture(self._stage, player.scene) if panel.can_act else self._stage.view(player.scene)
         # The other buttons move when the text changes. This one must stay under the mouse for a second click.

@@ -167,20 +167,20 @@ class Debug(Page):
         files = listed(drop.left_out) if drop.left_out else ""
         left_out = bool(files) and (tag("b", tr("raftlab left out what it can't read: {files}.", files=files)), " ")
         if drop.is_added and self._names.keys().isdisjoint(drop.old):
-            said = tr("The new files have all lines of the earlier files. So the new files replace them.")
-            return tag("p.dropped", left_out, said, role="status")
+            note = tr("The new files have all lines of the earlier files. So the new files replace them.")
+            return tag("p.dropped", left_out, note, role="status")
         if drop.is_added:
-            said = tr(
+            note = tr(
                 "The new files seem to be from the same cluster as the earlier files. "
                 "So raftlab shows all files together."
             )
             offer = tag("button", tr("Open only the new files"), on_click=lambda: self.take_files(drop.new))
         else:
-            said = tr("raftlab closed the earlier files. Are they from the same cluster?")
+            note = tr("raftlab closed the earlier files. Are they from the same cluster?")
             offer = tag(
                 "button", tr("Yes, add them again"), on_click=lambda: self.take_files(_joined(drop.old, drop.new))
             )
-        return tag("p.dropped", left_out, said, " ", offer, role="status")
+        return tag("p.dropped", left_out, note, " ", offer, role="status")
 
     def _read(self, skip: float = 0) -> None:
         kind = _format_file(self._names)

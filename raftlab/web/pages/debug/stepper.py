@@ -176,7 +176,7 @@ class Stepper:
         """Go to an event, but keep the old list of causes in the panel "Why?"."""
         timeline = self.lane.timeline
         self.lane.position = position = max(0, min(position, len(timeline) - 1))
-        self._search, self._said = None, ""
+        self._search, self._message = None, ""
         # In one column, the list and the search field are below the picture. The page must not scroll away from them.
         self._reveals += self._browser.width >= TWO_COLUMNS_PX
         self._is_named_by_step = False
@@ -260,7 +260,7 @@ class Stepper:
     def _step(self, way: int) -> None:
         self._reveals += 1
         here, there = self.lane.position, self._now.step(way)
-        while there is not None and (there - here) * way > 0 and there > 0 and self._tells_nothing(there):
+        while there is not None and (there - here) * way > 0 and there > 0 and self._is_own_note(there):
             further = replace(self._now, position=there).step(way)
             if further == there:
                 break
@@ -268,9 +268,9 @@ class Stepper:
         if there is not None and (max(0, there) - here) * way > 0:
             self.seek(there)
         else:
-            self._said = tr("The list has no later event.") if way > 0 else tr("The list has no earlier event.")
+            self._message = tr("The list has no later event.") if way > 0 else tr("The list has no earlier event.")
 
-    def _tells_nothing(self, position: int) -> bool:
+    def _is_own_note(self, position: int) -> bool:
         """Return whether an event is only raftlab's own note. The list and the arrows skip such an event."""
         event = self._now.event_at(position)
         if isinstance(event, NodeObserved):
@@ -304,28 +304,28 @@ class Stepper:
             return
         search.step()
         if not search.over:
-            self._search, self._said = search, search.words
+            self._search, self._message = search, search.words
         elif search is self._second_search:
-            self._said = tr("No event matches.")
+            self._message = tr("No event matches.")
             if search.found is not None:
                 self.seek(search.found)
-                self._said = _WENT_ON[search.way]
+                self._message = _WENT_ON[search.way]
             else:
                 self._find_lines(search)
         elif search.found is None and isinstance(search, TextSearch):
             start = -1 if search.way > 0 else len(self.lane.timeline)
             self._search = self._second_search = self._text_search(search.what, start, search.way)
         elif search.found is None:
-            self._said = tr("No later event matches.") if search.way > 0 else tr("No earlier event matches.")
+            self._message = tr("No later event matches.") if search.way > 0 else tr("No earlier event matches.")
         else:
             self.seek(search.found)
-            self._said = self._workbench.breakpoints.hit_words(search.found)
+            self._message = self._workbench.breakpoints.hit_words(search.found)
 
     def _find_lines(self, search: TextSearch) -> None:
         """Find the search text in the raw log files. List the first matching lines, and show the first one in full."""
         if lines := [(file, line) for file in self._files for line in sorted(search.lines_in(file))]:
             places = ", ".join(self._place(*it) for it in lines[:_NAMED_LINES]) + " …" * (len(lines) > _NAMED_LINES)
-            self._said = tr(
+            self._message = tr(
                 "No event matches. But your text is in these lines of the log files: {places}", places=places
             )
             self._found_line = self._raw(*lines[0])
@@ -338,13 +338,13 @@ class Stepper:
             if timeline.header.unit == "clock" and "." not in text:  # "12:00:05" means this second's first event.
                 second = range(timeline.index_at(typed_us - 1) + 1, timeline.index_at(typed_us + 999_999) + 1)
             near = chain(second, range(position, 0, -1))
-            self.seek(next((it for it in near if not self._tells_nothing(it)), position))
+            self.seek(next((it for it in near if not self._is_own_note(it)), position))
         elif text:
             self._search = self._text_search(text, self.lane.position, way)
 
     def _text_search(self, text: str, start: int, way: int) -> TextSearch:
         place = self._place if self._has_lines else None
-        return TextSearch(self.lane.timeline, text, start, way, place=place, is_hidden=self._tells_nothing)
+        return TextSearch(self.lane.timeline, text, start, way, place=place, is_hidden=self._is_own_note)
 
     def _run_on(self, way: int) -> None:
         self._search = self._workbench.breakpoints.search(self.lane.position, way)
@@ -374,7 +374,7 @@ class Stepper:
             tr("Stop"), lambda: self._visit(self.lane.position), data_keys="escape"
         )
         panel = (
-            tag("div.row", tag("b", self._said, role="status"), stop),
+            tag("div.row", tag("b", self._message, role="status"), stop),
             tag("div.panel", self.panels[self.front][1](), id=f"panel-{self.front}"),
             self._found_line or self._lines_of(self._marked),
         )
@@ -411,7 +411,7 @@ class Stepper:
         return highlighted(element, text) if text and self.front == "events" else element
 
     def _bring(self, name: str) -> None:
-        self.front, self._said, self._found_line = name, "", None
+        self.front, self._message, self._found_line = name, "", None
         self._panel_reveals += 1
 
     def _has_two_clusters(self) -> bool:
@@ -580,7 +580,7 @@ class Stepper:
         listed, row = self._now.listed, self._now.row_of(self._marked)
         start = max(0, row // _ROWS - 1) * _ROWS
         stop = start + 3 * _ROWS
-        shown = (it for it in listed[start:stop] if it == self._marked or not self._tells_nothing(it))
+        shown = (it for it in listed[start:stop] if it == self._marked or not self._is_own_note(it))
         return tag("div.tools", tools), self._list(
             start > 0 and button(tr("Earlier events"), partial(self.seek, listed[start - 1])),
             (self._shared_row(*positions) for _, positions in groupby(shown, self._message_of)),
@@ -620,7 +620,7 @@ class Stepper:
         position = timeline.prev(key, self.lane.position + 1)
         # A lost message belongs to its receiver, but it is no sign that this node runs.
         while position is not None and (
-            self._tells_nothing(position) or isinstance(timeline.event(position), MessageDropped)
+            self._is_own_note(position) or isinstance(timeline.event(position), MessageDropped)
         ):
             position = timeline.prev(key, position)
         if position is None:
