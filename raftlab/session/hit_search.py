@@ -19,7 +19,7 @@ from raftlab.trace.codec import BLOCK
 from raftlab.trace.scope import UNASKED_KINDS
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator, Sequence
+    from collections.abc import Callable, Sequence
 
     from raftlab.core.events import Event
     from raftlab.trace import Timeline
@@ -171,11 +171,8 @@ class Tracks:
         if found is None:
             return None
         first, last = sorted((max(position, 0) // BLOCK, found // BLOCK))
-        return found if all(self._known(track, number) for number in range(first, last + 1)) else None
-
-    def _known(self, track: Track, number: int) -> bool:
-        length = self.length_of(number)
-        return length == 0 or track.knows(number, length)
+        lengths = ((number, self.length_of(number)) for number in range(first, last + 1))
+        return found if all(track.knows(number, length) for number, length in lengths if length) else None
 
 
 Eye = tuple["Callable[[Cluster, Event, int], bool]", list[tuple[int, int]]]  # not translated
@@ -281,30 +278,20 @@ class HitSearch:
         """
         until = perf_counter() + budget_s
         while not self.over:
-            if not self._number >= 0 or self._number * BLOCK >= len(self._tracks.timeline):
+            if self._number < 0 or self._number * BLOCK >= len(self._tracks.timeline):
                 self.over = True
                 return
             self._tracks.look(self._number, self._wanted)
-            found = list(self._here())
-            if found:
+            nearest = (track.in_block(self._number, self._start, self.way) for track in self._wanted)
+            if found := [it for it in nearest if it is not None]:
                 self.found = min(found) if self.way > 0 else max(found)
                 self.over = True
                 return
-            if self._waits() and self._tracks.length_of(self._number) < BLOCK:
+            if self.way > 0 and not self._tracks.timeline.complete and self._tracks.length_of(self._number) < BLOCK:
                 return  # The rest of this block is still loading.
             self._number += self.way
             if perf_counter() >= until:
                 return
-
-    def _waits(self) -> bool:
-        """Return whether the search goes forward and the trace is still loading."""
-        return self.way > 0 and not self._tracks.timeline.complete
-
-    def _here(self) -> Iterator[int]:
-        for track in self._wanted:
-            place = track.in_block(self._number, self._start, self.way)
-            if place is not None:
-                yield place
 
 
 def times_of(tracks: Sequence[Track], most: int) -> list[int]:

@@ -83,7 +83,7 @@ class TextSearch:
         while not self.over:
             block = next(self._sweep, None)
             if block is None:
-                if self.way > 0 and self._waits():
+                if self.way > 0 and (not self._timeline.complete or self._at < len(self._timeline)):
                     self._sweep = self._go_on()
                     return
                 self.over = True
@@ -119,7 +119,3 @@ class TextSearch:
         if self.way > 0:
             return sweep(self._timeline, self._matcher, self._at, len(self._timeline), 1)
         return sweep(self._timeline, self._matcher, 0, self._at, -1)
-
-    def _waits(self) -> bool:
-        """Return whether the search still has events to check, or the trace is still loading."""
-        return not self._timeline.complete or self._at < len(self._timeline)

@@ -35,7 +35,7 @@ def required_keys(tree: ast.expr) -> list[Alternatives]:
         return []
     left, operator, right = tree.left, tree.ops[0], tree.comparators[0]
     if isinstance(operator, ast.Eq):
-        keys = _equal(left, right) or _equal(right, left)
+        keys = _keys([right], _key_of(left)) or _keys([left], _key_of(right))
         return [keys] if keys else []
     if isinstance(operator, ast.In):
         if isinstance(right, ast.Name) and right.id == "event_terms":
@@ -55,10 +55,6 @@ def _either(parts: list[list[Alternatives]]) -> list[Alternatives]:
     return [tuple(dict.fromkeys(key for alternatives in each for key in alternatives)) for each in chosen]
 
 
-def _equal(what: ast.expr, value: ast.expr) -> Alternatives:
-    return _keys([value], _key_of(what))
-
-
 def _keys(values: list[ast.expr], key_of: Callable[[object], str | None] | None) -> Alternatives:
     """Return the index key for each value. Return () unless all values are constants that have a key."""
     if key_of is None:
@@ -74,8 +70,7 @@ def _key_of(what: ast.expr) -> Callable[[object], str | None] | None:
     """
     if isinstance(what, ast.Name):
         return {"kind": _kind_key, "node": _node_key, "message": _message_key}.get(what.id)
-    is_term = isinstance(what, ast.Attribute) and what.attr == "term"
-    return _term_key if is_term and isinstance(what.value, ast.Name) and what.value.id == "event" else None  # type: ignore[attr-defined]
+    return _term_key if ast.unparse(what) == "event.term" else None
 
 
 def _kind_key(value: object) -> str | None:

@@ -15,6 +15,7 @@ from __future__ import annotations
 
 import threading
 from bisect import bisect_right
+from operator import attrgetter
 from typing import TYPE_CHECKING
 
 from raftlab.core.model import Cluster
@@ -180,7 +181,7 @@ class Timeline:
         if number < 0:
             return -1
         block = self.store.block(number)
-        return number * BLOCK + bisect_right(block, time_us, key=_at_us) - 1
+        return number * BLOCK + bisect_right(block, time_us, key=attrgetter("at_us")) - 1
 
     def step_start(self, position: int) -> int:
         """Go back from `position` to the first event of its step, and return this event's position. Stop at 0."""
@@ -230,7 +231,3 @@ class Timeline:
         twin._starts = self._starts[: (length + BLOCK - 1) // BLOCK]
         twin._postings = self._postings.first(length)
         return twin
-
-
-def _at_us(event: Event) -> int:
-    return event.at_us

@@ -150,7 +150,9 @@ class HomeScreen(Screen[None]):
         # Keep two rows above and below the cursor, for a heading and for the label "3 more".
         lessons.top = max(0, min(max(lessons.top, row - height + 3), row - 2))
         lessons.show_lines(lines)
-        self.query_one("#about", Pane).show_lines(self._about(), keep_place=False)
+        about = self.query_one("#about", Pane)
+        about.top = 0
+        about.show_lines(self._about())
 
     def _list(self, width: int) -> list[Line]:
         """Return the lines of the list. Store the lesson's index for each line in `_rows`, or None for other lines."""

@@ -49,11 +49,9 @@ class Pane(Cells):
         """Return how many rows the lines need in a pane of this width."""
         return sum(len(self.rows(line, width - 2 * self._margin)) for line in lines)
 
-    def show_lines(self, lines: list[Line], *, keep_place: bool = True) -> None:
-        """Show the lines. Scroll to the top, unless `keep_place` is true."""
+    def show_lines(self, lines: list[Line]) -> None:
+        """Show the lines. The pane stays at its row `top`."""
         self._lines = lines
-        if not keep_place:
-            self.top = 0
         self.redraw()
 
     def scroll_lines(self, rows: int) -> None:
