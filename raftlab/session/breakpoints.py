@@ -72,7 +72,7 @@ class Condition:
         self.state_alone = not self._each and self._query is not None and self._query.about_state_alone
         self.state_alone = self.state_alone and not self._losses
         self.required: Sequence[Alternatives] = [
-            *(self._criteria.required(broken_told=not broken) if self._criteria is not None else ()),
+            *(self._criteria.required(has_broken_events=not broken) if self._criteria is not None else ()),
             *(self._query.required if self._query is not None and self._each else ()),
         ]
         self._ask = self._query.asker() if self._query is not None else None
@@ -135,6 +135,11 @@ class Breakpoint:
     @property
     def words(self) -> str:
         return self.condition.words
+
+    @property
+    def label(self) -> str:
+        """Return the number and the condition, such as "breakpoint 2: kind BecameLeader"."""
+        return tr("breakpoint {number}: {words}", number=self.number, words=self.words)
 
 
 class Breakpoints:
@@ -216,9 +221,7 @@ class Breakpoints:
 
     def hit_words(self, position: int) -> str:
         """Return a text that names the breakpoints at `position`, such as "breakpoint 2: kind BecameLeader"."""
-        return " · ".join(
-            tr("breakpoint {number}: {words}", number=it.number, words=it.words) for it in self.at(position)
-        )
+        return " · ".join(it.label for it in self.at(position))
 
 
 def _says_no_leader(text: str) -> bool:

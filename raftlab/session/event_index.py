@@ -56,16 +56,23 @@ class EventIndex:
         """Return whether the scan still has events to read."""
         return self.seen < len(self.timeline)
 
-    def catch_up(self, budget_s: float = 0.004) -> bool:
-        """Scan more events for about `budget_s` seconds. Return False if there was nothing to scan."""
-        if not self.behind:
-            return False
+    @property
+    def nodes(self) -> tuple[str, ...]:
+        """Return all nodes that are known so far."""
+        return tuple(dict.fromkeys((*self.timeline.header.nodes, *self.overview.nodes)))
+
+    @property
+    def partitions(self) -> list[int]:
+        """Return the positions of the scanned events that cut the network."""
+        return [it.position for it in self.overview.marks if it.kind == "partition"]
+
+    def catch_up(self, budget_s: float = 0.004) -> None:
+        """Scan more events for about `budget_s` seconds."""
         until = perf_counter() + budget_s
         while self.behind:
             self._take(self.seen, min(self.seen + _SLICE, len(self.timeline)))
             if perf_counter() >= until:
-                break
-        return True
+                return
 
     def _take(self, start: int, stop: int) -> None:
         events = self.timeline.events(start, stop)
@@ -77,10 +84,6 @@ class EventIndex:
     def listed(self, level: int) -> Sequence[int]:
         """Return the positions of the scanned events with an importance of at least `level`. Level 0 has all events."""
         return range(len(self.timeline)) if level == 0 else self._levels[level]
-
-    def row_of(self, level: int, position: int) -> int:
-        """Return the row of the last listed event at or before `position`, or -1 if there is none."""
-        return position if level == 0 else bisect_right(self._levels[level], position) - 1
 
     def jump(self, kind: str, position: int, way: int) -> int | None:
         """Return the position of the nearest event of a kind after (`way` 1) or before (-1) `position`, or None.

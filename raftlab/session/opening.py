@@ -13,10 +13,10 @@ from typing import TYPE_CHECKING, Final
 from msgspec import Struct
 
 from raftlab.content import data_path
-from raftlab.core.errors import ScenarioError, TraceError
+from raftlab.core.errors import RaftlabError, ScenarioError, TraceError
 from raftlab.files import check_readable, is_notes, problem_text, read_text_file, temporary_folder
 from raftlab.language import tr
-from raftlab.trace import Timeline, TraceHeader
+from raftlab.trace import Timeline, TraceHeader, TraceLoader
 from raftlab.trace.codec import VERSION
 from raftlab.trace.writer import is_ours
 
@@ -50,6 +50,8 @@ class Opened(Struct):
     input_copy: str = ""
     """This is the path of the temporary copy of standard input. The copy is gone, but events still refer to it."""
     ids: tuple[str, ...] = ()
+    loader: TraceLoader | None = None
+    """Only a raftlab trace has a loader. It reads the rest of the file, and the lines that come later."""
 
     def name_of(self, file: str) -> str:
         """Return a file's path, but "stdin" for the copy of standard input."""
@@ -123,7 +125,7 @@ def open_traces(
     """Open one raftlab trace, or log files as the nodes of one cluster. The path "-" is standard input.
 
     Args:
-        whole: with False, return when the first events of a raftlab trace are loaded. The caller loads the rest.
+        whole: with False, return when the first events of a raftlab trace are loaded. `loader` reads the rest.
         skip: the fraction (0 to 1) to leave out at the beginning of each log file.
         copies: the files to read instead of some log files.
 
@@ -159,10 +161,10 @@ def _open(
     if kind is None and not copies and any(is_ours(path) for path in paths):
         if len(paths) > 1:
             raise TraceError(tr("you can't open a trace together with other files. Open the trace alone"))
-        timeline = Timeline.open(paths[0])
+        loader = TraceLoader(paths[0])
         if whole:
-            timeline.load(progress)
-        return Opened(timeline, [], [])
+            loader.load(progress)
+        return Opened(loader.timeline, [], [], loader=loader)
     # Import these modules only now, because a raftlab trace needs neither of them and must open quickly.
     from raftlab.core.invariants import Checker
     from raftlab.importers import read
@@ -309,9 +311,12 @@ def shipped_scenarios() -> list[Scenario]:
 
 
 @cache
-def _built_in_scenario(name: str) -> Scenario:
+def built_in_scenario(name: str) -> Scenario:
+    """Load a built-in scenario, or raise a RaftlabError. A name from a web link must never open another file."""
     from raftlab.documents import read_scenario
 
+    if name not in scenario_names():
+        raise RaftlabError(tr("raftlab has no scenario with this name."))
     path = data_path("lessons", "scenarios", f"{name}.yaml")
     return read_scenario(path.read_text("utf-8"), name, path.name)
 
@@ -329,7 +334,7 @@ def open_scenario(name: str) -> Scenario:
     path = Path(name)
     names = scenario_names()
     if name in names:
-        return _built_in_scenario(name)
+        return built_in_scenario(name)
     if not path.suffix and not path.exists():
         close = get_close_matches(name, names, 1)
         hint = (

@@ -44,6 +44,12 @@ def recorded(scenario: Scenario) -> Lane:
     return Lane(lane.timeline, title=scenario.title)
 
 
+def scenario_player(scenario: Scenario) -> Player:
+    """Simulate a scenario to its end, and return a player with the scenario's own captions."""
+    lane = recorded(scenario)
+    return Player(lane, Show(lane.timeline, scenario.topic, scenario.teaches, scenario.beats))
+
+
 def scenario_part(name: str, first: str | None = None, last: str | None = None) -> Part:
     """Return a scene that plays a scenario. `name` can be a file. `first` and `last` limit the range of events.
 
@@ -53,9 +59,9 @@ def scenario_part(name: str, first: str | None = None, last: str | None = None) 
     scenario = open_scenario(name)
 
     def begin() -> Player:
-        lane = recorded(scenario)
         if first is None and last is None:
-            return Player(lane, Show(lane.timeline, scenario.topic, scenario.teaches, scenario.beats))
+            return scenario_player(scenario)
+        lane = recorded(scenario)
         asked = asked_range(lane.timeline, first, last)
         return Player(lane, Show(lane.timeline, scenario.topic, start=asked.start, stop=asked.stop))
 
@@ -95,23 +101,24 @@ def trace_part(paths: list[str], kind: str | None = None, first: str | None = No
     Raises:
         TraceError: a file is missing, or raftlab doesn't understand it.
     """
-    timeline = open_traces(paths, kind, whole=False).timeline
-    name = Path(paths[0]).name
+    opened = open_traces(paths, kind, whole=False)
+    timeline, loader, name = opened.timeline, opened.loader, Path(paths[0]).name
+
+    def load_range() -> range:
+        return asked_range(loader.load() if loader else timeline, first, last)
 
     def find() -> Show:
-        timeline.load()
-        asked = asked_range(timeline, first, last)
+        asked = load_range()
         return Show(timeline, start=asked.start, stop=asked.stop)
 
     def begin() -> Player:
         lane = Lane(timeline, title=name)
-        while len(timeline) < LONG and timeline.load_some(4):
+        while loader and len(timeline) < LONG and loader.load_some(4):
             pass
         return Player(lane, find()) if timeline.complete and len(timeline) < LONG else Player.finding(lane, find)
 
     if first is not None or last is not None:
-        timeline.load()
-        asked_range(timeline, first, last)  # Report a wrong range before a window opens.
+        load_range()  # Report a wrong range before a window opens.
     return Part(name, name, begin)
 
 

@@ -9,7 +9,7 @@ from raftlab.core.errors import LessonError
 from raftlab.language import tr
 from raftlab.scene.cells import BOLD
 from raftlab.tui.cells import REVERSE
-from raftlab.tui.pane import Line, Said
+from raftlab.tui.pane import Line, Piece
 from raftlab.tui.prose import prose
 from raftlab.tutor.course import lesson_after
 from raftlab.view.markdown import without_buttons
@@ -36,8 +36,8 @@ def _reply(controls: LessonControls, is_tight: bool) -> list[Line]:
         lines += [(), *prose(without_buttons(hint), "muted")]
     if reply := controls.reply():
         right, title, words, where = reply
-        heading, (first, *rest) = Said(title, "ink" if right else "bad_text", BOLD), prose(without_buttons(words))
-        start = [first] if not title else [(heading, Said(" "), *first)] if is_tight else [(heading,), first]
+        heading, (first, *rest) = Piece(title, "ink" if right else "bad_text", BOLD), prose(without_buttons(words))
+        start = [first] if not title else [(heading, Piece(" "), *first)] if is_tight else [(heading,), first]
         lines += [(), *start, *rest]
         if where:
             lines += [(), *prose(where, "muted")]
@@ -81,5 +81,5 @@ def _answers(controls: LessonControls) -> list[Line]:
         else:
             sign = "✓ " if right and not marked else ""
             ink, attributes = "ink", BOLD | REVERSE if marked or right else 0
-        found.append((Said(f" {place + 1}  {sign}", ink, attributes | BOLD), *prose(label, ink, attributes)[0]))
+        found.append((Piece(f" {place + 1}  {sign}", ink, attributes | BOLD), *prose(label, ink, attributes)[0]))
     return found

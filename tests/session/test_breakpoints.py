@@ -251,7 +251,7 @@ def test_a_search_waits_for_what_is_still_being_loaded() -> None:
     timeline = Timeline(recorded().header)
     for event in recorded().events(0, BLOCK + 100):
         timeline.append(event)
-    timeline._complete = False
+    timeline.complete = False
     found = Breakpoints(Tracks(timeline), NODES)
     found.add("kind BecameLeader if term > 1")
     search = found.search(-1, 1)
@@ -261,7 +261,7 @@ def test_a_search_waits_for_what_is_still_being_loaded() -> None:
 
     for event in recorded().events(BLOCK + 100):
         timeline.append(event)
-    timeline._complete = True
+    timeline.complete = True
     assert find_now(search) == hits("kind BecameLeader")[1]
 
 
@@ -384,18 +384,6 @@ def test_the_words_of_a_search_say_its_way_and_how_far_it_is() -> None:
 
     assert forward.words == f"searching for a breakpoint {1 / (blocks - 1):.0%} · esc stops"
     assert back.words == "searching back for a breakpoint 50% · esc stops"
-
-
-def test_progress_counts_all_events_for_all_tracks() -> None:
-    found = breakpoints()
-    assert found.tracks.progress() == 1.0, "nobody looks for anything"
-    found.add("kind BecameLeader")
-    found.add("kind VoteGranted")
-    assert found.tracks.progress() == 0.0
-
-    found.tracks.look(0, found.tracks.tracks[:1])
-
-    assert found.tracks.progress() == BLOCK / (2 * len(recorded()))
 
 
 def test_marks_of_a_crowded_track_are_thinned_out() -> None:

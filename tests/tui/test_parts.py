@@ -13,7 +13,7 @@ from raftlab.session.text_search import TextSearch
 from raftlab.trace import Timeline, TraceHeader
 from raftlab.trace.codec import VERSION
 from raftlab.trace.query import Query
-from raftlab.tui.pane import Said
+from raftlab.tui.pane import Piece
 from raftlab.tui.prose import flow, prose
 from raftlab.tui.state_diff import cluster_lines
 from raftlab.view.node_words import node_facts
@@ -23,8 +23,8 @@ from tests.tui.screens import recorded
 
 def scanned(timeline: Timeline) -> EventIndex:
     scan = EventIndex(timeline)
-    while scan.catch_up(0.0):
-        pass
+    while scan.behind:
+        scan.catch_up(0.0)
     return scan
 
 
@@ -33,8 +33,8 @@ def test_a_scan_goes_on_in_slices_until_it_has_seen_all() -> None:
 
     scan.catch_up(0.0)
     first = scan.seen
-    while scan.catch_up(0.0):
-        pass
+    while scan.behind:
+        scan.catch_up(0.0)
 
     assert 0 < first < scan.seen == len(recorded())
     assert not scan.behind
@@ -47,7 +47,6 @@ def test_a_filter_leaves_what_matters_enough() -> None:
     for level in range(LEVELS):
         wanted = [at for at, event in enumerate(timeline) if event.importance() >= level]
         assert list(scan.listed(level)) == wanted
-        assert scan.row_of(level, len(timeline) - 1) == len(wanted) - 1
 
 
 def test_jumps_find_the_nearest_one_each_way() -> None:
@@ -118,8 +117,8 @@ def test_a_source_without_a_clock_takes_only_numbers() -> None:
 def test_prose_has_strong_words_code_and_items() -> None:
     lines = prose("A **majority** of `5`:\nis 3.\n\n- one\n- two")
 
-    assert lines[0][1] == Said("majority", "ink", BOLD)
-    assert lines[0][3] == Said("5", "gold_text")
+    assert lines[0][1] == Piece("majority", "ink", BOLD)
+    assert lines[0][3] == Piece("5", "gold_text")
     assert "".join(said.text for said in lines[0]) == "A majority of 5: is 3."
     assert [line[0].text for line in lines[2:]] == ["• one", "• two"]
 

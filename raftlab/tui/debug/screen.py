@@ -12,16 +12,13 @@ from textual.containers import Horizontal, Vertical
 from textual.screen import Screen
 
 from raftlab.core.errors import RaftlabError, TraceError
-from raftlab.core.events import Event
 from raftlab.core.origin import LIVE_ETCD, OWN_RAFT
-from raftlab.diagnose import Diagnosis, diagnose
-from raftlab.diagnose.answer import history_of
-from raftlab.diagnose.periods import down_ranges, hidden_losses, periods
 from raftlab.language import tr, tr_count
 from raftlab.scene.moment import Moments
 from raftlab.session.clock import short_time
 from raftlab.session.criteria import parse_criteria
 from raftlab.session.debug_view import FILTERS, View, look
+from raftlab.session.diagnosed_run import DiagnosedRun
 from raftlab.session.event_index import EventIndex
 from raftlab.session.event_list import Listing
 from raftlab.session.following import same_place
@@ -105,15 +102,14 @@ class DebugScreen(Screen[None]):
         self._opened, self._title = opened, title or session.lane.title
         self._following = following
         self._follow = None if following is None else Follow(self, following)
-        self._diagnosis: Diagnosis | None = None
-        self._down: list[tuple[Event, range]] = []
+        self._run: DiagnosedRun | None = None
         self._asked: set[str] = set()
         self._listing: Listing | None = None
         self._level = 0
         self._node: str | None = None
         self._moments: tuple[tuple[object, ...], Moments] | None = None
         self._jumped_from: int | None = None
-        self._said = ""
+        self._message = ""
         self._shown = session.position
         self._is_settled = False
         self._wants_end: int | None = None  # The position after the user pressed End during loading.
@@ -171,7 +167,7 @@ class DebugScreen(Screen[None]):
             return "" if is_broken == ("broken" in action) else None
         return ""
 
-    def signs(self) -> Iterator[tuple[str, str]]:
+    def symbols(self) -> Iterator[tuple[str, str]]:
         """Yield this screen's own symbols for the help window, each with its meaning."""
         yield "─ n1 ─", tr("time scale: in this time, n1 leads")
         yield "▼ / !", tr("time scale: now, a cut, a broken rule")
@@ -179,7 +175,7 @@ class DebugScreen(Screen[None]):
             yield tr("filled"), tr("an entry up to its node's own commit index")
             yield tr("dashed"), tr("an entry after its node's own commit index")
 
-    def unused_signs(self) -> list[str]:
+    def unused_keys(self) -> list[str]:
         """Return the keys that the help window leaves out, because they work only in a simulation."""
         return [] if self.session.lane.can_fork else ["K", "w"]
 
@@ -188,23 +184,20 @@ class DebugScreen(Screen[None]):
         if self.workbench.notes.problem:
             self.bring("notes")
             self.say(self.workbench.notes.problem)
-        if not self.session.timeline.complete:
-            self.session.timeline.load_in_background()
+        if self._is_loading and self._opened and self._opened.loader:
+            self._opened.loader.load_in_background()
         self.update_views()
 
     def _diagnose(self, opened: Opened, *, show: bool) -> None:
         """Diagnose the run. With `show`, open the diagnosis at once if the run comes from log files."""
-        history = history_of(opened.timeline, opened.broken) if opened.files else None
-        self._diagnosis = diagnose(opened.timeline, self._title, opened.broken, history, has_picture=True)
-        self._down = down_ranges(history, opened.timeline, self._diagnosis.findings) if history else []
-        if history:
-            times = periods(history, self._diagnosis.findings, opened.timeline.end_us)
-            self.workbench.breakpoints.set_losses(hidden_losses(times, opened.timeline))
+        self._run = run = DiagnosedRun.of(opened, self._title)
+        if opened.files:
+            self.workbench.breakpoints.set_losses(run.losses)
         if opened.files and show:
             self.front = "diagnosis"
             self.add_class("-picture")
-            if self._diagnosis.findings:
-                self.session.seek(self._diagnosis.findings[0].main)
+            if run.diagnosis.findings:
+                self.session.seek(run.diagnosis.findings[0].main)
 
     def _diagnose_soon(self, opened: Opened) -> None:
         """Diagnose a small trace now. For a large trace, draw the screen first.
@@ -238,11 +231,10 @@ class DebugScreen(Screen[None]):
         position = len(new) - 1 if session.position >= self.seen - 1 else place(session.position)
         if new is not old:
             mark = workbench.mark
-            workbench.move_to(new, (*self.named, *new.header.nodes), [it.position for it in opened.broken])
+            workbench.move_to(new, (*self.event_index.nodes, *new.header.nodes), [it.position for it in opened.broken])
             workbench.mark = None if mark is None else place(mark)
             workbench.trail.move(place)
             self._jumped_from = None if self._jumped_from is None else place(self._jumped_from)
-            self._down = []
             self.searches.stop()
         self._opened, self.seen, self._is_settled = opened, len(new), False
         session.lane.timeline = new
@@ -253,16 +245,14 @@ class DebugScreen(Screen[None]):
     # -- what is seen ---------------------------------------------------------------------------------------------
 
     @property
-    def named(self) -> tuple[str, ...]:
-        """All nodes that are known so far."""
-        return tuple(dict.fromkeys((*self.session.timeline.header.nodes, *self.event_index.overview.nodes)))
-
-    @property
     def view(self) -> View:
         """The current event and all data that the widgets need to show it."""
+        run = self._run
+        # After log files have grown, the old diagnosis stays for a moment. But its positions can be wrong.
+        down = run.corrections if run and run.opened.files and run.timeline is self.session.timeline else ()
         return look(
-            self.session.lane, self.event_index, self.workbench, self._down, level=self._level, listing=self._listing,
-            needle=self.searches.needle, node=self._node, diagnosis=self._diagnosis,
+            self.session.lane, self.event_index, self.workbench, down, level=self._level, listing=self._listing,
+            needle=self.searches.needle, node=self._node, diagnosis=run.diagnosis if run else None,
         )  # fmt: skip
 
     @property
@@ -270,7 +260,7 @@ class DebugScreen(Screen[None]):
         """The names of the visible tabs. An empty tab is hidden until the user opens it."""
         workbench = self.workbench
         full = {
-            "diagnosis": self._diagnosis is not None, "breaks": bool(workbench.breakpoints.all),
+            "diagnosis": self._run is not None, "breaks": bool(workbench.breakpoints.all),
             "watches": bool(workbench.watches.all), "notes": bool(len(workbench.notes)),
         }  # fmt: skip
         hidden = {name for name, is_full in full.items() if not is_full and name not in self._asked}
@@ -330,9 +320,9 @@ class DebugScreen(Screen[None]):
             self.event_index = EventIndex(timeline)
         self.event_index.catch_up()
         if workbench.timeline is timeline:
-            workbench.know(self.named)
+            workbench.know(self.event_index.nodes)
         else:
-            workbench.move_to(timeline, self.named)
+            workbench.move_to(timeline, self.event_index.nodes)
             self.searches.stop()
         old, criteria = self._listing, workbench.criteria
         if criteria is None:
@@ -348,10 +338,10 @@ class DebugScreen(Screen[None]):
                 if timeline.header.source == LIVE_ETCD and self._follow is None and self.session.position <= 0:
                     # Skip the events in which the nodes start, and go to the user's first command.
                     self.session.seek(min(timeline.postings("CommandGiven"), default=self.session.position))
-            elif self._opened is not None and len(timeline) > LONGEST and not self._said:
-                self._said = tr("This trace is too long to diagnose here. Use `raftlab diagnose`.")
+            elif self._opened is not None and len(timeline) > LONGEST and not self._message:
+                self._message = tr("This trace is too long to diagnose here. Use `raftlab diagnose`.")
             if moved := workbench.notes.settle(timeline):
-                self._said = tr_count(
+                self._message = tr_count(
                     "raftlab moved {count} note, because the events have changed.",
                     "raftlab moved {count} notes, because the events have changed.",
                     moved,
@@ -364,8 +354,7 @@ class DebugScreen(Screen[None]):
         timeline = view.timeline
         key = (timeline, len(timeline), view.event_index.behind)
         if self._moments is None or self._moments[0] != key:
-            cuts = [mark.position for mark in view.event_index.overview.marks if mark.kind == "partition"]
-            self._moments = key, Moments(timeline, cuts)
+            self._moments = key, Moments(timeline, view.event_index.partitions)
         if view.event is None:
             return self._moments[1].scene(-1, view.sentence, tr("→ goes to the first event."))
         origin, unit = timeline.origin(view.position), timeline.header.unit
@@ -375,7 +364,7 @@ class DebugScreen(Screen[None]):
             else line_name(timeline, origin.file, origin.line)
         )
         note = self.workbench.notes.at(view.position)
-        said = (
+        notes = (
             f"{place}   {short_time(view.event.at_us, unit)}",
             "" if note is None else f"✎ {note.text or tr('bookmark')}",
             "" if note is None else written_for(note, timeline),
@@ -383,7 +372,7 @@ class DebugScreen(Screen[None]):
             self.workbench.breakpoints.hit_words(view.position),
         )
         cluster = with_voters(view.cluster, view.diagnosis.missing if view.diagnosis else ())
-        return self._moments[1].scene(view.position, view.sentence, join(said, "   "), cluster)
+        return self._moments[1].scene(view.position, view.sentence, join(notes, "   "), cluster)
 
     def _show_detail(self, view: View) -> None:
         if self.front not in self.tabs:
@@ -393,7 +382,7 @@ class DebugScreen(Screen[None]):
         pane.display, diagram.display = not is_diagram, is_diagram
         self.query_one(SceneView).display = not is_diagram  # The diagram takes the place of the picture.
         if is_diagram:
-            diagram.show(view.timeline, view.position, self.named)
+            diagram.show(view.timeline, view.position, self.event_index.nodes)
         else:
             above = [] if self.front == "diagnosis" else warning(view)  # The diagnosis has the warning itself.
             lines = above + DETAILS[self.front](view)
@@ -427,7 +416,7 @@ class DebugScreen(Screen[None]):
 
     @property
     def _is_loading(self) -> bool:
-        return not self.session.timeline.complete and self.session.timeline.failure is None
+        return not self.session.timeline.complete
 
     @property
     def _is_behind(self) -> bool:
@@ -464,15 +453,15 @@ class DebugScreen(Screen[None]):
 
     def say(self, message: str) -> None:
         """Show a message in the last line of the screen."""
-        self._said = message
+        self._message = message
         self._show_foot()
 
     def _show_foot(self) -> None:
         search, timeline = self.searches.search, self.session.timeline
         if search is not None:
             words = search.words
-        elif self._said:
-            words = self._said
+        elif self._message:
+            words = self._message
         elif self._is_loading:
             words = tr("loading {progress:.0%}", progress=timeline.progress)
         elif self.event_index.behind:
@@ -488,7 +477,7 @@ class DebugScreen(Screen[None]):
         here = self.session.position
         if abs(position - here) > 1:
             self._jumped_from = here
-        self._said = ""
+        self._message = ""
         self.session.playing = False
         with self.catching_trace_errors():
             self.session.seek(position)
@@ -497,7 +486,7 @@ class DebugScreen(Screen[None]):
     def action_step(self, way: int) -> None:
         self.session.playing = False
         moved = self.session.step() if way > 0 else self.session.step_back()
-        self._said = "" if moved else tr("This is the last event.") if way > 0 else tr("There is no earlier event.")
+        self._message = "" if moved else tr("This is the last event.") if way > 0 else tr("There is no earlier event.")
         self.update_views()
 
     def action_over(self, way: int) -> None:
@@ -580,7 +569,7 @@ class DebugScreen(Screen[None]):
         self._wants_end = self.session.position if way > 0 and self._is_loading else None
 
     def action_play(self) -> None:
-        self.session.playing, self._said = not self.session.playing, ""
+        self.session.playing, self._message = not self.session.playing, ""
         self.update_views()
 
     def action_speed(self, way: int) -> None:
@@ -594,7 +583,7 @@ class DebugScreen(Screen[None]):
         """Stop searching or playing. If neither is going on, clear the filter of the list."""
         if not (self.searches.stop() or self.session.playing) and self.workbench.criteria is not None:
             self.workbench.criteria = None
-        self.session.playing, self._said = False, ""
+        self.session.playing, self._message = False, ""
         self.update_views()
 
     # -- details and the list -------------------------------------------------------------------------------------
@@ -629,8 +618,8 @@ class DebugScreen(Screen[None]):
 
     def action_number(self, number: int) -> None:
         """If the diagnosis is open, go to its step with this number. Otherwise show the node with this number."""
-        if self.front == "diagnosis" and self._diagnosis is not None and self._diagnosis.findings:
-            steps = self._diagnosis.findings[0].steps
+        if self.front == "diagnosis" and self._run and self._run.diagnosis.findings:
+            steps = self._run.diagnosis.findings[0].steps
             if number <= len(steps):
                 self.seek(steps[number - 1].event)
             return
@@ -656,14 +645,14 @@ class DebugScreen(Screen[None]):
         old = self.workbench.criteria
 
         def take(text: str) -> None:
-            self.workbench.criteria = parse_criteria(text, self.named) if text else None
+            self.workbench.criteria = parse_criteria(text, self.event_index.nodes) if text else None
             self.update_views()
             self.say(tr("Press esc to list all events again.") if text else "")
 
         Prompt(
             tr('list only'), value=old.words if old is not None else "", empty=True,
             hint=tr('such as  node n1 kind VoteGranted term 3 text "lease"   Leave it empty to list all events.'),
-            check=lambda text: parse_criteria(text, self.named), following=words_after(self),
+            check=lambda text: parse_criteria(text, self.event_index.nodes), following=words_after(self),
         ).ask(self, take)  # fmt: skip
 
     def action_mark(self) -> None:

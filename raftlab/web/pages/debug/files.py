@@ -14,13 +14,13 @@ from typing import TYPE_CHECKING, Final, NamedTuple
 from urllib.parse import urlencode
 
 from raftlab.content import data_path
-from raftlab.core.errors import RaftlabError, SeveralClustersError, TraceError, UnknownFormatError, UnrelatedFilesError
+from raftlab.core.errors import SeveralClustersError, TraceError, UnknownFormatError, UnrelatedFilesError
 from raftlab.core.screen_text import screen_text
 from raftlab.diagnose import diagnose_clusters
 from raftlab.diagnose.answer import history_of
 from raftlab.files import is_notes
 from raftlab.language import listed, tr, tr_as, tr_count
-from raftlab.session.opening import Opened, open_scenario, open_traces, scenario_names
+from raftlab.session.opening import Opened, built_in_scenario, open_traces
 from raftlab.web.elements import Child, Element, button, header, marked, menu, tag
 from raftlab.web.finding import Findings, command, headline
 from raftlab.web.page import Browser, Page
@@ -103,9 +103,7 @@ class Debug(Page):
         """Run a built-in scenario. Refuse all other names, because a link must not open a path."""
         from raftlab.session.parts import recorded
 
-        if name not in scenario_names():
-            raise RaftlabError(tr("raftlab has no scenario with this name."))
-        lane = recorded(open_scenario(name))
+        lane = recorded(built_in_scenario(name))
         self._show(Opened(lane.timeline, [], []), lane.title)
 
     def open_moment(self, options: dict[str, str]) -> None:
@@ -169,20 +167,20 @@ class Debug(Page):
         files = listed(drop.left_out) if drop.left_out else ""
         left_out = bool(files) and (tag("b", tr("raftlab left out what it can't read: {files}.", files=files)), " ")
         if drop.is_added and self._names.keys().isdisjoint(drop.old):
-            said = tr("The new files have all lines of the earlier files. So the new files replace them.")
-            return tag("p.dropped", left_out, said, role="status")
+            note = tr("The new files have all lines of the earlier files. So the new files replace them.")
+            return tag("p.dropped", left_out, note, role="status")
         if drop.is_added:
-            said = tr(
+            note = tr(
                 "The new files seem to be from the same cluster as the earlier files. "
                 "So raftlab shows all files together."
             )
             offer = tag("button", tr("Open only the new files"), on_click=lambda: self.take_files(drop.new))
         else:
-            said = tr("raftlab closed the earlier files. Are they from the same cluster?")
+            note = tr("raftlab closed the earlier files. Are they from the same cluster?")
             offer = tag(
                 "button", tr("Yes, add them again"), on_click=lambda: self.take_files(_joined(drop.old, drop.new))
             )
-        return tag("p.dropped", left_out, said, " ", offer, role="status")
+        return tag("p.dropped", left_out, note, " ", offer, role="status")
 
     def _read(self, skip: float = 0) -> None:
         kind = _format_file(self._names)
