@@ -31,7 +31,7 @@ class BoardShow:
             self.finish()
 
     @property
-    def telling(self) -> bool:
+    def is_playing(self) -> bool:
         """Return whether the animation is still playing."""
         return self._beat < self._last or self._at_ms < self._result_ms()
 

@@ -43,7 +43,7 @@ def preview(name: str, at: str | None) -> LessonShow:
 class LessonControls:
     """A lesson, its picture, and the answer that the learner is preparing.
 
-    `typed` has the digits that the learner has typed. `choice` is the index of the marked option, or -1. `said` is the
+    `typed` has the digits that the learner has typed. `choice` is the index of the marked option, or -1. `message` is the
     reply to the learner's last action. This class calls `on_step` when a step begins, and `on_end` when the learner
     leaves the last step.
     """
@@ -52,7 +52,7 @@ class LessonControls:
         self, play: LessonPlay, on_step: Callable[[], None], on_end: Callable[[], None] = lambda: None
     ) -> None:
         self.play, self.show = play, LessonShow(play)
-        self.typed, self.said, self.choice = "", "", -1
+        self.typed, self.message, self.choice = "", "", -1
         self._on_step, self._on_end = on_step, on_end
         self._rest()
 
@@ -61,7 +61,7 @@ class LessonControls:
     @property
     def asks(self) -> bool:
         """Return whether the learner must answer a question now."""
-        return bool(self.play.step.answer) and not self.play.passed and not self.show.telling
+        return bool(self.play.step.answer) and not self.play.passed and not self.show.is_playing
 
     @property
     def on_board(self) -> bool:
@@ -82,7 +82,7 @@ class LessonControls:
     def has_failed(self) -> bool:
         """Return whether the learner must try the task again."""
         play = self.play
-        return play.kind == "act" and play.verdict is not None and not play.verdict.right and not self.show.telling
+        return play.kind == "act" and play.verdict is not None and not play.verdict.right and not self.show.is_playing
 
     @property
     def is_open(self) -> bool:
@@ -93,18 +93,18 @@ class LessonControls:
     @property
     def is_over(self) -> bool:
         """Return whether the learner has seen the end of the lesson."""
-        return self.play.done and self.play.index + 1 == self.play.steps and not self.show.telling
+        return self.play.done and self.play.index + 1 == self.play.steps and not self.show.is_playing
 
     @property
     def demos(self) -> tuple[str, ...]:
         """Return the names of the step's demonstrations on a real etcd. Before the step is solved, return ()."""
-        return self.play.step.real_etcd if self.play.passed and not self.show.telling else ()
+        return self.play.step.real_etcd if self.play.passed and not self.show.is_playing else ()
 
     @property
     def enter_words(self) -> str | None:
         """Return the label of the key `enter`, or None if the learner must act first."""
         play = self.play
-        if self.show.telling:
+        if self.show.is_playing:
             return tr("go on")
         if play.kind == "act" and play.verdict is None:
             return None
@@ -126,7 +126,7 @@ class LessonControls:
     @property
     def remark(self) -> str:
         """Return the reply to the learner's last action."""
-        return self.said or self._why_it_waits()
+        return self.message or self._why_it_waits()
 
     def _why_it_waits(self) -> str:
         """Return what the simulation waits for, or "" if it isn't the learner's turn."""
@@ -147,7 +147,7 @@ class LessonControls:
         which lesson teaches the answer.
         """
         step, verdict = self.play.step, self.play.verdict
-        if verdict is None or not verdict.words or self.show.telling:
+        if verdict is None or not verdict.words or self.show.is_playing:
             return None
         is_shown = step.answer and self.play.solution_shown
         title = tr("This is the solution.") if is_shown else step.verdicts[not verdict.right]
@@ -156,16 +156,16 @@ class LessonControls:
 
     def options(self) -> Iterator[tuple[str, bool, bool]]:
         """Yield (label, is chosen, is marked as right) for each option."""
-        play, telling = self.play, self.show.telling
-        over = play.verdict is not None and not telling
-        is_given = play.chosen is not None and (over or telling)
+        play, is_playing = self.play, self.show.is_playing
+        over = play.verdict is not None and not is_playing
+        is_given = play.chosen is not None and (over or is_playing)
         for place, option in enumerate(play.choices):
             right = over and option.name == play.step.answer and (play.kind == "predict" or play.passed)
             yield option.label, option.name == play.chosen if is_given else place == self.choice, right
 
     def board_keys(self) -> dict[str, Key]:
         """Return the keyboard keys that act on the board now. A question or an animation can block some keys."""
-        taken = (*"0123456789", "enter") if self.asks else ("enter", "space") if self.show.telling else ()
+        taken = (*"0123456789", "enter") if self.asks else ("enter", "space") if self.show.is_playing else ()
         return {key.key: key for key in self.play.board_keys if key.key not in taken}
 
     # -- going through the lesson ---------------------------------------------------------------------------------
@@ -173,15 +173,15 @@ class LessonControls:
     def enter(self) -> None:
         """Handle `enter`: skip a beat, give the answer, play the step, try again, or go to the next step."""
         play, show = self.play, self.show
-        if show.telling:
+        if show.is_playing:
             show.skip()  # The reply to the last action stays, because the learner can still need it.
             return
-        self.said = ""
+        self.message = ""
         if not self.is_open:
             self._next_step()
         elif play.choices:
             if self.choice < 0:
-                self.said = tr("Choose an answer first: press its number, or ↓.")
+                self.message = tr("Choose an answer first: press its number, or ↓.")
             else:
                 self.answer(play.choices[self.choice].name)
         elif play.asks_number:
@@ -191,20 +191,20 @@ class LessonControls:
         elif play.verdict is not None:
             self.reset()
         else:
-            self.said = self._wanted()
+            self.message = self._wanted()
 
     def next(self) -> None:
         """Skip the animation, and stop at its result. Without an animation, go to the next step if that is possible."""
-        if self.show.telling:
+        if self.show.is_playing:
             self.show.finish()
         elif self.play.passed or self.play.index < self.play.reached:
-            self.said = ""
+            self.message = ""
             self._next_step()
         elif self.play.kind == "watch":
             self.show.watch()
             self.show.finish()
         else:
-            self.said = self._wanted()
+            self.message = self._wanted()
 
     def _wanted(self) -> str:
         """Return what the learner must do before the next step. In a task, also name the help that is left."""
@@ -221,7 +221,7 @@ class LessonControls:
         if self.play.back():
             self._begin_step()
         else:
-            self.said = tr("This is the first step.")
+            self.message = tr("This is the first step.")
 
     def go(self, index: int) -> None:
         """Go to the step with this number, but not past `LessonPlay.last_open`."""
@@ -241,9 +241,9 @@ class LessonControls:
 
     def hint(self) -> None:
         """Show one more hint."""
-        self.said = ""
+        self.message = ""
         if self.play.hint() is None:
-            self.said = tr("There are no more hints.") if self.play.hints_shown else tr("This step has no hints.")
+            self.message = tr("There are no more hints.") if self.play.hints_shown else tr("This step has no hints.")
 
     def solve(self) -> None:
         with self._attempt():
@@ -251,14 +251,14 @@ class LessonControls:
 
     def space(self) -> None:
         """Handle `space`: pause or continue the animation. If the animation has ended, let the clusters run on."""
-        if self.show.telling:
+        if self.show.is_playing:
             self.show.paused = not self.show.paused
         elif self.play.verdict is None and self.play.kind == "watch":
             self.show.watch()
         elif self.play.verdict is None and self.play.kind == "act":
             self.show.wait()
-            is_quiet = not self.show.telling and self.play.verdict is None
-            self.said = tr("Some time passes. Nothing important happens.") if is_quiet else ""
+            is_quiet = not self.show.is_playing and self.play.verdict is None
+            self.message = tr("Some time passes. Nothing important happens.") if is_quiet else ""
 
     def _next_step(self) -> None:
         if self.play.index + 1 < self.play.steps:
@@ -268,7 +268,7 @@ class LessonControls:
             self._on_end()
 
     def _begin_step(self) -> None:
-        self.typed, self.said, self.choice = "", "", -1
+        self.typed, self.message, self.choice = "", "", -1
         self._rest()
         self._on_step()
 
@@ -301,10 +301,10 @@ class LessonControls:
         """Mark the option with the index `place` (-1: no option). After a wrong answer, this begins a new try."""
         if self.play.verdict is not None:
             self.play.reset()
-        self.choice, self.said = place, ""
+        self.choice, self.message = place, ""
 
     def answer(self, text: str) -> None:
-        """Submit an answer. If the answer is not valid, put the reason into `said`."""
+        """Submit an answer. If the answer is not valid, put the reason into `message`."""
         self.mark(self.choice)
         with self._attempt():
             self.show.answer(text)
@@ -318,7 +318,7 @@ class LessonControls:
             self.answer(typed)
             self.typed = step.kept(typed)
         elif self.typed == typed:
-            self.said = step.missing(typed)
+            self.message = step.missing(typed)
 
     def move(self, move: str) -> None:
         """Make a move on the board."""
@@ -334,9 +334,9 @@ class LessonControls:
             self.show.hold()
             before = self.play.session.lanes[self.play.session.focus].position
             self.show.do(command)
-            self.said = self._refusal(command, before)
-            if not self.said and not self.show.telling:
-                self.said = tr("Done: {command}.", command=describe_command(command))
+            self.message = self._refusal(command, before)
+            if not self.message and not self.show.is_playing:
+                self.message = tr("Done: {command}.", command=describe_command(command))
 
     def _refusal(self, command: AnyCommand, before: int) -> str:
         """Return why no node has stored a client's command, or "". The command came after the position `before`."""
@@ -353,9 +353,9 @@ class LessonControls:
 
     @contextmanager
     def _attempt(self) -> Iterator[None]:
-        """Catch a CommandError, and put its message into `said`."""
-        self.said = ""
+        """Catch a CommandError, and put its message into `message`."""
+        self.message = ""
         try:
             yield
         except CommandError as error:
-            self.said = str(error)
+            self.message = str(error)

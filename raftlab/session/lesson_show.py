@@ -87,7 +87,7 @@ class LessonShow:
     `_playlist` has the beats to play. Three methods make a new one:
 
     - `rest` makes an empty playlist. The picture is still.
-    - `_tell` shows the past. The clusters have already run, and the playlist says what happened.
+    - `_animate` shows the past. The clusters have already run, and the playlist says what happened.
     - `_follow` shows the future of a task. The learner can interrupt it, so it comes from copies of the clusters.
       The real clusters catch up after each beat.
 
@@ -108,14 +108,14 @@ class LessonShow:
         self.rest()
 
     @property
-    def telling(self) -> bool:
+    def is_playing(self) -> bool:
         """Return whether the animation is still playing. The screen shows the verdict only after the animation."""
-        return self._playlist.now is not None or self.board_tells
+        return self._playlist.now is not None or self.board_is_playing
 
     @property
     def learners_turn(self) -> bool:
         """Return whether the picture has shown the result of the last action, and the task needs another action."""
-        return self._playlist.is_ahead and not self.telling and self.play.verdict is None
+        return self._playlist.is_ahead and not self.is_playing and self.play.verdict is None
 
     @property
     def stands_still(self) -> bool:
@@ -123,9 +123,9 @@ class LessonShow:
         return self._playlist.held_back is not None
 
     @property
-    def board_tells(self) -> bool:
+    def board_is_playing(self) -> bool:
         """Return whether the board's animation is still playing. The clusters' animation comes after it."""
-        return self.board is not None and self.board.telling
+        return self.board is not None and self.board.is_playing
 
     @property
     def front(self) -> int:
@@ -194,7 +194,7 @@ class LessonShow:
         rows = self.tables_of(cluster, headings=True)
         if self.play.step.tables[0].kind == "round-trips":
             return replace(scene, before=with_trips(scene.before, rows), after=with_trips(scene.after, rows))
-        if not self.telling and self.play.verdict is None and not scene.reason:
+        if not self.is_playing and self.play.verdict is None and not scene.reason:
             reason = tr("Each small clock is a timer. Its filled part is the time that is left.")
             if len(self.players) > 1:
                 reason = tr("Each small clock is a timer. All clocks have the same scale.")
@@ -217,9 +217,9 @@ class LessonShow:
         self.players = [self._still(lane, reason) for lane in self.play.session.lanes]
         self._from = [lane.position for lane in self.play.session.lanes]
         self._since_us = self.play.session.now_us
-        self._tell_board(-1)
+        self._animate_board(-1)
 
-    def _tell_board(self, seen: int) -> None:
+    def _animate_board(self, seen: int) -> None:
         """Play the states of the board that come after state number `seen`."""
         states = self.play.boards[seen:]
         self.board = BoardShow(states, self.play.words.clusters[self.play.step.board]) if states else None
@@ -233,7 +233,7 @@ class LessonShow:
         seen = len(self.play.boards) - 1
         self.play.move(text)
         self.paused = False
-        self._tell_board(-1 if text.partition(" ")[0] in self.play.boards[-1].looks else seen)
+        self._animate_board(-1 if text.partition(" ")[0] in self.play.boards[-1].looks else seen)
 
     def _still(self, lane: Lane, reason: str = "") -> Player:
         timeline = lane.timeline
@@ -282,7 +282,7 @@ class LessonShow:
         """Run the clusters until there is a verdict, and show the beats."""
         seen = len(self.play.boards) - 1
         self.play.conclude()
-        self._tell(seen)
+        self._animate(seen)
 
     def answer(self, text: str) -> None:
         """Give an answer. After a prediction, the clusters show what happens.
@@ -294,16 +294,16 @@ class LessonShow:
         self.play.answer(text)
         if self.play.step.goal is not None:
             self.play.conclude()
-            self._tell(seen)
+            self._animate(seen)
         elif len(self.play.boards) > seen + 1:
-            self._tell_board(-1)
+            self._animate_board(-1)
         elif self._asks_about_commits:
             self.rest()
 
     def replay(self) -> None:
         """Show again what has happened since the step began. The clusters and the verdict don't change."""
         self._from, self._since_us = self.play.start
-        self._tell(0)
+        self._animate(0)
 
     def show_last_picture(self, reason: str) -> None:
         """Show the last picture of a step that has ended. `reason` is the caption's second line."""
@@ -323,7 +323,7 @@ class LessonShow:
         self.play.conclude()
         if self._asks_about_commits:
             self.rest()
-        self._tell(0)
+        self._animate(0)
 
     def hold(self) -> None:
         """Pause while the learner chooses an action. The clusters run only up to the current beat."""
@@ -369,15 +369,15 @@ class LessonShow:
             self._next()
             return
         self._follow()
-        if not self.telling:
+        if not self.is_playing:
             self.play.let_pass(AFTER_US)
             self.rest()
 
     # -- the story ------------------------------------------------------------------------------------------------
 
-    def _tell(self, seen: int) -> None:
+    def _animate(self, seen: int) -> None:
         """Animate the new events, and the board's states after state number `seen`."""
-        self._tell_board(seen)
+        self._animate_board(seen)
         lanes = self.play.session.lanes
         self._begin(
             [
@@ -474,14 +474,14 @@ class LessonShow:
                 show.simplify_commits()
             self._add_detail(show)
             self.players[number] = Player(lane, show)
-            playlist.coming += [_Turn(show.beats[place].at_us, number, place) for place in self._worth_telling(show)]
+            playlist.coming += [_Turn(show.beats[place].at_us, number, place) for place in self._beats_to_play(show)]
         playlist.coming.sort()
         if lost_us is not None and (in_time := sum(it.at_us < lost_us for it in playlist.coming)):
             playlist.coming, playlist.held_back = playlist.coming[:in_time], playlist.coming[in_time:]
         self.paused = False
         self._next()
 
-    def _worth_telling(self, show: Show) -> Iterator[int]:
+    def _beats_to_play(self, show: Show) -> Iterator[int]:
         """Yield the numbers of the beats to play.
 
         During a task, skip the beats in which nothing happens. With `skip-lost-elections`, a task
@@ -570,12 +570,12 @@ class LessonShow:
     @property
     def moving(self) -> bool:
         """Return whether the picture changes with time."""
-        return self.telling and not self.paused
+        return self.is_playing and not self.paused
 
     def tick(self, elapsed_ms: float) -> None:
         """Move the current beat forward by `elapsed_ms`. At its end, begin the next beat."""
         playlist = self._playlist
-        if self.moving and self.board is not None and self.board.telling:
+        if self.moving and self.board is not None and self.board.is_playing:
             self.board.tick(elapsed_ms)
             return
         if not self.moving or playlist.now is None:
@@ -591,7 +591,7 @@ class LessonShow:
 
     def skip(self) -> None:
         """Skip to the end of the current beat's movement. If the movement is over, go to the next beat."""
-        if self.board is not None and self.board.telling:
+        if self.board is not None and self.board.is_playing:
             self.board.skip()
         elif self._playlist.now is not None:
             player, place = self.players[self.front], self._playlist.now.beat

@@ -202,9 +202,9 @@ class LearnScreen(Acting):
             important = goal + answers + reply
         if most < important <= most + self._spare_lines():  # A low picture is better than none.
             most = important
-        if self.show.telling and not self._wants_picture:
+        if self.show.is_playing and not self._wants_picture:
             self._wants_picture = None
-        self._is_tight = not self.beside and not self.show.telling and needed > most
+        self._is_tight = not self.beside and not self.show.is_playing and needed > most
         wants_picture = important <= most if self._wants_picture is None else self._wants_picture
         self._with_picture = with_picture = wants_picture or not self._is_tight
         room = height if self.beside or not with_picture else min(needed, most)
@@ -224,7 +224,7 @@ class LearnScreen(Acting):
 
     def _spare_lines(self) -> int:
         """Return how many lines the pictures can give to the text."""
-        if self.show.telling or self.show.board or self._wants_picture:
+        if self.show.is_playing or self.show.board or self._wants_picture:
             return 0
         return LEAST_PICTURE - max((fewest_lines(it.scene().after) for it in self.show.players), default=LEAST_PICTURE)
 
@@ -241,8 +241,8 @@ class LearnScreen(Acting):
         """Return the id of the widget to show if there is room for only one picture."""
         step, show = self.play.step, self.show
         board = (
-            show.board_tells
-            if show.telling
+            show.board_is_playing
+            if show.is_playing
             else step.board and (not step.show or self.controls.on_board != self._turned)
         )
         return "board" if board else f"cluster{show.front}"
@@ -260,7 +260,11 @@ class LearnScreen(Acting):
             view.display = self._with_picture and name in pictures and (both or name == self._front)
             if name in pictures:
                 title = titles[name]
-                if not both and not self.show.telling and (others := [it for key, it in titles.items() if key != name]):
+                if (
+                    not both
+                    and not self.show.is_playing
+                    and (others := [it for key, it in titles.items() if key != name])
+                ):
                     title = tr("{title} (press tab to see: {other})", title=title, other=others[0])
                 view.border_title = Content(f"{'▸ ' if name == focus else ''}{title}")
             view.set_class(len(pictures) > 1, "one-of-two")
@@ -279,7 +283,7 @@ class LearnScreen(Acting):
     def _move(self, elapsed_ms: float) -> None:
         """Advance the animation by `elapsed_ms`."""
         self.show.tick(elapsed_ms)
-        if not self.show.telling:
+        if not self.show.is_playing:
             self._pause_at_result()
             self._changed()  # The animation is over, so the tutor's reply can appear.
         elif self._in_front() != self._front:
@@ -301,14 +305,14 @@ class LearnScreen(Acting):
         self._changed()
 
     def action_enter(self) -> None:
-        if self.show.telling:
+        if self.show.is_playing:
             self.action_do("enter")
             self._pause_at_result()
         elif not self._pause.blocks_enter():
             self.action_do("enter")
 
     def _pause_at_result(self) -> None:
-        if self.play.verdict is not None and not self.show.telling:
+        if self.play.verdict is not None and not self.show.is_playing:
             self._pause.begin()
 
     def _enter_step(self) -> None:
@@ -326,7 +330,7 @@ class LearnScreen(Acting):
             else:
                 self.app.switch_screen(learn_screen(following.name))
         except RaftlabError as error:
-            self.controls.said = str(error)
+            self.controls.message = str(error)
 
     def on_mount(self) -> None:
         if self._saved is not None:
@@ -348,9 +352,9 @@ class LearnScreen(Acting):
             play = LessonPlay(*open_lesson(str(old.lesson.folder)), old.progress, old.step.id)
             self.controls = LessonControls(play, self._enter_step, self._end)
             self._enter_step()
-            self.controls.said = "\n\n".join(play.problems) or tr("raftlab has loaded your change.")
+            self.controls.message = "\n\n".join(play.problems) or tr("raftlab has loaded your change.")
         except RaftlabError as error:
-            self.controls.said = str(error).replace("\n", "\n\n")
+            self.controls.message = str(error).replace("\n", "\n\n")
         self._changed()
 
     def action_demo(self) -> None:
@@ -370,14 +374,16 @@ class LearnScreen(Acting):
         try:
             path = free_path()
             write_report(path, self.play.progress, name, [(self.play.lesson, self.play.words)])
-            self.controls.said = tr("Your report is `{name}`, in the folder where you started raftlab.", name=path.name)
+            self.controls.message = tr(
+                "Your report is `{name}`, in the folder where you started raftlab.", name=path.name
+            )
         except OSError as error:
-            self.controls.said = tr(
+            self.controls.message = tr(
                 "raftlab can't write in the current folder: {strerror}. Use `raftlab progress report FILE.html`.",
                 strerror=error.strerror,
             )
         except RaftlabError as error:
-            self.controls.said = str(error)
+            self.controls.message = str(error)
         self._changed()
 
     # -- answering ------------------------------------------------------------------------------------------
@@ -467,7 +473,7 @@ class LearnScreen(Acting):
         self.menus().write(self.play.step.offer)
 
     def refused(self, words: str) -> None:
-        self.controls.said, self.show.paused = words, False  # The advice can be to wait, so time must go on.
+        self.controls.message, self.show.paused = words, False  # The advice can be to wait, so time must go on.
         self._changed()
 
     def offers(self, word: str) -> bool:
@@ -487,7 +493,7 @@ class LearnScreen(Acting):
         if action == "hint":
             return play.hints_left > 0 and self.controls.is_open
         if action == "tab":
-            return self._is_tight or (len(self._pictures()) > 1 and not self.show.telling)
+            return self._is_tight or (len(self._pictures()) > 1 and not self.show.is_playing)
         if action == "game":
             return play.step.game
         if action == "demo":
@@ -498,7 +504,7 @@ class LearnScreen(Acting):
             return self.controls.can_reset
         if action == "space":
             waits = play.kind == "act" and not self.controls.on_board
-            return self.show.telling or (play.verdict is None and (play.kind == "watch" or waits))
+            return self.show.is_playing or (play.verdict is None and (play.kind == "watch" or waits))
         return True
 
     def key_words(self, action: str) -> str | None:
@@ -518,7 +524,7 @@ class LearnScreen(Acting):
         if action == "ask_for('set')":
             return set_label(play.step.parameters)
         if action == "do('solve')":
-            return "" if play.tries > 1 and self.controls.is_open and not self.show.telling else None
+            return "" if play.tries > 1 and self.controls.is_open and not self.show.is_playing else None
         if action == "tab":
             return "" if len(self._pictures()) > 1 and self._with_picture and not self.beside else None
         if action.startswith("choice"):
@@ -526,7 +532,7 @@ class LearnScreen(Acting):
         if action == "do('space')":
             if self.show.moving:
                 return tr_as("key", "stop")
-            return tr_as("key", "play") if self.show.telling or play.kind == "watch" else tr_as("key", "wait")
+            return tr_as("key", "play") if self.show.is_playing or play.kind == "watch" else tr_as("key", "wait")
         if action == "do('reset')" and self.controls.has_failed:
             return None
         if action == "do('reset')" and play.kind != "act":

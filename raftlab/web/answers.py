@@ -65,7 +65,7 @@ class Order(Answers):
             self._controls.enter()
         else:
             self._controls.mark(-1)
-            self._controls.said = tr("Choose all {count} sentences in the right order.", count=len(self._labels))
+            self._controls.message = tr("Choose all {count} sentences in the right order.", count=len(self._labels))
 
     def _order(self) -> str:
         return self._controls.play.chosen or self._controls.typed

@@ -194,7 +194,7 @@ def test_the_restarted_nodes_lack_the_entry_however_late_the_leader_has_crashed(
 def results(show: LessonShow) -> Iterator[None]:
     """Solve the step, and stop at the result of each beat."""
     show.solve()
-    while show.telling:
+    while show.is_playing:
         player = show.players[show.front]
         player.at_ms = player.show.result_ms(player.beat)
         yield
@@ -415,7 +415,7 @@ def test_a_commit_does_not_send_an_entry_that_has_already_arrived() -> None:
 def test_both_clusters_of_the_race_show_the_same_time_in_every_frame() -> None:
     show = at("split-votes", 4)
     show.solve()
-    while show.telling:
+    while show.is_playing:
         narrow, wide = (it.scene().at_us for it in show.players)
         assert round(narrow, -3) == round(wide, -3)
         show.tick(200)
@@ -457,7 +457,7 @@ def test_the_reply_to_a_lost_command_stays_when_the_learner_skips_the_election()
     controls.give(Crash("n1"))
     controls.give(Propose("tea=6"))
 
-    while controls.show.telling:
+    while controls.show.is_playing:
         controls.enter()
 
     assert "no leader, so no node" in controls.remark
@@ -496,7 +496,7 @@ def test_the_lessons_before_the_elections_show_no_term(name: str, step: int, com
     show = at(name, step)
     show.do(command)
     scenes = []
-    while show.telling:
+    while show.is_playing:
         scenes.append(show.players[0].scene())
         show.skip()
     scenes.append(show.players[0].scene())
@@ -812,7 +812,7 @@ def test_a_refusal_names_the_leader() -> None:
     controls = LessonControls(at("partition-recovery", 10).play, lambda: None)
     controls.give(Propose("x=3", "n3"))
 
-    assert controls.said == "n3 refuses `x=3`, because it isn't the leader. Send it to n2."
+    assert controls.message == "n3 refuses `x=3`, because it isn't the leader. Send it to n2."
 
 
 def test_one_refused_request_does_not_end_the_repair_of_a_log() -> None:

@@ -38,7 +38,7 @@ from tests.tutor.test_play import TWO, TWO_TEXT
 def told(show: LessonShow) -> list[str]:
     """Let the picture tell everything, and return its sentences."""
     found: list[str] = []
-    while show.telling:
+    while show.is_playing:
         sentence = show.players[show.front].scene().sentence
         if sentence not in found[-1:]:
             found.append(sentence)
@@ -70,7 +70,7 @@ def test_a_paused_picture_stands_still() -> None:
     show.tick(60_000)
 
     assert show.players[0].scene() == before
-    assert show.telling
+    assert show.is_playing
 
 
 def test_the_cluster_is_never_further_than_the_picture() -> None:
@@ -79,7 +79,7 @@ def test_the_cluster_is_never_further_than_the_picture() -> None:
     assert leader is not None
     began_us = show.play.session.now_us
     show.do(Crash(leader.name))
-    assert show.telling
+    assert show.is_playing
     assert show.play.session.now_us == began_us, "an election follows, but the learner hasn't seen it"
 
     told(show)
@@ -116,7 +116,7 @@ def test_when_nothing_happens_time_passes_at_once() -> None:
     began_us = show.play.session.now_us
     show.wait()
 
-    assert not show.telling
+    assert not show.is_playing
     assert show.play.session.now_us > began_us
 
 
@@ -169,9 +169,9 @@ def test_the_tutor_speaks_as_soon_as_the_last_beat_shows_its_result() -> None:
 
     _, number, place = show._playlist.now or (0, 0, 0)
     show.tick(show.players[number].show.result_ms(place) - 1)
-    assert show.telling
+    assert show.is_playing
     show.tick(1)
-    assert not show.telling
+    assert not show.is_playing
 
 
 def test_skipping_shows_the_result_first_and_then_the_next_beat() -> None:
@@ -190,11 +190,11 @@ def test_skipping_shows_the_result_first_and_then_the_next_beat() -> None:
 def test_the_story_of_a_solution_ends_with_a_solved_step() -> None:
     show = LessonShow(play(at="stop-it"))
     show.solve()
-    assert (show.telling, show.moving) == (True, True)
+    assert (show.is_playing, show.moving) == (True, True)
 
     show.finish()
 
-    assert (show.telling, show.moving, show.play.passed) == (False, False, True)
+    assert (show.is_playing, show.moving, show.play.passed) == (False, False, True)
     assert show._from == [lane.position for lane in show.play.session.lanes]
 
 
@@ -204,7 +204,7 @@ def test_two_clusters_tell_their_stories_in_the_order_of_time() -> None:
     show.watch()
 
     told = []
-    while show.telling:
+    while show.is_playing:
         assert show._playlist.now is not None
         told.append(show._playlist.now[:2])
         assert show.front == show._playlist.now[1]
@@ -498,7 +498,7 @@ def test_after_the_verdict_the_table_still_shows_the_moment_of_the_picture() -> 
 def test_the_timers_of_two_clusters_stop_with_their_pictures() -> None:
     show = course_step("split-votes", "narrow-or-wide")
     show.answer("wide-first")
-    while show.telling:
+    while show.is_playing:
         last = show.tables()
         show.skip()
 

@@ -90,7 +90,7 @@ def test_a_table_shows_the_result_only_after_the_picture(tables: str, actions: s
 def test_a_client_is_not_done_before_the_beat_of_the_commit() -> None:
     show = LessonShow(play("clients: [you]", "{propose: x=1}"))
     show.watch()
-    while show.telling and "done" not in words(show):
+    while show.is_playing and "done" not in words(show):
         show.skip()
     assert show.players[0].show.beats[show.players[0].beat].kind == "entry.commit"
 

@@ -75,7 +75,7 @@ async def test_after_a_refused_command_the_picture_shows_the_crash_before_it(mon
         await pilot.press("c", "enter", "p", "enter")
 
         player = screen.show.players[0]
-        assert "no leader" in screen.controls.said
+        assert "no leader" in screen.controls.message
         assert player.scene().after.rows[0].status == "crashed"
         assert player.at_ms >= player.show.result_ms(player.beat)
 
@@ -248,13 +248,13 @@ async def test_tapping_enter_stops_at_the_result(monkeypatch: pytest.MonkeyPatch
     screen = screen_at("commit", 1)
     async with showing(lambda: screen) as (_, pilot):
         await pilot.press("enter")
-        while ends_by_itself and screen.show.telling:
+        while ends_by_itself and screen.show.is_playing:
             screen._move(1000)
         for _ in range(15):
             now_s += 0.5
             await pilot.press("enter")
 
-        assert (screen.play.index, screen.show.telling) == (0, False)
+        assert (screen.play.index, screen.show.is_playing) == (0, False)
 
         now_s += 2
         await pilot.press("enter")

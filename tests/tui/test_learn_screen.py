@@ -54,7 +54,7 @@ async def test_enter_goes_on_and_b_goes_back() -> None:
         assert "Goal: there is a leader" in words_in(app, "#text")
 
         await pilot.press("enter")
-        assert screen(app).show.telling
+        assert screen(app).show.is_playing
         await told(app, pilot)
         assert screen(app).play.passed
         await pilot.press("b")
@@ -69,7 +69,7 @@ async def test_what_was_watched_can_be_watched_again() -> None:
         assert screen(app).play.passed
 
         await pilot.press("t")
-        assert screen(app).show.telling
+        assert screen(app).show.is_playing
         await told(app, pilot)
         assert screen(app).play.kind == "watch"
 
@@ -127,7 +127,7 @@ async def test_time_goes_on_after_the_advice_to_wait_for_a_leader() -> None:
     it = LessonPlay(*open_lesson("why-logs"), Progress(), "break-one")
     async with showing(lambda: LearnScreen(it)) as (app, pilot):
         await press_at_once(app, pilot, "c", "1", "p", "enter")
-        assert "There was no leader" in screen(app).controls.said
+        assert "There was no leader" in screen(app).controls.message
         assert not screen(app).show.paused
 
 
@@ -202,7 +202,7 @@ async def test_the_learner_acts_sees_what_follows_and_reaches_the_goal() -> None
 async def test_the_solution_can_be_seen() -> None:
     async with showing(lambda: learning("stop-it")) as (app, pilot):
         await pilot.press("s")
-        assert screen(app).show.telling
+        assert screen(app).show.is_playing
         await told(app, pilot)
 
         assert screen(app).play.passed

@@ -16,7 +16,7 @@ async def test_n_stops_at_the_explanation(lesson: str, step: int) -> None:
     screen = screen_at(lesson, step)
     async with showing(lambda: screen, SMALL) as (_, pilot):
         await pilot.press("2", "enter")
-        assert screen.show.telling
+        assert screen.show.is_playing
 
         await pilot.press("n")
         assert screen.play.index == step - 1

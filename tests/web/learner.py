@@ -47,7 +47,7 @@ class Learner(Reader):
         self.use("", "enter", text)
 
     def see_all(self):
-        while self.host.page._show.telling:
+        while self.host.page._show.is_playing:
             self.press("enter")
 
     def pass_time(self, is_enough):
@@ -56,7 +56,7 @@ class Learner(Reader):
             show.hold()  # as when a menu opens: the cluster comes to the moment of the picture
             if self.play.verdict or is_enough():
                 return
-            self.press("enter" if show.telling else "space")
+            self.press("enter" if show.is_playing else "space")
 
     def finish_lesson(self):
         while not self.play.done:

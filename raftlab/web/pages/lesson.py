@@ -107,7 +107,7 @@ class LessonPage(Page):
         text = tag(
             "div.text", self._prose(play.text), not play.step.answer and goal, tabindex=-1, data_focus=self._begun
         )
-        reply, is_new = tag("div", self._reply()), play.kind != "read" and not self._show.telling
+        reply, is_new = tag("div", self._reply()), play.kind != "read" and not self._show.is_playing
         reply = tag("div.reply", reply.children, tabindex=-1, data_focus=is_new and (reply.text or None))
         hint = bool(controls.hints) and tag("div.muted.hint", self._prose(controls.hints[-1]))
         task = tag(
@@ -121,13 +121,13 @@ class LessonPage(Page):
             tabindex=-1,
             data_focus=self._jumps or None,
         )
-        self._has_moved |= self._show.telling
+        self._has_moved |= self._show.is_playing
         card = tag(
             "section.card" if self._has_moved or self._show.board else "section.card.still",
             tag("p.label", play.label),
             tag("div.figures" if self._lacks_room else "div.figures.wide", self._figures()),
             len(play.step.show) == 1 and self._tables(0),
-            aria_label=tr("Picture"), tabindex=-1, data_focus=self._show.telling and len(play.boards),
+            aria_label=tr("Picture"), tabindex=-1, data_focus=self._show.is_playing and len(play.boards),
         )  # fmt: skip
         main = tag("main", text, card, self._way_to_task(), task, tag("div.row.steering", self._buttons()))
         name = "div.lesson.keyless" if self._hides_keys else "div.lesson"
@@ -202,7 +202,7 @@ class LessonPage(Page):
         yield self._prose(controls.remark.replace("`space`", name) if self._hides_keys else controls.remark)
 
     def _buttons(self) -> Iterator[Element]:
-        play, controls, telling = self.play, self._controls, self._show.telling
+        play, controls, is_playing = self.play, self._controls, self._show.is_playing
         if pick := controls.board_keys().get("enter"):
             yield self._board_button(pick)
         elif controls.has_failed:
@@ -213,23 +213,23 @@ class LessonPage(Page):
             draft = controls.typed or controls.choice + 1 or None
             yield button(
                 tr('Next lesson') if controls.is_over and self._following else words, self._enter, main=True,
-                id="go-on" if telling else "enter",  # So a late click on "Go on" can't act as "Next step".
+                id="go-on" if is_playing else "enter",  # So a late click on "Go on" can't act as "Next step".
                 data_keys="enter", data_focus=controls.asks and not play.verdict and draft,
                 data_leaves_reply=play.passed and controls.reply() is not None,
             )  # fmt: skip
         is_stuck = play.tries > 0 or not play.hints_left
         is_second_try = play.passed and controls.is_open
-        needs_help = controls.is_open and not telling
+        needs_help = controls.is_open and not is_playing
         others = (
-            ("space", tr("Pause") if self._show.moving else tr("Play"), controls.space, telling),
+            ("space", tr("Pause") if self._show.moving else tr("Play"), controls.space, is_playing),
             ("h", tr("Hint"), controls.hint, play.hints_left and needs_help),
             ("s", tr("Solution"), controls.solve, play.step.solution and is_stuck and needs_help),
-            ("n", tr("next step"), controls.next, is_second_try and not telling),
+            ("n", tr("next step"), controls.next, is_second_try and not is_playing),
             (
                 "t",
                 tr("Try again") if play.kind == "act" else tr("Watch again"),
                 controls.reset,
-                controls.can_reset and not controls.has_failed and not (telling and play.kind != "act"),
+                controls.can_reset and not controls.has_failed and not (is_playing and play.kind != "act"),
             ),
             ("e", tr("Save a report for your teacher"), self._ask_name, play.lesson.exam and controls.is_over),
             ("b", tr("Back"), controls.back, play.index),
@@ -237,7 +237,7 @@ class LessonPage(Page):
         for key, label, action, is_shown in others:
             if is_shown:
                 yield button(label, partial(self._do, action), data_keys=key, id=f"key-{key}")
-        if play.index == 0 and play.is_repeated and not telling:
+        if play.index == 0 and play.is_repeated and not is_playing:
             yield button(tr("Go to the last step"), partial(controls.go, play.last_open), id="last")
         if play.step.game:
             yield tag("a.button", tr("Play the game"), href="#/break/game", data_keys="g")
@@ -256,7 +256,7 @@ class LessonPage(Page):
     def _save_report(self, name: str) -> None:
         exams = [(self.play.lesson, self.play.words)]
         self._browser.downloads["raftlab-report.html"] = report_page(BrowserProgress(self._browser), name, exams)
-        self._controls.said = tr("Your browser saves the report as `raftlab-report.html`.")
+        self._controls.message = tr("Your browser saves the report as `raftlab-report.html`.")
         self._acting.close()
 
     # -- the pictures -------------------------------------------------------------------------------------------------
@@ -275,7 +275,7 @@ class LessonPage(Page):
             return tag("figure", title, parts, data_reveal=are_two and is_told)
 
         if show.board is not None:
-            yield figure(step.board, show.board_tells, self._board(show.board))
+            yield figure(step.board, show.board_is_playing, self._board(show.board))
         # Clusters side by side must have the same layout. So if one cluster needs extra room, all get it.
         needs_room = any(
             self._stages[name].was_crowded or is_crowded(calm(self._scene(number)).after)
@@ -298,7 +298,7 @@ class LessonPage(Page):
             shows_messages &= not (has_short_logs or self.play.allowed)
             stage.has_message = bool(step.on_the_way or shows_messages) and not self._browser.is_phone
             if self._browser.is_phone and not self.play.allowed:
-                stage.is_still = not show.telling  # After the animation, the explanation needs the room.
+                stage.is_still = not show.is_playing  # After the animation, the explanation needs the room.
                 stage.has_rows_only = not show.players[number].show.has_bar_or_client()
             elif stage.has_message:  # The step is about single messages, so its animation needs no more room.
                 stage.is_still = not show.players[number].show.has_bar_or_client()
@@ -306,7 +306,7 @@ class LessonPage(Page):
                 stage.has_rows_only = False
                 stage.is_still &= self._lacks_room or step.goal is None or not has_short_logs
             view = partial(self._acting.picture, stage) if number == self.play.session.focus else stage.view
-            is_told = show.telling and not show.board_tells and number == show.front
+            is_told = show.is_playing and not show.board_is_playing and number == show.front
             room = tag("div.room", view(scene, is_narrow=self._lacks_room))
             words = caption(scene())
             if len(step.show) > 1 and words.text == caption(self._scene(1 - number)).text:
@@ -341,8 +341,8 @@ class LessonPage(Page):
             yield button(
                 tr("Let time pass"),
                 partial(self._do, self._controls.space),
-                data_keys=not self._show.telling and "space",
-                disabled=self._show.telling,
+                data_keys=not self._show.is_playing and "space",
+                disabled=self._show.is_playing,
             )
 
     def _board_button(self, key: Key) -> Element:
