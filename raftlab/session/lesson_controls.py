@@ -43,8 +43,8 @@ def preview(name: str, at: str | None) -> LessonShow:
 class LessonControls:
     """A lesson, its picture, and the answer that the learner is preparing.
 
-    `typed` has the digits that the learner has typed. `choice` is the index of the marked option, or -1. `message` is the
-    reply to the learner's last action. This class calls `on_step` when a step begins, and `on_end` when the learner
+    `typed` has the digits that the learner has typed. `choice` is the index of the marked option, or -1. `message` is
+    the reply to the learner's last action. This class calls `on_step` when a step begins, and `on_end` when the learner
     leaves the last step.
     """
 
