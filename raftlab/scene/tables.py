@@ -48,7 +48,7 @@ class Table(Struct, frozen=True):
         title, make = KINDS[self.kind]
         names = [tr(it) if self.kind == "round-trips" else tr("you") if it == "you" else it for it in self.names]
         if self.kind == "sessions":  # The table of the clients has a row with the same name.
-            names = [tr("{client}'s number", client=it) for it in names]
+            names = [tr("last number ({client})", client=it) for it in names]
         rows = [(Box(name), *row) for name, row in zip(names, make(self, timeline, position), strict=True)]
         if self.kind in _IN_ONE_ROW and not heading:
             times = "  ".join(f"{name.text.partition(' ')[0]}: {time.text}" for name, time in rows)

@@ -77,7 +77,6 @@ class TraceHeader(Struct, frozen=True, omit_defaults=True):
     """This field has a node's `--advertise-client-urls`, if they never change in the files."""
     plain_clients: bool = False
     """This is True if the log files show client URLs of etcd, and none of these URLs uses TLS."""
-    """This field has a node's `--listen-peer-urls`, if they never change in the files and are not its peer URLs."""
     cluster_tokens: dict[str, str] = {}
     """This field has the `--initial-cluster-token` with which a node of etcd started as part of a new cluster."""
 

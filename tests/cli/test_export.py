@@ -44,7 +44,7 @@ def test_a_scenario_is_exported_with_its_own_story(tmp_path: Path, name: str) ->
     path = tmp_path / "story.html"
     raftlab("export", name, "-o", str(path))
 
-    assert "is on 3 of 5 nodes" in path.read_text("utf-8"), "a beat that this scenario's author wrote"
+    assert "The partition moves." in path.read_text("utf-8"), "a beat that this scenario's author wrote"
 
 
 @pytest.mark.parametrize("ending", [".mmd", ".svg", ".shiviz", ".json", ".html"])

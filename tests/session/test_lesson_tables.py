@@ -70,7 +70,7 @@ def words(show: LessonShow) -> str:
             "{crash: n3}, {link: {from: n1, to: n2, cut: true}}",
             "n1 can hear n2 n2 can hear no node n3 doesn't run",
         ),
-        ("sessions: [you]", "{propose: {text: x=1, retry: 1s}}", "n3: request 1"),
+        ("sessions: [you]", "{propose: {text: x=1, retry: 1s}}", "n3: #1"),
         ("clients: [you]", "{propose: if x==1 then x=2}", "check failed (20 ms)"),
         ("clients: [you]", "{propose: {text: x=1, node: n2}}", "x=1 → n2 refused (at once)"),
         ("clients: [you, you]", "{propose: x=1}, {wait: 50ms}, {read: {key: x}}", "(20 ms) you read x → n1 got 1"),
@@ -146,7 +146,7 @@ def test_the_table_shows_a_cut_as_soon_as_the_caption_counts_the_voters() -> Non
     ("tables", "command", "label"),
     [
         ("sessions: [you]", "{text: add x 1, retry: 1s}", "#1 add x 1"),
-        ("keys: [x]", "if file missing then file=alice", "file=alice?"),
+        ("keys: [x]", "if file missing then file=alice", "file=alice"),
         ("keys: [x]", "lease grant L1 3s", "grant L1"),
     ],
 )
@@ -157,7 +157,7 @@ def test_a_box_shows_what_the_table_is_about(tables: str, command: str, label: s
 
     lines = CellDrawing(78, 13, DARK).draw(show.players[0].scene()).lines()
 
-    assert sum(label in line for line in lines) >= 2  # The last row has room for two lines.
+    assert sum(label in line for line in lines) == 3
 
 
 def watched(lesson: str, step: str) -> LessonShow:

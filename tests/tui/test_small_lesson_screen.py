@@ -87,7 +87,7 @@ async def test_a_long_summary_gets_the_whole_screen() -> None:
 
 
 async def test_tab_shows_the_text_that_the_picture_hides() -> None:
-    async with showing(lambda: screen_at("reads", 7), SMALL) as (app, pilot):
+    async with showing(lambda: screen_at("exactly-once", 2), SMALL) as (app, pilot):
         await pilot.press("1", "enter", "n")
         assert "↑" in words_in(app, "#text")
 

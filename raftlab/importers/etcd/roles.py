@@ -68,11 +68,24 @@ def settings(builder: Builder, member: Member, fact: Fact, first: int = 0) -> st
 
 
 def _has_other_port(builder: Builder, member: Member, setting: str) -> bool:
-    """Return whether a setting makes the node listen on the host of its peer URL, but not on the port of this URL."""
-    found = re.findall(r"([\d.]+:)(\d+)", setting) if setting.startswith("--listen-peer-urls=") else []
-    urls = builder.names.urls(member.id)
-    ports = [port for host, port in found if f"//{host}" in urls]
-    return bool(ports) and not any(f":{it}" in urls for it in ports)
+    """Return whether a setting makes the node listen on the host of its peer URL, but not on the port of this URL.
+
+    If all nodes do this, they are behind a proxy, and the setting is no news.
+    """
+
+    def differs(identifier: str, addresses: str) -> bool:
+        urls = builder.names.urls(identifier)
+        ports = [port for host, port in re.findall(r"([\d.]+:)(\d+)", addresses) if f"//{host}" in urls]
+        return bool(ports) and not any(f":{it}" in urls for it in ports)
+
+    if not (setting.startswith("--listen-peer-urls=") and differs(member.id, setting)):
+        return False
+    others = [
+        differs(identifier, min(values))
+        for (flag, identifier), values in builder.names.settings.items()
+        if flag == "listen-peer-urls" and identifier not in ("", member.id)
+    ]
+    return not (others and all(others))
 
 
 def failed_starts(streams: Sequence[Sequence[Fact]]) -> set[Fact]:
