@@ -415,3 +415,13 @@ def locked(directory: Path, tries: int = 100) -> Iterator[bool]:
         yield is_locked
     finally:
         os.close(descriptor)
+
+
+def state_directory() -> Path:
+    """Return the folder for the progress, the settings and the recordings on this system."""
+    chosen = os.environ.get("RAFTLAB_STATE_DIR")
+    if chosen:
+        return Path(chosen)
+    from platformdirs import user_state_dir
+
+    return Path(user_state_dir("raftlab", appauthor=False))

@@ -216,9 +216,9 @@ def _print_events(news: Callable[[], list[Event]], seconds: int | None, form: st
 def _writable(trace: str | None, prefix: str) -> str:
     """Return the path for the trace. Check now that it is writable. A late error would lose the recording."""
     from raftlab.core.origin import LIVE_ETCD
+    from raftlab.files import state_directory
     from raftlab.trace.codec import VERSION, TraceHeader
     from raftlab.trace.writer import TraceWriter
-    from raftlab.tutor.progress import state_directory
 
     if trace is None:
         state_directory().mkdir(parents=True, exist_ok=True)

@@ -13,7 +13,7 @@ from typing import Final
 import msgspec
 from msgspec import Struct
 
-from raftlab.files import JSON_ERRORS, change_file, read_saved_file
+from raftlab.files import JSON_ERRORS, change_file, read_saved_file, state_directory
 
 _MOST: Final = 8
 
@@ -26,8 +26,6 @@ class Remembered(Struct, frozen=True):
 
 
 def state_file() -> Path:
-    from raftlab.tutor.progress import state_directory
-
     return state_directory() / "terminal.json"
 
 

@@ -13,7 +13,7 @@ from textual.containers import Container
 
 from raftlab.core.errors import CommandError, RaftlabError
 from raftlab.core.widths import padded
-from raftlab.files import read_saved_file, whole_file
+from raftlab.files import read_saved_file, state_directory, whole_file
 from raftlab.language import tr, tr_as
 from raftlab.scene.cells import BOLD
 from raftlab.session.room import Button, Panel, Room
@@ -28,7 +28,6 @@ from raftlab.tui.pane import Line, Pane, Piece
 from raftlab.tui.playing import Clock
 from raftlab.tui.prose import ProsePane, flow, prose
 from raftlab.tui.scene_view import LEAST, SceneView
-from raftlab.tutor.progress import state_directory
 
 if TYPE_CHECKING:
     from textual import events

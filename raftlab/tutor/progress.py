@@ -26,6 +26,7 @@ from raftlab.files import (
     read_saved_file,
     read_text_file,
     set_aside,
+    state_directory,
     whole_file,
 )
 from raftlab.language import tr
@@ -326,13 +327,3 @@ def read_records(text: str, file: str) -> dict[str, LessonRecord]:
     if kept.raftlab_progress > _VERSION:
         raise LessonError(tr("a newer version of raftlab wrote this file. Update raftlab first"), file=file)
     return kept.lessons
-
-
-def state_directory() -> Path:
-    """Return the folder for the progress files on this system."""
-    chosen = os.environ.get("RAFTLAB_STATE_DIR")
-    if chosen:
-        return Path(chosen)
-    from platformdirs import user_state_dir
-
-    return Path(user_state_dir("raftlab", appauthor=False))

@@ -10,8 +10,9 @@ from click.testing import CliRunner
 
 from raftlab.cli import main
 from raftlab.core.errors import LessonError
+from raftlab.files import state_directory
 from raftlab.tutor import Progress
-from raftlab.tutor.progress import LessonRecord, StepRecord, state_directory
+from raftlab.tutor.progress import LessonRecord, StepRecord
 
 
 def test_what_is_kept_comes_back(tmp_path: Path) -> None:

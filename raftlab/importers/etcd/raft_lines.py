@@ -9,6 +9,7 @@ leading zeros. The id `0` means nobody.
 from __future__ import annotations
 
 import re
+from functools import cache
 from typing import TYPE_CHECKING, Final
 
 if TYPE_CHECKING:
@@ -132,14 +133,19 @@ def _first_word(text: str) -> str:
     return word[: word.index("(", 1) + 1] if "(" in word[1:] else word
 
 
-def _by_word(forms: Iterable[tuple[str, str]], prefix: str) -> dict[str, list[tuple[str, re.Pattern[str]]]]:
-    """Return the compiled patterns, grouped by their first word. So we try only a few for each message."""
-    found: dict[str, list[tuple[str, re.Pattern[str]]]] = {}
+def _by_word(forms: Iterable[tuple[str, str]], prefix: str) -> dict[str, list[tuple[str, str]]]:
+    """Return the patterns, grouped by their first word. So we try only a few for each message."""
+    found: dict[str, list[tuple[str, str]]] = {}
     for form, pattern in forms:
         word = _first_word(pattern.replace("\\", ""))
         pattern = f"({pattern})" if form == "note" else pattern
-        found.setdefault(word, []).append((form, re.compile(prefix + pattern, re.ASCII | re.DOTALL)))
+        found.setdefault(word, []).append((form, prefix + pattern))
     return found
+
+
+@cache  # Compiling all patterns at once would delay the start of the debugger.
+def _compiled(pattern: str) -> re.Pattern[str]:
+    return re.compile(pattern, re.ASCII | re.DOTALL)
 
 
 _SECOND: Final = _by_word(_OF_A_NODE, r"[0-9a-f]+ ")
@@ -172,14 +178,14 @@ def form_of(text: str) -> tuple[str, str, tuple[str, ...]] | None:
     forms = _FIRST.get(_first_word(first))
     if forms is not None:
         for form, pattern in forms:
-            found = pattern.fullmatch(text)
+            found = _compiled(pattern).fullmatch(text)
             if found is not None:
                 args = found.groups("")
                 return (form, args[0], args[1:]) if form in _NAMED_IN_TEXT else (form, "", args)
     elif len(words) > 1 and _HEX.issuperset(first):
         second = "[quorum:" if words[1].startswith("[quorum:") else words[1]
         for form, pattern in _SECOND.get(second, ()):
-            found = pattern.fullmatch(text)
+            found = _compiled(pattern).fullmatch(text)
             if found is not None:
                 return form, first, found.groups("")
         if len(first) < 8 and second not in _SECOND:

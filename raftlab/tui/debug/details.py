@@ -14,8 +14,6 @@ from raftlab.core.events import CommandGiven, InvariantBroken
 from raftlab.core.log import UNKNOWN
 from raftlab.core.origin import OWN_RAFT
 from raftlab.core.widths import padded
-from raftlab.diagnose.answer import id_warning
-from raftlab.diagnose.rendering import labelled, next_step, numbered
 from raftlab.language import sentences, shown, tr, tr_as
 from raftlab.own_raft.rules import RULES
 from raftlab.scene.cells import BOLD
@@ -60,6 +58,9 @@ def diagnosis(view: View) -> list[Line]:
     found = view.diagnosis
     if found is None:
         return _muted(tr("There is no diagnosis for this run."))
+    from raftlab.diagnose.answer import id_warning  # The first screen of a large trace doesn't wait for this import.
+    from raftlab.diagnose.rendering import labelled, next_step, numbered
+
     headline = id_warning(found.findings[:1]) or found.headline
     lines: list[Line] = [(Piece(headline, "ink", BOLD),)]
     is_recording, broken = view.timeline.header.source == OWN_RAFT, view.timeline.postings("InvariantBroken")
@@ -103,7 +104,11 @@ def line_name(timeline: Timeline, file: str, line: int) -> str:
 
 def warning(view: View) -> list[Line]:
     """Return a line that warns of wrong names, if a process has the ID of another node."""
-    text = id_warning(view.diagnosis.findings) if view.diagnosis else ""
+    if view.diagnosis is None:
+        return []
+    from raftlab.diagnose.answer import id_warning
+
+    text = id_warning(view.diagnosis.findings)
     return [(Piece(text, "gold_text", BOLD),)] if text else []
 
 

@@ -18,7 +18,6 @@ from raftlab.scene.moment import Moments
 from raftlab.session.clock import short_time
 from raftlab.session.criteria import parse_criteria
 from raftlab.session.debug_view import FILTERS, View, look
-from raftlab.session.diagnosed_run import DiagnosedRun
 from raftlab.session.event_index import EventIndex
 from raftlab.session.event_list import Listing
 from raftlab.session.following import same_place
@@ -52,6 +51,7 @@ if TYPE_CHECKING:
 
     from raftlab.scene.scene import Scene
     from raftlab.session import Opened, Session
+    from raftlab.session.diagnosed_run import DiagnosedRun
     from raftlab.session.following import Following
     from raftlab.session.notes import Notes as StoredNotes
 
@@ -190,6 +190,8 @@ class DebugScreen(Screen[None]):
 
     def _diagnose(self, opened: Opened, *, show: bool) -> None:
         """Diagnose the run. With `show`, open the diagnosis at once if the run comes from log files."""
+        from raftlab.session.diagnosed_run import DiagnosedRun  # A large trace shows its first events before this.
+
         self._run = run = DiagnosedRun.of(opened, self._title)
         if opened.files:
             self.workbench.breakpoints.set_losses(run.losses)
