@@ -47,7 +47,7 @@ class ClientUrls:
             return
         troubled = {node for it in findings if it.kind not in kinds_with("spares-the-node") for node in it.nodes}
         if node := next((it for it in running if it in urls and it not in troubled), None):
-            note = tr("`{url}` is {node}'s client URL in the log files.")
+            note = tr("The log files name `{url}` as {node}'s client URL.")
             self._replacements[RUNNING_NODE] = fill(note, {"url": urls[node], "node": node})
             self._replacements["RUNNING_NODE"] = urls[node]
 

@@ -483,7 +483,7 @@ expects-tls:
   when: [should_answer, gets_plain_http]
   unless: [node]
   headline: "{node} expected TLS, but got connections without TLS. {others} could not connect to it."
-  effect: "{?enough}{kept} stays the leader, so writes can still work. The files show failed connections from {time} to {end}."
+  effect: "{?enough}The files show no new leader after {kept}, so perhaps writes still work. The files show failed connections from {time} to {end}."
   steps:
     plain: "{node} refuses a connection without TLS."
     first: "{first} can't connect to {node}: `{error}`."
@@ -1179,9 +1179,9 @@ stuck-followers:
   headline: "{stuck} seemed to hang, and didn't notice that {node} was no longer the leader."
   effect: ["{?are_needed}So nobody could win an election. From {time} to at least {end}, nobody could write.", "From {time} to {end}, {node} asked for votes several times."]
   steps:
-    first: "{node} asks for votes. {first} ignores this, because it still takes {node} for its leader."
+    first: "{node} asks for votes. {first} ignores this, because it still believes that {node} is the leader."
     gave_up: "{node} steps down, because no majority answers."
-    last: "{last} ignores one more request from {node}."
+    last: "{last} still ignores the requests of {node}."
     back: "{back} leads."
 one-way-network:
   includes: unreachable
@@ -1200,7 +1200,7 @@ one-way-network:
   steps:
     first: "{first} sees no need for a new leader, so it ignores {node}'s request."
     first_try: "{node} hears nothing from a leader, and asks for votes."
-    last: "{last} ignores one more request from {node}."
+    last: "{last} still ignores the requests of {node}."
     back: *follows
 unused-address:
   sign: address-updated
