@@ -54,8 +54,9 @@ LOGS: tuple[Rule, ...] = (
         "check_consistency",
         "5.3",
         tr(
-            "When new entries arrive, a follower checks its own log. This log must have the same entry as the leader's "
-            "log just before the new entries. Otherwise the follower refuses the new entries."
+            "A follower checks its own log for each AppendEntries, even for one without entries. This log must have "
+            "the same entry as the leader's log just before the new entries. Otherwise the follower refuses the new "
+            "entries."
         ),
         "Log Matching",
         (
@@ -257,7 +258,9 @@ LOGS: tuple[Rule, ...] = (
         "dissertation 3.8",
         tr(
             "A node does not start if its disk has lost saved data. The node might have confirmed entries that are "
-            "now lost. If the node started, the leader would wrongly believe that the node still has these entries."
+            "now lost. If the node started, the leader would wrongly believe that the node still has these entries.\n"
+            "raftlab's nodes always notice the loss. A real node, also in etcd, can miss it: a log without its last "
+            "entries can look complete."
         ),
         "Leader Completeness",
         (
