@@ -2,7 +2,7 @@
 
 Only the leader appends the commands of clients. Each AppendEntries names the entry before the new ones. If a follower
 lacks that entry, it refuses the message. So if two logs have the same term at an index, they are equal up to this
-index. The module `progress` handles the followers' answers.
+index. The module `progress` handles the followers' answers, and `pipelining` has a faster way to send entries.
 """
 
 from __future__ import annotations
@@ -43,42 +43,6 @@ def replicate(step: Step, peer: str, rule: str) -> None:
         if last != progress.sent_index:
             set_progress(step, "replicate", peer, progress.match_index, before + 1, last, progress.state)
     send_entries(step, peer, rule, before, entries)
-
-
-def replicate_in_window(step: Step, peer: str, rule: str) -> None:
-    """Send entries until `max_inflight` messages are unanswered (pipelining; dissertation 10.2.2).
-
-    The leader raises nextIndex as soon as it sends entries. But a follower in the state "probe" gets only one message.
-    If that message is lost, the leader tries again after the next heartbeat.
-
-    `rule` is the reason for sending. It decides what happens if no entries can be sent. A heartbeat always sends an
-    empty message. "replicate" sends nothing. Each other reason sends an empty message only if the window isn't full.
-    """
-    node, parameters = step.node, step.cluster.parameters
-    log, progress = node.log, node.progress[peer]
-    inflight = progress.inflight
-    most = parameters.max_inflight if progress.state == "replicate" else 1
-    is_heartbeat = rule == "send_heartbeat"
-    while True:
-        before = progress.next_index - 1
-        full = len(inflight) >= most
-        entries: tuple[Entry, ...] = ()
-        if not full or (is_heartbeat and progress.state == "probe"):
-            entries = log.between(before + 1, min(log.last_index, before + parameters.max_entries_per_message))
-        if not entries:
-            if is_heartbeat or (rule != "replicate" and not full):
-                send_entries(step, peer, rule, before, ())
-            return
-        last = entries[-1].index
-        if progress.state == "replicate":
-            inflight = (*inflight, last)
-            set_progress(step, "replicate", peer, progress.match_index, last + 1, last, "replicate", inflight)
-        else:
-            inflight = (last,)
-            set_progress(step, "replicate", peer, progress.match_index, before + 1, last, "probe", inflight)
-        send_entries(step, peer, rule, before, entries)
-        progress = node.progress[peer]
-        is_heartbeat, rule = False, "replicate"  # Send more messages only for more entries.
 
 
 def send_entries(step: Step, peer: str, rule: str, before: int, entries: tuple[Entry, ...]) -> None:

@@ -21,6 +21,7 @@ from raftlab.engine import (
     election,
     leadership,
     membership,
+    pipelining,
     progress,
     proposals,
     reads,
@@ -85,7 +86,7 @@ class Rules:
     send_batch = staticmethod(proposals.send_batch)
     give_up_requests = staticmethod(proposals.give_up_requests)
     replicate = staticmethod(replication.replicate)
-    replicate_in_window = staticmethod(replication.replicate_in_window)
+    replicate_in_window = staticmethod(pipelining.replicate_in_window)
     needs_time = staticmethod(replication.needs_time)
     begin_lead = staticmethod(replication.begin_lead)
     send_heartbeat = staticmethod(replication.send_heartbeat)
