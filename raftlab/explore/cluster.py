@@ -5,6 +5,9 @@ need (see `guarantees`). The second field is the set of messages in the network.
 different value gets a number, and the field stores only that number.
 So a step only adds a number (a "difference") to the integer. We cache these differences.
 
+For example, the fields of three nodes begin at the bits 52, 78 and 104. If n1 goes from its state number 7 to number 9,
+the difference is `2 << 52`. And `state >> 52 & FIELD` reads the number of n1 again.
+
 A message stays in the network after it has arrived, so it can arrive again. If the network has more messages than the
 limit allows, the search tries each way to lose the extra ones.
 """
@@ -56,6 +59,7 @@ Move = tuple[Action, int, Differences, Differences, tuple[Exchange, ...]]
 Moves = Table[list[Move]]
 """This function gets the number of a node's state, and returns the moves that the node can make."""
 Counts = tuple[tuple[str, int], ...]
+"""These pairs say how often a run has used each limit (see `ClusterModel._counts`)."""
 
 
 class ClusterModel(Model):
@@ -77,14 +81,15 @@ class ClusterModel(Model):
         self.rules = rules or Rules(off)
         can_break = {"Linearizable Read": limits.reads, "At Most Once": limits.retries}
         checked = {name for name in guarantees if can_break.get(name, True)}
+        # In each term, a leader can add an empty entry, and the entries that end joint configurations.
         entries = limits.commands + limits.retries + max(1, limits.terms) * (1 + limits.changes) + limits.changes
-        sends_on = bool(reach or limits.messages or limits.window or limits.snapshots)
+        needs_flow = bool(reach or limits.messages or limits.window or limits.snapshots)
         self.nodes = NodeStates(
             self.scenario,
             self.rules,
             checked,
             with_leader=reach is not None,
-            with_flow=sends_on,
+            with_flow=needs_flow,
             longest_log=2 * entries,
         )
         self.pasts: Numbers[Past] = Numbers()
@@ -173,7 +178,7 @@ class ClusterModel(Model):
         shift, past = self._shifts[action.node], state & FIELD
         number = state >> shift & FIELD
         reaction = self._react(number, action, self._counts(past))
-        return state + (reaction.node - number << shift) + self._remember(reaction.facts, past), reaction.sent
+        return state + ((reaction.node - number) << shift) + self._remember(reaction.facts, past), reaction.sent
 
     def actions(self, state: int, successor: int) -> list[Action]:
         """Return the actions that lead from `state` to `successor`. All requests come before the replies."""
@@ -188,7 +193,8 @@ class ClusterModel(Model):
                             end, more = self.after(end, action)
                             sent.update(more)
                             actions.append(action)
-                    if end | NETWORK == successor | NETWORK and needed <= sent:
+                    differs_only_in_network = (end | NETWORK) == (successor | NETWORK)
+                    if differs_only_in_network and needed <= sent:
                         return [first, *chosen, *(it for it in actions[1:] if it.node == first.node)]
         raise AssertionError("no step leads to this state")
 
@@ -235,10 +241,11 @@ class ClusterModel(Model):
     def _moves_for(self, actions: list[Action], counts: Counts, number: int) -> list[Move]:
         moves: list[Move] = []
         for action in actions:
-            if self.nodes.reactions[number, action] != (number, (), ()):
+            if self.nodes.reactions[number, action] != (number, (), ()):  # Skip an action that changes nothing.
                 new, sent, facts = self._react(number, action, counts)
                 exchanges = tuple([self._exchanges[it] for it in sent]) if self.limits.step == "round" else ()
-                moves.append((action, *self._effect(new - number << self._shifts[action.node], facts, sent), exchanges))
+                difference = (new - number) << self._shifts[action.node]
+                moves.append((action, *self._effect(difference, facts, sent), exchanges))
         return moves
 
     def _react(self, number: int, action: Action, counts: Counts) -> Reaction:
@@ -249,16 +256,21 @@ class ClusterModel(Model):
         return Reaction(reaction.node, reaction.sent, (*reaction.facts, used))
 
     def _deliver(self, request: Receive, receiver: int) -> tuple[int, Answers]:
+        """Return the difference for a request's receiver, which is in the state `receiver`, and the `Answers`."""
         new, sent, facts = self.nodes.react(receiver, request)
-        difference = self._differences[new - receiver << self._shifts[request.node]]
+        difference = self._differences[(new - receiver) << self._shifts[request.node]]
         return difference, self._answering[request.sender, sent, facts]
 
     def _answer(self, name: str, sent: tuple[Receive, ...], facts: tuple[Fact, ...], sender: int) -> Effect | None:
+        """Return the effect if the node `name`, in the state `sender`, gets the replies among the messages `sent`.
+
+        `sent` and `facts` come from the receiver of the request. The effect includes them.
+        """
         new = sender
         for answer in _answers(name, sent):
             new, more_sent, more_facts = self.nodes.reactions[new, answer]
             sent, facts = sent + more_sent, facts + more_facts
-        effect = self._effect(new - sender << self._shifts[name], facts, sent)
+        effect = self._effect((new - sender) << self._shifts[name], facts, sent)
         return None if effect == (0, None, None) else effect
 
     def _effect(self, difference: int, facts: tuple[Fact, ...], sent: tuple[Receive, ...]) -> Effect:
@@ -272,6 +284,7 @@ class ClusterModel(Model):
         return (self.networks[self.networks.key[network >> BITS].union(sent)] << BITS) - network
 
     def _lose(self, network: int) -> list[int]:
+        """Return a difference for each way to keep only as many messages as the limit allows."""
         messages = self._messages(network)
         choices = combinations(messages, min(len(messages), self.limits.messages))
         return [(self.networks[frozenset(kept)] << BITS) - network for kept in choices]

@@ -9,6 +9,7 @@ from __future__ import annotations
 from typing import Any, Final
 
 from raftlab.explore.limits import Limits
+from raftlab.language import tr
 
 TRUE_RULES: Final = Limits(terms=3, commands=1, restarts=1)
 
@@ -47,6 +48,17 @@ AIMS: Final[dict[tuple[str, ...], str]] = {
     ("append-without-comparing",): "Log Matching",
 }
 """For each of these variants, the search checks by default only the guarantee that best explains the rule."""
+
+WHY_TWO_COMMANDS: Final = {
+    "read-at-once": tr("Even with `read-at-once`, a leader must commit an entry of its term before it answers a read."),
+    "truncate-without-conflict": tr(
+        "In this variant, a heartbeat deletes nothing. If it did, one command would be enough for a loss."
+    ),
+}
+"""A user can expect that one command is enough for these variants. If a search finds nothing, it shows the note."""
+
+STAYS_IN_TERM_0: Final = "stand-without-raising-term"
+"""With this variant, no node raises its term. So a node can start an election even with `terms=0`."""
 
 
 def needs_clocks(variant: str) -> bool:
