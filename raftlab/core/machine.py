@@ -102,7 +102,11 @@ class Machine:
     # --- applying --------------------------------------------------------------------------------------------------
 
     def plan(self, entries: Sequence[Entry]) -> tuple[Result, ...]:
-        """Return the results of applying these entries. The machine doesn't change."""
+        """Return the results of applying these entries. The machine's keys and revision don't change.
+
+        The fastest way comes first: reuse the results of another node, or else continue at the end of the shared
+        history, or else apply the entries one by one to a copy.
+        """
         history, start = self._history, self._length
         if len(entries) == 1 and start < len(history.entries) and history.entries[start] is entries[0]:
             return (history.results[start],)  # Another node has already applied this entry.
@@ -234,8 +238,8 @@ class Machine:
 
     def lease_keys(self, lease: str) -> tuple[str, ...]:
         """Return the keys that are attached to a lease, sorted."""
-        once = sorted(self._history.attached.get(lease, ()))
-        return tuple(key for key in once if (found := self.get(key)) is not None and found.lease == lease)
+        ever = sorted(self._history.attached.get(lease, ()))  # Some of these keys may have left the lease since.
+        return tuple(key for key in ever if (found := self.get(key)) is not None and found.lease == lease)
 
     def leases(self) -> dict[str, Lease]:
         """Return all leases, sorted by name."""

@@ -119,9 +119,13 @@ class Node(Struct):
     - `active_us[peer]` is when the last answer of `peer` arrived, or when `peer` became a voter.
     - `blocked_us` is when the node last refused a candidate whose log was behind.
 
+    The node's own clock:
+    - The clock showed `clock_us` at the simulated time `clock_set_us`. Since then, its speed is `clock_rate_ppm`.
+
     Timers, disk and network:
     - `timers` has the running timers by name: "election", "heartbeat", "quorum", "transfer", "batch" or "lease".
     - `disk` is None if the disk has no delays. `disk_model` is None if the disk uses the cluster's parameters.
+    - `torn` is set if the disk has lost saved data in a crash.
     - The disk hangs until `stalled_us`. `held` has the messages that wait for the disk.
     - `sent[peer]` has the number of messages to `peer`, the last arrival time, and the time when the link is free.
 

@@ -1,4 +1,8 @@
-"""Run the commands of etcd-raft's test scripts on our engine."""
+"""Run the commands of etcd-raft's test scripts on our engine.
+
+Each function gets one `Block` of a script, such as `campaign 1`. `COMMANDS` at the end lists all functions. A "Ready"
+is etcd-raft's batch of work for one node: entries to save, messages to send, and entries to apply.
+"""
 
 from __future__ import annotations
 
@@ -216,7 +220,7 @@ def _stabilize(world: World, block: Block) -> None:
     before = world.facts.level
     level = block.value("log-level", before).lower()
     world.facts.level = level if level in facts.LEVELS else before
-    if all(_settle(world, names) for _ in range(_MOST_ROUNDS)):
+    if all(_settle(world, names) for _ in range(_MOST_ROUNDS)):  # `all` stops at the first round without work.
         raise Unsupported(
             tr(
                 "the nodes are still busy after {most_rounds} rounds, so raftlab stops. "

@@ -235,7 +235,7 @@ def _read_all(chosen: list[tuple[Source, Importer | Part]], progress: Progress |
 
 def _why_no_log(source: Source) -> str:
     """Return what a file without a known log format is, or "" if raftlab can't tell."""
-    if re.match(rb"\xfd7zXZ\0|BZh\d1AY&SY", source.head):
+    if re.match(rb"\xfd7zXZ\0|BZh\d1AY&SY", source.head):  # These are the first bytes of xz and bzip2 files.
         return _OTHER_COMPRESSION
     if is_ours(str(source.path)):
         return stored("this is a raftlab trace. Name only this file. If it is in an archive, unpack it first")

@@ -130,7 +130,7 @@ def _pieces(file: BinaryIO) -> Iterator[bytes]:
     """Yield a file's bytes in pieces. Raise TraceError after too many zeros, because a sparse file can be huge."""
     zeros = 0
     while piece := file.read1(HEAD_BYTES):  # type: ignore[attr-defined]
-        zeros = zeros + len(piece) if not piece[0] and piece == bytes(len(piece)) else 0
+        zeros = zeros + len(piece) if piece[0] == 0 and piece == bytes(len(piece)) else 0
         if zeros > _MOST_ZEROS:
             text = tr("this file has more than 1 GB of zero bytes in a row. Remove these bytes, or choose another file")
             raise TraceError(text, file=getattr(file, "name", ""))
@@ -321,6 +321,7 @@ def gather_sources(paths: Sequence[Path | str], copies: Copies | None = None) ->
                 sources.append(Source(path, found_in_directory=True))
         else:
             sources.append(Source(path))
+    # All WAL files of a folder are one source. Insert from the end, so that the earlier places stay valid.
     for folder in reversed(segments):
         place, found = places[folder]
         files = sorted(segments[folder])

@@ -175,7 +175,7 @@ class _Cache:
 
     def __call__(self, objects: Integers, values: Integers | int, origins: Integers | None) -> Integers:
         """Return the results. `origins` says which state of the batch needs each key. None means all states."""
-        keys = objects << BITS | values
+        keys = (objects << BITS) | values
         rows = self._rows.take(self._slots(keys), axis=0)
         others = np.flatnonzero(rows[:, 0] != keys)
         if len(others):
@@ -197,7 +197,11 @@ class _Cache:
         return new.take(distinct.searchsorted(keys), axis=0)
 
     def _slots(self, keys: Integers) -> Integers:
-        return (keys ^ keys >> 15) * MIX >> 65 - len(self._rows).bit_length() & len(self._rows) - 1
+        """Return the first row to try for each key. The number of rows is a power of 2."""
+        size = len(self._rows)
+        mixed = (keys ^ (keys >> 15)) * MIX  # The highest of the 64 bits are mixed best, so we use them.
+        slot_bits = size.bit_length() - 1
+        return (mixed >> (64 - slot_bits)) & (size - 1)
 
     def _find(self, keys: Integers) -> Integers:
         """Return the row of each key. For an unknown key, return the free row in which the key belongs."""
@@ -205,13 +209,13 @@ class _Cache:
         while len(left):
             stored = self._rows[slots[left], 0]
             left = left[(stored != keys[left]) & (stored != _NO_KEY)]
-            slots[left] = slots[left] + 1 & len(self._rows) - 1
+            slots[left] = (slots[left] + 1) & (len(self._rows) - 1)
         return slots
 
     def store(self, new: Integers) -> None:
         """Add rows with new keys."""
         self._count += len(new)
-        if 8 * self._count > len(self._rows):
+        if 8 * self._count > len(self._rows):  # In an almost empty table, most keys are in their first row.
             new = np.vstack([self._rows.compress(self._rows[:, 0] != _NO_KEY, axis=0), new])
             self._rows = np.full((8 << self._count.bit_length(), new.shape[1]), _NO_KEY)
         while len(new):
@@ -283,12 +287,25 @@ class _ReferenceArrays(_Arrays):
 
     def _read_step(self, differences: tuple[tuple[int, bool], ...], place: int) -> tuple[int, ...]:
         difference, check = differences[place]
-        for_network = (difference + FIELD // 2 & FIELD) - FIELD // 2
+        for_network = ((difference + FIELD // 2) & FIELD) - FIELD // 2  # This is the lowest field, with its sign.
         return for_network, _in_its_field(difference - for_network), check
 
 
 class _ClusterArrays(_Arrays):
-    """Takes the steps of `ClusterModel`."""
+    """Takes the steps of `ClusterModel`. Read `ClusterModel.successors` first: it does the same for one state.
+
+    A state is a row with the number of the past, of the network, and of each node's state. Each loop of the model
+    becomes longer arrays here. For example, one step of the row [4, 0, 7, 2, 2] goes like this:
+
+    1. List the actors. One actor is column 2 (n1), with its table of moves.
+    2. List the moves that this table has for the node state 7. One move is a heartbeat, with two exchanges.
+    3. Add the move's differences to a copy of the row. If n1 gets the state 9, this gives [4, 0, 9, 2, 2].
+    4. For each exchange, keep the row (the message is lost), and add a copy in which the message and its reply arrive.
+       So the heartbeat gives up to four rows, such as [4, 0, 9, 2, 2] and [4, 0, 11, 5, 2].
+    5. If the network can store messages, replace each row with one row for each way to lose the extra messages.
+
+    `origins` always says from which row of the batch each item comes.
+    """
 
     def __init__(self, caches: Caches, model: ClusterModel) -> None:
         super().__init__(caches)
@@ -296,67 +313,89 @@ class _ClusterArrays(_Arrays):
         number, listed = self._number, self._listed
         self._all_own, self._all_losses = self._always(model.own), self._always(model.losses)
         self._all_nodes, self._all_pasts = self._always(model.nodes.nodes), self._always(model.pasts.key)
-        self._broken = self._cache(1, lambda pasts, past: (type(pasts[past]) is str,))
-        self._own = self._cache(1, lambda table, past: (number(table(past)),))
-        self._actors = self._cache(2, cache(lambda own, network: listed(model.actors(own, network << BITS))))
-        self._actor = self._cache(2, self._read_actor)
-        self._moves = self._cache(2, lambda table, node: listed(table(node)))
-        self._move = self._cache(7, self._read_move)
-        self._exchange = self._cache(3, self._read_exchange)
-        self._delivery = self._cache(2, self._read_delivery)
-        self._answer = self._cache(3, lambda table, node: self._read_effect(*table(node) or (0, None, None)))
+        # A cache `_list_…` gives the number and the size of a list. A cache `…_at` reads one item of such a list.
+        self._is_broken = self._cache(1, lambda pasts, past: (type(pasts[past]) is str,))
+        self._own_table = self._cache(1, lambda table, past: (number(table(past)),))
+        self._list_actors = self._cache(2, cache(lambda own, network: listed(model.actors(own, network << BITS))))
+        self._actor_at = self._cache(2, self._read_actor)
+        self._list_moves = self._cache(2, lambda table, node: listed(table(node)))
+        self._move_at = self._cache(7, self._read_move)
+        self._exchange_at = self._cache(3, self._read_exchange)
+        self._deliver = self._cache(2, self._read_delivery)
+        self._take_reply = self._cache(3, lambda table, node: self._read_effect(*table(node) or (0, None, None)))
         self._remember = self._cache(1, lambda table, past: (table(past),))
         self._send = self._cache(1, lambda table, network: (table(network << BITS) >> BITS if table else 0,))
-        self._losses = self._cache(2, lambda table, network: listed(table(network << BITS)))
-        self._loss = self._cache(1, lambda losses, place: (losses[place] >> BITS,))
-        self._rank = self._cache(1, lambda nodes, node: (_rank(nodes[node]),))
+        self._list_losses = self._cache(2, lambda table, network: listed(table(network << BITS)))
+        self._loss_at = self._cache(1, lambda losses, place: (losses[place] >> BITS,))
+        self._leader_rank = self._cache(1, lambda nodes, node: (_rank(nodes[node]),))
 
     def expand(self, batch: Integers) -> Steps | None:
         origins, rows = self._successors(batch)
         pasts = rows[:, _PAST] * ~self._caches.is_skipped[origins]  # The rows of a skipped state mean nothing.
-        (broken,) = self._broken(self._all_pasts, np.flatnonzero(np.bincount(pasts)), None)
+        distinct_pasts = np.flatnonzero(np.bincount(pasts))
+        (broken,) = self._is_broken(self._all_pasts, distinct_pasts, None)
         return None if broken.any() else (origins, rows, None)
 
     def _successors(self, rows: Integers) -> tuple[Integers, Integers]:
-        """Return the index of each successor's parent, and the successors. Compare `ClusterModel.successors`."""
-        model, states = self._model, np.arange(len(rows))
-        (own,) = self._own(self._all_own, rows[:, _PAST], states)
-        _, origins, (actors, tables) = _each(self._actor, self._actors(own, rows[:, _NETWORK], states), states)
-        owners, origins, parts = _each(self._move, self._moves(tables, rows[origins, actors], origins), origins)
-        actors = actors[owners]
-        if model.limits.changes:  # Only the newest leader gets a membership change.
-            nodes = rows[:, _FIRST_NODE:]
-            (ranks,) = self._rank(self._all_nodes, nodes.ravel(), states.repeat(nodes.shape[1]))
-            is_newest = ranks.reshape(nodes.shape).argmax(axis=1)[origins] + _FIRST_NODE == actors
-            allowed = np.flatnonzero(is_newest >= parts[-1])
-            origins, actors, parts = origins[allowed], actors[allowed], parts[:, allowed]
-        *effect, exchanges, sizes, must_win, _ = parts
-        ends, moves = rows.take(origins, axis=0), np.arange(len(origins))
-        self._apply(ends, origins, actors, *effect)
-        for place in range(sizes.max(initial=0)):  # Try both cases: the message arrives, or it is lost.
-            chosen = np.flatnonzero(sizes[moves] > place)
-            more, every, their_moves = ends.take(chosen, axis=0), np.arange(len(chosen)), moves[chosen]
-            parents = origins[their_moves]
-            senders, receivers, deliveries = self._exchange(exchanges[their_moves], place, parents)
-            received, answers = self._delivery(deliveries, more[every, receivers], parents)
-            answered, remembering, sending = self._answer(answers, more[every, senders], parents)
-            more[every, receivers] += received
-            self._apply(more, parents, senders, answered, remembering, sending)
-            changed = np.flatnonzero(received | answered | remembering | sending)
-            ends, moves = np.vstack([ends, more.take(changed, axis=0)]), np.hstack([moves, their_moves[changed]])
-        order = moves.argsort(kind="stable")
+        """Return the index of each successor's parent, and the successors."""
+        origins, actors, columns = self._possible_moves(rows)
+        differences, remembering, sending, exchanges, exchange_counts, must_win, _ = columns
+        ends = rows.take(origins, axis=0)
+        self._apply(ends, origins, actors, differences, remembering, sending)
+        ends, moves = self._with_exchanges(ends, origins, exchanges, exchange_counts)
+        order = moves.argsort(kind="stable")  # The model's own loop gives the successors in this order.
         if must_win.any():
-            (ranks,) = self._rank(self._all_nodes, ends[order, actors[moves[order]]], origins[moves[order]])
-            order = order[ranks >= must_win[moves[order]]]
+            (ranks,) = self._leader_rank(self._all_nodes, ends[order, actors[moves[order]]], origins[moves[order]])
+            order = order[(ranks > 0) | (must_win[moves[order]] == 0)]
         origins, ends = origins[moves[order]], ends.take(order, axis=0)
-        if model.limits.messages:
-            losses = self._losses(self._all_losses, ends[:, _NETWORK], origins)
-            owners, origins, (lost,) = _each(self._loss, losses, origins)
+        if self._model.limits.messages:
+            losses = self._list_losses(self._all_losses, ends[:, _NETWORK], origins)
+            owners, origins, (lost,) = _each(self._loss_at, losses, origins)
             ends = ends.take(owners, axis=0)
             ends[:, _NETWORK] += lost
         return origins, ends
 
+    def _possible_moves(self, rows: Integers) -> tuple[Integers, Integers, Integers]:
+        """Return for each move: the index of its row, the column of its node, and the results of `_read_move`."""
+        states = np.arange(len(rows))
+        (own,) = self._own_table(self._all_own, rows[:, _PAST], states)
+        actor_lists = self._list_actors(own, rows[:, _NETWORK], states)
+        _, origins, (actors, tables) = _each(self._actor_at, actor_lists, states)
+        move_lists = self._list_moves(tables, rows[origins, actors], origins)
+        owners, origins, columns = _each(self._move_at, move_lists, origins)
+        actors = actors[owners]
+        if not self._model.limits.changes:
+            return origins, actors, columns
+        # Only the newest leader gets a membership change.
+        nodes, is_change = rows[:, _FIRST_NODE:], columns[-1]
+        (ranks,) = self._leader_rank(self._all_nodes, nodes.ravel(), states.repeat(nodes.shape[1]))
+        newest_leaders = _FIRST_NODE + ranks.reshape(nodes.shape).argmax(axis=1)
+        allowed = np.flatnonzero((actors == newest_leaders[origins]) | (is_change == 0))
+        return origins[allowed], actors[allowed], columns[:, allowed]
+
+    def _with_exchanges(
+        self, ends: Integers, origins: Integers, exchanges: Integers, counts: Integers
+    ) -> tuple[Integers, Integers]:
+        """Add the rows in which messages arrive. Return all rows, and the index of each row's move.
+
+        Each argument has one item for each move. The given rows stay in the result, because a message can be lost.
+        """
+        moves = np.arange(len(ends))
+        for place in range(counts.max(initial=0)):
+            chosen = np.flatnonzero(counts[moves] > place)
+            copies, every, their_moves = ends.take(chosen, axis=0), np.arange(len(chosen)), moves[chosen]
+            parents = origins[their_moves]
+            senders, receivers, deliveries = self._exchange_at(exchanges[their_moves], place, parents)
+            received, answers = self._deliver(deliveries, copies[every, receivers], parents)
+            answered, remembering, sending = self._take_reply(answers, copies[every, senders], parents)
+            copies[every, receivers] += received
+            self._apply(copies, parents, senders, answered, remembering, sending)
+            changed = np.flatnonzero(received | answered | remembering | sending)
+            ends, moves = np.vstack([ends, copies.take(changed, axis=0)]), np.hstack([moves, their_moves[changed]])
+        return ends, moves
+
     def _apply(self, rows: Integers, origins: Integers, actors: Integers, *effect: Integers) -> None:
+        """Add one `Effect` to each row: to the column of its actor, to its past, and to its network."""
         differences, remembering, sending = effect
         rows[np.arange(len(rows)), actors] += differences
         some = np.flatnonzero(remembering)
@@ -393,14 +432,16 @@ def _rank(node: Node) -> int:
 
 
 def _in_its_field(difference: int) -> int:
-    """Return by how much a difference changes the only field that it changes."""
-    return difference >> max(0, difference.bit_length() - 1) // BITS * BITS
+    """Return by how much a difference changes the only field that it changes. For `-3 << 2 * BITS`, return -3."""
+    field = max(0, difference.bit_length() - 1) // BITS
+    return difference >> (field * BITS)
 
 
 def _each(read: _Cache, listed: Iterable[Integers], origins: Integers) -> tuple[Integers, Integers, Integers]:
     """Read all items of many lists. `listed` has the lists' numbers and their sizes.
 
     Return the index of each item's list, this list's value in `origins`, and the results of `read`.
+    For two lists with the sizes 2 and 1, the indices are [0, 0, 1], and `read` gets the places [0, 1, 0].
     """
     lists, sizes = listed
     owners = np.arange(len(sizes)).repeat(sizes)
@@ -418,6 +459,6 @@ def _without_most_repeats(rows: Rows) -> Integers:
     """Return the indices of the rows to keep. We drop a row only if we have compared it with an equal earlier row."""
     places, slots, whole = np.arange(len(rows)), hashes(rows, _SLOT_BITS), as_bytes(rows)
     firsts = np.empty(1 << _SLOT_BITS, np.int64)
-    firsts[slots[::-1]] = places[::-1]
+    firsts[slots[::-1]] = places[::-1]  # The last write to a slot wins, so each slot gets its first row.
     earlier = firsts[slots]
     return np.flatnonzero((earlier >= places) | (whole.take(earlier) != whole))

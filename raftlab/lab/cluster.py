@@ -198,6 +198,7 @@ class EtcdCluster:
             # A real etcd also ends with code 0, if somebody removes the node with etcdctl.
             if (code or 0) > 0 or (code == 0 and not node.data_dir.exists()):
                 lines = node.log_file.read_text(errors="replace").strip().splitlines() or [""]
+                # After a wrong flag, etcd prints the error first, and then its help text.
                 line = lines[0] if any(line.startswith("Usage") for line in lines) else lines[-1]
                 raise NodeExitedError(
                     tr("etcd stopped on {node} with this message: {line}", node=node.name, line=line[:400])

@@ -29,6 +29,7 @@ _SIDES: Final = (
     ("listen-client-urls", "advertise-client-urls", ""),
     ("listen-peer-urls", "initial-advertise-peer-urls", "peer-"),
 )
+"""Each row has the flag for listening, the flag for the announced address, and the prefix of the flags for TLS."""
 _YAML_TEXT: Final = ("str", tr("Write one text value, in quotes."))
 _YAML_TYPES: Final = {
     **dict.fromkeys(("count", "number"), ("int", tr("Write a whole number, without quotes or a unit."))),
@@ -46,6 +47,7 @@ _SHARED: Final = {
     "election-timeout": tr("Different timer settings can cause unnecessary elections."),
     "quota-backend-bytes": tr("When one node's database is full, the whole cluster refuses new values."),
 }
+"""All nodes should have the same value for these settings. The text says what happens otherwise."""
 
 
 class Finding(Struct, frozen=True):
@@ -84,6 +86,7 @@ def _lines(config: ConfigFile) -> Iterator[Finding]:
     for line in active:
         place, setting = (config.file, line.number), settings().get(line.flag)
         if setting is None:
+            # Variables for other programs, such as PATH or ETCDCTL_API, are no mistake.
             is_foreign = re.fullmatch(r"(?!ETC)[A-Z_]+|ETCDCTL_\w+|ETCD_UNSUPPORTED_ARCH", line.name)
             yield Finding("note" if is_foreign else "warning", *place, f"`{line.name}`: {config.explain(line)}")
         elif last[line.flag] != line.number:
@@ -261,6 +264,7 @@ def _is_new(config: ConfigFile) -> bool:
 
 
 def _between(config: ConfigFile, configs: Sequence[ConfigFile]) -> Iterator[_Found]:
+    """Compare one file with all files of the cluster. Some settings must differ, and others must be equal."""
     for flag in ("name", "initial-advertise-peer-urls"):
         first = next(it for it in configs if it.value(flag) == config.value(flag))
         if first.file != config.file:

@@ -71,7 +71,7 @@ class LiveEtcd:
         self.recorder = Recorder(self.cluster)
         self._sequences: Counter[str] = Counter()
         self._threads: list[Thread] = []
-        self._closed, self._processes, self._membership = Event(), Lock(), Lock()
+        self._closed, self._process_lock, self._membership_lock = Event(), Lock(), Lock()
         self._handlers: dict[type, Callable[[Any, Cluster], None]] = {
             c.Crash: self._signal, c.Restart: self._signal, c.Pause: self._signal, c.Resume: self._signal,
             c.Partition: self._network, c.Heal: self._network, c.SetLink: self._network,
@@ -140,13 +140,17 @@ class LiveEtcd:
         ended = None
         while not self._closed.wait(POLL_US / 1e6):
             self._poll(name)
-            with self._processes:
+            with self._process_lock:
                 process = self.cluster.nodes[name].process
                 if process and process is not ended and process.poll() is not None:
                     ended = process  # The process can also end without a command from raftlab.
                     self._record(e.NodeCrashed(0, name, None, None))
 
     def _poll(self, name: str) -> bool:
+        """Ask a node for its status, and return whether it has answered.
+
+        The journal also gets the size of the node's log file, so that the recorder can sort answers and log lines.
+        """
         node = self.cluster.nodes[name]
         self._journal.write("asked", name, self._journal.log_size(name), get_ident())
         if node.running and (status := node.endpoint.status(timeout_s=0.5)) and status["id"] != "0":
@@ -156,6 +160,7 @@ class LiveEtcd:
         return False
 
     def _record(self, *events: e.Event) -> None:
+        """Write events to the journal, after all lines that the nodes have logged so far."""
         for name in self.cluster.nodes:
             self._journal.write("logged", name, self._journal.log_size(name))
         self._journal.write("happened", *events)
@@ -218,7 +223,7 @@ class LiveEtcd:
     def _signal(self, command: c.Crash | c.Restart | c.Pause | c.Resume, state: Cluster) -> None:
         name = command.node
         # Record a stop after it happens, and a start before it happens. Otherwise a stopped node could seem to run.
-        with self._processes:
+        with self._process_lock:
             match command:
                 case c.Crash():
                     self.cluster.kill(name)
@@ -250,7 +255,10 @@ class LiveEtcd:
             if (cut, delay_us) != before:
                 links.append((source, target, cut, delay_us))
         assert self.cluster.proxy
-        changes = (e.LinkChanged(0, None, None, None, *link[:3], LinkModel(link[3], 0)) for link in links)
+        changes = (
+            e.LinkChanged(0, None, None, None, source, target, cut, LinkModel(latency_us=delay_us, jitter_us=0))
+            for source, target, cut, delay_us in links
+        )
         self._record(_given(command), *changes)
         self.cluster.proxy.set_links(links)
 
@@ -303,7 +311,7 @@ class LiveEtcd:
             return True
 
         def change() -> None:
-            with self._membership:
+            with self._membership_lock:
                 for step in steps:
                     wait_for(partial(attempt, step), PATIENCE_S, every_s=0.5)
 

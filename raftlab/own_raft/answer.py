@@ -136,27 +136,26 @@ def check(*paths: Path | str) -> Answer:
     trace = trace_of(recording)
     positions = ((at, it) for at, it in enumerate(trace.events) if type(it) is InvariantBroken)
     broken = tuple(_finding(it, *next(positions), recording) for it in recording.violations)
-    lines = sum(it.lines for it in recording.files)
     unrest = timers.find_unrest(trace.events) if recording.has_clock and not broken else None
-    logs = {it.node: it.log for it in recording.states}
-    scope = tr("No cluster in this file breaks a rule. The next numbers are for the last cluster.") * (
-        recording.clusters > 1
-    )
+    states, start_us = recording.states, recording.states[0].at_us
+    summary = "" if broken else facts(trace.events, {it.node: it.log for it in states}, recording.has_clock)
+    if recording.clusters > 1 and not broken:
+        scope = tr("No cluster in this file breaks a rule. The next numbers are for the last cluster.")
+        summary = sentences(scope, summary)
+    shows_all_entries = recording.clusters == 1 and Claim.ENTRIES in recording.claims
     return Answer(
-        tuple(recording.texts),
-        lines,
-        len(trace.events),
-        recording.nodes,
-        broken,
-        _notes(recording, _timer_hints(unrest, trace) if unrest else ()),
-        recording.clusters,
-        "" if broken else sentences(scope, facts(trace.events, logs, recording.has_clock)),
-        unrest is not None,
-        _false_claim(recording) is Claim.MAJORITIES,
-        recording.states[0].at_us if has_date(recording.states[0].at_us) else None,
-        recording.clusters == 1
-        and Claim.ENTRIES in recording.claims
-        and not any(it.deleted for it in recording.states),
+        files=tuple(recording.texts),
+        lines=sum(it.lines for it in recording.files),
+        events=len(trace.events),
+        nodes=recording.nodes,
+        broken=broken,
+        notes=_notes(recording, _timer_hints(unrest, trace) if unrest else ()),
+        clusters=recording.clusters,
+        facts=summary,
+        has_unrest=unrest is not None,
+        is_undecided=_false_claim(recording) is Claim.MAJORITIES,
+        start_us=start_us if has_date(start_us) else None,
+        has_no_deletion=shows_all_entries and not any(it.deleted for it in states),
     )
 
 
@@ -220,8 +219,8 @@ def _notes(recording: Recording, timer_hints: tuple[str, ...]) -> tuple[str, ...
     notes += _other_causes(recording.violations[0], recording) if recording.violations else ()
     notes.append(_later_rules(recording.violations[1:]))
     notes += _election_problems(recording)
-    empty = {it.node for it in recording.states if it.term == 0 < it.previous.term and not it.dead}
-    if 2 * len(empty) > len(recording.nodes):
+    back_at_zero = {it.node for it in recording.states if it.term == 0 and it.previous.term > 0 and not it.dead}
+    if 2 * len(back_at_zero) > len(recording.nodes):
         notes.insert(
             0,
             tr(
@@ -266,7 +265,7 @@ def _later_rules(later: Sequence[Violation]) -> str:
     """Name the rules that break after the first one, and quote the worst. The first rule alone can look harmless."""
     if not later:
         return ""
-    worst = min(later, key=lambda it: it.invariant not in _LOST_DATA)
+    worst = next((it for it in later if it.invariant in _LOST_DATA), later[0])
     return tr(
         "This run also breaks {rules}. See {file}:{line}: {quotation}",
         rules=listed(shown(it.invariant) for it in later),
@@ -391,16 +390,19 @@ def _finding(violation: Violation, position: int, event: InvariantBroken, record
 
 
 def _step(proof: Proof, event: int, index: int, recording: Recording) -> ProofLine:
+    """Quote the line of a proof. From the field `log`, quote at most two new entries, from `index` on."""
     state = proof.state
     line = json.loads(
         recording.texts[state.file][state.line - 1].decode(errors="replace").lstrip("\ufeff"),
-        parse_int=lambda it: int(it[:99]),
+        parse_int=lambda it: int(it[:99]),  # Python refuses a number with thousands of digits.
     )
     fields = " ".join(_field(line, it) for it in ("node", "term", "role") if it != proof.field)
     marked = _field(line, proof.field) if proof.field in line else ""
     if proof.field == "log" and (entries := [it for it in state.added if it.index >= index]):
         first = [f"[{it.index},{it.term},{json.dumps(cut(it.text, 8), ensure_ascii=False)}]" for it in entries[:2]]
-        marked = f'"log":[{"…" * (len(line["log"]) > len(entries))}{",".join(first)}{"…" * (len(entries) > 2)}]'
+        before = "…" if len(line["log"]) > len(entries) else ""
+        after = "…" if len(entries) > 2 else ""
+        marked = f'"log":[{before}{",".join(first)}{after}]'
     role = LEADER if state.steps_down else state.role
     return ProofLine(
         shown(proof.text), state.file, state.line, event, state.node, state.term, role.value, fields, marked

@@ -110,11 +110,11 @@ class Lane:
                 self.live.run(time_us)
         self.position = self.timeline.index_at(time_us)
 
-    def run_limited(self, until_us: int, most: int) -> None:
-        """Simulate until a time. Raise ScenarioError if the run gets more than `most` events."""
+    def run_limited(self, until_us: int, most_in_total: int) -> None:
+        """Simulate until a time. Raise ScenarioError if the whole run gets more than `most_in_total` events."""
         assert self.live is not None
         with continuing(self.timeline):
-            self.live.run_limited(until_us, most)
+            self.live.run_limited(until_us, most_in_total)
 
     def forward(self) -> bool:
         """Go to the next event. Return False if there is none."""

@@ -363,13 +363,13 @@ def _partition(simulation: Simulation, command: Partition, now_us: int, cause: i
         for name in group:
             # A node can be in two groups: under its own name and as "leader". The first of these groups wins.
             side.setdefault(name, number)
-    alone = len(command.groups)
+    alone = len(command.groups)  # A node that is in no group gets a side of its own.
     for number, name in enumerate(cluster.nodes):
         side.setdefault(name, alone + number)
     for source in cluster.nodes:
         for target in cluster.nodes:
-            if source != target and (side[source] != side[target]) != cluster.is_cut(source, target):
-                cut = side[source] != side[target]
+            cut = side[source] != side[target]
+            if source != target and cut != cluster.is_cut(source, target):
                 simulation.emit(LinkChanged(now_us, None, cause, None, source, target, cut))
 
 

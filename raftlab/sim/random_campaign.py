@@ -60,13 +60,14 @@ class RandomCampaign:
         self.seed = seed
         self.dice = dice = Dice(seed)
         self.nodes = [f"n{number}" for number in range(1, self.size() + 1)]
-        self.shortest = dice.between(100, 300) * 1000
+        self.shortest = dice.between(100, 300) * 1000  # This is the shortest election timeout, in microseconds.
         self.changes_members = self.is_about_members()
+        # A membership change can add the spare nodes.
         self.spares = ["n8", "n9"][: dice.between(0, 2)] if self.changes_members else []
         self.parameters = self.draw_parameters()
         self.link = self.draw_link()
         self.script: list[Scheduled] = []
-        self.torn: list[str] = []
+        self.torn: list[str] = []  # The disks of these nodes lose saved entries.
 
     def size(self) -> int:
         """Return the number of nodes at the start."""
@@ -184,7 +185,7 @@ class RandomCampaign:
         return now_us + self.dice.between(1, self.shortest)
 
     def fault(self) -> AnyCommand:
-        """Return a random fault."""
+        """Return a random fault. We roll a number from 1 to 20, and the more frequent faults have two numbers."""
         dice, nodes, shortest = self.dice, self.nodes, self.shortest
         whom = "leader" if dice.one_in(2) else dice.pick(nodes)
         other = dice.pick(nodes)

@@ -305,6 +305,7 @@ def _without_a_group(groups: Groups, number: int) -> Groups | None:
 
 
 def _without_a_member(groups: Groups, number: int) -> Groups | None:
+    """Return the groups without one node, counted across all groups. Return None if no such node can be left out."""
     members = [(at, name) for at, group in enumerate(groups) for name in group]
     if number >= len(members) or len(members) == 1:
         return None

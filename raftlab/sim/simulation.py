@@ -70,9 +70,10 @@ class Simulation:
         checker: The checker looks at every event. Each problem that it finds becomes an InvariantBroken event.
         rules: The nodes follow these rules. The default is `Rules(cluster.off)`.
         skip: The first `skip` events don't go to the sink, because the sink has them already (see `resume`).
+        scripted: If this is false, the remaining commands of the scenario's script don't run.
     """
 
-    _last_position = _next_check = 1 << 62
+    _last_position = _next_check = 1 << 62  # There is no limit until a caller uses `limit_events`.
     _checked_us = 0
 
     def __init__(
@@ -89,7 +90,7 @@ class Simulation:
         self._scripted = scripted
         self.checker = checker
         self._heap: list[tuple[int, int, int, Any]] = []
-        self._armed: dict[tuple[str, str], int] = {}
+        self._armed: dict[tuple[str, str], int] = {}  # For each node and timer, this is the due time in the heap.
         self.chance = Chance(cluster.seed)
         self._network = Network(cluster, self.chance)
         self.emit = self._emitter(_skipping(sink, skip) if skip else sink)
@@ -287,9 +288,12 @@ class Simulation:
             else:
                 self._take(due_us, position, kind, what)
 
-    def run_limited(self, until_us: int, most: int = 0) -> None:
-        """Do the same as `run`, but raise ScenarioError after `most` events. If `most` is 0, use MOST_EVENTS."""
-        most = most or MOST_EVENTS
+    def run_limited(self, until_us: int, most_in_total: int = 0) -> None:
+        """Do the same as `run`, but raise ScenarioError if the run gets more than `most_in_total` events.
+
+        The events before this call count, too. If `most_in_total` is 0, use MOST_EVENTS.
+        """
+        most = most_in_total or MOST_EVENTS
         while self._heap and self._heap[0][0] <= until_us:
             self.take_next()
             if self.cluster.position > most:
@@ -407,7 +411,7 @@ class Simulation:
         running = node.timers.get(timer)
         if running is None:
             return
-        if running.position != position:
+        if running.position != position:  # The node has restarted the timer, so move the item to the new time.
             self._arm(name, timer, running.due_us, running.position)
         elif node.status is UP:
             fired = self.emit(TimerFired(now_us, name, position, None, timer))

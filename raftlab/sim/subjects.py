@@ -98,7 +98,7 @@ class Members(Sequences):
         pace_us = self.dice.between(self.shortest, 3 * self.shortest)
         return (
             Workload(pace_us, "k{n}=v{n}"),
-            Workload(pace_us, "a={n}", 0, "c2", None, None, self.dice.pick(self.nodes)),
+            Workload(pace_us, "a={n}", client="c2", node=self.dice.pick(self.nodes)),
         )
 
     def sequence(self, now_us: int) -> int:
@@ -150,9 +150,9 @@ class Members(Sequences):
 
     def _steps(self, first: str) -> list[list[str]]:
         """Return the list of voters for each membership change. A correct leader refuses some of these changes."""
-        one, both = self.spares
-        grown = [[*self.nodes, one], [*self.nodes, one, both]]
-        return [[first, one, both]] if self.dice.one_in(3) else grown
+        one, other = self.spares
+        grown = [[*self.nodes, one], [*self.nodes, one, other]]
+        return [[first, one, other]] if self.dice.one_in(3) else grown
 
 
 class Leaving(Sequences):

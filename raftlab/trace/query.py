@@ -120,7 +120,7 @@ class Query:
             check_values(tree)
             compiled = _with_nodes_for_names(self.text)
             self._code = compile(compiled, "<query>", "eval")
-            self._codes = [self._code]
+            self._codes = [self._code]  # A query with `or` gets a second, slower version (see `_Either` and `asker`).
             if any(isinstance(it, ast.Or) for it in ast.walk(tree)):
                 self._code = compile(ast.fix_missing_locations(_Either().visit(compiled)), "<query>", "eval")
                 self._codes.append(self._code)
@@ -270,7 +270,7 @@ class _Either(ast.NodeTransformer):
 
 def _check(tree: ast.AST, text: str) -> None:
     """Raise QueryError if the query uses forbidden syntax or can take too long."""
-    level = [tree]
+    level = [tree]  # Measure the depth without recursion.
     for _ in range(_MOST_LEVELS):
         level = [child for it in level for child in ast.iter_child_nodes(it)]
     if level:

@@ -25,7 +25,7 @@ if TYPE_CHECKING:
     from raftlab.core.model import Node
     from raftlab.trace.timeline import Timeline
 
-_ROUND_AND_ROUND = ("heartbeat", "quorum", "batch", "lease")
+_REPEATING_TIMERS = ("heartbeat", "quorum", "batch", "lease")
 """A leader sets each of these timers again whenever the timer runs out."""
 _STEPS = 8
 """`_tried_again` follows at most this many causes, from the start of a timer back to the previous timeout."""
@@ -35,7 +35,7 @@ def reasons(timeline: Timeline, position: int) -> list[Reason]:
     """Return the direct reasons for an event, its cause first."""
     event = timeline.event(position)
     past = Past(timeline, position)
-    if isinstance(event, e.TimerFired) and event.timer in _ROUND_AND_ROUND:
+    if isinstance(event, e.TimerFired) and event.timer in _REPEATING_TIMERS:
         return [*_leads(past, event), *(quorum_lost(past, event) if event.timer == "quorum" else ())]
     if isinstance(event, e.InvariantBroken) and event.proofs:  # The proof is complete, so other causes would distract.
         return _MORE[e.InvariantBroken](past, event)
@@ -65,12 +65,12 @@ def _tried_again(timeline: Timeline, event: e.Event) -> bool:
         return False
     at_us, cause = timeline.event(event.cause).at_us, event.cause
     for _ in range(_STEPS):
-        led = timeline.event(cause)
-        if led.at_us != at_us or led.cause is None:
+        earlier = timeline.event(cause)
+        if earlier.at_us != at_us or earlier.cause is None:
             return False
-        if isinstance(led, e.TimerFired):
+        if isinstance(earlier, e.TimerFired):
             return True
-        cause = led.cause
+        cause = earlier.cause
     return False
 
 
@@ -98,10 +98,12 @@ def _term(past: Past, event: e.TermAdvanced) -> list[Reason]:
 
 def _term_begun(past: Past, term: int, name: str, sender: str) -> list[Reason]:
     """Find the election that began a term. Prefer the sender's own election, and otherwise take the earliest."""
-    stood = [at for at, it in past.back(e.BecameCandidate) if it.term == term and it.node == sender]
-    if not stood:
-        stood = [at for at, it in past.back(e.BecameCandidate) if it.term == term and it.node != name]
-    return if_found(stood[-1] if stood else None, tr("this election raised the term to {term}", term=term), ends=False)
+    started = [at for at, it in past.back(e.BecameCandidate) if it.term == term and it.node == sender]
+    if not started:
+        started = [at for at, it in past.back(e.BecameCandidate) if it.term == term and it.node != name]
+    return if_found(
+        started[-1] if started else None, tr("this election raised the term to {term}", term=term), ends=False
+    )
 
 
 def _follower(past: Past, event: e.BecameFollower) -> list[Reason]:
@@ -140,8 +142,8 @@ def _near(past: Past, event: e.Event, *kinds: type[e.Event]) -> int | None:
 
 def _leader(past: Past, event: e.BecameLeader) -> list[Reason]:
     """Find the votes that made the node the leader."""
-    stood = past.last(e.BecameCandidate, node=event.node) or 0
-    votes = past.back(e.VoteCounted, node=event.node, since=stood)
+    started = past.last(e.BecameCandidate, node=event.node) or 0
+    votes = past.back(e.VoteCounted, node=event.node, since=started)
     return [
         Reason(position, tr("one of the votes for {node}", node=event.node))
         for position, vote in votes
@@ -238,7 +240,9 @@ def _answers(past: Past, leader: Node, index: int, cause: int | None) -> list[Re
             if belief.match_index is not UNKNOWN and belief.match_index >= index:
                 found.append(
                     Reason(
-                        position, tr("now {name} knows that {peer} has the entry", name=name, peer=belief.peer), True
+                        position,
+                        tr("now {name} knows that {peer} has the entry", name=name, peer=belief.peer),
+                        ends=True,
                     )
                 )
             if leader.progress and asked.issuperset(leader.progress):

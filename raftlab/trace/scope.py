@@ -244,8 +244,8 @@ class NodeView:
     def __getattr__(self, name: str) -> Any:
         if name == "status":
             return self._node.status.value
-        if name in _COUNTED:
-            return _COUNTED[name](self._node)
+        if name in _CALCULATED:
+            return _CALCULATED[name](self._node)
         raise QueryError(
             tr("a node has no {name!r}. Its fields are {node_names}", name=name, node_names=", ".join(NODE_NAMES))
         )
@@ -305,7 +305,7 @@ def _snapshot_index(node: Node) -> int:
     return node.log.snapshot_index if node.snapshot is None else node.snapshot.index
 
 
-_COUNTED: dict[str, Callable[[Node], Any]] = {
+_CALCULATED: dict[str, Callable[[Node], Any]] = {
     "config": lambda node: list(node.config.voters),
     "outgoing": lambda node: list(node.config.outgoing),
     "learners": lambda node: list(node.config.learners),
@@ -334,7 +334,7 @@ _NODE_FIELDS = {
 }
 for _name, _field in _NODE_FIELDS.items():  # A property is much faster than `__getattr__`.
     setattr(NodeView, _name, property(attrgetter(f"_node.{_field}")))
-NODE_NAMES: Final = sorted({*_NODE_FIELDS, *_COUNTED, "role", "status", "up", "leads", "hears", "reaches", *METHODS})
+NODE_NAMES: Final = sorted({*_NODE_FIELDS, *_CALCULATED, "role", "status", "up", "leads", "hears", "reaches", *METHODS})
 _PAPER_NAMES: Final = {"commitindex": "commit", "currentterm": "term", "votedfor": "vote", "lastapplied": "applied"}
 
 

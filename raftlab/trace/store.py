@@ -27,8 +27,10 @@ if TYPE_CHECKING:
 _KEPT_BLOCKS = 64
 _CHUNK = 1 << 18
 _MOST_AHEAD = 1 << 26
+"""To find a line break, we read `_CHUNK` bytes. Each further read is twice as large, up to this number of bytes."""
 _LONGEST_LINE = 1 << 26
 _FEW = 1 << 12
+"""We look at this many bytes after the last whole line, to tell white space from an incomplete line."""
 _MOST_EMPTY = 10_000
 """A block can have this many empty lines. A small gzip file could have a billion, and counting them takes minutes."""
 
@@ -113,7 +115,7 @@ class FileStore:
         self.path = path
         self.cut_short = ""
         self._file = TraceFile(path)
-        self._start = 0  # This is the offset of `_ahead` in the file.
+        self._start = 0  # The buffer `_ahead` has the file's bytes from this offset on.
         self._ahead = b""
         line_end = self._line_end(0)
         line = self._file.read(0, min(self._file.size if line_end < 0 else line_end, 100_000))
@@ -126,13 +128,13 @@ class FileStore:
                 file=str(path),
             )
         header = decode_header(line, str(path))
-        self._whole_length = header.events or 0
+        self._whole_length = header.events or 0  # The header promises this many events.
         self.header: TraceHeader = replace(header, events=None)
         self._end = line_end + 1 if line_end >= 0 else self._file.size
         """The store has read all whole lines up to this offset."""
         self._offsets: list[int] = []  # Each block begins at one of these offsets.
         self._length = 0
-        self._seal = self._file.seal(self._end)
+        self._seal = self._file.seal(self._end)  # If these last bytes change, the file was replaced.
         self._unread = True  # This stays True until the store has indexed the whole file without an error.
         self._blocks: OrderedDict[int, list[Event]] = OrderedDict()
 
@@ -319,6 +321,7 @@ class FileStore:
                 return events
         except JSON_ERRORS:
             pass
+        # Something is wrong. Count the lines before `start`, so that the error can name the bad line.
         first = 1 + sum(self._file.read(at, min(start, at + _CHUNK)).count(b"\n") for at in range(0, start, _CHUNK))
         for number, text in enumerate(data.split(b"\n"), first):
             try:

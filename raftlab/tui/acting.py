@@ -35,7 +35,7 @@ class Acting(Screen[None]):
         shown("l", "ask_for('link')", tr("one link"), tr("cut or repair one link, or one direction of it")),
         shown("o", "ask_for('set')", tr_as("key", "parameters"), tr("change the timeouts or another parameter")),
         shown("m", "more", tr_as("key", "more"), tr("more actions, such as reading a value")),
-        shown("z", "freeze", tr("pause node"), tr("pause a node, or let a paused node run again")),
+        shown("z", "pause_node", tr("pause node"), tr("pause a node, or let a paused node run again")),
     ]
 
     # -- methods for subclasses -----------------------------------------------------------------------------------
@@ -79,7 +79,7 @@ class Acting(Screen[None]):
     def action_restart(self) -> None:
         self.menus().restart()
 
-    def action_freeze(self) -> None:
+    def action_pause_node(self) -> None:
         self.menus().pause()
 
     def action_propose(self) -> None:

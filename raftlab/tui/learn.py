@@ -58,7 +58,7 @@ _WORDS: Final[dict[str, tuple[str, ...]]] = {
     "propose": ("propose",),
     "cut": ("partition",),
     "heal": ("heal",),
-    "freeze": ("pause", "resume"),
+    "pause_node": ("pause", "resume"),
     "more": tuple(dict.fromkeys(it.word for it in ACTIONS.values() if it.word not in WITH_KEY)),
 }
 """Maps the action of a key to its commands. The key works if the current step allows one of these commands."""

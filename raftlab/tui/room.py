@@ -219,7 +219,7 @@ class RoomScreen(Acting):
             return parameters[0] in ALLOWED and self.room.panel().can_act
         if (action, parameters) == ("press", ("escape",)):
             return any("escape" in it.key for it in self.room.panel().buttons)
-        return self.room.panel().can_act if action in _ACTIONS else action not in ("freeze", "more")
+        return self.room.panel().can_act if action in _ACTIONS else action not in ("pause_node", "more")
 
     def action_move(self, way: int) -> None:
         panel = self.room.panel()

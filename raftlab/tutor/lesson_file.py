@@ -183,7 +183,8 @@ class StepFields:
         if "show" in fields:
             items = fields["show"].items()
             names = tuple(each.choice([*clusters, *boards]) for each in items)
-            if not 1 <= len({each.text() for each in items}) == len(names) <= 2:
+            has_repeats = len({each.text() for each in items}) != len(names)
+            if has_repeats or len(names) not in (1, 2):
                 fields["show"].wrong(tr("'show' needs one name, or two different names"))
             elif len(names) == 2 and set(names) <= set(boards):
                 fields["show"].wrong(tr("a step can show only one board: remove a board from 'show'"))
@@ -266,6 +267,7 @@ class StepFields:
         return replace(self._condition(reader, self._cluster(fields)), holds_for_us=holds_for, within_us=within)
 
     def _condition(self, reader: Reader, focus: str) -> Goal:
+        """Read one query about `focus`, or a mapping from the names of clusters and boards to queries."""
         queries = {}
         for name, value in (reader.pairs() if reader.is_mapping else {focus: reader}).items():
             if name in self.show:

@@ -150,6 +150,7 @@ class Progress:
                     path=path,
                     reason=error.strerror,
                 )
+            # If this name is taken later, another raftlab has found the file damaged and has renamed it.
             self._next_backup = free_name(path, "damaged")
 
     @classmethod

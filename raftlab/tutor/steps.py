@@ -286,6 +286,7 @@ class OrderStep(AskStep, frozen=True, kw_only=True):
             )
         digits = {name: str(parts.index(name) + 1) for name in order if name in parts}
         answer = "".join(digits.values())
+        # Each sentence but the first can come too early. For the answer "312", the wrong answers are "132" and "231".
         wrong = {name: digit + answer.replace(digit, "") for name, digit in list(digits.items())[1:]}
         return {"parts": parts, **_question(fields, answer, wrong)}
 
@@ -339,6 +340,7 @@ class NumbersStep(AskStep, frozen=True, kw_only=True):
         numbers = {name: value.integer(0, 99_999) for name, value in fields["answer"].pairs().items()}
         if len(numbers) < 2:
             fields["answer"].wrong(tr("name at least two numbers, such as {voters: 5, majority: 3}"))
+        # Each part has a wrong answer in which only this number is 1 too high: "4 12" and "3 13" for "3 12".
         wrong = {name: " ".join(str(it + (part == name)) for part, it in numbers.items()) for name in numbers}
         return {"parts": tuple(numbers), **_question(fields, " ".join(map(str, numbers.values())), wrong)}
 

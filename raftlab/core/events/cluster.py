@@ -208,7 +208,7 @@ class NodeCrashed(Event, frozen=True, gc=False):
     def evolve(self, cluster: Cluster) -> None:
         node = cluster.nodes[self.node]
         node.status = CRASHED
-        node.crashes += not self.never_ran
+        node.crashes += 0 if self.never_ran else 1
         node.committed_at_crash = node.commit_index
         node.torn = self.torn
         if self.last_index is not UNKNOWN:

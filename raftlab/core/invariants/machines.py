@@ -54,6 +54,7 @@ class Machines:
         if index <= mirror.applied and self.whole:
             self._again(mirror, index)
         mirror.applied = index
+        # This shortcut is for the usual case: another node with the same log has already applied this entry.
         if index <= self._last and mirror.branch is self._branch and index <= mirror.last and not self._loose:
             first = self._results[index]
             result = event.result
@@ -126,6 +127,7 @@ class Machines:
         return agree(mirror.branch, mirror.last, self._last, self._branch)
 
     def _first_applied(self, mirror: Mirror, first: int, results: Sequence[Result]) -> None:
+        """Remember the results of entries from the index `first` on. No known result is at these indices yet."""
         self._results.extend([UNKNOWN] * (first - self._last - 1))
         self._results.extend(results)
         self._branch, self._last = mirror.branch, first + len(results) - 1
@@ -136,6 +138,7 @@ class Machines:
                 self._apply_loose(mirror, entry.index)
 
     def _compare(self, mirror: Mirror, index: int, result: Result) -> None:
+        """Compare a node's result with the first known result at this index."""
         if mirror.branch.base or index in self._loose:
             self._apply_loose(mirror, index)
         if self._results[index] is UNKNOWN:

@@ -67,6 +67,7 @@ class Search:
     ) -> None:
         self.transitions = transitions
         self.answers = answered
+        # An item of `moments` has an operation's number (`moment >> 1`), and 1 for an answer (`moment & 1`).
         self.moments = _moments(asked, answered)
         self.bits = _bits(self.moments, answered)
         for number in endless:
@@ -82,10 +83,11 @@ class Search:
         self.lost_count = 0
         self.noted: dict[int, tuple[list[int], int]] = {0: ([], 0)}
         self.stack: list[_Configuration] = [(0, state, 0, 0) for state in initial]
-        self.hopeless: list[_Configuration] = []
+        self.hopeless: list[_Configuration] = []  # These choices lose a value that a client reads later.
         self.seen: set[_Configuration] = set()
         self.place = 0
-        self.farthest = self.settled = -1
+        self.farthest = self.settled = -1  # The search never goes back before the place `settled`.
+        # `tried` has the configurations at the farthest place, without this place.
         self.tried: dict[tuple[State, int, int], None] = {}
         self.steps = 0
 
@@ -183,12 +185,12 @@ class Search:
             configuration = self.after(number, waiting, (place, after, done, covered))
             if self.loses(number, state, after, place, supply):
                 self.hopeless.append(configuration)
-            elif configuration[2] & bit:
+            elif configuration[2] & bit:  # With this choice, the operation `asked` has taken effect.
                 good.append(configuration)
             else:
                 self.stack.append(configuration)
         self.stack.extend(good)
-        if covered & bit:
+        if covered & bit:  # One more choice: another write has overwritten this write, and no client saw its value.
             what = transitions[asked].leaves[0]
             supply[what] -= 1
             missed = demand.is_missed(what, place, due.get(what), supply)

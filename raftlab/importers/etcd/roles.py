@@ -2,6 +2,10 @@
 
 If a leader's message makes a node a follower, the node knows its leader at once. Other followers have no leader until
 they log "elected leader".
+
+`trace.HANDLERS` names the function for each kind of line. Such a function returns a text for the import report: why the
+line gave no event. The report uses this text only if the function has emitted nothing. So `return REPEATS` after an
+`emit` is no contradiction. A function can return None if it has certainly emitted an event.
 """
 
 from __future__ import annotations
@@ -170,6 +174,7 @@ def became_follower(builder: Builder, member: Member, fact: Fact) -> None:
 
 
 def _why_follower(builder: Builder, member: Member, fact: Fact, term: int) -> tuple[str | None, str, int | None]:
+    """Return the node's leader, the reason why it follows, and the position of the cause. Each can be unknown."""
     previous = member.previous
     heard = member.trigger_fact
     cause = member.because(fact)
@@ -200,7 +205,7 @@ def _is_lost(member: Member, tally: Fact) -> bool:
 
 
 def became_candidate(builder: Builder, member: Member, fact: Fact) -> str:
-    """Emit that a node becomes a candidate or a pre-candidate."""
+    """Emit that a node becomes a candidate or a pre-candidate, unless an earlier line has already shown this."""
     member.cause = member.because(fact)
     start = member.start_pre_vote if fact.form == "became_pre_candidate" else member.start_election
     start(int(fact.args[0]))
@@ -236,14 +241,24 @@ def leader_learned(builder: Builder, member: Member, fact: Fact) -> str | None:
 def leader_lost(builder: Builder, member: Member, fact: Fact) -> str | None:
     """Emit that a node has lost its leader, unless an earlier line has already shown this."""
     if member.leader is None and member.introduced:
-        same_term = member["role"] is PRE_CANDIDATE or fact.args[0] == member.id
-        if all(int(term) >= int(fact.args[1]) + same_term for term in builder.leaders):
-            # The files begin after the election, so only this line names the leader.
+        if _was_elected_before_the_files(builder, member, fact):  # Then only this line names the leader.
             member.emit(e.SourceNoted, text=stored("lost leader {leader}", leader=builder.name(fact.args[0])))
         return REPEATS
     member.emit(e.LeaderLearned, member.because(fact), leader=None, term=int(fact.args[1]))
     member.known["leader"] = None
     return None
+
+
+def _was_elected_before_the_files(builder: Builder, member: Member, lost: Fact) -> bool:
+    """Return whether the files show no election that the lost leader can have won.
+
+    "n2 lost leader n1 at term 5" normally means that n2 has just moved to term 5. So n1 led term 4 or a lower term.
+    But a pre-candidate keeps its term, and a leader can step down in its own term. Then n1 can have led term 5, too.
+    """
+    leader, term = lost.args[0], int(lost.args[1])
+    can_keep_term = member["role"] is PRE_CANDIDATE or leader == member.id
+    last_possible_term = term if can_keep_term else term - 1
+    return all(int(elected_in) > last_possible_term for elected_in in builder.leaders)
 
 
 def first_leaders(streams: Sequence[Sequence[Fact]]) -> dict[Fact, int]:

@@ -100,11 +100,12 @@ def read_recording(sources: Sequence[Source], progress: Progress | None = None) 
     texts = {it.name: [text for _, text in it.lines(progress)] for it in sources}
     reports = [FileReport(name, OWN_RAFT, len(lines)) for name, lines in texts.items()]
     files = [_decode(texts[it.file], it) for it in reports]
-    has_clock = all(file[0][0].t is not None for file in files)
+    first_lines = [file[0][0] for file in files]
+    has_clock = all(line.t is not None for line in first_lines)
     if len(files) > 1:
         _check_one_cluster(files, has_clock)
     lines = list(merge(*files, key=lambda it: it[0].t or 0))
-    names = {str(name): printable(str(name)) for name in {it[0].node for it in lines}}
+    names = {str(name): printable(str(name)) for name in {line.node for line, _, _ in lines}}
     if len(names) > MOST_NODES:
         text = tr(
             "this recording has {count} nodes, but raftlab checks at most {most_nodes}. Check that each node "
@@ -114,7 +115,7 @@ def read_recording(sources: Sequence[Source], progress: Progress | None = None) 
         )
         raise TraceError(text, file=reports[0].file)
     claims = set(Claim)
-    if any(file[0][0].every == "timer" for file in files):
+    if any(line.every == "timer" for line in first_lines):
         claims.discard(Claim.EVERY_CHANGE)
     parts = split(lines) if len(files) == 1 else [lines]
     if not all(map(is_numbered, files)) and not (parts[1:] and all(map(is_numbered, parts))):
@@ -122,11 +123,11 @@ def read_recording(sources: Sequence[Source], progress: Progress | None = None) 
     if len(files) > 1:
         claims.discard(Claim.ORDER)
     # Clusters usually have an odd size. So if several files give an even size, a file is probably missing.
-    if any(file[0][0].members == "change" for file in files) or (len(files) > 1 and len(names) % 2 == 0):
+    if any(line.members == "change" for line in first_lines) or (len(files) > 1 and len(names) % 2 == 0):
         claims.discard(Claim.VOTERS)
-    if not any(str(it[0].vote) in names for it in lines):
+    if not any(str(line.vote) in names for line, _, _ in lines):
         claims.discard(Claim.VOTES)
-    if all(it[0].unsaved is None for it in lines):
+    if all(line.unsaved is None for line, _, _ in lines):
         claims.discard(Claim.SAVES)
     cut_short = ""
     for source, file in zip(sources, files, strict=True):
@@ -154,9 +155,7 @@ def _decode(texts: list[bytes], report: FileReport) -> Lines:
         try:
             lines.append((decode(text.decode(errors="replace").lstrip("\ufeff")), file, number))
         except (msgspec.DecodeError, RecursionError) as error:
-            if sum(
-                it in text for it in (b'"node"', b'"term"', b'"role"', b'"commit"', b'"last"')
-            ) < 2 and not text.startswith((b'{"t"', b'{"node"')):
+            if not _looks_recorded(text):
                 report.skip(OTHER_OUTPUT)
             elif number == len(texts) and not text.rstrip().endswith(b"}"):
                 report.skip(stored("incomplete"))
@@ -168,6 +167,12 @@ def _decode(texts: list[bytes], report: FileReport) -> Lines:
             file=file,
         )
     return lines
+
+
+def _looks_recorded(text: bytes) -> bool:
+    """Return whether an invalid line probably comes from a recorder, and is not other output of the program."""
+    fields = sum(it in text for it in (b'"node"', b'"term"', b'"role"', b'"commit"', b'"last"'))
+    return fields >= 2 or text.startswith((b'{"t"', b'{"node"'))
 
 
 def _mistake(error: Exception, text: bytes) -> str:
@@ -209,6 +214,11 @@ def _role(text: str) -> Role | None:
 
 
 def _states(lines: Lines, names: dict[str, str], claims: set[Claim]) -> list[State]:
+    """Return the state after each line. Remove from `claims` what these lines contradict.
+
+    `boot` is higher for each new process of a node. A process that has stopped or was replaced can still write lines.
+    Such a line gets a `dead` state, and the node's next state doesn't build on it.
+    """
     states = []
     latest = {name: State(name, Log(), UNKNOWN) for name in names.values()}
     boots: dict[str, float] = {}
@@ -227,18 +237,18 @@ def _states(lines: Lines, names: dict[str, str], claims: set[Claim]) -> list[Sta
         if not old.line:
             _check_first_line(line, file, number)
         state = State(
-            node,
-            old.log,
-            old,
-            file,
-            number,
-            at_us,
-            line.term,
-            role or FOLLOWER,
-            vote,
-            line.commit,
-            bool(line.unsaved),
-            line.boot > boot,
+            node=node,
+            log=old.log,
+            previous=old,
+            file=file,
+            line=number,
+            at_us=at_us,
+            term=line.term,
+            role=role or FOLLOWER,
+            vote=vote,
+            commit=line.commit,
+            unsaved=bool(line.unsaved),
+            restarted=line.boot > boot,
         )
         states.append(state)
         if role is None or line.boot < boot or (dead and (node, line.boot) in dead):
@@ -302,7 +312,12 @@ def _command(text: str) -> str:
 
 
 def _change_log(state: State, line: Line, claims: set[Claim]) -> None:
-    """Set the new log in `state`, and record which entries were added and deleted."""
+    """Set the new log in `state`, and record which entries were added and deleted.
+
+    A line lists only the end of the log. For example, the old log has the entries 1 to 5, and the line lists a new
+    entry 4 with `last` 4. Then the node keeps the entries up to 3 (`keep`), deletes 4 and 5, and adds the new entry 4.
+    `base` is the last index in the snapshot.
+    """
     old, new, base = state.log, _entries(line), max(0, line.first - 1)
     if base > line.last:
         raise TraceError(_HINTS["first"], file=state.file, line=state.line)
@@ -328,14 +343,14 @@ def _change_log(state: State, line: Line, claims: set[Claim]) -> None:
         log = old.copy()
     else:
         known = old.term_at(base) if base <= state.previous.commit else None
-        log = Log(
-            list(old.between(base + 1, keep)), base, (max(0, line.before or 0) or known or UNKNOWN) if base else 0
-        )
+        recorded = max(0, line.before or 0)
+        snapshot_term = (recorded or known or UNKNOWN) if base else 0
+        log = Log(list(old.between(base + 1, keep)), base, snapshot_term)
     if keep < log.last_index:
         log.truncate(keep + 1)
     if new:
         log.extend(new)
-    if len(log) != line.last - base:
+    if len(log) != line.last - base:  # The lines don't show all entries.
         log.observe_end(line.last, log.term_at(line.last) or UNKNOWN)
         if base >= old.snapshot_index and len(old) == old.last_index - old.snapshot_index:
             claims -= {Claim.ENTRIES, Claim.EVERY_CHANGE}

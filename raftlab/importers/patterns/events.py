@@ -42,6 +42,7 @@ _HEARD_BY: Final[dict[type[e.Event], Callable[..., None]]] = {
     e.VoteGranted: KnownNode.vote,
     e.LeaderLearned: KnownNode.learn_leader,
 }
+"""For these events, `KnownNode` also emits what the line implies, such as a new term."""
 _KNOWS: Final = {
     "roles": (e.BecameFollower, e.BecameCandidate, e.BecamePreCandidate, e.BecameLeader),
     "terms": (e.TermAdvanced,),
@@ -54,6 +55,7 @@ _KNOWS: Final = {
     "config": (e.ConfigChanged,),
     "progress": (e.ProgressChanged,),
 }
+"""If a format has no key `knows`, the trace shows each topic for which it has one of these events."""
 
 
 def read_with(format_: Format, sources: Sequence[Source], progress: Progress | None = None) -> Imported:
@@ -117,8 +119,10 @@ class _EventMaker:
     def __init__(self, log: Log) -> None:
         self.log, self.format, self.trace = log, log.format, TraceBuilder()
         self.nodes: dict[str, KnownNode] = {}
-        self.has_run: set[str] = set()
+        self.has_run: set[str] = set()  # For these nodes, a line about a start means a restart.
+        # A plan has the node's state that the line shows, the line's events, and the reason to report without events.
         self.plans: dict[LogLine, tuple[dict[str, Any], list[Planned], str]] = {}
+        # Logs repeat their texts. So `seen` caches the pattern, the groups and the events for the texts of one node.
         self.seen: dict[str, tuple[LinePattern, dict[str, str], list[Planned]]] = {}
         self.line_number = 0
         self.clocks = Corrections()
@@ -163,6 +167,7 @@ class _EventMaker:
         return self.format.knows if not proof or any(proof.search(line.text) for line in self.log.lines) else ()
 
     def _plan(self, line: LogLine, patterns: list[LinePattern]) -> None:
+        """Add a line to `plans`. If the line shows nothing, count it as skipped."""
         try:
             values, events, reason = self._match(line, patterns)
             state = own_state(values)
@@ -181,6 +186,7 @@ class _EventMaker:
 
     def _match(self, line: LogLine, patterns: list[LinePattern]) -> tuple[dict[str, str], list[Planned], str]:
         """Return a line's groups, its planned events, and the reason to report if it gives no event."""
+        # The cache is valid only if the events use no value from outside the text, such as the time.
         if patterns and (seen := self.seen.get(line.text)) and seen[0].used.isdisjoint(line.values):
             pattern, own, events = seen
             events = [Planned(line, it.step, it.fields.copy(), it.values) for it in events]
@@ -192,9 +198,11 @@ class _EventMaker:
                 groups = {"text": text, "node": line.node, **line.values, **own}
                 for step in pattern.steps:
                     events += self._plan_step(line, step, groups)
-                if not reason and not pattern.go_on and pattern.used.isdisjoint(line.values):
+                is_first_match = not reason
+                if is_first_match and not pattern.go_on and pattern.used.isdisjoint(line.values):
                     self.seen[text] = (pattern, own, events)
-                values, reason = values | groups if reason else groups, pattern.skip or NOTHING_NEW
+                values = groups if is_first_match else values | groups
+                reason = pattern.skip or NOTHING_NEW
                 if not pattern.go_on:
                     break
         return values, events, reason or stored("matches no pattern")
@@ -240,11 +248,13 @@ class _EventMaker:
             if event.step.unknown:
                 names_leader = event.step.event is e.BecameFollower and node["leader"] is not None
                 node.forget(*(field for field in event.step.unknown if field != "leader" or not names_leader))
+        # A message causes the node's next line only if it is a vote, makes the node step down, or is a TimeoutNow.
         if e.MessageReceived in kinds and e.VoteCounted not in kinds and not (node.reason or self._takes_over(node)):
             node.cause = None
         return reason
 
     def _make_event(self, node: KnownNode, event: Planned, own_term: int) -> None:
+        """Emit one planned event. `own_term` is the node's term according to the line, or UNKNOWN."""
         kind, fields, values = event.step.event, event.fields, event.values
         is_first = node.name not in self.has_run and kind not in (e.SourceNoted, e.ConfigChanged)
         if is_first and (kind is not e.BecameFollower or node["role"] is not UNKNOWN):

@@ -143,6 +143,7 @@ class Logs:
             )
 
     def _deleted(self, state: State, entry: Entry) -> None:
+        """Check a deletion that begins at `entry`. A leader's own entries and committed entries must stay."""
         old, node, index = state.previous, state.node, entry.index
         deletes = Proof(state, "log" if state.added else "last", stored("{node} no longer has this entry.", node=node))
         if (new := state.log.entry(index)) and new.term != entry.term:
@@ -235,6 +236,7 @@ class Logs:
         return None
 
     def _snapshot(self, state: State) -> None:
+        """Check that a new snapshot has the term of the committed entry at its index."""
         index, term = state.log.snapshot_index, state.log.snapshot_term
         if term and index in self._committed:
             entry, first = self._committed[index]
@@ -366,10 +368,12 @@ class Logs:
         self._found.add("State Machine Safety", text, *proofs, mine, index=entry.index)
 
     def _differs(self, state: State, index: int) -> bool:
+        """Return whether this node's entry at `index` has another term than the entry that was committed first."""
         entry, known = _committed_log(state).entry(index), self._committed.get(index)
         return entry is not None and known is not None and entry.term != known[0].term
 
     def _leader_commits(self, state: State, entry: Entry) -> None:
+        """Check that a leader commits an entry of its own term, and that a majority has this entry."""
         node, index, size = state.node, entry.index, self._elections.size
         if entry.term < state.term and size > 1 and not self._found.has("Own Term"):
             is_everywhere = sum(it.log.term_at(index) == entry.term for it in self._found.latest.values()) == size
@@ -435,6 +439,7 @@ def commands_differ(one: str, other: str) -> bool:
 
 
 def _lacks(log: Log, entry: Entry) -> bool:
+    """Return whether a log certainly lacks an entry. If the term at this index is unknown, return False."""
     return entry.index > log.last_index or (log.term_at(entry.index) or entry.term) != entry.term
 
 
