@@ -49,3 +49,9 @@ def test_each_placeholder_is_a_field_of_a_beat() -> None:
     texts = " ".join(str(it) for kind in KINDS.values() for it in astuple(kind))
 
     assert set(re.findall(r"\{(\w+)\}", texts)) <= set(Beat.__struct_fields__)
+
+
+def test_only_a_name_with_a_full_stop_stands_for_a_group() -> None:
+    beat = Beat("transfer.end", 0, 0)
+
+    assert (beat.is_about("transfer"), beat.is_about("transfer.")) == (False, True)

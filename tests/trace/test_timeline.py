@@ -18,6 +18,7 @@ from raftlab.core.origin import Origin
 from raftlab.session import Lane, open_scenario
 from raftlab.session.lane import header_of
 from raftlab.trace import Timeline, TraceHeader, TraceLoader
+from raftlab.trace.checks import check_order
 from raftlab.trace.codec import BLOCK
 from raftlab.trace.writer import TraceWriter
 from tests.runs import faulted, record
@@ -489,3 +490,14 @@ def test_a_trace_whose_timer_takes_no_time_stops_when_it_continues(path: Path, m
 
     with pytest.raises(ScenarioError, match="it had too many events in a very short simulated time"):
         lane.move_to(2_000_000)
+
+
+@pytest.mark.parametrize(
+    ("at_us", "cause", "words"),
+    [(0, 1, "event 1 has an impossible cause"), (1 << 63, 0, "event 1 has an impossible time")],
+)
+def test_the_last_event_of_a_block_is_checked_too(at_us: int, cause: int, words: str) -> None:
+    events = [TermAdvanced(0, "n1", None, None, 1), replace(TermAdvanced(at_us, "n1", None, None, 2), cause=cause)]
+
+    with pytest.raises(TraceError, match=words):
+        check_order(events, 0, 0, "us", "a.trace")
