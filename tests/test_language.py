@@ -278,7 +278,7 @@ def test_a_fast_text_cannot_run_code() -> None:
 
 def test_a_text_about_votes_does_not_bring_in_the_word_for_voters(catalog):
     """The first lessons show these texts, long before a lesson explains voters."""
-    about_votes = {key: words for key, words in catalog.items() if "{yes} of {n} votes" in str(key)}
+    about_votes = {key: words for key, words in catalog.items() if "{yes} of {total} votes" in str(key)}
 
     assert about_votes
     assert [key for key, words in about_votes.items() if "投票成员" in str(words)] == []

@@ -29,7 +29,6 @@ _NO_FAILED_STARTS: Final = ("down", "started", "leads")
 """Trouble that begins with one of these events is about a stop or a restore. New flags are normal in both cases."""
 _TLS_FLAG: Final = re.compile("cert-|ca-file|key-file")
 """It is safe to undo a change of such a flag. Another flag, such as `--force-new-cluster`, can destroy data."""
-_ADDS: Final = "member add"  # not translated
 _SAVES: Final = "snapshot save"  # not translated
 _NEW_CLUSTER: Final = re.compile("--force-new-cluster|snapshot restore")
 _RIGHT_AFTER: Final = MINUTE
@@ -121,21 +120,23 @@ class Adviser:
         if use := next((it for it in actions if "RUNNING_NODE" in it.command), None):
             actions[actions.index(use)] = replace(use, reason=sentences(RUNNING_NODE, use.reason))
         note = "" if self.plain_clients else tr("If your client URLs begin with `https://`, add your TLS flags.")
-        first = next((it for it in actions if "etcdctl" in it.command), None)
-        named = next((it for it in actions if "etcdctl" in it.text + it.command + it.reason), None)
+        first_command = next((it for it in actions if "etcdctl" in it.command), None)
+        first_mention = next((it for it in actions if "etcdctl" in it.text + it.command + it.reason), None)
         return tuple(
-            replace(it, note=sentences(self.old_etcd if it is named else "", note if it is first else ""))
+            replace(
+                it, note=sentences(self.old_etcd if it is first_mention else "", note if it is first_command else "")
+            )
             for it in actions
         )
 
     def _other_repairs(self, to_start: list[str]) -> dict[str, Any]:
         """Return the values that separate the nodes which need a repair from the nodes which only need a start."""
         failed = set()
-        for it, outcome in self.outcomes.items():
+        for case, outcome in self.outcomes.items():
             # If both repairs delete data, each finding could tell the reader to follow the other one first.
-            wipes = any(action.wipes for action in self.system.advice.get(it.kind, ()))
-            if it.node in to_start and stays_down(it) and not wipes and not outcome.works_again:
-                failed.add(it.node)
+            wipes = any(action.wipes for action in self.system.advice.get(case.kind, ()))
+            if case.node in to_start and stays_down(case) and not wipes and not outcome.works_again:
+                failed.add(case.node)
         return {"to_start": [it for it in to_start if it not in failed], "to_repair": sorted(failed)}
 
     def _other_faults(self, case: Case) -> dict[str, Any]:
@@ -143,8 +144,8 @@ class Adviser:
 
         `same_trouble` has all nodes with this kind of trouble, also the case's own node.
         """
-        down = (it for it in self._down_without_trouble(self.outcomes) if it in self.ending.down)
-        quiet = (it.marks["quiet"].node for it in self.outcomes if it.has("quiet"))
+        down = (node for node in self._down_without_trouble(self.outcomes) if node in self.ending.down)
+        quiet = (other.marks["quiet"].node for other in self.outcomes if other.has("quiet"))
         return {
             "also_down": [it for it in down if it not in case.nodes],
             "same_trouble": sorted({it.node for it in self.outcomes if it.kind == case.kind}),
@@ -219,15 +220,21 @@ class Adviser:
 
         `missing` has the voters without log lines. `unused` has each added voter that has never answered, with its URL.
         `unreached` has the other voters without log lines to which connections fail.
+
+        The order of the passes matters, because each pass looks at the actions that the earlier ones have added:
+
+        1. Add actions: starts that restore the majority, removals of unused voters, and checks.
+        2. If two findings replace the same node, keep this repair only in the main finding.
+        3. Before an action that adds a node, say what must happen to the other voters first.
+        4. If the majority needs every working voter, warn before each action that stops one of them.
         """
         if self.ending.cannot_commit and not self.history.shutdown:
             findings = self._with_starts(findings, missing)
         main = self._with_removals(self._with_late_stop(findings), unused)
-        findings = (
-            self._with_leader_check(self._with_earlier_error(main, findings[1:])),
-            *(_without_second_repair(it, main) for it in findings[1:]),
-        )
-        ordered = (self._with_order(it, findings, unreached) for it in findings)
+        others = [_without_second_repair(other, main) for other in findings[1:]]
+        main = self._with_leader_check(self._with_earlier_error(main, findings[1:]))
+        findings = (main, *others)
+        ordered = (self._with_order(finding, findings, unreached) for finding in findings)
         if self.has_reserve(self.working) or not is_majority(self.working, self.voters):
             return tuple(ordered)
         return tuple(self._with_starts_before_stops(self._with_stop_risk(it), findings) for it in ordered)
@@ -250,7 +257,7 @@ class Adviser:
         main, down = findings[0], self._down_without_trouble(findings)
         if main.kind != "killed" or self.ending.cannot_commit or not down or {*main.nodes} & {*down}:
             return main
-        return _with_action(main, 0, Action(fill(_START, {"also_down": down}), starts=tuple(down)))
+        return _with_action(main, 0, _start_of(down))
 
     def has_reserve(self, nodes: set[str]) -> bool:
         """Return whether these voters are still a majority if one of them fails."""
@@ -267,12 +274,12 @@ class Adviser:
         actions = list(finding.do_first)
         if (place := next((at for at, it in enumerate(actions) if self.working & {*it.stops}), None)) is None:
             return finding
-        while place and actions[place].is_fallback:
+        while place and actions[place].is_fallback:  # Don't separate an action from its alternative.
             place -= 1
         down = set(self._down_without_trouble(findings)).intersection(self.ending.down)
         if nodes := sorted(down.difference(*(it.starts for it in actions[:place]))):
-            start = Action(fill(_START, {"also_down": nodes}), starts=tuple(nodes))
-            actions[place:] = start, *(it for it in actions[place:] if it.text != start.text)
+            start = _start_of(nodes)
+            actions[place:] = start, *_without_copies(actions[place:], start)
         return replace(finding, do_first=tuple(actions))
 
     def still_troubled(self, finding: Finding) -> set[str]:
@@ -292,10 +299,10 @@ class Adviser:
         """
         if (place := _place_of_a_new_node(finding)) is None:
             return finding
-        repair: set[str] = set()
-        remove: set[str] = set()
+        repair: set[str] = set()  # These voters can be repaired where they are.
+        remove: set[str] = set()  # The advice for these voters replaces them.
         for other in findings:
-            adds = any(_ADDS in it.command for it in other.do_first)
+            adds = any(map(_adds_a_node, other.do_first))
             (remove if adds else repair).update(self.still_troubled(other).difference(finding.nodes))
         repair = repair.difference(remove, *(it.repair_first for it in finding.do_first))
         working = self.working.difference(remove, finding.nodes)
@@ -347,7 +354,7 @@ class Adviser:
         """Return the nodes that only need a start, if they give a majority without the nodes that have trouble."""
         history = self.history
         harmless = {*kinds_with("needs-only-a-start"), "no-majority"}  # Without a majority, a node only waits.
-        troubled = {node for it in findings if it.kind not in harmless for node in it.nodes}
+        troubled = {node for finding in findings if finding.kind not in harmless for node in finding.nodes}
         troubled |= _still_without_data(history, _DATA_IS_GONE + _DATA_IS_DAMAGED)
         good = self.voters.difference(troubled, missing)
         stops = (it for node in sorted(good.intersection(self.ending.down)) if (it := history.last("down", node)))
@@ -359,12 +366,12 @@ class Adviser:
 
     def _with_early_start(self, main: Finding, nodes: list[str]) -> Finding:
         """Advise to start `nodes` first, unless one of the first two actions already starts them."""
-        reason = tr("After this start, a majority will be running.")
-        start = replace(filled(Action(_START, "", reason), {"also_down": nodes}), starts=tuple(nodes))
+        start = _start_of(nodes, tr("After this start, a majority will be running."))
+        # The advice for these kinds already tells the user to start the finding's own nodes.
         own = main.nodes if main.kind in ("majority-lost", "stopped", "killed") else ()
         if not set(nodes).difference(own, *(it.starts for it in main.do_first[:2])):
             return main
-        main = replace(main, do_first=tuple(it for it in main.do_first if it.text != start.text))
+        main = replace(main, do_first=_without_copies(main.do_first, start))
         return _with_action(main, self._first_place_for_a_restart(main), start)
 
     def _quick_repair(self, findings: tuple[Finding, ...], missing: list[str]) -> dict[str, list[str]]:
@@ -394,7 +401,7 @@ class Adviser:
 
     def with_third_voter(self, finding: Finding) -> Finding:
         """Add the advice to add a voter, unless the finding already has such advice. Both voters must be running."""
-        if any(_ADDS in it.command for it in finding.do_first):
+        if any(map(_adds_a_node, finding.do_first)):
             return finding
         new = [filled(it, {}) for it in self.system.advice.get("two-voters", ())]
         # The majority is back, so the advice for its loss only looks for the cause. Other advice can be a repair.
@@ -421,7 +428,7 @@ class Adviser:
 def _without_second_repair(finding: Finding, main: Finding) -> Finding:
     """If both findings replace the same node, keep only the actions after this repair, or else the main advice."""
     texts = {it.text for it in main.do_first}
-    if finding.nodes != main.nodes or not any(_ADDS in it.command and it.text in texts for it in finding.do_first):
+    if finding.nodes != main.nodes or not any(_adds_a_node(it) and it.text in texts for it in finding.do_first):
         return finding
     last = max(place for place, it in enumerate(finding.do_first) if it.text in texts)
     return replace(finding, do_first=finding.do_first[last + 1 :] or main.do_first)
@@ -455,13 +462,27 @@ def stays_down(case: Case) -> bool:
     return case.has("ends") and not case.history.first("started", case.node, case.last.at_us + 1)
 
 
+def _adds_a_node(action: Action) -> bool:
+    return "member add" in action.command  # not translated
+
+
+def _start_of(nodes: list[str], reason: str = "") -> Action:
+    """Return the advice to start these nodes with their old data."""
+    return Action(fill(_START, {"also_down": nodes}), reason=reason, starts=tuple(nodes))
+
+
+def _without_copies(actions: Iterable[Action], new: Action) -> tuple[Action, ...]:
+    """Leave out the actions that say the same as `new`. The playbook has the same sentence as `_START`."""
+    return tuple(action for action in actions if action.text != new.text)
+
+
 def _place_of_a_new_node(finding: Finding) -> int | None:
     """Return the place of the first action that adds a node to the cluster, or that saves a snapshot for this.
 
     Return None if the advice adds no node, or adds nodes only to a new cluster.
     """
     commands = [it.command for it in finding.do_first]
-    place = next((at for at, it in enumerate(commands) if _ADDS in it), None)
+    place = next((at for at, action in enumerate(finding.do_first) if _adds_a_node(action)), None)
     if place is None or any(_NEW_CLUSTER.search(it) for it in commands[:place]):
         return None
     while place and (finding.do_first[place].is_fallback or _SAVES in commands[place - 1]):
@@ -497,11 +518,11 @@ def _how_to_undo(node: str, changes: list[Change]) -> str:
 def _advice_for(case: Case, outcome: CaseOutcome, system: System, applies: Callable[[Advice], object]) -> list[Advice]:
     """Return the actions for a case, but only those for which `applies` is true."""
     advice = system.advice.get(case.kind, system.advice["other"])
-    last = max((place for place, it in enumerate(advice) if it.wipes), default=len(advice))
+    last_wipe = max((place for place, it in enumerate(advice) if it.wipes), default=len(advice))
     if outcome.works_again:
         advice = (
             *system.advice["works-again"],
-            *(it for at, it in enumerate(advice) if at > last or it.outlasts_restart),
+            *(it for at, it in enumerate(advice) if at > last_wipe or it.outlasts_restart),
         )
     elif outcome.state is State.REMOVED:
         advice = system.advice.get("removed-later", advice)

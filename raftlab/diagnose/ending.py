@@ -396,7 +396,8 @@ def state_at_the_end(history: ClusterHistory) -> Ending:
             doubtful_leader, leader = leader.node, None
 
     unreached, searching = _unreached(history, voters), [it.node for it in searches]
-    too_few_answer = not any(is_majority(voters.difference(down, it), voters) for it in (unreached, searching))
+    running = voters.difference(down)
+    too_few_answer = not (is_majority(running - {*unreached}, voters) or is_majority(running - {*searching}, voters))
     # One or two failed elections are normal, unless the candidate can reach too few voters.
     if leader or not (unreached and too_few_answer):
         searching = [it.node for it in searches if it.values["tries"] > 2]
@@ -420,14 +421,15 @@ def state_at_the_end(history: ClusterHistory) -> Ending:
         asking=[it.node for it in searches if history.end_us - it.end_us < SECOND],
         all_lost=nodes if all_lost and not (down or is_split) else [],
         cannot_commit=bool(voters) and not is_majority(up, voters),
-        too_many_down=bool(voters) and not is_majority(voters.difference(down), voters),
+        too_many_down=bool(voters) and not is_majority(running, voters),
         all_restored=bool(voters) and voters <= {*_restored(history)},
         support=_support(history, leader, voters, up) if leader and not is_split else Support(),
     )
 
 
 def _still_leads(history: ClusterHistory, leader: Sign) -> bool:
-    return not any(it(history, leader) for it in (_has_lost_its_role, _is_from_before_a_restore, _has_left_its_term))
+    checks = (_has_lost_its_role, _is_from_before_a_restore, _has_left_its_term)
+    return not any(check(history, leader) for check in checks)
 
 
 def _failed_searches(history: ClusterHistory, nodes: list[str]) -> list[Sign]:

@@ -243,12 +243,14 @@ class ClusterHistory:
                 self._lists[sign.name, node].append(sign)
 
     def _peer_is_down(self, sign: Sign) -> bool:
+        """Return whether a connection fails because its other end doesn't run, and not because of the network."""
         later = self.first("down", sign.peer, sign.at_us)
         if later and not self.first("line", sign.peer, sign.at_us, later.at_us - MOMENT) and "unseen" in later.values:
             return True
         return self.period("down", sign.peer, sign.at_us + MOMENT, OLD_NEWS) is not None
 
     def _new_leaders(self, signs: list[Sign]) -> list[Sign]:
+        """Return a "new-leader" event for each win. If the winner's own line is missing, use a follower's line."""
         found: list[Sign] = []
         elected = {(it.node, it.values.get("term")) for it in self.all("leads")}
         for sign in signs:
@@ -376,7 +378,7 @@ class ClusterHistory:
         locked = self.first("already-running", node, sign.at_us, sign.at_us + LOCK_WARNING)
         is_second = locked and not locked.values["fatal"] and not is_fatal
         if is_second:
-            return None
+            return None  # A second process waits for the database file that the first process has locked.
         if is_fatal or self.simulated:
             return self._down(node, sign, "fatal" if is_fatal else "sudden")
         # If a file begins just before the process ends, the line about the signal can be missing.
@@ -401,6 +403,7 @@ class ClusterHistory:
     def _down(self, node: str, sign: Sign, how: str, moment: str = "seen") -> Sign:
         """Return a "down" period from `sign` to the end of the files.
 
+        `how` is "signal", "fatal" (a logged error), "sudden" (a crash) or "unknown".
         If `moment` is "unseen", the node stopped at an unknown time before `sign`.
         """
         values = {"how": how, moment: True, "observer": sign.node if sign.node != node else ""}
@@ -429,8 +432,9 @@ class ClusterHistory:
                 search.end_us = sign.at_us
                 search.marks.setdefault("first_try" if sign.name == "election" else "gave_up", sign)
                 if sign.name == "election":
+                    # A PreVote round and the real election after it count as one try.
                     won_pre_vote = before and "real" in sign.values and "real" not in before.values
-                    search.values["tries"] += not won_pre_vote
+                    search.values["tries"] += 0 if won_pre_vote else 1
                     search.marks["last_try"] = sign
             elif search and sign.name in ("leads", "follows"):
                 search.end_us, search.marks["back"] = sign.at_us, sign
@@ -494,8 +498,8 @@ def _without_removed(signs: list[Sign]) -> list[Sign]:
 def _renamed(timeline: Timeline, signs: list[Sign]) -> list[Sign]:
     """Give a node its old name if its log file continues with a new ID. Name an unnamed node after its file."""
     last = {it.node: it.position for it in signs if it.name not in _NO_PROOF_OF_LIFE}
-    names: dict[str, str] = {}
-    writers: dict[str, str] = {}
+    names: dict[str, str] = {}  # This maps each name in the trace to its name in the diagnosis.
+    writers: dict[str, str] = {}  # This maps each file to the node that has last written to it.
     removed = {it.node for it in signs if it.name == "removed-still-running"}
     ends, old_removals = [], set()
     for sign in signs:
@@ -516,12 +520,14 @@ def _renamed(timeline: Timeline, signs: list[Sign]) -> list[Sign]:
             and sign.name == "started"
             and re.fullmatch(r"[0-9a-f]{8,}(@.+)?|.+\+", name)
         ):
+            # The file's old node logs nothing more, and a node with a new ID, such as "n1+", starts in this file.
             name = names[before]
             ends += [] if before in removed else [replace(sign, name="ended", node=name)]
         names[sign.node], writers[origin.file] = name, sign.node
         node = timeline.state(sign.position).nodes.get(sign.node)
         if node and isinstance(node.id, str) and ":" in node.id:  # The lines of other nodes use this address.
             names.setdefault(node.id, name)
+    # Some systems name a node by its ID in one line, and by its address in another.
     for sign in signs if "etcd" not in timeline.header.source else ():
         for node_id, address in _ID_AND_ADDRESS.findall(sign.values.get("text", "")):
             names.setdefault(node_id, names.get(address, address))
@@ -542,7 +548,7 @@ def _shutdown(signs: list[Sign]) -> Sign | None:
     signals = sorted((it for it in last.values() if it.name == "signal"), key=attrgetter("position"), reverse=True)
     last_us = {it.node: it.at_us for it in signs if it.node and it.name not in ("poll", "setting", "place")}
     together = signals[:1]
-    for later, earlier in pairwise(signals):
+    for later, earlier in pairwise(signals):  # A node that has been silent for 2 s stopped before this shutdown.
         if later.at_us > last_us[earlier.node] + 2 * SECOND:
             break
         together.append(earlier)

@@ -239,7 +239,11 @@ def _silences(history: ClusterHistory, pauses: list[Period], lead: Period) -> It
         line = history.first("line", lead.node, search.at_us)
         is_alone = search.values["tries"] > 2 and history.too_few_follow(search)
         back = search.marks.get("back")
-        if (is_alone and line.at_us > search.end_us - SECOND) if line else not (back and back.peer == lead.node):
+        if line:  # The leader logs again, but only at the end of the elections.
+            is_silent = is_alone and line.at_us > search.end_us - SECOND
+        else:  # The leader's file has ended. Only a node that follows it again could show that it still leads.
+            is_silent = not (back and back.peer == lead.node)
+        if is_silent:
             to_us = min(lead.to_us, line.at_us if line else lead.to_us)
             yield Period("unsure", lead.node, search.at_us, to_us, lead.term), is_alone
 
@@ -309,6 +313,7 @@ def _measured_pauses(findings: Sequence[Finding]) -> list[Period]:
 
 
 def _pauses(history: ClusterHistory, findings: Sequence[Finding]) -> Iterator[Period]:
+    """Yield the pauses that only the findings show."""
     for pause in _measured_pauses(findings):
         # Some log lines have only whole seconds, so the pause can seem to end earlier.
         wakes = history.first("line", pause.node, max(pause.from_us + MOMENT, pause.to_us - SECOND), pause.to_us)
@@ -329,6 +334,7 @@ def _is_second_process(history: ClusterHistory, sign: Sign) -> bool:
 
 
 def _leads(history: ClusterHistory, findings: Sequence[Finding], end_us: int) -> list[Period]:
+    """Return a period for each leader, from its win to the first proof that it no longer leads."""
     found: list[Period] = []
     leading: dict[str, Period] = {}
     new = {it.position for it in history.all("new-leader")}
@@ -375,6 +381,7 @@ def _between(leads: list[Period], end_us: int) -> Iterator[Period]:
 
 
 def _lost(signs: list[Sign]) -> Iterator[Period]:
+    """Yield each election that its candidate doesn't win. A won PreVote round isn't a lost election."""
     asking: dict[str, Sign] = {}
     for sign in signs:
         if sign.name not in ("election", "leads", "follows"):
@@ -499,6 +506,7 @@ def _silent(history: ClusterHistory, findings: Sequence[Finding], unsure: list[P
 
 
 def _stops(history: ClusterHistory, findings: Sequence[Finding], end_us: int) -> Iterator[Period]:
+    """Yield the periods in which a node doesn't run: after a stop, a crash, a pause command, or the final shutdown."""
     for kind, end, back in _ends(history, findings):
         to_us = back.at_us if back else end_us
         yield Period(kind, end.node, end.at_us, to_us, is_error=end.values.get("how") == "fatal")
@@ -531,13 +539,14 @@ def _cut_off(history: ClusterHistory, findings: Sequence[Finding]) -> Iterator[P
 
 def _cut_links(history: ClusterHistory) -> Iterator[Period]:
     """Yield the periods in which a simulated node has no links to a majority."""
-    links: set[tuple[str, str]] = set()
+    links: set[tuple[str, str]] = set()  # the links that are cut
     since: dict[str, int] = {}
     for sign in (it for it in history.signs if it.name in ("cut", "healed")):
         link, voters = (sign.values["source"], sign.peer), history.voters(at_us=sign.at_us)
         links = links | {link} if sign.name == "cut" else links - {link}
         for node in link:
-            if 2 * sum(links.isdisjoint({(node, it), (it, node)}) for it in voters) <= len(voters):
+            reachable = [it for it in voters if links.isdisjoint({(node, it), (it, node)})]
+            if not is_majority(reachable, voters):
                 since.setdefault(node, sign.at_us)
             elif (from_us := since.pop(node, sign.at_us)) < sign.at_us:
                 yield Period("cut", node, from_us, sign.at_us)

@@ -39,14 +39,14 @@ MOST_ROWS: Final = 1_000
 MOST_EVENTS: Final = 100_000
 """`space_time_svg` refuses larger diagrams, because nobody can read them and few programs can show them."""
 
-_LEFT: Final = 132.0
-_PITCH: Final = 170.0
-_NOTES: Final = 450.0
-_HEAD: Final = 104.0
-_ROW: Final = 24.0
-_MOST_GAP: Final = 46.0
-_LOST_AT: Final = 0.62
-_STUB: Final = 34.0
+_LEFT: Final = 132.0  # the width of the times
+_PITCH: Final = 170.0  # the distance between two nodes
+_NOTES: Final = 450.0  # the width of the sentences
+_HEAD: Final = 104.0  # the height of the heading
+_ROW: Final = 24.0  # the smallest distance between two rows
+_MOST_GAP: Final = 46.0  # A long time adds at most this much to that distance.
+_LOST_AT: Final = 0.62  # A lost message ends after this part of its way.
+_STUB: Final = 34.0  # the length of an arrow with an unknown end
 _SENTENCE: Final = 68
 _WORDS: Final = 16
 """`_SENTENCE` and `_WORDS` are the maximum lengths of a sentence and of a mark's label, in characters."""
@@ -299,6 +299,7 @@ class _Sheet:
         x, state = self.x[name], row.states.get(name, ABSENT)
         before = (self.rows[place - 1].states if place else self.window.before).get(name, ABSENT)
         self.put(shape(moment_sign(row.moment), x, y))
+        # The label goes to the right (1), unless an arrow is there and the left (-1) is free.
         side = -1 if (place, 1) in self.taken and (place, -1) not in self.taken else 1
         at = x + 14 * side
         if state.term is not None and state.term != before.term:
@@ -373,7 +374,8 @@ class _Sheet:
 def _stamp(time_us: int, unit: str) -> str:
     """Format a time as a time of day, a step number or a duration, depending on `unit`."""
     if unit == "clock":
-        return f"{_moment(time_us):%H:%M:%S.%f}"[: None if time_us % 1_000 else -3]
+        time = f"{_moment(time_us):%H:%M:%S.%f}"
+        return time if time_us % 1_000 else time[:-3]  # Show microseconds only if the time has any.
     return tr("step {number}", number=time_us) if unit == "step" else format_us(time_us)
 
 

@@ -81,7 +81,7 @@ class ActOrder:
         earlier = self._stops[-1] if self._stops else Stop(act, self._start - 1, self._start - 1)
         following = next((it for it in map(_origin, self._beats[number + 1 :]) if it is not beat), None)
         start = self._moved(act.start, earlier.shown) if act.start.position < earlier.shown else act.start
-        if (number == 0 and beat.is_about("entry.commit")) or (self._is_lecture and beat.resumed is not None):
+        if (number == 0 and beat.is_about("entry.commit")) or (self._is_lecture and beat.resume_position is not None):
             act = _without_arrived(act, start)
         down = {row.name for row in start.rows if row.status == "crashed"}
         # A node has answered before it crashed. The answer must not fly out of the crashed node.
@@ -91,8 +91,13 @@ class ActOrder:
         still_down = down & {row.name for row in act.end.rows if row.status == "crashed"}
         arriving = (it for it in act.flights if it not in answered and (it.text == ASK or it.target not in still_down))
         act = replace(act, flights=tuple(arriving))
-        last = max(earlier.last, director.after(max(beat.position, beat.last)))
-        if beat.is_about("down.term") and following and following.is_about("log.drop") and following.start <= last:
+        last = max(earlier.last, director.after(max(beat.position, beat.action_end)))
+        if (
+            beat.is_about("down.term")
+            and following
+            and following.is_about("log.drop")
+            and following.action_start <= last
+        ):
             # One message makes the leader step down and delete entries. The next beat shows the deletion.
             pairs = ((start.row(row.name) or row, row) for row in self._moved(act.end, last).rows)
             rows = tuple(new.with_log_of(old) for old, new in pairs)
@@ -164,7 +169,7 @@ class ActOrder:
 
 def _origin(beat: Beat) -> Beat:
     """Return the beat that owns this beat's picture. An author's beat can reuse the picture of another beat."""
-    while other := beat.of:
+    while other := beat.picture_of:
         beat = other
     return beat
 

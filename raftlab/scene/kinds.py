@@ -38,7 +38,7 @@ class Kind(Struct, frozen=True):
     act: Callable[[Director, Beat], Act]
     weight: int = 0
     sentence: str = ""
-    reason: str = "{because}"
+    reason: str = "{draft_reason}"
     several: str = ""
     one_entry: str = ""
     without_term: str = ""
@@ -51,7 +51,7 @@ class Kind(Struct, frozen=True):
 KINDS: Final = {
     # Elections
     "elect.start": Kind(
-        elections.show_ask_votes, 7, "{text}",
+        elections.show_ask_votes, 7, "{draft_sentence}",
         without_term=tr("{node} starts a new election, and asks for votes."),
         recorded=tr("{node} starts an election in term {term}."),
         recorded_reason="",
@@ -84,24 +84,24 @@ KINDS: Final = {
         recorded_reason="",
     ),
     "elect.pair": Kind(
-        elections.show_rivals, 7, "{text}",
+        elections.show_rivals, 7, "{draft_sentence}",
         tr("Each node votes only once in a term."),
         needs="elect.two",
     ),
-    "elect.split": Kind(elections.show_rivals, 9, "{text}", needs="elect.two"),
-    "elect.lost": Kind(elections.show_win, 6, "{text}"),
+    "elect.split": Kind(elections.show_rivals, 9, "{draft_sentence}", needs="elect.two"),
+    "elect.lost": Kind(elections.show_win, 6, "{draft_sentence}"),
     "elect.again": Kind(
-        elections.show_ask_votes, 7, "{text}",
+        elections.show_ask_votes, 7, "{draft_sentence}",
         tr("Each election needs a higher term. {node} is in term {term} now."),
         recorded=tr("{node} starts an election in term {term}."),
         recorded_reason="",
     ),
     "elect.many": Kind(
-        elections.show_win, 9, tr("In {time} s, the nodes elect a leader {count} more times."),
+        elections.show_win, 9, tr("In {seconds} s, the nodes elect a leader {count} more times."),
         tr("Each election raises the term, even a failed one. The term is {term} now."),
         recorded=tr("The nodes elect a leader {count} more times."),
     ),
-    "elect.seen": Kind(elections.show_win, 9, tr("{yes} of {n} nodes vote for {node} in term {term}.")),
+    "elect.seen": Kind(elections.show_win, 9, "{draft_sentence}"),
     "pre.ask": Kind(
         elections.show_ask_votes, 4, tr("{node} first asks whether it could win an election."),
         tr("This is PreVote: a node starts a new term only if a majority says yes."),
@@ -110,9 +110,9 @@ KINDS: Final = {
         elections.show_ask_votes, 6, tr("{node} keeps asking whether it could win. It stays in term {term}."),
     ),
     "down.term": Kind(
-        elections.show_step_down, 7, "{text}",
+        elections.show_step_down, 7, "{draft_sentence}",
         tr("A leader that sees a higher term must step down."),
-        without_term=tr("{by} tells {node} about a new election, so {node} no longer leads."),
+        without_term=tr("{sender} tells {node} about a new election, so {node} no longer leads."),
         recorded=tr("{node} moves to term {term} and steps down."),
     ),
     "down.quorum": Kind(
@@ -143,26 +143,26 @@ KINDS: Final = {
     ),
     "entry.commit": Kind(
         entries.show_first_commit, 7, tr("{node} commits {what}."),
-        recorded_reason=tr("The recording shows entry {index} on {copies} nodes."),
+        recorded_reason=tr("The recording shows entry {index} on {share} nodes."),
         setup_weight=7,
     ),
     "entry.can": Kind(
-        entries.show_commit, 6, "{text}",
+        entries.show_commit, 6, "{draft_sentence}",
         recorded=tr("{node} commits {what}."),
-        recorded_reason=tr("The recording shows entry {index} on {copies} nodes."),
+        recorded_reason=tr("The recording shows entry {index} on {share} nodes."),
     ),
     "entry.seen": Kind(
-        general.show_still, 6, tr("Entries {first} to {index} are committed."),
+        general.show_still, 6, tr("Entries {first_index} to {index} are committed."),
         one_entry=tr("Entry {index} is committed."),
     ),
-    "entry.more": Kind(entries.show_commit, 2, "{text}"),
+    "entry.more": Kind(entries.show_commit, 2, "{draft_sentence}"),
     "entry.twice": Kind(
         general.show_still, 8, tr("The log repeats {what}. The command runs only once."),
         tr("The client sent this request several times, always with the same request number."),
     ),
-    "entry.wait": Kind(entries.show_send_entry, 9, "{text}"),
+    "entry.wait": Kind(entries.show_send_entry, 9, "{draft_sentence}"),
     "entry.copy": Kind(entries.show_copy_entry, 10, tr("{node} sends {what} to {who}."), needs="entry.old"),
-    "entry.old": Kind(entries.show_old_entry, 10, "{text}"),
+    "entry.old": Kind(entries.show_old_entry, 10, "{draft_sentence}"),
     # Logs
     "log.refuse": Kind(
         entries.show_refuse_entries, 4, tr("{who} refuses a message from {node}."),
@@ -175,7 +175,7 @@ KINDS: Final = {
     ),
     "log.again": Kind(
         general.show_still, 10, tr("{node} stores {what} again, now as entry {index}."),
-        tr("That is a mistake: the node's snapshot already has this entry, at index {first}."),
+        tr("That is a mistake: the node's snapshot already has this entry, at index {first_index}."),
     ),
     "log.catchup": Kind(
         entries.show_catch_up, 7, tr("{who} gets its {count} missing entries."),
@@ -209,16 +209,10 @@ KINDS: Final = {
         tr("A learner gets all entries, but it doesn't count for the majority."),
         several=tr("{who} join as learners."),
     ),
-    "conf.joint": Kind(
-        members.show_joint, 9, tr("{node} sends both lists. New voters: {who}."),
-        tr("{need} of {n} old voters and {need2} of {n2} new voters must confirm it."),
-    ),
-    "conf.both": Kind(
-        general.show_still, 9, tr("{node} now also uses the new voters: {who}."),
-        tr("From now on, a commit needs {need} of {n} old voters and {need2} of {n2} new voters."),
-    ),
-    "conf.yes": Kind(members.show_joint, 8, "{text}"),
-    "conf.new": Kind(members.show_new_members, 9, "{text}"),
+    "conf.joint": Kind(members.show_joint, 9, tr("{node} sends both lists. New voters: {who}.")),
+    "conf.both": Kind(general.show_still, 9, tr("{node} now also uses the new voters: {who}.")),
+    "conf.yes": Kind(members.show_joint, 8, "{draft_sentence}"),
+    "conf.new": Kind(members.show_new_members, 9, "{draft_sentence}"),
     "conf.done": Kind(
         entries.show_committed, 7, tr("{node} commits the new list of voters."),
         tr("{share} have confirmed it."),
@@ -249,11 +243,15 @@ KINDS: Final = {
         entries.show_send_entry, 8, tr("Before a read, {node} sends an empty entry of term {term}."),
         tr("When a majority has this entry, {node} knows which older entries are committed."),
     ),
-    "read.answer": Kind(partial(clients.show_client, tr("has the answer"), "{value}", to_client=True), 7, "{text}"),
-    "read.no": Kind(partial(clients.show_client, tr("gets no value"), ""), 9, "{text}"),
-    "client.ask": Kind(partial(clients.show_client, tr_as("client", "asks"), "{what}"), 8, "{text}"),
-    "client.again": Kind(partial(clients.show_client, tr("asks again"), "{what}"), 7, "{text}"),
-    "client.told": Kind(partial(clients.show_client, tr("has the answer"), "{value}", to_client=True), 4, "{text}"),
+    "read.answer": Kind(
+        partial(clients.show_client, tr("has the answer"), "{answer}", to_client=True), 7, "{draft_sentence}",
+    ),
+    "read.no": Kind(partial(clients.show_client, tr("gets no value"), ""), 9, "{draft_sentence}"),
+    "client.ask": Kind(partial(clients.show_client, tr_as("client", "asks"), "{what}"), 8, "{draft_sentence}"),
+    "client.again": Kind(partial(clients.show_client, tr("asks again"), "{what}"), 7, "{draft_sentence}"),
+    "client.told": Kind(
+        partial(clients.show_client, tr("has the answer"), "{answer}", to_client=True), 4, "{draft_sentence}",
+    ),
     "client.hint": Kind(
         partial(clients.show_client, tr("must ask {leader}"), "{leader}", to_client=True), 5,
         tr("{node} isn't the leader. It says that {leader} leads."),
@@ -283,10 +281,10 @@ KINDS: Final = {
         tr("{client} hears that `{key}` has changed."),
     ),
     # Faults, broken invariants and the end of the story
-    "fault": Kind(general.show_fault, 11, "{text}", recorded_reason=""),
-    "link": Kind(general.show_still, 7, "{text}"),
-    "broken": Kind(general.show_broken, 10, "{text}"),
-    "stays": Kind(general.show_stays, 99, "{text}"),
+    "fault": Kind(general.show_fault, 11, "{draft_sentence}", recorded_reason=""),
+    "link": Kind(general.show_still, 7, "{draft_sentence}"),
+    "broken": Kind(general.show_broken, 10, "{draft_sentence}"),
+    "stays": Kind(general.show_stays, 99, "{draft_sentence}"),
     # The beats that an author writes
     "own": Kind(choosing.show_author),
     "ask": Kind(choosing.show_author),

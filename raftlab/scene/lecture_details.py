@@ -186,7 +186,7 @@ def with_answer(picture: Picture, beat: Beat) -> Picture:
     """Return the picture of an answer to a read. The reader's words say who owns the seat."""
     if picture.client is None or not picture.client.has_answer:
         return picture
-    seat, owner, is_free = beat.key, beat.value.replace("`", ""), beat.is_missing
+    seat, owner, is_free = beat.key, beat.answer.replace("`", ""), beat.is_key_missing
     words = tr("hears: {seat} is free", seat=seat) if is_free else tr("hears: {person}", person=owner)
     return replace(picture, client=replace(picture.client, words=words))
 

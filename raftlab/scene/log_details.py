@@ -261,6 +261,7 @@ def with_commit_news(act: Act, beat: Beat, timeline: Timeline) -> Act:
 
 def _as_each_node_knows(picture: Picture, timeline: Timeline) -> Picture:
     nodes = timeline.state(picture.position).nodes
+    # `commits` has the position of each node's last commit. Its log at that time has the entries that it committed.
     commits = {timeline.event(at).node: at for at in timeline.postings("CommitAdvanced") if at <= picture.position}
     rows = []
     for row in picture.rows:
@@ -293,7 +294,8 @@ def with_broken_links(act: Act, beat: Beat, timeline: Timeline) -> Act:
         links = [it for it in combinations([row.name for row in picture.rows], 2) if side[it[0]] == side[it[1]]]
         broken = [it for it in links if is_cut(*it) or is_cut(*reversed(it))]
         working = tuple(it for it in links if not (is_cut(*it) and is_cut(*reversed(it))))
-        is_sparse = broken and len(working) == len(links) - len(broken) < comb(len(picture.rows), 2) / 2
+        has_one_way_link = len(working) + len(broken) > len(links)  # Such a link is in both lists.
+        is_sparse = broken and not has_one_way_link and len(working) < comb(len(picture.rows), 2) / 2
         if is_sparse and not picture.arrows():
             return replace(picture, working=working)
         others = tuple(it for it in broken if single is None or single.name not in it)
@@ -341,7 +343,8 @@ def with_short_commands(act: Act, beat: Beat, timeline: Timeline) -> Act:
             text = tr("check fails")
             return replace(cell, text=text, command=f"{text}: {cell.command}")
         if found := re.fullmatch(r"if .*? then (.*; )?(.*)", text):  # not translated
-            text = f"{'…' * bool(found[1])}{found[2]}{'?' * (not is_committed)}"
+            earlier_effects, last_effect = found.groups()
+            text = ("…" if earlier_effects else "") + last_effect + ("" if is_committed else "?")
         return replace(cell, text=cut(text, _LONGEST_LABEL))
 
     return _with_labels(act, labelled)

@@ -426,21 +426,24 @@ class Stage:
         """Return a row for each node, as it is after the event at `position`."""
         # Once a node follows a new leader, all leaders of lower terms are old, even if the new leader has crashed.
         known = (node for node in cluster.nodes.values() if node.leader is not None or node.role is LEADER)
-        top = max((node.current_term for node in known if node.current_term is not UNKNOWN), default=0)
-        top = max(top, self._last_won_term(position))
+        leader_term = max((node.current_term for node in known if node.current_term is not UNKNOWN), default=0)
+        leader_term = max(leader_term, self._last_won_term(position))
         asking = (node for node in cluster.nodes.values() if node.role is CANDIDATE and node.status is UP)
-        newest = max((node.current_term for node in asking if node.current_term is not UNKNOWN), default=0)
+        election_term = max((node.current_term for node in asking if node.current_term is not UNKNOWN), default=0)
         is_repaired = position > self._rows_return_after and len(sides(cluster)) == 1
         present = self._order_in(cluster)
         if is_repaired:
             present = [name for name in self.end.nodes if name in present]
-        rows = tuple(self._row(cluster, cluster.nodes[name], top, newest, position, columns) for name in present)
+        rows = tuple(
+            self._row(cluster, cluster.nodes[name], leader_term, election_term, position, columns) for name in present
+        )
         forward = [row.name for role in ("leader", "candidate") for row in rows if row.role == role]
         cut = {
             name for one in forward[:1] for name in present if cluster.is_cut(one, name) or cluster.is_cut(name, one)
         }
         if not cut:
             return rows
+        # A partition line already shows the cut links between two sides. So mark only followers on the same side.
         cut &= set(next(side for side in sides(cluster) if forward[0] in side))
         cut &= {row.name for row in rows if row.role == "follower"}
         return tuple(_cut(row, forward[0], cluster) if row.name in cut else row for row in rows)
@@ -467,24 +470,33 @@ class Stage:
         event = self.timeline.event(position) if position >= 0 else None
         return isinstance(event, e.TermAdvanced) and event.node == leader.name
 
-    def _row(self, cluster: Cluster, node: Node, top: int, newest: int, position: int, columns: tuple[int, ...]) -> Row:
+    def _row(
+        self,
+        cluster: Cluster,
+        node: Node,
+        leader_term: int,
+        election_term: int,
+        position: int,
+        columns: tuple[int, ...],
+    ) -> Row:
+        """Return a node's row. `leader_term` and `election_term` are the highest terms of a leader and a candidate."""
         role = "follower"
         if node.role is LEADER and node.status is not CRASHED and not self._is_stepping_down(node, position):
             has_no_rival = node.current_term is UNKNOWN and len(cluster.leaders()) == 1
-            role = "leader" if node.current_term == top or has_no_rival else "old"
-        elif node.role is CANDIDATE and node.status is UP and node.current_term == newest > top:
+            role = "leader" if node.current_term == leader_term or has_no_rival else "old"
+        elif node.role is CANDIDATE and node.status is UP and node.current_term == election_term > leader_term:
             role = "candidate"
         status = "crashed" if node.status is CRASHED else "paused" if node.status is PAUSED else "up"
         log, cells = node.log, []
         # If a term has two leaders, two different entries can have the same index and term.
-        has_rival = role == "leader" and sum(it.current_term == top for it in cluster.leaders()) > 1
+        has_rival = role == "leader" and sum(it.current_term == leader_term for it in cluster.leaders()) > 1
         if columns and log.last_index is not UNKNOWN:
             for entry in log.between(max(columns[0], log.snapshot_index + 1), columns[-1]):
                 starts = entry.index == columns[0] or log.term_at(entry.index - 1) != entry.term
                 state = "committed" if self.commits.has(entry.index, entry.term, position) else "waiting"
                 if self.is_recording:
                     state = "waiting" if is_beyond_commit(node, entry.index) else "committed"
-                elif has_rival and entry.term == top and is_beyond_commit(node, entry.index):
+                elif has_rival and entry.term == leader_term and is_beyond_commit(node, entry.index):
                     state = "waiting"
                 command = self._short(_command(entry))
                 text = _change(cluster, node, entry) if entry.kind == "config" else shortened(command) or "–"
@@ -504,7 +516,9 @@ class Stage:
     def columns(self, cluster: Cluster, lit: int = 0) -> tuple[int, ...]:
         """Return the indices of the entries to show: the last entries, or the entries around the index `lit`."""
         last = _last_index(cluster)
-        last = max(self.width, min(last, lit + (self.width - 1 if self._is_steady else 1)) if lit else last)
+        if lit:  # One more entry follows `lit`. A steady picture keeps as many of the last entries as possible.
+            last = min(last, lit + (self.width - 1 if self._is_steady else 1))
+        last = max(self.width, last)
         return tuple(range(max(1, last - self.width + 1), last + 1))
 
     def near_snapshot(self, index: int) -> int:

@@ -173,7 +173,7 @@ class Show:
                 if self.is_lecture and entry:
                     beat.sentence = tr("{node} can't commit {what} yet.", node=beat.node, what=entry_name(entry))
                     beat.reason = OLD_ENTRY
-            elif beat.is_about("entry.commit") and beat.with_older:
+            elif beat.is_about("entry.commit") and beat.commits_older:
                 beat.reason = tr("A majority has a new entry. So the new entry and all entries before it are safe.")
                 if self.is_lecture:
                     beat.reason = tr(
@@ -232,7 +232,7 @@ class Show:
                 text = tr(
                     "{what} is committed, too. But nobody has told {person}, so {person} must ask again for the ticket."
                 )
-                if beat.with_older and all(name in informed for name, _ in filled):
+                if beat.commits_older and all(name in informed for name, _ in filled):
                     text = tr(
                         "An entry of the leader's own term also commits {what}. "
                         "Nobody has told {person}, who must ask again."
@@ -264,7 +264,7 @@ class Show:
         """
         beat = self.beats[number]
         self.beats.insert(
-            number + 1, replace(asked, position=beat.position, at_us=beat.at_us, of=beat, only_nodes=True)
+            number + 1, replace(asked, position=beat.position, at_us=beat.at_us, picture_of=beat, shows_only_nodes=True)
         )
         self.terms = tuple(map(self._term, self.beats))
         # The later beats have new numbers now, so their stored pictures no longer fit.
@@ -329,9 +329,9 @@ class Show:
             act = with_late_votes(act, beat, self.timeline)
             if beat.is_about("message"):
                 act = with_check(act, beat, self.timeline)
-            elif arrival := beat.arrival:
+            elif arrival := beat.coming_position:
                 act = with_coming_check(act, self.timeline.event(arrival))
-            elif number and self.beats[number - 1].arrival:
+            elif number and self.beats[number - 1].coming_position:
                 act = replace(act, flights=())  # The previous beat has already shown the message.
         elif self.is_lecture:
             act = act.changed(of_recording)
@@ -384,10 +384,10 @@ class Show:
         if beat.reason in self._own_reasons:
             picture = with_named_nodes(picture, beat)
         picture = with_groups(picture, self._groups)
-        shown = beat.of or beat
+        shown = beat.picture_of or beat
         if self._sales and shown.is_about("read.answer"):
             picture = with_answer(picture, shown)
-        if beat.only_nodes:
+        if beat.shows_only_nodes:
             picture = replace(picture, bars=(), lit=0, client=None, waiting=())
         if frames := beat.frames:
             picture = replace(picture.without_pale_nodes(), frames=frames, bars=())  # The labels need the bars' room.
@@ -399,7 +399,7 @@ class Show:
 
     def _start_us(self, number: int) -> int:
         """Return the time of the first thing that a beat shows."""
-        start = self.beats[number].start
+        start = self.beats[number].action_start
         return self.beats[number].at_us if start < 0 else self.timeline.time_of(start)
 
     def best_scene(self) -> Scene:
@@ -438,7 +438,7 @@ class Show:
         if self._order is not None:
             return self._order.stop(number).last
         beat, timeline = self.beats[number], self.timeline
-        last = self._director.after(max(beat.position, beat.last))
+        last = self._director.after(max(beat.position, beat.action_end))
         if not self.act(number).flights:
             return last
         arrived = timeline.index_at(beat.at_us + ARRIVED_US)
@@ -531,7 +531,7 @@ class Show:
 
     def _slow_messages(self, number: int) -> tuple[Flying, ...]:
         """Return the new entries that an earlier beat has sent, and that are still on their way."""
-        if flight := self.beats[number].on_its_way:
+        if flight := self.beats[number].waiting_flight:
             return (Flying(flight, STAYS_AT),)
         if not self.is_lecture:
             return ()
@@ -563,7 +563,7 @@ class Show:
         """
         beat, act = self.beats[number], self.act(number)
         before = self.shown_before(number)
-        at = at_ms - self.reading_ms(number, by_key=by_key)
+        at = at_ms - self.reading_ms(number, by_key=by_key)  # `at` is 0 when the first message leaves.
         flying = tuple(
             Flying(flight, ease((at - flight.after_ms) / FLIGHT_MS) * (STAYS_AT if flight.stays else 1))
             for flight in act.flights
@@ -579,11 +579,12 @@ class Show:
                     pictures, change = (earlier, picture), ease((at - time) / CHANGE_MS)
                 earlier = picture
         sentence, question, reason = beat.caption, beat.question, beat.reason
-        if at < self.moving_ms(number) - CHANGE_MS * beat.is_about(*_COMMITS):
+        last_change_ms = CHANGE_MS if beat.is_about(*_COMMITS) else 0  # A commit's caption appears as its entry fills.
+        if at < self.moving_ms(number) - last_change_ms:
             # The reason would name a number of votes or confirmations that the bar doesn't show yet.
             is_counting = any(it.kind == "vote" for it in act.flights)
             if is_counting or self.lead_in(number) or beat.reason_waits:
-                sentence, reason = self.lead_in(number) or sentence, beat.whose
+                sentence, reason = self.lead_in(number) or sentence, beat.command_origin
         if beat.is_about("elect.win") and at_ms < 0.7 * self.stepping_ms(number) and self.shown_before(number).bars:
             # The bar doesn't show the last votes yet. After a key, the old caption would seem to be about this beat.
             sentence, reason = "" if by_key else self.beats[number - 1].caption, ""
@@ -592,13 +593,8 @@ class Show:
                 is_revealed = at_ms > self.result_ms(number) + ANSWER_MS
             if is_revealed and beat.marked:
                 pictures = (replace(pictures[0], marked=beat.marked), replace(pictures[1], marked=beat.marked))
-            reason = (
-                question.because
-                if is_revealed
-                else ""
-                if lit is None
-                else tr("Hands up for {letter}!", letter=LETTERS[lit])
-            )
+            hands_up = "" if lit is None else tr("Hands up for {letter}!", letter=LETTERS[lit])
+            reason = question.because if is_revealed else hands_up
         terms = (1,) * len(self.terms) if self._hides_terms else self.terms
         sent = act.flights if beat.is_about("entry.send", "entry.copy", "entry.yes") else ()
         arrived = tuple(it for it in sent if not (it.stays or it.is_late) and at >= it.after_ms + FLIGHT_MS)
@@ -617,8 +613,9 @@ def _fading(act: Act, at_ms: float) -> tuple[tuple[Flight, float], ...]:
     found, labelled = [], {(it.candidate, it.voter) for it in act.end.arrows() if it.text == ASK}
     for flight in act.flights:
         since_ms = at_ms - flight.after_ms - FLIGHT_MS
-        change = ease((since_ms - CROSSED_OUT_MS * bool(flight.replaces)) / CHANGE_MS)
-        opacity = min(1.0, 1 + ((flight.source, flight.target) in labelled) - 2 * change)
+        change = ease((since_ms - (CROSSED_OUT_MS if flight.replaces else 0)) / CHANGE_MS)
+        # A message fades in the first half of the change. A request that gets a label fades in the second half.
+        opacity = min(1.0, (2 if (flight.source, flight.target) in labelled else 1) - 2 * change)
         if since_ms >= 0 and opacity > 0 and not flight.stays:
             found.append((flight, opacity))
     return tuple(found)
@@ -649,9 +646,9 @@ def _not_before(picture: Picture, before: Picture, end: Picture) -> Picture:
             stays = {(it.index, it.term) for it in last.log}
             for it in old.log:
                 mine = cells.get(it.index)
-                if (mine is None and (it.index, it.term) in stays) or (
-                    mine and mine.term == it.term and it.state == "committed"
-                ):
+                would_flicker = mine is None and (it.index, it.term) in stays
+                was_committed = mine and mine.term == it.term and it.state == "committed"
+                if would_flicker or was_committed:
                     cells[it.index] = it
             term = None if row.term is None else max(row.term, old.term or 0)
             log = [cells[index] for index in sorted(cells)]

@@ -161,7 +161,8 @@ class LessonControls:
         is_given = play.chosen is not None and (over or is_playing)
         for place, option in enumerate(play.choices):
             right = over and option.name == play.step.answer and (play.kind == "predict" or play.passed)
-            yield option.label, option.name == play.chosen if is_given else place == self.choice, right
+            is_chosen = option.name == play.chosen if is_given else place == self.choice
+            yield option.label, is_chosen, right
 
     def board_keys(self) -> dict[str, Key]:
         """Return the keyboard keys that act on the board now. A question or an animation can block some keys."""

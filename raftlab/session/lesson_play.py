@@ -8,7 +8,6 @@ show an earlier step again.
 
 from __future__ import annotations
 
-from itertools import takewhile
 from typing import TYPE_CHECKING
 
 from msgspec import Struct
@@ -57,10 +56,10 @@ class LessonPlay:
         self.progress = progress
         self._played: list[PlayedStep] = []
         self._index = 0
-        self._living: dict[str, tuple[Lane, int]] = {}
+        self._living: dict[str, tuple[Lane, int]] = {}  # each cluster so far, and the time up to which it has run
         result = Result(lambda: result_sheet(lesson, progress.lesson(lesson.name)))
         self._boards = {name: result if isinstance(it, Result) else it for name, it in lesson.boards.items()}
-        self._silent = True
+        self._silent = True  # While this is true, raftlab solves steps itself, so it saves no progress.
         first = lesson.steps[0]
         self.session = Session([self._lane(name) for name in first.show])
         self._runner = LessonRunner(self.session, lesson.file)
@@ -421,7 +420,8 @@ class LessonPlay:
         if wanted is None and record.steps:  # The teacher may have added an exam question. Don't solve it.
             exam = [place for place, it in enumerate(self.lesson.steps) if it.taught_in and it.id not in record.steps]
             at = min([at, *exam])
-        self._solve_up_to(max(at, min(last, sum(1 for _ in takewhile(record.steps.__contains__, ids)))))
+        first_unsolved = next((place for place, name in enumerate(ids) if name not in record.steps), last)
+        self._solve_up_to(max(at, first_unsolved))
         if at <= self.reached:
             self.go(at)
 

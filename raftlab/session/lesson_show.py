@@ -60,6 +60,8 @@ So in a step with no other commands, the animation doesn't pause before a failur
 
 
 class _Turn(NamedTuple):
+    """One beat in a playlist: its time, the number of its cluster, and its number in this cluster's show."""
+
     at_us: int
     cluster: int
     beat: int
@@ -220,7 +222,7 @@ class LessonShow:
         self._animate_board(-1)
 
     def _animate_board(self, seen: int) -> None:
-        """Play the states of the board that come after state number `seen`."""
+        """Play the states of the board that come after state number `seen`. With -1, show only the last state."""
         states = self.play.boards[seen:]
         self.board = BoardShow(states, self.play.words.clusters[self.play.step.board]) if states else None
 
@@ -236,6 +238,7 @@ class LessonShow:
         self._animate_board(-1 if text.partition(" ")[0] in self.play.boards[-1].looks else seen)
 
     def _still(self, lane: Lane, reason: str = "") -> Player:
+        """Return a player with one still picture of the cluster as it is now."""
         timeline = lane.timeline
         at_us = timeline.time_of(max(0, lane.position)) - timeline.time_of(0)
         two = "" if self.play.lesson.hides_terms else _two_leaders(lane.state())
@@ -463,7 +466,7 @@ class LessonShow:
             if show is None:
                 continue
             for beat in show.beats:
-                beat.is_compared = len(lanes) > 1 and beat.kind == "own"
+                beat.is_side_by_side = len(lanes) > 1 and beat.kind == "own"
                 if beat.kind == "fault" and self.play.step.tables:
                     # The tables would contradict the caption while people read it.
                     beat.is_immediate = beat.reason_waits = True
@@ -492,7 +495,9 @@ class LessonShow:
         has_result = False
         for place, beat in enumerate(show.beats):
             is_lost = beat.is_about("elect.") and (beat.node, beat.term) not in won
-            if not (is_brief and has_result and is_lost) and not (self._playlist.is_ahead and beat.kind == "stays"):
+            is_repetition = is_brief and has_result and is_lost
+            is_idle = self._playlist.is_ahead and beat.kind == "stays"
+            if not (is_repetition or is_idle):
                 yield place
             has_result |= beat.is_about("elect.lost", "elect.split", "entry.wait", "entry.commit")
 

@@ -222,10 +222,7 @@ class Notes:
     def settle(self, timeline: Timeline) -> int:
         """Show each note at its event in this timeline, and return how many notes have moved."""
         wishes = [(note, _place_of(note, timeline)) for note in self]
-        # If several notes want one position, prefer a note that fits the event, and then a note that is already there.
-        wishes.sort(
-            key=lambda it: (it[1] >= len(timeline) or not fits(it[0], timeline, it[1]), it[0].position != it[1])
-        )
+        wishes.sort(key=lambda wish: _rank(wish[0], wish[1], timeline))
         old, self._shown = self._shown, {}
         for note, place in wishes:
             self._shown.setdefault(place, old[note.position])
@@ -362,6 +359,12 @@ def fits(note: Note, timeline: Timeline, position: int) -> bool:
         return note.stamp == note_for(timeline, position).stamp
     # Only a simulation has fixed times. A clock correction can move the times of real logs.
     return not timeline.header.is_simulation or note.at_us == timeline.time_of(position)
+
+
+def _rank(note: Note, place: int, timeline: Timeline) -> tuple[bool, bool]:
+    """Return a sort key for notes that want one place. A note that fits the event wins, or else one that is there."""
+    does_fit = place < len(timeline) and fits(note, timeline, place)
+    return not does_fit, note.position != place
 
 
 def _free(position: int, taken: Container[int]) -> int:

@@ -32,6 +32,9 @@ _FIRST_STEPS: Final = ("healthy-cluster", "leader-crash", "split-vote", "symmetr
 """These scenarios come first, in this order. The others are sorted by title within their topic."""
 
 _SAME_TIME_US: Final = 60_000_000
+"""Two sets of log files can show one cluster if the gap between them is at most this long."""
+_UNIQUE_NAME: Final = re.compile(r"[0-9a-f]{8}|.:\d|.@.")
+"""Matches a long ID, an address with a port, or a name such as "rabbit@host"."""
 _PIECE: Final = 1 << 20
 
 MOST_INPUT_BYTES: Final = 4 << 30
@@ -87,7 +90,7 @@ class Opened(Struct):
         names: set[object] = {*self.ids}
         for event in () if "etcd" in self.timeline.header.source else self.timeline.events(0, len(self.timeline)):
             names.update(getattr(event, it, None) for it in ("node", "to", "sender", "leader", "candidate"))
-        return {it for it in names if isinstance(it, str) and re.search(r"[0-9a-f]{8}|.:\d|.@.", it)}
+        return {it for it in names if isinstance(it, str) and _UNIQUE_NAME.search(it)}
 
     def broken_until(self, position: int) -> list[Broken]:
         """Return the invariants that broke at or before `position`, according to the trace or the import."""

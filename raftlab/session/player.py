@@ -7,7 +7,7 @@ player's scene. The player has no clock: the caller says how much time has passe
 from __future__ import annotations
 
 from threading import Thread
-from typing import TYPE_CHECKING, Final
+from typing import TYPE_CHECKING, Final, NamedTuple
 
 from raftlab.core.commands import Crash, Propose
 from raftlab.core.errors import CommandError
@@ -51,6 +51,15 @@ AHEAD_US: Final = 3_000_000
 """After an action, the player simulates at least this much time, because a beat depends on later events."""
 
 
+class _Branch(NamedTuple):
+    """A run on the other side of a user's action. The user has given `command` at `beat` of the earlier run."""
+
+    lane: Lane
+    show: Show
+    beat: int
+    command: AnyCommand | None
+
+
 def _down(show: Show, beat: Beat) -> int:
     """Return the number of crashed nodes at a beat."""
     return sum(node.status is CRASHED for node in show.timeline.state(beat.position).nodes.values())
@@ -81,11 +90,11 @@ class Player:
         self.beat = 0
         self.at_ms = 0.0
         self.playing = False
-        self._moves = False
-        self._by_key = True
-        self._presses = 0
-        self._before: list[tuple[Lane, Show, int, AnyCommand | None]] = []
-        self._ahead: list[tuple[Lane, Show, int, AnyCommand | None]] = []  # `back` has left these actions.
+        self._moves = False  # The current beat hasn't reached its result yet.
+        self._by_key = True  # A key has started the current beat, and not the end of the previous beat.
+        self._presses = 0  # The user has pressed "next" this many times at the current question.
+        self._before: list[_Branch] = []  # Each action starts a new run. These are the earlier runs, oldest first.
+        self._ahead: list[_Branch] = []  # `back` has left these later runs. The nearest one is last.
         self._search: Thread | None = None
         self._found: Show | Exception | None = None
 
@@ -126,7 +135,7 @@ class Player:
     @property
     def action_follows(self) -> bool:
         """Return whether the next step repeats an action that `back` has left."""
-        return bool(self._ahead) and self._ahead[-1][2] == self.beat
+        return bool(self._ahead) and self._ahead[-1].beat == self.beat
 
     @property
     def _is_last(self) -> bool:
@@ -136,7 +145,7 @@ class Player:
     def next_beat(self) -> Beat | None:
         """Return the beat that follows the current one, or None after the last beat."""
         if self.action_follows:
-            return self._ahead[-1][1].beats[0]
+            return self._ahead[-1].show.beats[0]
         return None if self._is_last else self.show.beats[self.beat + 1]
 
     @property
@@ -267,7 +276,7 @@ class Player:
     def _begin_next(self, *, by_key: bool) -> None:
         if self.action_follows:
             lane, show, beat, command = self._ahead.pop()
-            self._before.append((self.lane, self.show, beat, command))
+            self._before.append(_Branch(self.lane, self.show, beat, command))
             self.lane, self.show = lane, show
             self._begin(0, by_key=by_key)
         else:
@@ -288,7 +297,7 @@ class Player:
             self.go(self.beat - 1)
         elif self._before:
             lane, show, beat, command = self._before.pop()
-            self._ahead.append((self.lane, self.show, beat, command))
+            self._ahead.append(_Branch(self.lane, self.show, beat, command))
             self.lane, self.show = lane, show
             self.go(beat)
         else:
@@ -390,7 +399,7 @@ class Player:
             lane.run_limited(until_us, most_events)
         lane.move_to(until_us)
         is_lecture, has_commit_news = self.show.is_lecture, self.show.has_detail(with_commit_news)
-        self._before.append((self.lane, self.show, self.beat, command))
+        self._before.append(_Branch(self.lane, self.show, self.beat, command))
         self._ahead.clear()
         self.lane = lane
         self.show = Show(lane.timeline, start=position + 1, is_lecture=is_lecture, is_complete=True)
@@ -420,7 +429,7 @@ class Player:
                 self.show.ask_after(max(commits, default=0), beat)
         if is_lecture:
             explain_lost_answers(lane.timeline, self.show.beats, position)
-        if style := self._before[0][1].style:
+        if style := self._before[0].show.style:
             style(self.show)
         self._begin(0, by_key=True)
 

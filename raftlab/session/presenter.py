@@ -60,6 +60,9 @@ class Presenter:
     next. From the top, they are: the black screen (`_black`), the list of scenes (`_list`), a title `slide`, the
     list of rules (`shows_rules`), the choice of a `_cut`, and a chosen `_node`.
     The help (`_helping`) only lists keys, and the next key closes it.
+
+    `press` gives a key to the method of the top layer: `_press_in_list`, `_press_on_slide`, `_press_while_cutting`
+    or `_press_on_node`. Without such a layer, `_press_in_scene` gets the key.
     """
 
     def __init__(
@@ -72,22 +75,28 @@ class Presenter:
         self.parts = list(parts)
         self._planned = tuple(parts)  # The teacher can add other scenes to `parts`.
         self.others = list(others)
-        self.at = 0
+        self.at = 0  # The current part has this place in `parts`.
         self.open = True
-        self._left_slide: Literal["", "lecture", "scene"] = ""  # A detour returns to this slide.
+
+        # The layers, from the top
         self._black = False
         self._list: SceneList | None = None
-        self._longer_numbers: dict[str, Part] = {}  # After the digit 1 in the list, "0" opens scene 10.
-        self._node: str | None = None
-        self._cut: int | None = None
-        self._to_cut_off: list[str] = []  # After the key `/`, the teacher has chosen these nodes instead of a line.
-        self.shows_rules = False
         self.slide: Literal["", "lecture", "scene"] = ""  # This title slide hides the scene.
+        self.shows_rules = False
+        self._cut: int | None = None  # The line of the planned partition has this many nodes above it.
+        self._to_cut_off: list[str] = []  # After the key `/`, the teacher has chosen these nodes instead of a line.
+        self._node: str | None = None
+
+        # These values last only until the next key.
+        self._message = ""
+        self._helping = False
         self._is_back = False  # The scene has just returned from the teacher's actions.
         self._has_left_steps = False  # The teacher's last key has replaced the prepared steps.
-        self._message = ""
+        self._longer_numbers: dict[str, Part] = {}  # After the digit 1 in the list, "0" opens scene 10.
+
+        # These values can last for several keys.
+        self._left_slide: Literal["", "lecture", "scene"] = ""  # A detour returns to this slide.
         self._skipped = ""  # This is the sentence of a beat that the choice of a node or a cut has jumped to.
-        self._helping = False
         # After the teacher's actions, PageDown shows the keys for another action, and then a live scene's rule.
         self._ending: Literal["", "keys", "rule"] = ""
 
@@ -151,17 +160,17 @@ class Presenter:
         elif key in longer_numbers:
             self._open(longer_numbers[key], again=True)
         elif self._list:
-            self._choose(self._list, key)
+            self._press_in_list(self._list, key)
         elif key in BLACK:
             self._black = True
         elif self.slide and key not in ("s", "?", "h", "end"):
-            self._leave_slide(key)
+            self._press_on_slide(key)
         elif self._cut is not None:
-            self._move_cut(key)
+            self._press_while_cutting(key)
         elif self._node is not None:
-            self._act_on(self._node, key)
+            self._press_on_node(self._node, key)
         else:
-            self._play(key)
+            self._press_in_scene(key)
 
     def show_title(self) -> None:
         """Show the title slide of the lecture. Without a lecture, show the result of the first beat."""
@@ -169,7 +178,7 @@ class Presenter:
         if not self.slide:
             self.player.finish()
 
-    def _leave_slide(self, key: str) -> None:
+    def _press_on_slide(self, key: str) -> None:
         if key in NEXT and self.slide == "lecture":
             self.slide = "scene"
         elif key in NEXT:
@@ -183,7 +192,7 @@ class Presenter:
         elif key in ("o", *dict(KEYS)) or key.isdecimal():
             self._message = tr("begin the scene first")
 
-    def _play(self, key: str) -> None:
+    def _press_in_scene(self, key: str) -> None:
         player, self._skipped = self.player, ""
         if self.shows_rules and key not in (*NEXT, *BACK, "home", "s", "?", "h"):
             return  # The last picture lists the rules. Only the keys above work in this picture.
@@ -241,7 +250,11 @@ class Presenter:
         self.at, self.slide = self.at - 1, self._left_slide
 
     def _next(self) -> None:
-        """Play the next beat. After the last beat, go to the next scene. After the last scene, show all rules."""
+        """Play the next beat. After the last beat, go to the next scene. After the last scene, show all rules.
+
+        If the teacher has acted, more steps come between the last beat and the next scene. For example, after a crash
+        in a prepared scene, one PageDown shows the keys for another action. The next one returns to the story.
+        """
         if self.shows_rules or self.player.next():
             return
         if task := self._offers.open_task():
@@ -250,7 +263,9 @@ class Presenter:
             self.player.next()
             self._message = tr("We start again, with the lesson's own solution.")
             return
-        seen, self._ending = self._ending or ("keys" if self._offers.is_stuck() else ""), ""
+        # If the cluster is stuck, `_story_view` has already shown the keys for another action.
+        seen = self._ending or ("keys" if self._offers.is_stuck() else "")
+        self._ending = ""
         if self.player.has_acted and not seen:
             self._ending = "keys"
         elif seen == "keys" and (command := self._offers.next_live_action()):
@@ -259,7 +274,12 @@ class Presenter:
             self._ending = "rule"
         elif not self.part.is_live and self.player.leave_actions():
             self._is_back = True
-        elif self._with_rule:
+        else:
+            self._leave_scene()
+
+    def _leave_scene(self) -> None:
+        """Go on after the end of a scene. PageDown doesn't lead from the normal scenes to the extra ones."""
+        if self._with_rule:
             self._switch_rule_on()
         elif self._is_detour:
             self._end_detour()
@@ -320,7 +340,7 @@ class Presenter:
         others = [part for part in self.others if part not in self.parts]
         self._list = SceneList(listed, [*self.parts, *others], self._with_rule or self.part)
 
-    def _choose(self, scenes: SceneList, key: str) -> None:
+    def _press_in_list(self, scenes: SceneList, key: str) -> None:
         numbered = {str(number): part for number, part in enumerate(scenes.found, 1)}
         if key == "escape" and not scenes.typed:
             self._list = None
@@ -358,6 +378,7 @@ class Presenter:
     # -- acting ---------------------------------------------------------------------------------------------------
 
     def _refuse(self) -> None:
+        """Say why the teacher can't act in this picture."""
         is_recording = self.player.show.moment(self.player.beat) is not None and not self.player.lane.can_fork
         self._message = (
             tr("This is a recording. You can't change it.") if is_recording else tr("You can't change this picture.")
@@ -386,14 +407,15 @@ class Presenter:
             self._message = tr("We have moved on, because these steps are one action.")
 
     def _finish_step(self) -> None:
+        """Go to the end of the node's step, before the teacher acts. Remember the sentence of a skipped beat."""
         if self.player.finish_step():
             self._skipped = self.player.scene().sentence.replace("`", "")
-            if self.player.show.beats[self.player.beat].with_older:
+            if self.player.show.beats[self.player.beat].commits_older:
                 self._skipped = sentences(self._skipped, tr("All entries before it are committed, too."))
             elif self.player.show.is_lecture and self.player.show.beats[self.player.beat].kind == "entry.commit":
                 self._skipped = sentences(self._skipped, tr("A majority had already confirmed it."))
 
-    def _act_on(self, name: str, key: str) -> None:
+    def _press_on_node(self, name: str, key: str) -> None:
         """Handle a key while a node is chosen."""
         status = self.player.state().nodes[name].status
         if other := self._offers.node_for(key):
@@ -419,7 +441,7 @@ class Presenter:
         elif key == "x":
             self._repair()
         elif key in ("u", "w", "?") or key.isdecimal():
-            self._play(key)
+            self._press_in_scene(key)
 
     def _act(self, key: str) -> None:
         """Handle a key that changes the cluster, while no node is chosen."""
@@ -465,7 +487,7 @@ class Presenter:
         else:
             self._message = tr("The network isn't cut.")
 
-    def _move_cut(self, key: str) -> None:
+    def _press_while_cutting(self, key: str) -> None:
         names = self._offers.names()
         assert self._cut is not None
         if key in ("down", "up"):
@@ -522,8 +544,9 @@ class Presenter:
             return self.part.title, ""
         question = None if self.slide or player.action_follows else player.show.beats[player.beat].question
         if question and not (scene := player.scene()).is_revealed:
-            if not player.playing and (option := 0 if scene.lit is None else scene.lit + 1) < len(question.options):
-                return tr("Hands up for {letter}!", letter=LETTERS[option]), ""
+            next_option = 0 if scene.lit is None else scene.lit + 1
+            if not player.playing and next_option < len(question.options):
+                return tr("Hands up for {letter}!", letter=LETTERS[next_option]), ""
             return tr("The right answer is {letter}.", letter=LETTERS[question.right]), question.because
         if beat := player.show.beats[0] if self.slide else player.next_beat:
             return beat.caption, beat.reason

@@ -96,11 +96,14 @@ class LearnScreen(Acting):
     def __init__(self, play: LessonPlay) -> None:
         super().__init__()
         self.controls = LessonControls(play, self._enter_step, self._end)
-        self._moved = self._with_picture = True
+        self._needs_scrolling = True  # The text has changed, so the next redraw scrolls to its newest lines.
+        self._with_picture = True  # The picture is on the screen.
         self._wants_picture: bool | None = None  # None means that the learner hasn't chosen with `tab`.
-        self._front = self._notice = ""
-        self._saved = last_change(play.lesson)
-        self._turned = self._is_tight = False
+        self._front = ""  # the id of the visible picture, if there is room for only one
+        self._notice = ""  # The learner has already seen this notice about saving.
+        self._saved = last_change(play.lesson)  # If the lesson's files change, the screen loads them again.
+        self._turned = False  # The learner has switched to the second picture with `tab`.
+        self._is_tight = False  # The whole text doesn't fit below the picture.
         self._number: int | None = None
         with suppress(LessonError):  # A lesson also works if the list of lessons is broken.
             self._number = lesson_number(play.lesson.name)
@@ -181,7 +184,11 @@ class LearnScreen(Acting):
         self.query_one(TitleLine).show("" if warning else title, "", right, warning, play.label)
 
     def _show_text(self) -> None:
-        """Show the text. If its important part doesn't fit below the picture, the text gets the whole screen first."""
+        """Show the text. If its important part doesn't fit below the picture, the text gets the whole screen first.
+
+        All sizes are numbers of lines. The text has four parts: the explanation, the goal, the answers and the reply.
+        It needs `needed` lines, and the learner must see `important` of them. The picture leaves `most` lines free.
+        """
         pane, controls = self.query_one(ProsePane), self.controls
         self.query_one("#lesson").set_class(self.beside, "beside")
         height, width = self.size.height - 2, TEXT_WIDTH if self.beside else self.size.width
@@ -216,11 +223,11 @@ class LearnScreen(Acting):
         self.query_one("#clusters").display = with_picture or bool(self.play.step.tables)
         way = [] if with_picture else [(), *prose(tr("Press `tab` to see the picture."), "muted")]
         pane.show_lines([line for part in (*parts, way) for line in part])
-        if self._moved:
+        if self._needs_scrolling:
             # Scroll down to the question or the hint, but not past the beginning of a reply.
             last = needed - reply if has_news else needed if with_picture or controls.hints else 0
             pane.scroll_to_row(min(needed + len(way) - room, last))
-            self._moved = False
+            self._needs_scrolling = False
 
     def _spare_lines(self) -> int:
         """Return how many lines the pictures can give to the text."""
@@ -240,12 +247,11 @@ class LearnScreen(Acting):
     def _in_front(self) -> str:
         """Return the id of the widget to show if there is room for only one picture."""
         step, show = self.play.step, self.show
-        board = (
-            show.board_is_playing
-            if show.is_playing
-            else step.board and (not step.show or self.controls.on_board != self._turned)
-        )
-        return "board" if board else f"cluster{show.front}"
+        if show.is_playing:
+            is_board = show.board_is_playing
+        else:  # First show the picture that the learner acts on. `tab` switches to the other one.
+            is_board = bool(step.board) and (not step.show or self.controls.on_board != self._turned)
+        return "board" if is_board else f"cluster{show.front}"
 
     def _show_clusters(self) -> None:
         pictures = self._pictures()
@@ -293,7 +299,7 @@ class LearnScreen(Acting):
 
     def _changed(self) -> None:
         """Redraw everything after a change of the text, and scroll to the newest lines."""
-        self._moved = True
+        self._needs_scrolling = True
         self.update_views()
 
     # -- going through the lesson -------------------------------------------------------------------------------------
@@ -390,7 +396,7 @@ class LearnScreen(Acting):
 
     def action_digit(self, digit: int) -> None:
         self.controls.digit(digit)
-        self._moved |= self.controls.asks and self.play.asks_number
+        self._needs_scrolling |= self.controls.asks and self.play.asks_number
         self.update_views()
 
     def action_erase(self) -> None:

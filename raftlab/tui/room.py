@@ -98,8 +98,8 @@ class RoomScreen(Acting):
         self._words, self._list = ProsePane(id="words", margin=2), Pane(id="offers", margin=2)
         self._picture = SceneView(id="picture")
         self._clock = Clock(self, room.is_moving, self._tick)
-        self._cursors: dict[str, int] = {}
-        self._rows: dict[int, int] = {}
+        self._cursors: dict[str, int] = {}  # the marked option of each panel
+        self._rows: dict[int, int] = {}  # the option at each line of the list, for clicks
         self._saved = ""
         self._refusal = ""  # This text says why the last key did nothing.
         self._keys = KeyLine(id="keys", is_tight=True)
@@ -172,9 +172,10 @@ class RoomScreen(Acting):
         """
         lines: list[Line] = []
         cursor, heading, self._rows = self._cursors.get(panel.id, 0), "", {}
-        room = (height - 2) // len(panel.options)
+        room = (height - 2) // len(panel.options)  # Each option can have this many lines.
         for place, it in enumerate(panel.options):
-            if heading != (heading := it.group or panel.heading):
+            if heading != (it.group or panel.heading):
+                heading = it.group or panel.heading
                 lines += [*([()] if lines else []), (Piece(heading, "gold_text", BOLD),)]
             if room > 2:
                 lines.append(())
@@ -190,7 +191,7 @@ class RoomScreen(Acting):
                 lines.append(
                     (Piece(" " * min(6, width - cell_len(it.note.replace("`", "")))), *prose(it.note, "muted")[0])
                 )
-            if place == cursor:
+            if place == cursor:  # Scroll only as far as necessary to show this option and a few lines above it.
                 self._list.top = max(0, min(max(self._list.top, len(lines) + 1 - height), len(lines) - 4))
         return lines
 
@@ -361,8 +362,8 @@ def _words(panel: Panel, width: int, *, has_room: bool = True) -> list[Line]:
         else:
             others.append((Piece(f" {key} ", "ink", BOLD), Piece(f"{it.label}  ", "muted")))
     about_terms = tr("Each entry shows its term first, and then its command.")
-    legend = prose(about_terms, "muted") * (has_room and panel.id != "words" and _has_entries(panel.player))
+    legend = prose(about_terms, "muted") if has_room and panel.id != "words" and _has_entries(panel.player) else []
     if is_wide:
-        keys = prose(tr("The bottom line shows the keys that change the cluster."), "muted") * panel.can_act
+        keys = prose(tr("The bottom line shows the keys that change the cluster."), "muted") if panel.can_act else []
         return lines + others + [line for it in (*legend, *keys) for line in ((), it)]
     return [line for line in (*lines, *_in_rows(others, width - 4), *prose(panel.harm), *legend) if line]

@@ -67,6 +67,9 @@ _LINES: Final = {
 _WHOLE: Final = 14
 """A label up to this width isn't cut, even if it covers the next node's line."""
 
+_BRAILLE: Final = 0x2800
+"""This is the braille character without dots. Each of the 8 lowest bits adds one dot."""
+
 _STRONG: Final = (Relation.HERE, Relation.CAUSE, Relation.CONSEQUENCE)
 
 
@@ -182,6 +185,10 @@ class Diagram:
         self.canvas.text(x, y, label, text_on_term(term), colour, BOLD)
         return cell_len(label)
 
+    def chip_room(self, term: int | None) -> int:
+        """Return the cells that a term's chip needs, with the space after it. Without colours, it has brackets."""
+        return 0 if term is None else len(str(term)) + (3 if self.mono else 1)
+
     def paint_ground(self) -> None:
         """Highlight the row of the current event."""
         theme, canvas = self.theme, self.canvas
@@ -235,7 +242,7 @@ class Diagram:
 
         A cell with two arrows gets all dots, in the later arrow's colour.
         """
-        cells: dict[tuple[int, int], tuple[int, str]] = {}
+        cells: dict[tuple[int, int], tuple[int, str]] = {}  # the dots and the colour at each (x, row)
         symbols: list[tuple[int, int, str, str]] = []
         columns, now = self.plan.columns, self.now_row
         lanes, first, last = set(columns.values()), self.visible.start, self.visible.stop - 1
@@ -246,7 +253,7 @@ class Diagram:
             if way is None or way.end[1] < first or way.start[1] > last:
                 continue
             colour = self.arrow_colour(arrow)
-            inks = colour, self.dim(colour, True)
+            inks = {False: colour, True: self.dim(colour, True)}  # The key says whether a row is in the future.
             for x, row, dots in way.cells():
                 if first <= row <= last and x not in lanes:
                     cells[x, row] = cells.get((x, row), (0, ""))[0] | dots, inks[row > now]
@@ -254,7 +261,7 @@ class Diagram:
             if arrow.fate is Fate.LOST:
                 self.losses.append((*way.end, message_label(arrow.message)))
         for (x, row), (dots, ink) in cells.items():
-            self.put(x, self.y(row), chr(0x2800 + dots), ink, self.faint(row > now))
+            self.put(x, self.y(row), chr(_BRAILLE + dots), ink, self.faint(row > now))
         for x, row, symbol, ink in symbols:
             if first <= row <= last:
                 self.arrow_symbols.add(symbol)
@@ -350,7 +357,7 @@ class Diagram:
         moment, term = self.rows[place].moment, self.new_term(place)
         if moment.lane in self.plan.columns:
             at, left = self.words_at(place)
-            chip = 0 if term is None else len(str(term)) + 1 + 2 * self.mono
+            chip = self.chip_room(term)
             few = self.words(moment).few
             label = words_that_fit(few, _room_for(few, left - chip))
             x = self.plan.columns[moment.lane]
@@ -363,7 +370,7 @@ class Diagram:
         x, few = self.plan.columns[str(moment.lane)], self.words(moment).few
         at, room = x + 2 + aside, self.plan.room - 1 - aside
         length = cell_len(few[0]) if few else 0
-        needed = length + (0 if term is None else len(str(term)) + 1 + 2 * self.mono)
+        needed = length + self.chip_room(term)
         if needed > room and length <= _WHOLE:
             if at + needed <= (self.plan.sentences or self.canvas.width + 1) - 1:
                 return at, needed

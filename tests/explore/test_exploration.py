@@ -735,7 +735,7 @@ def test_a_node_that_had_no_vote_is_not_blamed_for_forgetting_it() -> None:
 
     for beat in tell(timeline).beats:
         if "not its vote" in beat.reason:
-            assert timeline.state(beat.start - 1).nodes[beat.node].voted_for
+            assert timeline.state(beat.action_start - 1).nodes[beat.node].voted_for
 
 
 def test_figure_8_says_why_the_old_leader_still_leads_and_why_it_steps_down() -> None:

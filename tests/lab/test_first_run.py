@@ -33,7 +33,7 @@ def test_a_win_brings_its_start_and_the_candidate_whose_log_was_behind() -> None
         ("start", "n2", 36, ""), ("win", "n2", 36, ""),
     ]  # fmt: skip
     found = [
-        Beat(f"elect.{kind}", at, at, node=node, term=term, refusal=refusal)
+        Beat(f"elect.{kind}", at, at, node=node, term=term, refusal_reason=refusal)
         for at, (kind, node, term, refusal) in enumerate(rows)
     ]
 

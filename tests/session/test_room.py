@@ -724,7 +724,7 @@ def test_a_leader_gets_a_higher_term_in_the_picture_whose_caption_says_so(moves:
 
     beat = next(it for it in show.beats if show.timeline.state(it.position).nodes[name].current_term == last)
 
-    assert beat.arrivals
+    assert beat.arrival_positions
     assert f"term {last}" in beat.sentence + beat.reason
 
 

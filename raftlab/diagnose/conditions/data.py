@@ -25,7 +25,8 @@ def empty_nodes_elect(case: Case) -> bool:
     case.nodes = sorted(case.nodes + case.values["without_file"])
     case.values["rest"] = [name for name in case.voters if name not in case.nodes]
     changes = changes_before(history, case.start_us, case.end_us)
-    case.values["moved"] = {it.sign.node for it in changes if it.values.get("flag") == "data-dir"} >= set(case.nodes)
+    with_new_directory = {it.sign.node for it in changes if it.values.get("flag") == "data-dir"}
+    case.values["moved"] = with_new_directory.issuperset(case.nodes)
     case.mark("before", history.last("new-leader", end_us=case.start_us))
     first_starts = {it.node: it for it in reversed(case.signs)}
     case.mark("last_start", max(first_starts.values(), key=lambda it: it.at_us))
@@ -387,9 +388,14 @@ def both_were_restored(case: Case) -> bool:
     early = {it.node for it in starts if it.at_us < case.start_us + SECOND}
     # If the errors end before the restores, and all these nodes then have a leader, the restores were the repair.
     again = [case.history.first("started", it, case.end_us + 1) for it in case.nodes]
-    if all(it and any(case.history.first(role, it.node, it.at_us) for role in ("leads", "follows")) for it in again):
+    if all(start and _finds_a_leader(case, start) for start in again):
         early = {it.node for it in starts if it.at_us <= case.end_us} & early
     return len(early.intersection(case.nodes)) > 1
+
+
+def _finds_a_leader(case: Case, start: Sign) -> bool:
+    """Return whether a node leads or follows after this start."""
+    return any(case.history.first(role, start.node, start.at_us) for role in ("leads", "follows"))
 
 
 def waits_after_restore(case: Case) -> bool:
@@ -488,6 +494,7 @@ def meets_old_data(case: Case) -> bool:
     if not (before and len(case.nodes) >= case.majority):
         return False
     for sign in history.all("follows", "", case.start_us, case.end_us + 3600 * SECOND):
+        # The restored node can be the follower or the leader.
         new, old = (sign.node, sign.peer) if sign.node in case.nodes else (sign.peer, sign.node)
         start = history.last("started", new, case.start_us, sign.at_us)
         if not (start and start.values["restored"] and history.first("line", old, end_us=case.start_us)):
@@ -582,7 +589,8 @@ def has_unused_port(case: Case) -> bool:
         return False
     case.values |= _new_address(case, url) | {"old_url": old.values.get("url", "")}
     known = [case.values["old_url"], *(it.values["value"] for it in history.all("setting", case.node))]
-    return known[0] not in ("", DEFAULT_PEER_URL) and not re.search(rf":{url.rpartition(':')[2]}\b", " ".join(known))
+    port = url.rpartition(":")[2]
+    return known[0] not in ("", DEFAULT_PEER_URL) and not re.search(rf":{port}\b", " ".join(known))
 
 
 def starts_after_removal(case: Case) -> bool:

@@ -144,6 +144,7 @@ def term_has_no_leader(case: Case) -> bool:
     """
     history, sign = case.history, case.first
     leader, new = history.leaders_around(sign)
+    # Each lost election has raised the node's term by 1.
     tries = sign.values.get("term", 0) - leader.values.get("term", EVER) if leader else 0
     search = history.period("search", case.node, sign.at_us, 3 * SECOND)
     election = election_before(history, new) if new else None
@@ -209,7 +210,12 @@ def arrive_one_by_one(case: Case) -> bool:
     if search := case.history.period("search", case.node, case.start_us + MOMENT):
         case.marks |= search.marks
         case.start_us = search.at_us
-    return any(sum(later - earlier > MOMENT for earlier, later in pairwise(it)) >= 2 for it in times)
+    return any(map(_are_spread_out, times))
+
+
+def _are_spread_out(times_us: list[int]) -> bool:
+    """Return whether these sorted times belong to at least 3 different moments."""
+    return sum(later - earlier > MOMENT for earlier, later in pairwise(times_us)) >= 2
 
 
 def is_after_the_first_start(case: Case) -> bool:
@@ -221,7 +227,8 @@ def is_after_the_first_start(case: Case) -> bool:
     if not settled or max(abs(it - leaders[0].at_us) for it in (case.start_us, settled.at_us)) > 3 * SECOND:
         return True
     starts = history.all("started", "", settled.at_us - 30 * SECOND, settled.at_us)
-    return {it.values.get("term") for it in starts} != {0}
+    is_new_cluster = {it.values.get("term") for it in starts} == {0}
+    return not is_new_cluster
 
 
 def keeps_asking(case: Case) -> bool:
@@ -234,7 +241,8 @@ def keeps_asking(case: Case) -> bool:
     if not before and case.is_back and (history.simulated or history.first("started", case.node)):
         return case.end_us - case.start_us > 30 * SECOND
     won = case.is_back and case.marks["back"].name == "leads"
-    return case.has("gave_up") or tries - won >= (2 if before else 3)
+    lost = tries - 1 if won else tries
+    return case.has("gave_up") or lost >= (2 if before else 3)
 
 
 def few_answer(case: Case) -> bool:
@@ -348,7 +356,7 @@ def answers_come_late(case: Case) -> bool:
     own = [it for it in late if it.node == case.node]
     if brief:  # The nodes take turns, so the first candidate needn't get the most answers.
         own = max(([it for it in late if it.node == node] for node in history.files), key=len)
-    if sum(later.at_us - earlier.at_us > MOMENT for earlier, later in pairwise(own)) < 2:
+    if not _are_spread_out([it.at_us for it in own]):
         return False
     searching = {it.node for it in history.all("search", "", case.start_us, case.end_us)}
     leaders = history.all("new-leader", "", case.start_us + SECOND, min(own[-1].at_us, case.end_us - 1))
@@ -392,7 +400,8 @@ def _least_wait_us(case: Case, answer: Sign) -> int:
     if term := answer.values.get("asked_in"):
         elections = [it for it in elections if "real" in it.values and it.values.get("term") == int(term)]
     wait_us = answer.at_us - elections[-1].at_us if elections else 0
-    return wait_us if wait_us > SECOND and wait_us % SECOND else 0
+    has_fraction = wait_us % SECOND != 0
+    return wait_us if wait_us > SECOND and has_fraction else 0
 
 
 def others_have_a_leader(case: Case) -> bool:

@@ -190,6 +190,7 @@ def until_resumed(case: Case) -> None:
 
 
 def _sides_or_links(links: set[tuple[str, str]]) -> dict[str, str]:
+    """Describe cut links: as two sides such as "n1" and "n2+n3", or else as a list such as "n1↔n2, n1→n3"."""
     far = sorted({b for a, b in links if a == min(links)[0]})
     near = sorted({name for link in links for name in link}.difference(far))
     if links == {link for a in near for b in far for link in ((a, b), (b, a))}:
@@ -296,7 +297,8 @@ def removal_costs_the_majority(case: Case) -> bool:
     history, rest = case.history, [name for name in case.voters if name != case.node]
     downs = [it for name in rest if (it := history.period("down", name, case.start_us))]
     gave_up = history.first("lost-majority", "", case.start_us - SECOND, case.start_us + 30 * SECOND)
-    if not (downs and gave_up) or 2 * len(downs) != len(rest) or history.period("down", case.node, case.start_us):
+    is_half_down = 2 * len(downs) == len(rest)  # With the removed node, a majority would still run.
+    if not (downs and gave_up and is_half_down) or history.period("down", case.node, case.start_us):
         return False
     needed = min(downs, key=lambda it: it.end_us)
     case.marks = {"first": case.first, "stop": needed, "gave_up": gave_up}
@@ -344,7 +346,7 @@ def count_failed_starts(case: Case) -> None:
     failed = (it for it in case.signs if it.values.get("address") == case.values.get("address"))
     times_us = [it.at_us for it in failed if it.values.get("fatal")]
     repeats = sum(later - earlier > MOMENT for earlier, later in pairwise(times_us))
-    case.values["starts"] = repeats and repeats + 1
+    case.values["starts"] = repeats + 1 if repeats else 0
 
 
 def by_signal(case: Case) -> bool:

@@ -48,7 +48,7 @@ def _recorded(director: Director, beat: Beat) -> Act:
 
 def show_author(director: Director, beat: Beat) -> Act:
     """Show a still picture for an author's beat or question. It can reuse the last picture of another beat."""
-    other = beat.of
+    other = beat.picture_of
     if other is None:
         return show_stays(director, beat) if beat.shows_reach else show_still(director, beat)
     end = act_for(director, other).end

@@ -82,7 +82,7 @@ def show_win(director: Director, beat: Beat) -> Act:
     position = director.after(beat.position)
     cluster = director.state(position)
     node, yes = beat.node, tuple(beat.voters)
-    bars = majority_bars(cluster, node, yes, beat.term, "votes") if beat.yes is not UNKNOWN else ()
+    bars = () if beat.has_unknown_votes else majority_bars(cluster, node, yes, beat.term, "votes")
     # If the author's caption names another candidate, people must be able to compare the votes.
     named = re.findall(r"[a-z]+\d+", beat.reason) if beat.is_written else ()
     others = (it for it in cluster.nodes.values() if it.name != node and it.name in named)
@@ -113,7 +113,7 @@ def show_rivals(director: Director, beat: Beat) -> Act:
     """Show several candidates that ask for votes or count votes in the same term."""
     position = director.after(beat.position)
     cluster = director.state(position)
-    term, counted = beat.term, beat.candidates
+    term, counted = beat.term, beat.votes_by_candidate
     empty = tuple(bar for node in counted for bar in majority_bars(cluster, node, (node,), term, "votes"))
     full = tuple(bar for node, yes in counted.items() for bar in majority_bars(cluster, node, yes, term, "votes"))
     start = director.show(position, bars=empty)
@@ -130,7 +130,7 @@ def show_rivals(director: Director, beat: Beat) -> Act:
         return Act(start, _asked(start, flights), tuple(flights))
     end = replace(start, bars=full)
     if beat.is_about("elect.split"):
-        end = replace(end, refused=beat.refused)
+        end = replace(end, refused=beat.refusers)
         return Act(end, end)
     votes = [
         Flight("vote", name, node, name, term, back=True, after_ms=place * APART_MS)
@@ -147,7 +147,7 @@ def show_step_down(director: Director, beat: Beat) -> Act:
 
     If this message is an answer, first animate the leader's own message.
     """
-    node, sender = beat.node, beat.by if beat.is_about("down.term") else None
+    node, sender = beat.node, beat.sender if beat.is_about("down.term") else None
     start = director.show(director.before(beat.position), about=(node, sender) if sender else (node,))
     end = director.show(director.after(beat.position), about=(node, sender) if sender else (node,))
     if beat.is_about("down.quorum"):
@@ -170,7 +170,7 @@ def show_step_down(director: Director, beat: Beat) -> Act:
     term = beat.term
     text = tr("term {term}", term=term)
     higher = Flight("term", sender, node, text, term, back=is_forward(start, node), stays=True)
-    request = beat.request
+    request = beat.answered_message
     if request is None or request.message is None or (request.sender, request.node) != (node, sender):
         return Act(start, end, (higher,))
     text = look_of(request.message, node, sender).flight.text

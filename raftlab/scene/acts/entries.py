@@ -65,11 +65,11 @@ def show_commit(director: Director, beat: Beat) -> Act:
     who = [name for name in beat.voters if name != node]
     # The leader counts itself only after it has saved the entry.
     own: tuple[str, ...] = (node,) if node in beat.voters else ()
-    position = director.after(beat.start if beat.resumed is None else beat.resumed)
+    position = director.after(beat.action_start if beat.resume_position is None else beat.resume_position)
     cluster = director.state(position)
     done = director.after(beat.position)
     leader = cluster.nodes[node]
-    if beat.resumed is not None and leader.current_term == director.state(done).nodes[node].current_term:
+    if beat.resume_position is not None and leader.current_term == director.state(done).nodes[node].current_term:
         matches = {name: it.match_index for name, it in leader.progress.items() if it.match_index is not UNKNOWN}
         own += tuple(name for name in who if matches.get(name, 0) >= index)
         who = [name for name in who if name not in own]
@@ -109,7 +109,7 @@ def show_copy_entry(director: Director, beat: Beat) -> Act:
     """Show how a leader sends an entry of an older term to more nodes."""
     node, to, index = beat.node, beat.nodes, beat.index
     start, end = (
-        director.show(director.before(beat.start), index),
+        director.show(director.before(beat.action_start), index),
         director.show(director.after(beat.position), index),
     )
     return Act(start, end, director.entries(director.state(beat.position), node, to, index))
@@ -137,16 +137,16 @@ def show_refuse_entries(director: Director, beat: Beat) -> Act:
 
 def show_delete(director: Director, beat: Beat) -> Act:
     """Show how followers delete their conflicting entries and store the leader's entries instead."""
-    node, who, index, lost = beat.node, (*beat.nodes, *beat.only_store), beat.index, beat.lost
+    node, who, index, lost = beat.node, (*beat.nodes, *beat.also_storing), beat.index, beat.deleted
     # The columns end one entry after `near`. They must include as many deleted entries as possible.
     last = min(max((at for at, _ in lost), default=index), index + director.stage.width - 1)
     near = max(index, last - 1)
-    start = director.show(director.before(beat.start), index, near=near, about=(node, *who))
+    start = director.show(director.before(beat.action_start), index, near=near, about=(node, *who))
     end = director.show(director.after(beat.position), index, near=near, about=(node, *who))
     if end.row(node) is None:
         return Act(crossed_out(start, who, lost), end)
     flights = director.entries(director.state(beat.position), node, who, index)
-    arrival = director.timeline.event(director.timeline.step_start(beat.start))
+    arrival = director.timeline.event(director.timeline.step_start(beat.action_start))
     if isinstance(arrival, e.MessageReceived) and isinstance(sent := arrival.message, m.AppendEntries):
         text = entries_label(tuple(it for it in sent.entries if it.index >= index))
         flights = tuple(replace(it, text=text or it.text) for it in flights)
@@ -159,10 +159,12 @@ def show_catch_up(director: Director, beat: Beat) -> Act:
     """Show how nodes get many missing entries at once."""
     node, who = beat.node, beat.nodes
     end = director.show(director.after(beat.position), about=(node, *who))
-    start = director.show(beat.start, about=(node, *who))
+    start = director.show(beat.action_start, about=(node, *who))
     leader = end.row(node)
     term = 1 if leader is None else leader.term or 0
-    return Act(start, end, tuple(Flight("entry", node, name, amount(beat.counts[name]), term) for name in who))
+    return Act(
+        start, end, tuple(Flight("entry", node, name, amount(beat.entries_per_node[name]), term) for name in who)
+    )
 
 
 def show_snapshot(director: Director, beat: Beat) -> Act:

@@ -35,14 +35,14 @@ def show_still(director: Director, beat: Beat) -> Act:
     In a comparison of two clusters, the leader has a bar, too. It counts for the last entry, or else the votes.
     """
     position = director.after(beat.position)
-    picture, cluster = director.show(position, beat.lit), director.state(position)
+    picture, cluster = director.show(position, beat.lit_index), director.state(position)
     bars = list[Bar]()
     for row in picture.rows:
         node = cluster.nodes[row.name]
         if row.role == "candidate" and node.votes is not UNKNOWN:
             bars += majority_bars(cluster, row.name, counted_voters(node), row.term or 0, "votes")
     picture = _with_client(replace(picture, bars=tuple(bars)), beat)
-    if beat.is_compared and (leader := cluster.leader()):
+    if beat.is_side_by_side and (leader := cluster.leader()):
         name, term = leader.name, leader.current_term
         if leader.log.last_index:
             picture = _with_confirmations(director, picture, position, name, leader.log.last_index)
@@ -111,9 +111,9 @@ def _with_confirmations(director: Director, picture: Picture, position: int, nod
 
 def show_found(director: Director, beat: Beat) -> Act:
     """Show one step of a run that a search has found. Animate only the messages that arrive."""
-    acts = [show_message(director, replace(beat, position=position)) for position in beat.arrivals]
+    acts = [show_message(director, replace(beat, position=position)) for position in beat.arrival_positions]
     if not acts:
-        acts = [Act(director.show(director.before(beat.start)), director.show(beat.position))]
+        acts = [Act(director.show(director.before(beat.action_start)), director.show(beat.position))]
     flights = {flight.name: flight for act in acts for flight in act.flights}
     return Act(_with_client(acts[0].start, beat), _with_client(acts[-1].end, beat), tuple(flights.values()))
 
@@ -132,10 +132,10 @@ def show_found_still(director: Director, beat: Beat) -> Act:
 
 def show_fault(director: Director, beat: Beat) -> Act:
     """Show the cluster before and after a fault or a repair, such as a crash or a restart."""
-    last = director.after(max(beat.position, beat.last))
+    last = director.after(max(beat.position, beat.action_end))
     end = director.show(last)
     cluster = director.state(last)
-    if beat.network:
+    if beat.changes_links:
         end = replace(end, bars=leader_bars(director, cluster, end))
     return Act(director.show(director.before(beat.position)), end)
 

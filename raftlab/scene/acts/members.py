@@ -12,6 +12,7 @@ from raftlab.scene.acts.elections import SOON_US
 from raftlab.scene.acts.general import answer_flights
 from raftlab.scene.picture import JOINT, Bar
 from raftlab.scene.reach import own_copy
+from raftlab.view.quorum import majority
 
 if TYPE_CHECKING:
     from raftlab.scene.story import Beat
@@ -19,7 +20,7 @@ if TYPE_CHECKING:
 
 def show_learn(director: Director, beat: Beat) -> Act:
     """Show how the leader sends its log to new nodes."""
-    node, who, reached = beat.node, beat.nodes, beat.reached
+    node, who, reached = beat.node, beat.nodes, beat.caught_up
     position = director.after(beat.position)
     picture = director.show(position, about=(node, *who))
     term = director.state(position).nodes[node].current_term
@@ -39,14 +40,13 @@ def show_joint(director: Director, beat: Beat) -> Act:
     position = director.before(beat.position + 1) if confirmed else director.after(beat.position)
     cluster = director.state(position)
     term = cluster.nodes[node].current_term
-    own = beat.own if confirmed else own_copy(cluster.nodes[node], index)
-    who, already = beat.nodes, (*own, *beat.counted)
+    who, already = beat.nodes, beat.confirmed_before if confirmed else own_copy(cluster.nodes[node], index)
     about = (node, *already, *who) if confirmed else ()
     start = director.show(
         position, index, about=about, bars=majority_bars(cluster, node, already, term, "confirmed", who)
     )
     if not confirmed:
-        voters = dict.fromkeys((*beat.old, *beat.new))
+        voters = dict.fromkeys(beat.voters)  # A node can be both an old and a new voter.
         others = [name for name in voters if name != node and not cluster.is_cut(node, name)]
         soon = director.state(director.timeline.index_at(beat.at_us + SOON_US)).nodes
         have = [name for name in others if name in soon and soon[name].log.term_at(index) == term]
@@ -61,7 +61,7 @@ def show_new_members(director: Director, beat: Beat) -> Act:
     position = director.after(beat.position)
     node, voters = beat.node, tuple(beat.voters)
     term = director.state(position).nodes[node].current_term
-    label = tr("{need} of {n} must confirm", need=beat.need, n=beat.n)
+    label = tr("{need} of {total} must confirm", need=majority(len(voters)), total=len(voters))
     bar = Bar(node, voters, (node,) if node in voters else (), term, label)
     start = director.show(director.before(beat.position), beat.index)
     return Act(start, director.show(position, beat.index, about=(node, *voters), bars=(bar,)))

@@ -36,9 +36,12 @@ SHORTER: Final = {
 }
 _CUT_LINKS: Final = {"": "━ ━ ━", "in": "━ ━ →", "out": "← ━ ━"}
 LAST: Final = re.compile(r"(\d+)\D+(\d+)\D*")
+"""Finds the index and the term in a text such as "16 (term 4)", in every language."""
 
 
 class Painting:
+    """Paints one picture on a canvas. If `places.high` is true, a node is three lines high, and otherwise one line."""
+
     def __init__(self, canvas: Canvas, places: Places, picture: Picture, palette: Palette) -> None:
         self.canvas, self.places, self.picture, self.palette = canvas, places, picture, palette
         self.y = {row.name: y for row, y in zip(picture.rows, places.ys, strict=True)}
@@ -193,6 +196,7 @@ class Painting:
         """Draw an entry: filled if it is committed, dashed if it isn't, and with a cross if it will be deleted."""
         canvas, term, high, width = self.canvas, hue(cell.term), self.places.high, self.places.column - 1
         text, filled, lost = cell.command or cell.text, cell.state == "committed", cell.state == "lost"
+        # The term appears as a `heading` above the text, or as a short `tag` before it, or not at all.
         tag = str(cell.term)[-2:]
         if self.picture.without_terms:
             tag = ""
@@ -313,6 +317,7 @@ class Painting:
         """Draw the outline of a candidate or a leader. A pre-candidate's outline is dashed. Leaders get a crown."""
         canvas, width = self.canvas, self.places.forward_width
         colour = {"leader": palette.gold, "old": palette.muted}.get(row.role, palette.ink)
+        # `near` has the distances to the other outlined nodes, in lines. Without room, the outline moves inwards.
         near = {self.y[other.name] - y for other in self.picture.rows if other.role != "follower"}
         above = -3 in near or y - 2 in self.places.cuts
         below = 4 in near or y + 2 in self.places.cuts or y + 2 >= self.canvas.height
@@ -363,10 +368,11 @@ class Painting:
         for row in self.picture.rows:
             if row.role != "follower":
                 busy.update(range(self.y[row.name] - around, self.y[row.name] + around + 1))
-        place = best = (self.places.ys[0] - 1, 0)
-        for y in range(place[0], self.places.bottom + 1):
-            place = (y + 1, 0) if y in busy else (place[0], place[1] + 1)
-            best = max(best, place, key=lambda it: it[1])
+        top, height = best = (self.places.ys[0] - 1, 0)
+        for y in range(top, self.places.bottom + 1):
+            top, height = (y + 1, 0) if y in busy else (top, height + 1)
+            if height > best[1]:
+                best = top, height
         return best
 
     # -- client and network ---------------------------------------------------------------------------------------

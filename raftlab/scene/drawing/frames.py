@@ -165,7 +165,7 @@ class Drawing:
             size, colour = size_to_fit(scene.reason, 42, room), mix(theme.muted, theme.ink, 0.5)
             if size >= 34:
                 return [*found, Text("reason", 1, 72, 174, scene.reason, size, colour)]
-            first = wrapped(scene.reason, 34, room)[0]  # The last row can't read a smaller text.
+            first = wrapped(scene.reason, 34, room)[0]  # People at the back of a hall need this size.
             second = scene.reason[len(first) :].strip()
             found.append(Text("reason", 1, 72, 160, first, 34, colour))
             found.append(Text("reason 2", 1, 72, 198, second, size_to_fit(second, 34, room), colour))
@@ -251,36 +251,40 @@ class Drawing:
         way = self.way(flight, picture)
         if way is None:
             return []
+        start_x, start_y, _, _, bend_x, _, end_x, end_y = way  # The way arrives from the direction of `bend_x`.
         key, colour = f"{flight.name} way", self.way_colour(flight)  # not translated
         points = tuple(value for step in range(25) for value in point_on(way, flying.progress * step / 24))
         trail: list[Shape] = [Path(key, 0.85 if flight.back else 0.5, points, colour, 6)]
         if flight.stays and not flight.is_slow and flight.source != flight.target:
-            (x, y), back = way[6:], 20 if way[4] > way[6] else -20
+            x, y, back = end_x, end_y, 20 if bend_x > end_x else -20
             x -= copysign(self.painting(picture).places.fan - 10, back)
             trail = arrow_shapes(key, (*way[:6], x + back, y), (x, y), back, colour)
         # A follower's request stops near the middle, where its label is far from the answer's label.
         # But if a node's row is in the middle, the label would seem to belong to this node.
         places = [place for place, row in enumerate(picture.rows) if row.name in (flight.source, flight.target)]
         is_request = flight.is_paired and not flight.after_ms
-        is_short = is_request and way[0] >= way[6] and places[-1] - places[0] == 1
-        if flight.is_slow and way[0] < way[6]:  # Without an arrow's head, the message could be an answer.
+        is_short = is_request and start_x >= end_x and places[-1] - places[0] == 1
+        if flight.is_slow and start_x < end_x:  # Without an arrow's head, the message could be an answer.
             flight = replace(flight, text=f"{flight.text} →")
         label, (x, y) = self.flyer(flight), point_on(way, flying.progress * (0.6 if is_short else 1))
-        if way[4] < way[6] and isinstance(box := label[0], Box):  # The node and an arrow's head must stay visible.
-            x = min(x, way[6] + self.painting(picture).places.fan - (40 if flight.stays else 12) - box.width / 2)
-        if flight.is_paired and way[0] != way[6] and isinstance(box := label[0], Box):
+        if bend_x < end_x and isinstance(box := label[0], Box):  # The node and an arrow's head must stay visible.
+            x = min(x, end_x + self.painting(picture).places.fan - (40 if flight.stays else 12) - box.width / 2)
+        if flight.is_paired and start_x != end_x and isinstance(box := label[0], Box):
             painting, right = self.painting(picture), inf
-            if is_request and way[0] > way[6] and not is_short:
+            if is_request and start_x > end_x and not is_short:
                 # The label goes past its arrow, or it would cover the start of the answer's arrow.
                 is_tight = painting.places.line_x - painting.places.forward_x < 400 and not painting.has_pills
-                end = way[7] + copysign(86 if is_tight else _LANE, way[7] - way[1])
+                end = end_y + copysign(86 if is_tight else _LANE, end_y - start_y)
                 y += (end - point_on(way, STAYS_AT)[1]) * flying.progress / STAYS_AT
-                right = way[0] - 14 - box.width / 2
+                right = start_x - 14 - box.width / 2
             x = min(right, painting.label_x(flight, x, y, box.width / 2))
         return [*trail, *moved(label, x, y)]
 
     def way(self, flight: Flight, picture: Picture) -> tuple[float, ...] | None:
-        """Return a message's path as the four points of a Bézier curve, or None if its nodes aren't both visible."""
+        """Return a message's path as the four points of a Bézier curve, or None if its nodes aren't both visible.
+
+        The tuple has the x and the y of each point: the start (0, 1), two points for the bend, and the end (6, 7).
+        """
         painting = self.painting(picture)
         if flight.source not in painting.y or flight.target not in painting.y:
             return None
@@ -295,7 +299,7 @@ class Drawing:
             return x1, y1, x1 + side * bend, y1, x2 + side * bend, y2, x2, y2
         # Two arrows with the same ends would look like one loop.
         shift = copysign(_LANE, way[7] - way[1]) if flight.is_paired else 0
-        return tuple(it + shift * (place % 2) for place, it in enumerate(way))
+        return tuple(it + shift * (place % 2) for place, it in enumerate(way))  # Only each y moves.
 
     def way_colour(self, flight: Flight) -> str:
         """Return the colour of the trail behind a message."""

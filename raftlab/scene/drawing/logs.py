@@ -116,7 +116,8 @@ def draw_last_terms(layout: Layout) -> list[Shape]:
     terms = [{it.log[-1].term for it in side} for side in (own, others)]
     top, room = layout.free_place(0)
     has_room = room >= 230 and layout.places.forward_x >= WIDE.forward_x and not (picture.is_asked or picture.client)
-    if not has_room or picture.without_terms or list(map(len, terms)) != [1, 1] or terms[0] == terms[1]:
+    are_two_terms = len(terms[0]) == len(terms[1]) == 1 and terms[0] != terms[1]  # Each side has its own single term.
+    if not has_room or picture.without_terms or not are_two_terms:
         return []
     y, sign = top + min(60, room - 230), ">" if max(terms[0]) > max(terms[1]) else "<"
     found: list[Shape] = [
@@ -336,9 +337,8 @@ def _cell_text(
     """Draw the text of an entry, in a size that fits into the width `room`."""
     borders = 26 if room == layout.places.column - 8 else 14  # Beside a term, the text has only one border.
     size = size_to_fit(cell.text, most, room - borders, mono=True)
-    if (
-        cell.text == JOINT and size < 30 and most == 36 and layout.cell_height >= 70
-    ):  # In two lines, the letters can be larger.
+    has_full_size = most == 36 and layout.cell_height >= 70
+    if cell.text == JOINT and size < 30 and has_full_size:  # In two lines, the letters can be larger.
         size, (old, new) = size_to_fit("+new", 34, room - 14, mono=True), JOINT.split("+")
         return [
             Text(f"{key} text {line}", 1, x + room / 2, y + down * size, line, size, colour, "middle", mono=True)

@@ -73,7 +73,7 @@ def name_own_entry(beats: list[Beat], command: str) -> None:
     """Say that `command` is the user's, in the first caption that names it."""
     if beat := next((it for it in beats if f"`{command}`" in it.sentence), None):
         yours = tr("`{command}` is the entry that you have added.", command=command)
-        beat.whose = sentences(yours, beat.whose)
+        beat.command_origin = sentences(yours, beat.command_origin)
         beat.reason = sentences(yours, beat.reason)
 
 
@@ -96,12 +96,12 @@ def name_other_client(timeline: Timeline, beats: list[Beat], own: list[str], see
     writers = {name for name, it in timeline.state(0).clients.items() if it.workload and not it.workload.reads}
     requests = map(timeline.event, timeline.postings("ClientAsked"))
     sent = {it.text for it in requests if isinstance(it, ClientAsked) and it.client in writers} - set(own)
-    unnamed = {it for it in sent if not any(f"`{it}`" in beat.sentence + beat.whose for beat in seen)}
+    unnamed = {it for it in sent if not any(f"`{it}`" in beat.sentence + beat.command_origin for beat in seen)}
     for beat in beats:
         if new := [it for it in dict.fromkeys(f"{beat.sentence} {beat.reason}".split("`")[1::2]) if it in unnamed]:
             unnamed -= set(new)
-            beat.whose = tr("An automatic client sent {what}.", what=listed([f"`{it}`" for it in new]))
-            beat.reason = sentences(beat.whose, beat.reason)
+            beat.command_origin = tr("An automatic client sent {what}.", what=listed([f"`{it}`" for it in new]))
+            beat.reason = sentences(beat.command_origin, beat.reason)
         if own and beat.is_about("entry.commit", "entry.can"):
             leader = timeline.state(beat.position).nodes[beat.node]
             entry = leader.log.entry(beat.index)

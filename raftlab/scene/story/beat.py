@@ -53,82 +53,74 @@ class Beat(Struct):
     term: int = 0
     index: int = 0
     count: int = 0  # the number of entries or of elections
-    start: int = -1  # If this isn't -1, the action begins at this position.
+    voters: Sequence[str] = ()  # These nodes have voted or have confirmed an entry, or a new configuration lists them.
+    action_start: int = -1  # If this isn't -1, the action begins at this position.
+    action_end: int = 0  # The last of several faults or heartbeats has this position.
     situation: int = -1  # `Walk.situation`, for a beat that can occur only once in a situation
 
     # Finished words, for the placeholders in `KINDS`
-    text: str = ""  # the sentence
-    because: str = ""  # the reason
+    draft_sentence: str = ""  # This becomes `sentence`, unless an author or a recording needs other words.
+    draft_reason: str = ""  # This becomes `reason`, unless a broken rule can make it false, or it is a repetition.
     what: str = ""  # the name of an entry
     who: str = ""  # the names of some nodes
-    needs: str = ""  # the votes or copies that a majority needs, such as "2 of 3"
-    share: str = ""  # the votes that the node has
-    copies: str = ""  # the copies that an entry has
+    share: str = ""  # the votes that the node has, or the copies that an entry has, such as "3 of 3"
+    needed_share: str = ""  # the votes or copies that a majority needs, such as "2 of 3"
 
     # Elections
-    voters: Sequence[str] = ()  # These nodes have voted, or have confirmed an entry.
-    yes: int = 0  # the number of votes, or UNKNOWN if the trace doesn't show it
-    n: int = 0  # the number of all voters
-    need: int = 0  # the size of a majority
-    time: int = 0  # Many elections have taken this many seconds.
+    has_unknown_votes: bool = False  # The trace doesn't show who has voted for the winner.
+    seconds: int = 0  # Many elections have taken this long.
     is_alone: bool = False  # The node is the only voter.
-    candidates: dict[str, list[str]] = {}  # the votes of each candidate
-    tries: Sequence[int] = ()  # The node starts its elections at these positions.
-    refused: tuple[str, ...] = ()  # These nodes have refused to vote.
-    refusal: str = ""  # the reason of their `VoteRefused`
+    votes_by_candidate: dict[str, list[str]] = {}
+    election_positions: Sequence[int] = ()  # The node starts its elections at these positions.
+    refusers: tuple[str, ...] = ()  # These nodes have refused to vote.
+    refusal_reason: str = ""  # the reason in their `VoteRefused`, such as "log"
     compares_logs: bool = False  # The logs decide this election, so the picture shows them.
-    by: str | None = None  # This node's message makes the leader step down.
-    request: MessageReceived | None = None  # This message of the old leader has caused the answer with the higher term.
+    sender: str | None = None  # This node's message makes the leader step down.
+    answered_message: MessageReceived | None = None  # The sender answers this message of the old leader.
 
     # Entries
     entries: list[Entry] = []
     entry_term: int = 0  # the term of the entry at `index`
-    first: int = 1  # the index of the first entry
-    counts: dict[str, int] = {}  # how many entries each follower gets
-    own: Sequence[str] = ()  # the leader, if its own copy counts
-    counted: Sequence[str] = ()  # These nodes had confirmed the entry before the beat.
-    is_enough: bool = False  # The copies are a majority.
-    with_older: bool = False  # The commit includes entries of older terms.
+    first_index: int = 1  # The entries of the beat go from this index to `index`.
+    entries_per_node: dict[str, int] = {}  # how many entries each follower gets
+    has_majority: bool = False  # The copies are a majority.
+    commits_older: bool = False  # The commit includes entries of older terms.
     has_shown_confirmations: bool = False  # An earlier beat has shown how the entry reached a majority.
-    resumed: int | None = None  # After a pause or a fault, the copying goes on at this position.
-    lost: tuple[tuple[int, int], ...] = ()  # the index and the term of each deleted entry
+    resume_position: int | None = None  # After a pause or a fault, the copying goes on at this position.
+    deleted: tuple[tuple[int, int], ...] = ()  # the index and the term of each deleted entry
     was_committed: bool = False  # A deleted entry was committed.
-    only_store: list[str] = []  # These nodes store the new entry, but delete nothing.
+    also_storing: list[str] = []  # These nodes store the new entry, too, but delete nothing.
 
     # Clients
     client: str = ""
     client_words: str = ""  # the label beside the client
-    whose: str = ""  # This sentence says who has sent the command.
+    command_origin: str = ""  # This sentence says who has sent the command.
     key: str = ""
-    value: str = ""  # the answer that the client gets
-    is_missing: bool = False  # The key doesn't exist.
-    context: str | None = None  # the engine's name for a read
+    answer: str = ""  # The client gets this answer, such as "x=1".
+    is_key_missing: bool = False
+    read_context: str | None = None  # the engine's name for a read
 
     # Membership changes
-    old: Sequence[str] = ()
-    new: Sequence[str] = ()
-    n2: int = 0  # the number of new voters, if `n` counts the old voters
-    need2: int = 0
-    up_to: int = 0  # A learner must catch up to this index.
-    reached: Sequence[str] = ()  # These learners have caught up.
+    confirmed_before: Sequence[str] = ()  # These nodes, perhaps with the leader, had the entry before the beat.
+    catch_up_index: int = 0  # A learner must catch up to this index.
+    caught_up: Sequence[str] = ()  # These learners will reach that index.
 
     # Faults and broken rules
-    last: int = 0  # The last of several faults or heartbeats has this position.
-    affected: Sequence[str] = ()  # The fault concerns these nodes.
-    back: bool = False  # A node runs again.
-    network: bool = False  # Links have changed.
-    change: tuple[str, float] | None = None  # the setting that has changed on all `links`, and its new value
+    affected_nodes: Sequence[str] = ()
+    is_return: bool = False  # Nodes run again, and nothing else happens.
+    changes_links: bool = False  # Links are cut or repaired.
+    link_change: tuple[str, float] | None = None  # the setting that has changed on all `links`, and its new value
     links: list[tuple[str, str]] = []
     broken: InvariantBroken | None = None
 
     # Runs that a search has found
-    arrivals: list[int] = []  # Messages arrive at these positions.
-    sends: Sequence[int] = ()  # The node sends its messages at these positions.
+    arrival_positions: list[int] = []  # Messages arrive at these positions.
+    send_positions: Sequence[int] = ()  # The node sends its messages at these positions.
     notes: list[str] = []  # the sentences of the reason
-    missing: Sequence[str] = ()  # sentences about messages that don't arrive
-    left_out: Sequence[str] = ()  # Only a printed story has room for these sentences.
+    lost_message_notes: Sequence[str] = ()  # sentences about messages that don't arrive
+    printed_notes: Sequence[str] = ()  # Only a printed story has room for these sentences.
     misses_leader: bool = False  # A message to a leader is lost.
-    is_commit: bool = False
+    is_commit: bool = False  # A leader commits entries.
     stores_later: bool = False  # The next beat shows the new leader's empty entry.
 
     # Changes to the caption
@@ -146,16 +138,15 @@ class Beat(Struct):
     marked: Marks = Marks()
     frames: tuple[tuple[str, tuple[str, ...]], ...] = ()  # the label and the nodes of each frame in a lecture
     has_timers: bool = False  # The picture shows the election timers.
-    of: Beat | None = None  # The beat shows this other beat's picture.
-    only_nodes: bool = False
-    lit: int = 0  # This index is highlighted.
-    compared: int = 0  # A follower compares the entry with this index.
-    check: Check | None = None
+    picture_of: Beat | None = None  # The beat shows this other beat's picture.
+    shows_only_nodes: bool = False  # The picture has no bar, no highlight and no client.
+    lit_index: int = 0  # This log index is highlighted.
+    check: Check | None = None  # A follower compares one of its entries with the leader's entry.
     bars: tuple[Bar, ...] = ()
     shows_reach: bool = False  # A bar shows how many nodes the leader reaches.
-    is_compared: bool = False  # The picture appears beside another cluster's picture.
-    arrival: int = 0  # The picture shows the message that will arrive at this position.
-    on_its_way: Flight | None = None
+    is_side_by_side: bool = False  # The picture appears beside another cluster's picture.
+    coming_position: int = 0  # The picture shows the message that will arrive at this position.
+    waiting_flight: Flight | None = None  # This message stands still, just before its receiver.
 
     def __post_init__(self) -> None:
         assert self.kind in KINDS, f"Add {self.kind!r} to scene.kinds."
@@ -173,7 +164,7 @@ class Beat(Struct):
     @property
     def first_position(self) -> int:
         """Return the position at which the beat begins. A beat about deletions can cover the steps of several nodes."""
-        return self.start if self.is_about("log.drop") else self.position
+        return self.action_start if self.is_about("log.drop") else self.position
 
     def fill(self, text: str) -> str:
         """Return the text with the beat's fields in its placeholders."""

@@ -18,13 +18,16 @@ from raftlab.scene.evidence import first_proven
 from raftlab.scene.kinds import KINDS
 from raftlab.scene.reach import has_majority, runs
 from raftlab.scene.story.beat import Beat
+from raftlab.scene.story.clients import Clients
+from raftlab.scene.story.disks import Disks
 from raftlab.scene.story.elections import Elections
 from raftlab.scene.story.entries import Entries
 from raftlab.scene.story.faults import Faults
 from raftlab.scene.story.found.beats import found_beats, is_found
+from raftlab.scene.story.invariants import Invariants
 from raftlab.scene.story.lines import WRITTEN, add_lines, follow
+from raftlab.scene.story.members import Members
 from raftlab.scene.story.mistakes import add_timing_mistake
-from raftlab.scene.story.others import Clients, Members, Others
 from raftlab.scene.story.status import no_majority, rival_leaders, status, why_it_leads, why_logs_differ
 from raftlab.scene.story.walk import Commits, Walk
 from raftlab.scene.story.weights import heaviest, lift_causes, weigh
@@ -73,7 +76,7 @@ def recite(timeline: Timeline, lines: Sequence[StoryLine]) -> Story:
         ScenarioError: A line names a beat that doesn't exist, or its `check` is false.
     """
     found, walk, cluster, end = _find(timeline, 0, len(timeline))
-    found.append(Beat("stays", end, timeline.time_of(end), weight=99, text=status(cluster)))
+    found.append(Beat("stays", end, timeline.time_of(end), weight=99, draft_sentence=status(cluster)))
     return Story(_written(follow(found, lines, timeline), cluster), walk.commits)
 
 
@@ -131,7 +134,15 @@ def tell(
     if not rival_leaders(cluster) and (damage := damage_in(timeline, end)) is not None:
         (text, because), is_summary = _damage_words(timeline, found, damage, end), False
     found.append(
-        Beat("stays", end, timeline.time_of(end), weight=99, text=text, because=because, is_summary=is_summary)
+        Beat(
+            "stays",
+            end,
+            timeline.time_of(end),
+            weight=99,
+            draft_sentence=text,
+            draft_reason=because,
+            is_summary=is_summary,
+        )
     )
     if lines:
         found = add_lines(found, lines, timeline)
@@ -164,7 +175,7 @@ def _damage_words(timeline: Timeline, found: list[Beat], damage: int, end: int) 
     """Return the sentence and the reason for the last beat of a run that breaks a guarantee."""
     broken = timeline.event(damage)
     assert isinstance(broken, e.InvariantBroken)
-    texts = (it.text for it in found if it.is_about("broken") and it.position == damage)
+    texts = (it.draft_sentence for it in found if it.is_about("broken") and it.position == damage)
     what = next(texts, tr("{sentence}.", sentence=shown(broken.text)))
     verdict = tr("This run breaks {invariant}.", invariant=shown(broken.invariant))
     if broken.invariant == "Liveness" or timeline.header.scenario == RANDOM_RUN:  # An earlier beat has the details.
@@ -183,7 +194,7 @@ def _whole_elections(found: list[Beat], kept: list[Beat]) -> list[Beat]:
     anchors = [it for it in kept if it.is_about("elect.start", "elect.win")]
     behind: dict[str, Beat] = {}
     for beat in found:
-        if beat.refusal == "log":
+        if beat.refusal_reason == "log":
             behind[beat.node] = beat
         elif beat.is_about("elect.win"):
             anchors += behind.values() if beat in kept else []
@@ -198,6 +209,7 @@ def _without_repeated_elections(beats: list[Beat]) -> list[Beat]:
     starts, failures = ("elect.start", "elect.two", "elect.again"), ("elect.lost", "elect.split")
     parts = (*starts, *failures, "elect.no", "elect.pair", "elect.votes")
     tail = list(takewhile(lambda it: it.is_about(*parts), reversed(beats[:-1])))[::-1]
+    # `repeats` has the beats after the first failure.
     repeats = list(dropwhile(lambda it: not it.is_about(*failures), tail))[1:]
     last_start = [it for it in repeats if it.is_about(*starts)][-1:]
     return [*beats[: -1 - len(repeats)], *last_start, beats[-1]] if last_start else beats
@@ -216,7 +228,7 @@ def _explain_terms(beats: list[Beat], timeline: Timeline) -> list[Beat]:
         elif number == 0:
             win.reason = sentences(win.reason, tr("A term is the number of an election period."))
     for beat in beats:
-        if beat.refusal == "log":
+        if beat.refusal_reason == "log":
             beat.reason = tr("{node}'s log is behind. A high term isn't enough to get a vote.", node=beat.node)
     return beats
 
@@ -257,7 +269,7 @@ def _find(timeline: Timeline, start: int, stop: int) -> tuple[list[Beat], Walk, 
     end = stop - 1
     if "roles" in timeline.header.knows:
         handlers: dict[type[e.Event], list[Any]] = defaultdict(list)
-        for observer in (faults, elections, Entries(walk), changes, Clients(walk), Others(walk)):
+        for observer in (faults, elections, Entries(walk), changes, Clients(walk), Disks(walk), Invariants(walk)):
             for kind, handler in observer.handlers.items():
                 handlers[kind].append(handler)
         walk.run(handlers, faults.tick)
@@ -290,16 +302,19 @@ def _without_roles(walk: Walk) -> None:
         nonlocal last
         voters = votes[event.term, event.candidate]
         voters.append(str(event.node))
-        n = len(walk.cluster.nodes)
-        if len(voters) == majority(n):
-            walk.note("elect.seen", node=event.candidate, term=event.term, yes=len(voters), n=n, voters=voters)
+        total = len(walk.cluster.nodes)
+        if len(voters) == majority(total):
+            text = tr("{votes} of {total} nodes vote for {node} in term {term}.")
+            text = text.format(votes=len(voters), total=total, node=event.candidate, term=event.term)
+            walk.note("elect.seen", node=event.candidate, term=event.term, voters=voters, draft_sentence=text)
             last = None
 
     def commit(event: e.CommitAdvanced) -> None:
         nonlocal last, committed
         if event.index is UNKNOWN or event.index <= committed:
             return
-        last = last or walk.note("entry.seen", first=committed + 1, index=event.index)
+        # Commits with no election between them share one beat.
+        last = last or walk.note("entry.seen", first_index=committed + 1, index=event.index)
         last.index = committed = event.index
         last.position, last.at_us = walk.position, walk.now_us
 
@@ -335,7 +350,7 @@ def _merge_unrest(found: list[Beat], actions: Sequence[int]) -> list[Beat]:
             or not beat.is_about("elect.", "down.", "entry.", "log.", "pre.")
         ]
         seconds = max(1, round((last.at_us - first.at_us) / 1e6))
-        found.append(replace(last, kind="elect.many", reason="", count=len(wins) - 2, time=seconds))
+        found.append(replace(last, kind="elect.many", reason="", count=len(wins) - 2, seconds=seconds))
     return sorted(found, key=lambda beat: beat.position)
 
 
@@ -345,16 +360,16 @@ def _written(beats: list[Beat], cluster: Cluster) -> list[Beat]:
     reasons: set[str] = set()
     won = {(it.node, it.term) for it in beats if it.is_about("elect.win")}
     lost = [it for it in beats if it.is_about("elect.start") and (it.node, it.term) not in won]
-    texts = [it.text for it in lost]
+    texts = [it.draft_sentence for it in lost]
     for beat, text in zip(lost, texts, strict=True):
         if texts.count(text) > 1 and not beat.sentence:  # Only the term shows that these are different elections.
             named = tr("{node} asks for votes in term {term}.", node=beat.node, term=beat.term)
-            beat.text, beat.without_term = named, text
+            beat.draft_sentence, beat.without_term = named, text
     for beat in beats:
         if beat.is_about("entry.commit"):
             beat.has_shown_confirmations = beat.index in confirmed
         if beat.is_about("elect.again"):
-            beat.text = _times(beat, beats)
+            beat.draft_sentence = _times(beat, beats)
         if beat.definition.sentence and not beat.sentence:
             _write(beat, cluster)
             if beat.reason in reasons:
@@ -370,9 +385,9 @@ def _times(again: Beat, beats: list[Beat]) -> str:
     If the node has tried several times since its last beat, say "again and again".
     """
     node = again.node
-    own = [beat.position for beat in beats if beat.is_about("elect.") and node in (beat.node, *beat.candidates)]
+    own = [beat.position for beat in beats if beat.is_about("elect.") and node in (beat.node, *beat.votes_by_candidate)]
     since = max((position for position in own if position < again.position), default=0)
-    more = sum(since < position <= again.position for position in again.tries)
+    more = sum(since < position <= again.position for position in again.election_positions)
     return (
         tr("{node} asks for votes again and again.", node=node)
         if more > 1
@@ -383,7 +398,7 @@ def _times(again: Beat, beats: list[Beat]) -> str:
 def _write(beat: Beat, cluster: Cluster) -> None:
     kind = beat.definition
     sentence, reason = kind.sentence, kind.reason
-    if kind.one_entry and beat.index == beat.first:
+    if kind.one_entry and beat.index == beat.first_index:
         sentence, reason = kind.one_entry, ""
     if len(beat.nodes) > 1:
         sentence = kind.several or sentence
@@ -395,7 +410,7 @@ def _write(beat: Beat, cluster: Cluster) -> None:
     beat.sentence = as_sentence(tight(beat.fill(sentence)))
     # A reason that relies on a rule can be false when a rule is off.
     unsure = bool(cluster.off) and beat.is_about(*_BY_RULES)
-    if beat.reason or unsure or beat.yes is UNKNOWN:
+    if beat.reason or unsure or beat.has_unknown_votes:
         return
-    if not beat.is_about("entry.commit") or beat.is_enough:
+    if not beat.is_about("entry.commit") or beat.has_majority:
         beat.reason = tight(beat.fill(reason).strip())

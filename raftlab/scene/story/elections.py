@@ -44,13 +44,19 @@ _ANSWERS_TO_A_LEADER: Final = (AppendEntriesReply, HeartbeatReply, InstallSnapsh
 _BY_HAND: Final = tr("We have forced this election.")
 _SPLIT: Final = {
     "": tr("Each candidate needs {need} votes, but has only {yes}."),
-    "old": tr("Each candidate has votes from {yes} of {n} old voters. That is too few."),
-    "new": tr("Each candidate has votes from {yes} of {n} new voters. That is too few."),
+    "old": tr("Each candidate has votes from {yes} of {total} old voters. That is too few."),
+    "new": tr("Each candidate has votes from {yes} of {total} new voters. That is too few."),
 }
 _LOST: Final = {
-    "": (tr("{node} has only {yes} of {n} votes."), tr("It needs {need} votes.")),
-    "old": (tr("{node} has votes from only {yes} of {n} old voters."), tr("It needs votes from {need} old voters.")),
-    "new": (tr("{node} has votes from only {yes} of {n} new voters."), tr("It needs votes from {need} new voters.")),
+    "": (tr("{node} has only {yes} of {total} votes."), tr("It needs {need} votes.")),
+    "old": (
+        tr("{node} has votes from only {yes} of {total} old voters."),
+        tr("It needs votes from {need} old voters."),
+    ),
+    "new": (
+        tr("{node} has votes from only {yes} of {total} new voters."),
+        tr("It needs votes from {need} new voters."),
+    ),
 }
 """These texts describe a lost election. The key is the group of voters in which the candidate has too few votes."""
 
@@ -66,7 +72,10 @@ class Refusal(Struct, frozen=True):
 
 
 class Election(Struct):
-    """One node's attempt to become the leader. `yes` has the nodes that voted for it, and `no` has the refusals."""
+    """One node's attempt to become the leader. `yes` has the nodes that voted for it, and `no` has the refusals.
+
+    `yes` begins with the candidate itself. `cause` is a sentence that says why the election starts.
+    """
 
     node: str
     term: int
@@ -77,8 +86,8 @@ class Election(Struct):
     config: Config
     yes: list[str]
     no: list[Refusal]
-    last_vote: int = 0
-    won: int = 0
+    last_vote: int = 0  # the position at which the candidate counts its last vote, or 0
+    won: int = 0  # the position of the win, or 0
     end_us: int = _NEVER
     is_held: bool = False  # If true, the vote requests still wait for the candidate's disk.
 
@@ -93,6 +102,7 @@ class Elections:
         # For each node, `_starts` has the position of each election that it starts.
         self._starts: dict[str, list[int]] = defaultdict(list)
         self._votes: dict[tuple[str, int], list[e.MessageSent]] = defaultdict(list)  # by candidate and term
+        # `_leads` has each node that has ever led, and the last term in which it won.
         self._leads: dict[str, int] = {
             name: node.current_term for name, node in walk.cluster.nodes.items() if node.role is LEADER
         }
@@ -211,7 +221,7 @@ class Elections:
         elif walk.timeline.header.is_simulation:
             self._win_with_earlier_votes(name)
         else:
-            walk.note("elect.win", node=name, term=self._leads[name], yes=UNKNOWN, voters=[name])
+            walk.note("elect.win", node=name, term=self._leads[name], has_unknown_votes=True, voters=[name])
         walk.situation += 1
 
     def _win_with_earlier_votes(self, name: str) -> None:
@@ -271,7 +281,7 @@ class Elections:
             text = tr(
                 "{name} sees term {term} in {sender}'s message and steps down.", name=name, term=term, sender=sender
             )
-        walk.note(kind, node=name, term=term, by=sender, text=text, request=request)
+        walk.note(kind, node=name, term=term, sender=sender, draft_sentence=text, answered_message=request)
         walk.situation += 1
 
     def _follow_late(self, event: e.BecameFollower) -> None:
@@ -304,7 +314,7 @@ class Elections:
             because = tr("{node} has stopped the leadership transfer.", node=event.node)
             if event.cause is not None and isinstance(self.walk.timeline.event(event.cause), e.TimerFired):
                 because = tr("{node} has waited too long for a new leader.", node=event.node)
-            self.walk.note("transfer.end", node=event.node, because=because)
+            self.walk.note("transfer.end", node=event.node, draft_reason=because)
 
     # -- at the end of the run ------------------------------------------------------------------------------------
 
@@ -377,13 +387,16 @@ class Elections:
         return last.at_us <= first.end_us and last.at_us - first.at_us < close_us
 
     def _nothing_done(self, last: Beat, election: Election) -> bool:
+        """Return whether there is no fault and no repair between a beat and a later election."""
         return not any(last.position < action < election.position for action in self.walk.actions)
 
     def _note(self, kind: str, position: int, election: Election, **facts: Any) -> Beat:
         shared = {
-            "node": election.node, "term": election.term,
-            "needs": need_words(election.config), "is_alone": set(voters_of(election.config)) == {election.node},
-        }  # fmt: skip
+            "node": election.node,
+            "term": election.term,
+            "needed_share": need_words(election.config),
+            "is_alone": set(voters_of(election.config)) == {election.node},
+        }
         return self.walk.note(kind, position, **{**shared, **facts})
 
     def _pre_vote(self, election: Election, tries: dict[str, Beat]) -> None:
@@ -393,17 +406,19 @@ class Elections:
         if later is not None and not later.is_pre_vote:
             self._note("pre.ask", election.position, election)
         elif last is not None and last.is_about("pre.") and last.term == election.term:
-            last.kind = "pre.again"
+            last.kind = "pre.again"  # The beat of the first round now stands for all rounds.
         else:
             tries[election.node] = self._note(
-                "pre.ask", election.position, election, because=_pre_vote_reason(election, self.walk.timeline)
+                "pre.ask", election.position, election, draft_reason=_pre_vote_reason(election, self.walk.timeline)
             )
 
     def _again(self, last: Beat, election: Election) -> Beat:
         """Return the "asks again" beat for a repeated election without a winner. Reuse `last` if it is such a beat."""
         if not last.is_about("elect.again"):
-            last = self._note("elect.again", election.position, election, tries=self._starts[election.node])
-        last.term = election.term
+            last = self._note(
+                "elect.again", election.position, election, election_positions=self._starts[election.node]
+            )
+        last.term = election.term  # The beat moves to the newest of the repeated elections.
         last.position, last.at_us = election.position, election.at_us
         return last
 
@@ -421,9 +436,9 @@ class Elections:
             "elect.two",
             start,
             first,
-            because=because,
+            draft_reason=because,
             who=list_or_count(sorted(it.node for it in group)),
-            candidates=counted,
+            votes_by_candidate=counted,
         )
         with_votes = [it for it in group if len(it.yes) > 1][:2]
         if with_votes:
@@ -439,7 +454,7 @@ class Elections:
                     for it in with_votes
                 )
             )
-            self._note("elect.pair", end, first, text=text, candidates=counted)
+            self._note("elect.pair", end, first, draft_sentence=text, votes_by_candidate=counted)
         no, losers = _refused_for_logs(group)
         end = max([end, *(it.position for it in no)])
         if end + 1 == len(self.walk.timeline):
@@ -463,11 +478,18 @@ class Elections:
                 wait = tr("Each one has voted for itself. None is connected to enough running nodes to win.")
             elif self._is_random(first):
                 wait = tr("Each node waits a random time. The node with the shortest wait starts a new election.")
-            yes, n, title = weakest(first.config, first.yes)
-            text = _SPLIT[title].format(yes=yes, n=n, need=majority(n))
-            split = self._note("elect.split", end + 1, first, text=text, candidates=counted, because=cause or wait)
+            yes, total, title = weakest(first.config, first.yes)
+            text = _SPLIT[title].format(yes=yes, total=total, need=majority(total))
+            split = self._note(
+                "elect.split",
+                end + 1,
+                first,
+                draft_sentence=text,
+                votes_by_candidate=counted,
+                draft_reason=cause or wait,
+            )
             if len(losers) == len(group):  # A "no" in the picture doesn't show which candidate gets it.
-                split.refused, split.compares_logs = tuple(who), True
+                split.refusers, split.compares_logs = tuple(who), True
         else:
             self._lost(end + 1, max(group, key=lambda it: len(it.yes)), cause)
 
@@ -491,7 +513,7 @@ class Elections:
                 nodes=list_or_count(sorted(later)),
             )
         because = sentences(election.cause, goal)
-        start = self._note("elect.start", election.position, election, text=text, because=because)
+        start = self._note("elect.start", election.position, election, draft_sentence=text, draft_reason=because)
         # If a rival won, its beats already show who voted for it. So we skip the refusals of these nodes.
         won = max((rival.won for rival in rivals), default=0)
         names = [rival.node for rival in rivals]
@@ -500,7 +522,7 @@ class Elections:
         is_recording = self.walk.timeline.header.source == OWN_RAFT
         # A recording can lack the lines of some votes.
         if election.won and is_recording and not is_quorum(election.config, election.yes):
-            self._note("elect.win", election.won, election, yes=UNKNOWN, voters=[election.node])
+            self._note("elect.win", election.won, election, has_unknown_votes=True, voters=[election.node])
         elif election.won:
             yes = enough(election.config, election.yes)
             count = count_words(election.config, yes)
@@ -528,15 +550,18 @@ class Elections:
         return ""
 
     def _lost(self, position: int, election: Election, cause: str = "") -> None:
+        """Add the beat in which a candidate has too few votes. `cause` replaces its usual reason."""
         if is_quorum(election.config, election.yes):
             return  # The candidate has enough votes, but perhaps its own vote isn't on disk yet.
-        yes, n, group = weakest(election.config, election.yes)
-        text, needs = (it.format(node=election.node, yes=yes, n=n, need=majority(n)) for it in _LOST[group])
+        yes, total, group = weakest(election.config, election.yes)
+        text, needs = (it.format(node=election.node, yes=yes, total=total, need=majority(total)) for it in _LOST[group])
         then = tr("Later, it can ask again in a new term.")
         if self._is_open(election):
             then = tr("Requests or answers are still on their way.")
-        because = sentences(needs if n > 1 else "", then)
-        lost = self._note("elect.lost", position, election, text=text, because=because, voters=election.yes)
+        because = sentences(needs if total > 1 else "", then)
+        lost = self._note(
+            "elect.lost", position, election, draft_sentence=text, draft_reason=because, voters=election.yes
+        )
         lost.reason = self._missing_votes(election) or cause
 
     def _missing_votes(self, election: Election) -> str:
@@ -580,7 +605,7 @@ class Elections:
             position = max(it.position for it in same)
             detail = "longer" if all(it.is_longer for it in same) else reason
             if because := (same[0].logs if len(who) == 1 else "") or _why_refused(detail, who, election):
-                self._note("elect.no", position, election, **subject(who), because=because, refusal=reason)
+                self._note("elect.no", position, election, **subject(who), draft_reason=because, refusal_reason=reason)
 
 
 def _refused_for_logs(group: list[Election]) -> tuple[list[Refusal], list[str]]:

@@ -33,14 +33,14 @@ if TYPE_CHECKING:
     from raftlab.scene.story.walk import Walk
 
 _OF_NODES: Final = (
-    tr("{needs} nodes are a majority."),
-    tr("{copies} nodes have confirmed entry {index}."),
-    tr("{needs} nodes are enough to commit {what}."),
+    tr("{needed_share} nodes are a majority."),
+    tr("{share} nodes have confirmed entry {index}."),
+    tr("{needed_share} nodes are enough to commit {what}."),
 )
 _OF_VOTERS: Final = (
-    tr("{needs} voters are a majority."),
-    tr("{copies} voters have confirmed entry {index}."),
-    tr("{needs} voters are enough to commit {what}."),
+    tr("{needed_share} voters are a majority."),
+    tr("{share} voters have confirmed entry {index}."),
+    tr("{needed_share} voters are enough to commit {what}."),
 )
 """Learners don't count for a majority. So if a cluster has learners, the sentences say "voters" instead of "nodes"."""
 
@@ -103,8 +103,8 @@ class Entries:
         if drop is None or not drop.is_about("log.drop") or drop.at_us != walk.now_us or node.name in drop.nodes:
             return
         if node.leader == drop.node and [it.index for it in entries] == [drop.index]:
-            drop.only_store.append(node.name)
-            drop.position = walk.position
+            drop.also_storing.append(node.name)
+            drop.position = walk.position  # The beat's last picture must include this node's new entry.
 
     def _blocked(self, leader: Node, entry: Entry) -> None:
         """Add a beat if a leader can't commit its new entry, because it reaches too few voters."""
@@ -119,8 +119,9 @@ class Entries:
         # When the leader sends a new entry, this can add beats about its older entries. They show no new event.
         last = next((it for it in reversed(walk.beats) if not it.is_about("entry.old", "entry.copy")), None)
         if last is not None and last.is_about("entry.wait") and last.node == name:
+            # Several waiting entries in a row share one beat. It moves to the last of them.
             last.entries.append(entry)
-            last.text, last.because = _wait_words(name, last.entries, near, config, parameters)
+            last.draft_sentence, last.draft_reason = _wait_words(name, last.entries, near, config, parameters)
             last.position, last.at_us = walk.position, walk.now_us
         elif not walk.has("entry.wait", node=name, situation=walk.situation):
             others = [other for other in near if other != name]
@@ -134,8 +135,8 @@ class Entries:
                 nodes=others,
                 situation=walk.situation,
                 index=entry.index,
-                text=text,
-                because=because,
+                draft_sentence=text,
+                draft_reason=because,
             )
 
     def _catch_up(self, node: Node) -> None:
@@ -157,16 +158,17 @@ class Entries:
         if sender != leader.name:  # Two different leaders have sent the entries.
             return
         replaced = [beat for beat in walk.noted("log.drop")[-4:] if node.name in beat.nodes]
+        # One entry is normal copying. After a deletion, its beat has already shown the leader's entries.
         if count < 2 or last_index >= missed or any(walk.now_us - beat.at_us < 200_000 for beat in replaced):
             return
         beats = [beat for beat in walk.beats[-3:] if beat.is_about("log.catchup") and beat.node == leader.name]
         if beats:
             _add_node(beats[0], node.name, walk.position)
-            beats[0].counts[node.name] = count
+            beats[0].entries_per_node[node.name] = count
         else:
             walk.note(
-                "log.catchup", node=leader.name, who=node.name, nodes=[node.name], start=start,
-                count=count, counts={node.name: count}, index=node.log.last_index,
+                "log.catchup", node=leader.name, who=node.name, nodes=[node.name], action_start=start,
+                count=count, entries_per_node={node.name: count}, index=node.log.last_index,
             )  # fmt: skip
 
     def commit(self, event: e.CommitAdvanced) -> None:
@@ -176,9 +178,9 @@ class Entries:
         if event.index is UNKNOWN or walk.before.role is not LEADER:
             return
         for beat in [it for it in walk.noted("entry.old") if it.node == leader.name]:
-            if beat.index <= event.index:
+            if beat.index <= event.index:  # The same leader commits the old entry after all.
                 walk.forget(beat)
-        done = [key for key in self._waiting if key[0] <= event.index and leader.log.term_at(key[0]) == key[1]]
+        done = [(at, term) for at, term in self._waiting if at <= event.index and leader.log.term_at(at) == term]
         for key in sorted(done):
             _, entry, position = self._waiting.pop(key)
             # Skip an entry if it is older than the story and is committed together with an entry of a higher term.
@@ -214,13 +216,13 @@ class Entries:
             have = [leader.name, *(it for it in logs if logs[it].term_at(entry.index) == entry.term)]
         others = [name for name in have if name != leader.name]
         facts: dict[str, Any] = {
-            "start": stored_at, "node": leader.name, "what": entry_name(entry), "index": entry.index, "voters": have,
-            "needs": need_words(config), "copies": count_words(config, have), "is_enough": is_quorum(config, have),
-            "is_alone": set(voters) == {leader.name},
+            "action_start": stored_at, "node": leader.name, "what": entry_name(entry), "index": entry.index,
+            "voters": have, "needed_share": need_words(config), "share": count_words(config, have),
+            "has_majority": is_quorum(config, have), "is_alone": set(voters) == {leader.name},
         }  # fmt: skip
         if stored_at < walk.start or walk.has("entry.wait", index=entry.index, node=leader.name):
             # This entry has waited. Its picture continues after the repair, and keeps the earlier confirmations.
-            facts["resumed"] = max([stored_at, *walk.actions[-1:]])
+            facts["resume_position"] = max([stored_at, *walk.actions[-1:]])
         majority, confirmed, can_commit = (it.format(**facts) for it in (_OF_VOTERS if config.learners else _OF_NODES))
         is_own = entry.term == leader.current_term
         near = reached(walk.cluster, leader.name)
@@ -229,10 +231,17 @@ class Entries:
             because = tr("{node} can't reach {nodes} now. But {nodes} had already sent a confirmation.")
             because = because.format(node=leader.name, nodes=list_or_count(gone))
             if not walk.has("entry.commit"):
-                walk.note("entry.commit", **facts, because=because, situation=walk.situation)
+                walk.note("entry.commit", **facts, draft_reason=because, situation=walk.situation)
             elif not any(walk.has(kind, situation=walk.situation) for kind in ("entry.commit", "entry.can")):
                 text = tr("{node} commits {what}.").format(**facts)
-                walk.note("entry.can", **facts, nodes=others, text=text, because=because, situation=walk.situation)
+                walk.note(
+                    "entry.can",
+                    **facts,
+                    nodes=others,
+                    draft_sentence=text,
+                    draft_reason=because,
+                    situation=walk.situation,
+                )
         elif not walk.has("entry.commit"):
             is_sent_at_once = not (walk.cluster.parameters.batch_delay_us or walk.has("entry.wait", index=entry.index))
             if is_own and is_sent_at_once and others and stored_at >= walk.start:
@@ -241,7 +250,7 @@ class Entries:
                 because = sentences(itself, majority)
                 if len(have) > len(enough(config, have)):
                     because = sentences(itself, tr("So the entry has more copies than it needs."), can_commit)
-                walk.note("entry.yes", walk.position - 1, **facts, **subject(others), because=because)
+                walk.note("entry.yes", walk.position - 1, **facts, **subject(others), draft_reason=because)
             because = confirmed
             known = walk.timeline.state(walk.position - 1).nodes[leader.name].commit_index
             older = () if known is UNKNOWN else leader.log.between(max(known + 1, entry.index - 1), entry.index)
@@ -249,7 +258,7 @@ class Entries:
             if with_older:
                 # For an entry of an older term, a majority isn't enough for a commit (5.4.2).
                 because = self._older_commits(leader)
-            walk.note("entry.commit", **facts, because=because, with_older=with_older)
+            walk.note("entry.commit", **facts, draft_reason=because, commits_older=with_older)
             self._last_situation, self._more = walk.situation, None
         elif is_own and (self._last_situation != walk.situation or self._is_users_first(entry, stored_at)):
             because = can_commit
@@ -259,24 +268,26 @@ class Entries:
             confirm = tr_count("{nodes} confirms it.", "{nodes} confirm it.", len(others), nodes=list_or_count(others))
             sends = tr("{leader} sends {entries}.", leader=leader.name, entries=entry_name(entry))
             text = sentences(sends, confirm if others else tr("A majority confirms it."))
-            walk.note("entry.can", **facts, nodes=others, text=text, because=because)
+            walk.note("entry.can", **facts, nodes=others, draft_sentence=text, draft_reason=because)
             self._last_situation, self._more = walk.situation, None
         elif not is_own:
             return  # An entry of an older term isn't committed "in the same way" (5.4.2).
         elif self._more is not None:
             self._more.count, self._more.index = self._more.count + 1, entry.index
-            self._more.text = tr("The leader commits {count} more entries in the same way.", count=self._more.count)
+            self._more.draft_sentence = tr(
+                "The leader commits {count} more entries in the same way.", count=self._more.count
+            )
             self._more.position, self._more.at_us = walk.position, walk.now_us
         else:
             self._more = walk.note(
-                "entry.more", count=1, text=tr("{node} commits {what}, too.").format(**facts), **facts
+                "entry.more", count=1, draft_sentence=tr("{node} commits {what}, too.").format(**facts), **facts
             )
 
     def _is_users_first(self, entry: Entry, stored_at: int) -> bool:
         """Return whether this is the user's new entry, and all commit beats so far are about entries before it."""
         walk = self.walk
         commits = [*walk.noted("entry.commit"), *walk.noted("entry.can")]
-        if stored_at < walk.start or any(it.start >= walk.start for it in commits):
+        if stored_at < walk.start or any(it.action_start >= walk.start for it in commits):
             return False
         asked = (walk.timeline.event(at) for at in walk.timeline.postings("ClientAsked") if walk.start <= at)
         return any(isinstance(it, e.ClientAsked) and (it.client, it.text) == ("you", entry.text) for it in asked)
@@ -316,10 +327,10 @@ class Entries:
                 name for name, log in logs.items() if log.last_index is not UNKNOWN and log.term_at(index) == entry.term
             ]
             stored_at, term, sent = self._stored.get(event.peer, (0, 0, ()))
-            dropped = any(event.peer in it.nodes and it.index <= index for it in walk.noted("log.drop"))
-            dropped |= any(it.start <= stored_at <= it.position for it in walk.noted("log.drop"))
-            dropped |= any(it.start <= stored_at <= it.position for it in walk.noted("log.catchup"))
-            if term == leader.current_term and not dropped:  # Another beat already shows the entry's arrival.
+            is_shown = any(event.peer in it.nodes and it.index <= index for it in walk.noted("log.drop"))
+            is_shown |= any(it.action_start <= stored_at <= it.position for it in walk.noted("log.drop"))
+            is_shown |= any(it.action_start <= stored_at <= it.position for it in walk.noted("log.catchup"))
+            if term == leader.current_term and not is_shown:  # Show the entry's arrival only once.
                 what = indices(sent[0].index, sent[-1].index) if len(sent) > 3 else listed(map(entry_name, sent))
                 # Other nodes can get the same entries, with no beat in between.
                 last = max((it.position for it in walk.beats), default=0)
@@ -327,7 +338,8 @@ class Entries:
                 stores[event.peer] = stored_at
                 walk.note(
                     "entry.copy", max(stores.values()), node=leader.name, who=list_or_count(sorted(stores)),
-                    nodes=sorted(stores), start=min(stores.values()), what=what, index=index, term=leader.current_term,
+                    nodes=sorted(stores), action_start=min(stores.values()), what=what, index=index,
+                    term=leader.current_term,
                 )  # fmt: skip
             first = tr("First, a majority must store an entry of {leader}'s own term.", leader=leader.name)
             because = sentences(tr("Entry {index} is from term {term}.", index=index, term=entry.term), first)
@@ -346,7 +358,8 @@ class Entries:
                 text = tr("{copies} voters have {what}. It is still not committed.")
             walk.note(
                 "entry.old", node=leader.name, index=index, voters=have, term=leader.current_term,
-                entry_term=entry.term, because=because, text=text.format(what=entry_name(entry), copies=copies),
+                entry_term=entry.term, draft_reason=because,
+                draft_sentence=text.format(what=entry_name(entry), copies=copies),
             )  # fmt: skip
 
     def _can_be_replaced(self, entry: Entry, config: Config) -> bool:
@@ -407,8 +420,8 @@ class Entries:
             because = sentences(was, tr("But {leader} has another copy of {what}.", leader=leader, what=copies))
         crossed_out = tuple((it.index, it.term) for it in deleted if it.kind in ("normal", "config"))
         beat = walk.note(
-            "log.drop", who=name, nodes=[name], what=what, because=because, node=leader, start=walk.position,
-            index=event.from_index, lost=crossed_out, was_committed=is_committed,
+            "log.drop", who=name, nodes=[name], what=what, draft_reason=because, node=leader,
+            action_start=walk.position, index=event.from_index, deleted=crossed_out, was_committed=is_committed,
         )  # fmt: skip
         if walk.cluster.off:  # Perhaps there are two leaders. So say only whether the entries were committed.
             beat.reason = was
@@ -450,8 +463,8 @@ def _wait_words(
         text = tr(
             "{leader} sends {what}, but only {nodes} can answer.", leader=leader, what=what, nodes=list_or_count(others)
         )
-    count, n, group = weakest(config, near)
-    share = share_in_words(count, n, group or ("voters" if config.learners else "nodes"))
+    count, total, group = weakest(config, near)
+    share = share_in_words(count, total, group or ("voters" if config.learners else "nodes"))
     if len(entries) == 1:
         because = tr_count(
             "{share} is not a majority, so {leader} can't commit it.",

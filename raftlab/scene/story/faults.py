@@ -69,8 +69,9 @@ class Faults:
 
     def __init__(self, walk: Walk) -> None:
         self.walk = walk
+        # `_now` has the collected events, each with the role that its node had before.
         self._now: list[tuple[e.Event, Role | None]] = []
-        self._first = self._last = 0
+        self._first = self._last = 0  # the positions of the first and the last of these events
         self._config = configuration(walk.cluster)
         self._unstarted = {name for name, node in walk.cluster.nodes.items() if node.never_ran}
         kinds = (*_DONE_TO_NODES, e.ClockChanged, e.DiskChanged)
@@ -127,7 +128,7 @@ class Faults:
         if not texts:
             return
         text = sentences(*texts)
-        if cells(text) > 57 and len(texts) > 1:
+        if cells(text) > 57 and len(texts) > 1:  # The line is too long, so its last sentence becomes the reason.
             text, because = sentences(*texts[:-1]), texts[-1]
         who = [str(event.node) for event, _ in now if event.node and not isinstance(event, e.LinkChanged)]
         back = not links and all(isinstance(event, _BACK) for event, _ in now)
@@ -135,12 +136,12 @@ class Faults:
         self.walk.note(
             "fault",
             self._first,
-            text=text,
-            because=because,
-            affected=who,
-            network=bool(links),
-            back=back,
-            last=self._last,
+            draft_sentence=text,
+            draft_reason=because,
+            affected_nodes=who,
+            changes_links=bool(links),
+            is_return=back,
+            action_end=self._last,
         )
         self.walk.situation += 1
 
@@ -295,14 +296,15 @@ class Faults:
             ), reason
         live = [name for name in cluster.nodes if runs(cluster, name)]
         near = {name: [it for it in live if it != name and not loses_all(cluster.link(name, it))] for name in live}
-        most, n = max(map(len, near.values()), default=0), len(members(cluster))
+        most, total = max(map(len, near.values()), default=0), len(members(cluster))
+        # The nodes in `best` still reach the highest number of other nodes.
         best = [name for name in live if len(near[name]) == most]
         if len(best) == len(live) and 1 < most < len(live) - 1:
             return tr("Now each node can reach only {most} other nodes.", most=most), tr(
-                "If you include the node itself, that is {most} of {total} nodes.", most=most + 1, total=n
+                "If you include the node itself, that is {most} of {total} nodes.", most=most + 1, total=total
             )
         if len(best) < len(live) / 2 and most > 1:
-            result = _only(best, near[best[0]], n)
+            result = _only(best, near[best[0]], total)
             return (_on_links(new, "cut"), result) if len(new) == 2 else (result, "")
         return _on_links(new, "cut"), ""
 
@@ -363,10 +365,10 @@ class Faults:
         else:
             return
         last = self.walk.beats[-1] if self.walk.beats else None
-        if last is None or last.at_us != event.at_us or last.change != what:
-            last = self.walk.note("link", change=what)
+        if last is None or last.at_us != event.at_us or last.link_change != what:
+            last = self.walk.note("link", link_change=what)
         last.links.append((event.source, event.target))
-        last.text = _on_links(last.links, *what)
+        last.draft_sentence = _on_links(last.links, *what)
 
 
 def _done_to(kind: type[e.Event], who: list[str]) -> str:
@@ -515,8 +517,10 @@ def _who_is_left(cluster: Cluster, config: Config, more: bool) -> str:
                 voters=list_or_count(voters_of(own)),
             )
             return sentences(known, tr("{count} nodes are a majority.", count=count_words(own, who)))
-    left, n, group = weakest(config, live)
-    share = share_in_words(left, n, group or ("voters" if n < len(cluster.nodes) or config.learners else "nodes"))
+    left, total, group = weakest(config, live)
+    share = share_in_words(
+        left, total, group or ("voters" if total < len(cluster.nodes) or config.learners else "nodes")
+    )
     running = tr_count("{share} still runs.", "{share} still run.", left, share=share)
     if more:
         running = tr_count("{share} runs now.", "{share} run now.", left, share=share)
@@ -531,7 +535,7 @@ def _who_is_left(cluster: Cluster, config: Config, more: bool) -> str:
     if group:
         return tr("A majority of the old voters and a majority of the new voters still run.")
     side = next(part for part in parts if is_quorum(config, part))
-    if len(parts) > 1 and n > 1 and not any(loses_all(cluster.link(*ends)) for ends in permutations(side, 2)):
+    if len(parts) > 1 and total > 1 and not any(loses_all(cluster.link(*ends)) for ends in permutations(side, 2)):
         return tr(
             "{nodes} can reach each other. They are a majority.",
             nodes=list_or_count([name for name in side if name in live], 5),

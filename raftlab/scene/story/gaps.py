@@ -146,6 +146,7 @@ def name_skipped_elections(timeline: Timeline, beats: list[Beat], action: int) -
     shown_term = max(it.current_term for it in timeline.state(action).nodes.values())
     for beat in (it for it in beats if it.is_about("elect.")):
         term = beat.term
+        # The terms `first` to `last` have had no beat and no winner.
         first, last = max([shown_term, *(it for it in won if it < term)]) + 1, term - 1
         losers = {str(timeline.event(at).node) for at, it in tries if first <= it <= last and at < beat.position}
         if losers and beat.is_about("elect.start", "elect.two", "elect.win"):
@@ -354,7 +355,7 @@ def _why_this_term(timeline: Timeline, beat: Beat, won: int) -> str:
     failed = tr_count("Nobody has won term {terms}.", "Nobody has won terms {terms}.", len(terms), terms=listed(terms))
     if len(terms) > 3:
         failed = tr("Nobody has won terms {first} to {last}.", first=terms[0], last=terms[-1])
-    text = tr("In term {term}, a candidate again needs {needs} votes.", term=term, needs=beat.needs)
+    text = tr("In term {term}, a candidate again needs {needs} votes.", term=term, needs=beat.needed_share)
     return sentences(failed, _own_list(cluster, node) or text)
 
 
@@ -375,7 +376,7 @@ def _own_list(cluster: Cluster, node: str) -> str:
 
 def _former_voter(timeline: Timeline, beat: Beat) -> str:
     """If a leader steps down because of a node that is a voter only in its own list, say so. Otherwise return ""."""
-    cluster, leader, node = timeline.state(beat.position), beat.node, beat.by
+    cluster, leader, node = timeline.state(beat.position), beat.node, beat.sender
     if node and node in {*voters_of(config_of(cluster, node))} - {*voters_of(config_of(cluster, leader))}:
         return tr("{node} is a voter in its own list, but not in {leader}'s list.", node=node, leader=leader)
     return ""
@@ -404,7 +405,7 @@ def _why_it_wins(timeline: Timeline, beat: Beat, won: int) -> str:
 def _left_waiting(timeline: Timeline, before: int, beat: Beat) -> str:
     """If a leader crashes or steps down in this beat, say what follows for the first person who waits."""
     cluster = timeline.state(beat.position)
-    gone = [it for it in beat.affected if not runs(cluster, it)] if beat.is_about("fault") else [beat.node]
+    gone = [it for it in beat.affected_nodes if not runs(cluster, it)] if beat.is_about("fault") else [beat.node]
     for node in timeline.state(before).leaders():
         readers = [it.client for it in node.reads.values() if is_person(it.client)]
         if readers and node.name in gone and not (beat.is_about("fault") and cluster.nodes[node.name].reads):

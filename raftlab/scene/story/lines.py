@@ -81,20 +81,20 @@ def follow(found: Sequence[Beat], lines: Sequence[StoryLine], timeline: Timeline
             place = _next_message(timeline, line.message, max(position + 1, timeline.index_at(after - 1) + 1))
             beat = Beat("message", place, timeline.time_of(place))
             if line.timers:  # Heartbeats arrive together. The picture must show all restarted timers.
-                beat.last = timeline.index_at(beat.at_us)
+                beat.action_end = timeline.index_at(beat.at_us)
             if line.on_its_way:
                 before = timeline.index_at(beat.at_us - 1)
-                beat = Beat("own", before, timeline.time_of(before), arrival=place)
+                beat = Beat("own", before, timeline.time_of(before), coming_position=place)
         elif line.at_us is not None:
             place = timeline.index_at(after)
             beat = Beat("own", place, timeline.time_of(place), shows_reach=line.bars)
         else:
             place = max(0, position)
-            beat = Beat("own", place, timeline.time_of(place), of=last)
+            beat = Beat("own", place, timeline.time_of(place), picture_of=last)
         position = beat.position
         if line.ask:
             question = Question(tuple(map(tr, line.options)), line.right - 1, tr(line.because))
-            beat = Beat("ask", beat.position, beat.at_us, tr(line.ask), question=question, of=beat)
+            beat = Beat("ask", beat.position, beat.at_us, tr(line.ask), question=question, picture_of=beat)
         elif line.say:
             beat.sentence, beat.reason = tr(line.say), tr(line.why)
         elif line.why:

@@ -59,15 +59,15 @@ def add_mistakes(steps: list[NodeStep], beats: list[Beat]) -> None:
     off = steps[0].timeline.header.modified if steps else ()
     for variant in [it for it in _VARIANTS if it in off]:
         for step, (right, correct) in _wrong_steps(steps, off, variant).items():
-            own = [it for it in beats if it.start <= step.start <= it.position]
+            own = [it for it in beats if it.action_start <= step.start <= it.position]
             # Show the mistake before the beats that follow from it.
             place = next((beats.index(it) + 1 for it in own if _is_wrong(it, step, correct)), len(beats))
             cause = (own or [step.beat("")])[-1 if _applies_twice(step) else 0]  # Applying comes after the commit.
             mistake = _beat(cause, step.name, _mistake(step, right, correct), variant)
-            mistake.start = step.start
+            mistake.action_start = step.start
             beats.insert(place, mistake)
     for first, second in pairwise([it for it in beats if it.is_about("found.mistake")]):
-        if first.start == second.start:
+        if first.action_start == second.action_start:
             second.sentence = tr("In the same step, {name} breaks another rule.", name=second.node)
 
 

@@ -53,5 +53,5 @@ class NodeStep:
     def beat(self, sentence: str, *notes: str, kind: str = "found", **facts: Any) -> Beat:
         """Return a beat about this step. Later, `found.beats` builds its reason from the `notes`."""
         beat = Beat(kind, self.last, self.at_us, tight(sentence), weight=99, **facts)
-        beat.node, beat.start, beat.notes = self.name, self.start, list(notes)
+        beat.node, beat.action_start, beat.notes = self.name, self.start, list(notes)
         return beat

@@ -62,7 +62,7 @@ def weigh(found: list[Beat], about: tuple[str, ...], *, has_setup: bool) -> None
                     seen[other] = 0
                 elif other != "fault":
                     seen[other] = min(1, seen[other])
-            if beat.back:
+            if beat.is_return:
                 beat.weight = max(ENOUGH, beat.weight - _REPAIR)
         if beat.was_committed:
             beat.weight = WRITTEN - 1  # A story must never leave out the loss of a committed entry.
@@ -84,11 +84,11 @@ def lift_causes(found: list[Beat]) -> None:
         faults = [it for it in all_faults if it.position < beat.position]
         earlier = [it for it in reversed(found) if it.position < beat.position]
         node, nodes = beat.node, set(beat.nodes)
-        causes = [[it for it in faults if it.back and node in it.affected]]
+        causes = [[it for it in faults if it.is_return and node in it.affected_nodes]]
         if beat.is_about("entry.wait", "entry.old", "log.", "read.", "snap.send", "conf."):
             causes.append([it for it in earlier if it.is_about("elect.win", "elect.many") and it.node == node])
         if beat.is_about("log.", "snap.send"):
-            causes.append([it for it in faults if it.network or nodes & set(it.affected)])
+            causes.append([it for it in faults if it.changes_links or nodes & set(it.affected_nodes)])
         if beat.is_about("read.no", "read.answer"):
             asked = [it for it in earlier if it.is_about("read.ask") and it.key == beat.key]
             # The client may have asked another node, which has forwarded the read.

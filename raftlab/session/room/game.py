@@ -89,16 +89,17 @@ class Game:
 
     def __init__(self, secrets: Sequence[str]) -> None:
         self._secrets, self.welcome = list(secrets), _WELCOME
+        # `_defined_at` has the experiment and the beat at which the player first saw each word's definition.
         self._defined_at: dict[str, tuple[Experiment, int]] = {}
         self._begin()
 
     def _begin(self) -> None:
         self._secret = self._secrets.pop(0)
         self._secrets.append(self._secret)
-        self._results: dict[Experiment, str] = {}
-        self._wrong: set[str] = set()
-        self._bad_run: SecretRun | None = None
-        self._own_run: SecretRun | None = None
+        self._results: dict[Experiment, str] = {}  # the guarantee that each finished experiment has broken, or ""
+        self._wrong: set[str] = set()  # the wrong guesses
+        self._bad_run: SecretRun | None = None  # the last run that has broken a guarantee
+        self._own_run: SecretRun | None = None  # The player has left this run, and can go on with it.
         self._hints, self._is_won = 0, False
         self._try(_OWN)
         self._show(self._experiments)
@@ -115,7 +116,7 @@ class Game:
     def saved(self) -> str:
         """Return the secret, the finished experiments and the wrong guesses. Return "" after a win.
 
-        A second line has the player's own experiment.
+        For example, "vote-twice 1 3 read-at-once". A second line has the player's own experiment, as JSON.
         """
         numbers = [str(number) for number, it in enumerate(content().experiments, 1) if it in self._results]
         saved = " ".join([self._secret, *numbers, *sorted(self._wrong)])
@@ -236,6 +237,7 @@ class Game:
         return _experiment_for(self._secret)[1].symptom or content().symptoms[content().rules[self._secret].protects]
 
     def _hint(self) -> None:
+        """Show the next of four hints. Skip the hints that the player knows. After the last one, start again."""
         number, experiment = _experiment_for(self._secret)
         guarantee = content().rules[self._secret].protects
         symptom = self._symptom()
@@ -390,7 +392,7 @@ class Game:
         # The actions disappear only when the player can see why.
         is_explained = experiment is _OWN or is_last(player) or any(it < player.beat for it in experiment.surprises)
         can_act = not (self.run.broken and is_explained)
-        panel = Panel("running", _numbered(experiment), text, note=experiment.about * can_act, can_act=can_act)
+        panel = Panel("running", _numbered(experiment), text, note=experiment.about if can_act else "", can_act=can_act)
         is_over = self.run.broken or (left == [] and not self.run.is_paused)
         if not (has_ended(player) if is_over else is_last(player)) or caption_waits(player):
             # The result soon replaces the note of the last picture. Nobody could read a definition there.

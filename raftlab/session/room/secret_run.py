@@ -146,7 +146,7 @@ class SecretRun:
             # break-raft.yaml has one note for each beat after the first problem.
             beats.insert(len(beats) - len(experiment.damage_notes), first)
         for beat in beats:  # The reason says what the receivers do, so it must not appear before the messages arrive.
-            beat.reason_waits = bool(beat.arrivals)
+            beat.reason_waits = bool(beat.arrival_positions)
         show = Show(timeline, beats=beats)
         show.add_detail(_for_players)
         if self.shows_damage:
@@ -203,9 +203,9 @@ def _problem_beat(timeline: Timeline, position: int, event: InvariantBroken) -> 
         beat.sentence, beat.reason = beat.reason, _NEVER_HAPPENS
         leader = cluster.leader()
         right = {it.text for it in leader.log.between(1, leader.log.last_index)} if leader else set()
-        beat.marked = Marks(commands=tuple(it for it in _commands_at(cluster, beat.lit) if it not in right))
+        beat.marked = Marks(commands=tuple(it for it in _commands_at(cluster, beat.lit_index) if it not in right))
     elif event.invariant == DIFFERENT_DATA:
-        index = beat.lit
+        index = beat.lit_index
         beat.marked = Marks(
             entries=tuple((it.name, index) for it in cluster.nodes.values() if it.commit_index >= index)
         )
@@ -225,7 +225,8 @@ def _on_its_way(timeline: Timeline, beat: Beat) -> Iterator[Beat]:
 
     The picture of `beat` then highlights this different entry.
     """
-    if beat.arrivals != [start := beat.start]:
+    start = beat.action_start
+    if beat.arrival_positions != [start]:  # The beat must show exactly one message.
         return
     event = timeline.event(start)
     if not isinstance(event, MessageReceived) or not isinstance(message := event.message, AppendEntries):
@@ -236,20 +237,20 @@ def _on_its_way(timeline: Timeline, beat: Beat) -> Iterator[Beat]:
     if timeline.state(start - 1).nodes[name].log.term_at(check.index) in (None, check.term):
         return
     flight, entry = replace(look_of(message, event.sender, name).flight, stays=True), message.entries[0]
-    beat.compared = check.index
+    beat.lit_index = check.index
     if any(isinstance(it, AppendRefused) and it.reason == "log" for it in timeline.events(start, beat.position + 1)):
         beat.check = replace(check, matches=False)
     what = tr("the empty entry") if entry.kind == "noop" else f"`{shortened(entry.text)}`"
     own = partial(Beat, "own", start - 1, beat.at_us)
     yield own(
-        on_its_way=flight,
+        waiting_flight=flight,
         sentence=tr("{leader}'s message is on its way to {name}.", leader=event.sender, name=name),
         reason=tr("The message says: “Store {entry} as entry {index}.”", entry=what, index=entry.index),
     )
     yield own(
-        on_its_way=flight,
+        waiting_flight=flight,
         check=check,
-        lit=check.index,
+        lit_index=check.index,
         sentence=tr("The message also asks: “Is your entry {index} from term {term}, like mine?”").format(
             index=check.index, term=check.term
         ),
@@ -306,10 +307,10 @@ def _stop_note(command: AnyCommand, timeline: Timeline, start: int, stop: int) -
 
 
 def _for_players(act: Act, beat: Beat, timeline: Timeline) -> Act:
-    """Return the act with its own bars, check and message."""
+    """Return the act in the game's look, with the beat's own bars, check and highlight."""
     end = replace(act.end, bars=beat.bars or act.end.bars, check=beat.check)
     # A highlight helps only if the caption picks one of several entries.
-    lit = (beat.compared or beat.lit) if any(len(it.log) > 1 for it in end.rows) else 0
+    lit = beat.lit_index if any(len(it.log) > 1 for it in end.rows) else 0
     end = replace(end, lit=lit)
     flights = act.flights
     if not end.bars:  # A confirmation has its sender's name only so that it can land in a bar.
@@ -423,10 +424,11 @@ def _votes(row: Row, timeline: Timeline, position: int) -> str:
 
 def _refusals(timeline: Timeline, beat: Beat) -> Iterator[tuple[str, str]]:
     """Yield each node that refuses to vote when a message of the beat arrives, and the label of its answer."""
-    for start in beat.arrivals:
-        for at, it in takewhile(lambda it: not it[1].starts_step, enumerate(timeline.events(start + 1), start + 1)):
-            if isinstance(it, VoteRefused):
-                yield str(it.node), refusal_words(it, timeline.state(at))
+    for start in beat.arrival_positions:
+        rest_of_step = takewhile(lambda event: not event.starts_step, timeline.events(start + 1))
+        for at, event in enumerate(rest_of_step, start + 1):
+            if isinstance(event, VoteRefused):
+                yield str(event.node), refusal_words(event, timeline.state(at))
 
 
 def _beat(lane: Lane, sentence: str, reason: str = "", client_waits_at: str = "") -> Beat:

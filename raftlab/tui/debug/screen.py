@@ -91,27 +91,27 @@ class DebugScreen(Screen[None]):
         timeline = session.timeline
         broken = {it.position for it in opened.broken} if opened is not None else ()
         self.session = session
-        self.seen = len(timeline)
+        self.seen = len(timeline)  # The trace had this many events when the screen last took it.
         self.event_index = EventIndex(timeline)
         self.workbench = Workbench(timeline, timeline.header.nodes, broken, notes)
         self.playing = Playing(self, session, self.show_frame)
         self._frames = 0
         self.searches = Searches(self)
         self.breaks, self.watches, self.notes = Breaks(self), Watches(self), Notes(self)
-        self.front = "why"
+        self.front = "why"  # the name of the open tab
         self._opened, self._title = opened, title or session.lane.title
         self._following = following
         self._follow = None if following is None else Follow(self, following)
         self._run: DiagnosedRun | None = None
-        self._asked: set[str] = set()
+        self._asked: set[str] = set()  # The user has opened these tabs.
         self._listing: Listing | None = None
-        self._level = 0
-        self._node: str | None = None
+        self._level = 0  # the place of the list's filter in `FILTERS`
+        self._node: str | None = None  # The tab "node" stays with this node.
         self._moments: tuple[tuple[object, ...], Moments] | None = None
         self._jumped_from: int | None = None
         self._message = ""
-        self._shown = session.position
-        self._is_settled = False
+        self._shown = session.position  # If the trace file changes, the screen stays at this position.
+        self._is_settled = False  # The work that needs the whole trace, such as the diagnosis, has begun.
         self._wants_end: int | None = None  # The position after the user pressed End during loading.
         self._working: Timer | None = None
         self._slices = 0
@@ -164,7 +164,8 @@ class DebugScreen(Screen[None]):
         if action in ("jump('fault', 1)", "jump('broken', 1)"):
             marks = self.event_index.overview.marks
             is_broken = bool(self._opened and self._opened.broken) or any(it.kind == "broken" for it in marks)
-            return "" if is_broken == ("broken" in action) else None
+            useful = "jump('broken', 1)" if is_broken else "jump('fault', 1)"
+            return "" if action == useful else None
         return ""
 
     def symbols(self) -> Iterator[tuple[str, str]]:

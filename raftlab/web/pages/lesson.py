@@ -57,6 +57,7 @@ class LessonPage(Page):
         )
         self._stages = defaultdict[str, Stage](lambda: Stage(browser, fits=True))
         lessons = [it for group in course() for it in group.lessons]
+        # Numbers count from 1, so a lesson's number is the next lesson's place in the list.
         self._following = next((lessons[it.number] for it in lessons[:-1] if it.name == name), None)
         self._number = next((it.number for it in lessons if it.name == name), None)
         self._needs_keys = any(
@@ -64,15 +65,15 @@ class LessonPage(Page):
             for it in play.words.steps.values()
             for text in (it.text, it.right, *it.hints, *it.wrong.values())
         )
-        self._begun = 0
+        self._begun = 0  # When this number grows, the focus moves to the text.
         self._begin_step()
 
     def _begin_step(self) -> None:
         self._answers = answers_of(self._controls)
         self._acting.close()
         self._begun += 1
-        self._has_moved = False
-        self._jumps = 0
+        self._has_moved = False  # The picture of this step has played an animation.
+        self._jumps = 0  # When this number grows, the focus moves to the task.
 
     def _end(self) -> None:
         self._browser.go(f"#/learn/{self._following.name}" if self._following else "#/learn", ())
@@ -210,6 +211,7 @@ class LessonPage(Page):
                 tr("Try again"), controls.reset, main=True, data_keys="t enter", id="again", data_leaves_reply=True
             )
         elif words := controls.enter_words:
+            # When the unfinished answer changes, the focus moves to this button.
             draft = controls.typed or controls.choice + 1 or None
             yield button(
                 tr('Next lesson') if controls.is_over and self._following else words, self._enter, main=True,

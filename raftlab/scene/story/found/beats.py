@@ -89,7 +89,7 @@ def found_beats(timeline: Timeline, stop: int) -> list[Beat]:
         last = broken_beat(timeline, stop - 1, broken)
         others = {it.invariant for it in findings} - {broken.invariant}
         notes = [tr("The run also breaks “{name}”.", name=shown(it)) for it in GUARANTEES if it in others]
-        last.left_out = [] if is_reach else notes
+        last.printed_notes = [] if is_reach else notes
         beats.append(replace(last, reason=sentences(last.reason, *notes)) if is_reach else last)
     return sorted(beats, key=lambda beat: beat.position)
 
@@ -120,7 +120,7 @@ def _beats_of(steps: list[NodeStep], style: _Style) -> list[Beat]:
     for step in steps:
         _add_step(step, beats, style)
     for beat in beats:
-        missing = beat.missing
+        missing = beat.lost_message_notes
         # Without one of these notes, the story can be false. So keep them all, but say each note only once.
         notes = list(dict.fromkeys(beat.notes))
         if style.shows_missed_leader and beat.misses_leader:
@@ -129,7 +129,7 @@ def _beats_of(steps: list[NodeStep], style: _Style) -> list[Beat]:
         for note in [it for it in (*missing, *votes) if it not in notes]:
             if style.has_details or not notes or cells(tight(sentences(*notes, note))) <= LONGEST_REASON:
                 notes.append(note)
-        beat.left_out = [it for it in missing if it not in notes]  # A printed story has room for these.
+        beat.printed_notes = [it for it in missing if it not in notes]  # A printed story has room for these.
         # Lost messages come last. Otherwise "The votes haven't arrived yet" seems to be about a lost message.
         beat.reason = tight(sentences(*sorted(notes, key=lambda note: note in missing)))
     return beats
@@ -137,7 +137,7 @@ def _beats_of(steps: list[NodeStep], style: _Style) -> list[Beat]:
 
 def _votes_on_their_way(beat: Beat, steps: list[NodeStep]) -> Iterator[str]:
     """Yield a sentence if all votes of a beat are still in the network. It explains why the bar lacks them."""
-    voters = [it for it in steps if it.start in beat.arrivals and it.all(e.VoteGranted)]
+    voters = [it for it in steps if it.start in beat.arrival_positions and it.all(e.VoteGranted)]
     votes = [it for step in voters for it in step.all(e.MessageSent) if isinstance(it.message, m.RequestVoteReply)]
     if voters and sum(it.fate == "deliver" and (it.due_us or 0) > beat.at_us for it in votes) == len(voters):
         one = tr("{name}'s vote hasn't arrived yet.", name=voters[0].name)
@@ -157,7 +157,9 @@ def _add_step(step: NodeStep, beats: list[Beat], style: _Style) -> None:
         is_late = step.at_us - step.timeline.event(cause).at_us > _LATE_US
         if conflict := noticed_conflict(step, first) or unnoticed_conflict(step, first.message):
             sentence, why = conflict
-            beats.append(step.beat(sentence, *(it for it in notes if it != sentence), why, arrivals=[step.start]))
+            beats.append(
+                step.beat(sentence, *(it for it in notes if it != sentence), why, arrival_positions=[step.start])
+            )
         elif not (is_copy or is_late) and (
             lost := [it for it in deleted_entries(step) if it in committed_before(step) - {*step.after.log}]
         ):
@@ -167,23 +169,25 @@ def _add_step(step: NodeStep, beats: list[Beat], style: _Style) -> None:
             names = list_or_count([entry_name(it) for it in lost], 99)
             sentence = text.format(sender=first.sender, name=step.name, entries=names)
             deletes = tr("{name} deletes {entries}.", name=step.name, entries=entry_names(lost))
-            beats.append(step.beat(sentence, *(it for it in notes if it != deletes), arrivals=[step.start]))
+            beats.append(step.beat(sentence, *(it for it in notes if it != deletes), arrival_positions=[step.start]))
         elif style.stresses_step_down and step.steps_down() and isinstance(first.message, m.AppendEntries):
             sentence = tr("{sender}'s message makes {name} step down.", sender=first.sender, name=step.name)
             why = tr("{name} has a higher term.", name=first.sender)
             if len(list(step.new_entries())) > 1:
                 why = sentences(why, tr("It sends several entries at once."))
-            beats.append(step.beat(sentence, why, *notes[1:], arrivals=[step.start]))  # Note 0 is the step-down.
+            beats.append(
+                step.beat(sentence, why, *notes[1:], arrival_positions=[step.start])
+            )  # Note 0 is the step-down.
         elif style.stresses_step_down and step.leads_on() and isinstance(first.message, m.AppendEntries):
-            beats += (step.beat(it.sentence, *it.notes, arrivals=[step.start]) for it in result_beats(step))
+            beats += (step.beat(it.sentence, *it.notes, arrival_positions=[step.start]) for it in result_beats(step))
             return
         elif again := sent_again(step, first):
             text = tr("{sender} tries again, and now sends {entries} to {name}.")
             sentence = text.format(sender=first.sender, name=step.name, entries=entry_names(again))
-            beats.append(step.beat(sentence, *notes, arrivals=[step.start]))
-        elif beats and cause in beats[-1].sends and not is_copy and not step.leads_on():
+            beats.append(step.beat(sentence, *notes, arrival_positions=[step.start]))
+        elif beats and cause in beats[-1].send_positions and not is_copy and not step.leads_on():
             beats[-1].position, beats[-1].at_us = step.last, step.at_us
-            beats[-1].arrivals.append(step.start)
+            beats[-1].arrival_positions.append(step.start)
             beats[-1].notes += notes
         elif notes or is_copy or (isinstance(first.message, REQUESTS) and style.shows_every_request):
             sentence = arrival_sentence(step, first, is_copy=is_copy, is_late=is_late)
@@ -192,11 +196,11 @@ def _add_step(step: NodeStep, beats: list[Beat], style: _Style) -> None:
             elif not (is_copy or is_late):  # The sentence already names the deleted entries.
                 deletes = tr("{name} deletes {entries}.", name=step.name, entries=entry_names(deleted_entries(step)))
                 notes = [it for it in notes if it != deletes]
-            beats.append(step.beat(sentence, *notes, arrivals=[step.start]))
+            beats.append(step.beat(sentence, *notes, arrival_positions=[step.start]))
     beats += result_beats(step)
     sent = step.all(e.MessageSent) if beats and beats[-1].is_about("elect.win") and step.all(e.BecameLeader) else []
     if sent and all(is_heartbeat(it.message) and it.fate != "deliver" for it in sent):
-        beats[-1].missing = [tr("Its heartbeats are lost.")]
+        beats[-1].lost_message_notes = [tr("Its heartbeats are lost.")]
 
 
 def _action_beats(step: NodeStep, style: _Style) -> list[Beat]:
@@ -207,7 +211,9 @@ def _action_beats(step: NodeStep, style: _Style) -> list[Beat]:
     if step.all(e.ClientAsked):
         words = (words[0], *old_leader(step.before, leaders), *words[1:])
     misses_leader = any(it.name in step.loses_messages_to() for it in leaders)
-    beat = step.beat(*words, missing=list(missing_messages(step)), sends=sends, misses_leader=misses_leader)
+    beat = step.beat(
+        *words, lost_message_notes=list(missing_messages(step)), send_positions=sends, misses_leader=misses_leader
+    )
     commits = [it for it in step.all(e.CommitAdvanced) if it.rule == "advance_commit"]
     if results := [*step.all(e.BecameLeader), *commits]:
         beat.position = step.start + step.events.index(results[0]) - 1  # The next beat shows the result.

@@ -55,7 +55,7 @@ def broken_beat(timeline: Timeline, position: int, broken: e.InvariantBroken) ->
         found = list(_applied_differences(timeline, position))
     lit, reason = next(((entry.index, sentence) for entry, sentence in found), (0, reason))
     beat = Beat(
-        "broken", position, timeline.time_of(position), _broken_sentence(broken), reason, 99, node=node, lit=lit
+        "broken", position, timeline.time_of(position), _broken_sentence(broken), reason, 99, node=node, lit_index=lit
     )
     if client_words:
         beat.client_words, beat.marked = client_words, Marks(clients=(tr("client"),))

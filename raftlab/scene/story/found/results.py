@@ -173,7 +173,7 @@ def _commit(step: NodeStep, entries: list[Entry], arrivals: list[int]) -> Beat:
             for it in have
             if nodes[it].durable_index < entry.index
         ]
-    return step.beat(_commit_sentence(step, entries), *notes, arrivals=arrivals, is_commit=True)
+    return step.beat(_commit_sentence(step, entries), *notes, arrival_positions=arrivals, is_commit=True)
 
 
 def _commit_sentence(step: NodeStep, entries: Iterable[Entry]) -> str:

@@ -60,7 +60,7 @@ class Debug(Page):
 
     def __init__(self, browser: Browser, name: str) -> None:
         self._browser, self._name = browser, name
-        self._names: dict[str, str] = {}
+        self._names: dict[str, str] = {}  # the path and the short name of each file that the reader has chosen
         self._found: dict[str, str] = {}  # This has the short names of the log files that raftlab has read.
         self._run: RunView | None = None
         self._replay: Callable[[], None] | None = None  # This function replays the next action from a shared link.
@@ -218,7 +218,8 @@ class Debug(Page):
     def _progress(self, part: float) -> None:
         """Show how much of the current file is read."""
         done = self._files_read + part
-        self._files_read += part >= 1
+        if part >= 1:
+            self._files_read += 1
         is_last = done >= len(self._names) and self._notice.attributes.get("id") == "loading"
         if is_last or monotonic() - self._shown_s >= QUIET_S:
             self._notice, self._shown_s = self._loading(done), monotonic()
@@ -428,6 +429,7 @@ def _names(paths: Sequence[str]) -> dict[str, str]:
     names, seen = {}, Counter[str]()
     for path, own in parts.items():
         others = [it for it in parts.values() if it != own]
+        # Keep as few parts as possible. For "a/x.log" and "b/x.log", that is 2.
         size = next((size for size in range(1, len(own)) if all(it[-size:] != own[-size:] for it in others)), len(own))
         seen[name := screen_text("/".join(own[-size:]))] += 1
         names[path] = name if seen[name] == 1 else f"{name} ({seen[name]})"

@@ -77,6 +77,8 @@ _WENT_ON: Final = {
 _ENDS: Final = tr("This error stops {node}, so the picture shows that {node} is down.")
 _NOT_RUNNING: Final = tr("The picture shows a node as down while its process starts or ends.")
 _TIME: Final = re.compile(r"\d\d?:\d\d(:[\d.]+)?|[\d.]+m?s")
+_CAN_HAVE_A_TIME: Final = re.compile(r"\d:\d\d|\d{9}|^\s*\{")
+"""Matches a log line with a time of day, with a Unix time, or with a JSON object."""
 _Causes = tuple[str, Mapping[int, str], dict[int, ProofStep]]
 """This tuple has a remark, the words for each event, and the steps of the diagnosis that replace some words."""
 
@@ -92,7 +94,10 @@ class Stepper:
         self._has_lines = bool(run.opened.files)
         self._files = [it.file for it in run.opened.files]
         self._scene: Scene
-        self._now: View
+        self._now: View  # The picture shows this event.
+        self._asked: int  # The panel "Why?" is about the event at this position. A click in the panel keeps it.
+        self._explained: View  # The panel lists the causes of this event: the `_asked` one, or its last effect.
+        self._is_named_by_step: bool  # The event doesn't match the chosen step, so the card shows the step's text.
         self._step_line: Child  # After a click on a step, the card shows this log line.
         self._quote = ""  # The current event repeats these words from a log file.
         self._reveals = 0  # When this number grows, the page scrolls to the picture.
@@ -178,7 +183,8 @@ class Stepper:
         self.lane.position = position = max(0, min(position, len(timeline) - 1))
         self._search, self._message = None, ""
         # In one column, the list and the search field are below the picture. The page must not scroll away from them.
-        self._reveals += self._browser.width >= TWO_COLUMNS_PX
+        if self._browser.width >= TWO_COLUMNS_PX:
+            self._reveals += 1
         self._is_named_by_step = False
         self.now_us = timeline.time_of(position)  # The card shows this time. A step can be earlier than its event.
         self._step_line = None
@@ -206,7 +212,7 @@ class Stepper:
         when = self._in_seconds_if_needed(short_time(self._now.now_us, unit), position)
         origin = self.lane.timeline.origin(position) if self._has_lines and ":" in when else None
         line = line_of(origin.file, origin.line, is_trusted=True) if origin else ""
-        if line and not UNTIMED.search(line) and not re.search(r"\d:\d\d|\d{9}|^\s*\{", line[:LONGEST_LINE]):
+        if line and not UNTIMED.search(line) and not _CAN_HAVE_A_TIME.search(line[:LONGEST_LINE]):
             # A panic gets the previous line's time.
             when = tr("about {time} (this line has no time)", time=when)
         return tr("{when} · event {position:,}", when=when, position=position)
@@ -258,6 +264,7 @@ class Stepper:
         return quoted(self._now, position, reads_line=reads_line) if self._has_lines else None
 
     def _step(self, way: int) -> None:
+        """Go to the list's next (`way` = 1) or previous (-1) event. Skip raftlab's own notes."""
         self._reveals += 1
         here, there = self.lane.position, self._now.step(way)
         while there is not None and (there - here) * way > 0 and there > 0 and self._is_own_note(there):
@@ -274,9 +281,8 @@ class Stepper:
         """Return whether an event is only raftlab's own note. The list and the arrows skip such an event."""
         event = self._now.event_at(position)
         if isinstance(event, NodeObserved):
-            return bool(event.unknown) and event == NodeObserved(
-                event.at_us, event.node, event.cause, event.rule, unknown=event.unknown
-            )
+            only_unknown = NodeObserved(event.at_us, event.node, event.cause, event.rule, unknown=event.unknown)
+            return bool(event.unknown) and event == only_unknown  # The event only says that values are unknown now.
         if isinstance(event, SourceNoted):  # The diagnosis needs such a note, but nothing happened at that time.
             return is_about_a_directory(event.text)
         return isinstance(event, MessageDropped) and (event.reason == "unseen" or self._is_inferred(position))
@@ -432,7 +438,7 @@ class Stepper:
         origin = self.lane.timeline.origin(position)
         if origin is None or not self._has_lines:
             return None
-        if not (around := lines_around(origin.file, origin.line, _LINES_AROUND * self._shows_context)):
+        if not (around := lines_around(origin.file, origin.line, _LINES_AROUND if self._shows_context else 0)):
             return self._line(position)
         words = tr("Show only this line") if self._shows_context else tr("Show the lines around it")
         switch = tag("button.around", words, on_click=partial(setattr, self, "_shows_context", not self._shows_context))

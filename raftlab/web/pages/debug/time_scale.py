@@ -18,14 +18,14 @@ from raftlab.view.clock_words import span
 from raftlab.web.elements import Child, Element, button, tag
 from raftlab.web.page import Browser
 
-_TOP: Final = 32
-_LANE: Final = 32
-_LETTER: Final = 9
-_PIN: Final = 30
+_TOP: Final = 32  # the height of the pins above the rows
+_LANE: Final = 32  # the height of a row
+_LETTER: Final = 9  # the width of a letter
+_PIN: Final = 30  # the smallest distance between two pins
 _SMALLEST_MARK: Final = 6
-_CRASH: Final = 8
-_ELECTION: Final = 7
-_ZOOM: Final = 3
+_CRASH: Final = 8  # the radius of a crash's mark
+_ELECTION: Final = 7  # the radius of a lost election's mark
+_ZOOM: Final = 3  # One click zooms by this factor.
 _MOST_LANES: Final = 15
 TWO_COLUMNS_PX: Final = 1200
 """From this width of the window on, debug.css puts the diagnosis beside the time scale."""
@@ -80,6 +80,7 @@ class TimeScale:
         self._bottom = _TOP + _LANE * len(self._lanes)
         self._periods = [it for kind in _KINDS for it in periods if it.kind == kind and it.node in ("", *self._y)]
         self._words = _KINDS if all(lanes.values()) and not is_unsure else _KINDS | {"gap": tr("no known leader")}
+        # `_first_us` and `_whole_us` describe the whole run. `_start_us` and `_length_us` describe the visible part.
         self._start_us = self._first_us = min([timeline.time_of(0), *(it.at_us for it in steps)])
         self._length_us = self._whole_us = max(1, timeline.end_us - self._first_us)
         leads = (it for it in self._periods if it.kind == "leads")
@@ -115,9 +116,9 @@ class TimeScale:
 
     @property
     def _left(self) -> int:
-        return 28 + _LETTER * min(
-            max(map(cells, self._labels.values()), default=0), 6 if self._browser.is_phone else 18
-        )
+        """Return where the rows begin. The names of the nodes come before this."""
+        longest = max(map(cells, self._labels.values()), default=0)
+        return 28 + _LETTER * min(longest, 6 if self._browser.is_phone else 18)
 
     @property
     def _width(self) -> int:
@@ -144,6 +145,7 @@ class TimeScale:
         return round(self._left + part * (self._right - self._left))
 
     def _has(self, from_us: int, to_us: int) -> bool:
+        """Return whether some of this time is visible."""
         return self._start_us <= to_us and from_us <= self._start_us + self._length_us
 
     def _is_visible(self, period: Period) -> bool:
@@ -275,9 +277,11 @@ class TimeScale:
             marks, x = lanes[period.node], self._x(period.from_us)
             has_mark = period.kind == "lost" or (period.kind == "crashed" and period.from_us >= self._start_us)
             gaps = (abs(x - self._x(it.from_us)) - _CRASH * (it.kind != period.kind) for it in marks)
-            if has_mark := has_mark and all(it >= _SMALLEST_MARK for it in gaps):
+            if has_mark and all(gap >= _SMALLEST_MARK for gap in gaps):
                 marks.append(period)
-            yield has_mark * (_ELECTION if period.kind == "lost" else _CRASH)
+                yield _ELECTION if period.kind == "lost" else _CRASH
+            else:
+                yield 0
 
     def _period(self, period: Period, radius: int) -> Element:
         kind, term = period.kind, period.term

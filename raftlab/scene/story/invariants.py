@@ -1,0 +1,72 @@
+"""Find the beats about broken invariants."""
+
+from __future__ import annotations
+
+from itertools import islice
+from typing import TYPE_CHECKING, Any
+
+from raftlab.core import events as e
+from raftlab.core.rulebook import RULES
+from raftlab.language import sentences, shown, tr
+from raftlab.scene.words import first_sentence_and_rest
+from raftlab.trace.looking_back import Past
+
+if TYPE_CHECKING:
+    from raftlab.scene.story.walk import Walk
+
+
+class Invariants:
+    """Creates a beat for each broken invariant."""
+
+    def __init__(self, walk: Walk) -> None:
+        self.walk = walk
+        self.handlers: dict[type[e.Event], Any] = {e.InvariantBroken: self.broken}
+
+    def broken(self, event: e.InvariantBroken) -> None:
+        """Add a beat for a broken invariant. If a disabled rule or a lease can explain it, say so in the reason."""
+        cluster, because = self.walk.cluster, ""
+        text = tr("{sentence}.", sentence=shown(event.text))
+        if event.invariant == "Linearizable Read":  # The checker's text names revisions, but the picture shows none.
+            text = tr("{node} answers a read with old data.", node=event.node)
+        elif event.invariant == "At Most Once":  # The picture shows no request numbers.
+            text = tr("{node} applies the same request twice.", node=event.node)
+        wrong = [it for rule in RULES for it in rule.variants if it.id in cluster.off]
+        if set(cluster.off) == {"no-pre-vote"}:
+            because = tr("PreVote, an extension of Raft, is off in this run.")
+        elif set(cluster.off) == {"no-sessions"}:
+            because = tr("In this cluster, no node checks whether a request has already run.")
+        elif set(cluster.off) == {"lease-without-drift"} and event.invariant == "Linearizable Read":
+            text, because = self._lease_read(event.node, text)
+        elif len(wrong) == 1 and event.invariant == "Liveness":
+            because = tr("A rule is off, so this happens: {sentence}", sentence=wrong[0].sentence)
+        elif cluster.off:
+            text, *details = first_sentence_and_rest(text)  # A hall can't read two sentences in one line.
+            because = sentences(*details, tr("A rule of Raft is off in this run."))
+        elif event.invariant == "Linearizable Read" and cluster.parameters.read_mode == "lease":
+            because = tr("A lease is safe only if all clocks run at about the same speed.")
+        self.walk.note("broken", node=event.node, draft_sentence=text, draft_reason=because)
+
+    def _lease_read(self, name: str | None, text: str) -> tuple[str, str]:
+        """Return the sentence and the reason for a read that gets old data because of a lease.
+
+        If we find no old and new value to show, the sentence is `text`, unchanged.
+        """
+        walk, because = self.walk, tr("{node}'s lease lasts too long, but {node} trusts it.", node=name)
+        newest = max(walk.cluster.nodes.values(), key=lambda it: it.last_applied)
+        for _, read in islice(Past(walk.timeline, walk.position).back(e.ReadAnswered, node=name), 1):
+            value = newest.machine.value(read.key)
+            if read.value and value and value != read.value:
+                text = tr(
+                    "{node} answers a read with old data: `{key}={value}`.",
+                    node=name,
+                    key=read.key,
+                    value=read.value,
+                )
+                newer = tr(
+                    "{node} has already applied a newer write, `{key}={value}`.",
+                    node=newest.name,
+                    key=read.key,
+                    value=value,
+                )
+                because = sentences(newer, because)
+        return text, because
