@@ -40,7 +40,9 @@ ELECTIONS: tuple[Rule, ...] = (
         tr(
             "When a node receives a message with a higher term, it usually adopts this term and becomes a follower. "
             "For PreVotes, see the rule `grant_pre_vote`. For some vote requests, the rule `keep_to_leader` makes an "
-            "exception."
+            "exception.\n"
+            "A real etcd also restarts its election timer when it adopts a higher term. The Raft paper doesn't ask for "
+            "this."
         ),
         "Election Safety",
         (
