@@ -6,8 +6,7 @@ and knows no rule of Raft.
 An array can't store a table or a list. So each such object gets a number, and the array stores this number.
 The number of None is 0.
 
-Caches keep what we have read from the model. Only the main process runs rules, and a worker has copies of its caches.
-If a worker's copy lacks a key, the worker skips the states that need this key.
+`jobs.caches` keeps what we have read from the model.
 """
 
 from __future__ import annotations
@@ -22,7 +21,8 @@ from raftlab.explore.actions import Change
 from raftlab.explore.cluster import BITS, FIELD, ClusterModel
 from raftlab.explore.reference import ReferenceModel
 from raftlab.explore.search import newest
-from raftlab.jobs.states import MIX, Layout, as_bytes, hashes
+from raftlab.jobs.caches import Cache, Caches
+from raftlab.jobs.states import Layout, as_bytes, hashes
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterable, Mapping, Sized
@@ -32,8 +32,6 @@ if TYPE_CHECKING:
     from raftlab.explore.tables import Table
     from raftlab.jobs.states import Integers, Rows
 
-    ForCache = tuple[int, Integers]
-    """The index of a cache, and rows for this cache."""
     Steps = tuple[Integers, Integers, Integers | None]
     """The result of `_Arrays.expand`."""
 
@@ -43,7 +41,6 @@ FEWEST_STATES = 500
 """With fewer states, the model's own loop is faster. That loop also handles the start state, which is special."""
 _PAST, _NETWORK, _FIRST_NODE = 0, 1, 2
 _SLOT_BITS: Final = 17
-_NO_KEY: Final = -1
 _MOST_RECENT: Final = 200_000
 """The model's own loop remembers about this many states, so that it reports fewer of them twice."""
 
@@ -140,90 +137,6 @@ class Stepper:
         return Reached(self._layout.rows(newest(self._recent, count)), origins, generated, found is not None)
 
 
-class Caches:
-    """All caches of one process.
-
-    `news` has all rows that the rules have added. Another process can add the same rows with `store`.
-    `is_skipped` marks the states of the current batch for which a cache lacked a key.
-    """
-
-    def __init__(self, *, runs_rules: bool) -> None:
-        self.runs_rules = runs_rules
-        self.all: list[_Cache] = []
-        self.news: list[ForCache] = []
-        self.is_skipped = np.zeros(0, bool)
-
-    def store(self, news: list[ForCache]) -> None:
-        """Add the news of the main process."""
-        for index in {index for index, _ in news}:
-            self.all[index].store(np.vstack([rows for it, rows in news if it == index]))
-
-
-class _Cache:
-    """A cache for a function of an object and an integer. The function returns a tuple of integers.
-
-    A call takes an array of object numbers and an array of integers. It returns one array for each item of the tuple.
-    The cache is a hash table. Each row has a key and its results. If a key's row is in use, the key tries the next row.
-    """
-
-    def __init__(self, caches: Caches, results: int, function: Callable[[int], tuple[int, ...]]) -> None:
-        self._caches, self._index, self._function = caches, len(caches.all), function
-        caches.all.append(self)
-        self._rows = np.full((1, 1 + results), _NO_KEY)
-        self._count = 0
-        self.store(np.zeros((1, 1 + results), np.int64))  # So (None, 0) always gives zeros.
-
-    def __call__(self, objects: Integers, values: Integers | int, origins: Integers | None) -> Integers:
-        """Return the results. `origins` says which state of the batch needs each key. None means all states."""
-        keys = (objects << BITS) | values
-        rows = self._rows.take(self._slots(keys), axis=0)
-        others = np.flatnonzero(rows[:, 0] != keys)
-        if len(others):
-            rows[others] = found = self._rows.take(self._find(keys[others]), axis=0)
-            others = others[found[:, 0] == _NO_KEY]
-        if len(others) and self._caches.runs_rules:
-            rows[others] = self._read(keys[others])
-        elif len(others):
-            rows[others] = 0
-            self._caches.is_skipped[... if origins is None else origins[others]] = True
-        return rows.T[1:]
-
-    def _read(self, keys: Integers) -> Integers:
-        """Read the rows of unknown keys from the model, store them, and return them."""
-        distinct = _distinct(keys)
-        new = np.array([(key, *self._function(key)) for key in distinct.tolist()])
-        self.store(new)
-        self._caches.news.append((self._index, new))
-        return new.take(distinct.searchsorted(keys), axis=0)
-
-    def _slots(self, keys: Integers) -> Integers:
-        """Return the first row to try for each key. The number of rows is a power of 2."""
-        size = len(self._rows)
-        mixed = (keys ^ (keys >> 15)) * MIX  # The highest of the 64 bits are mixed best, so we use them.
-        slot_bits = size.bit_length() - 1
-        return (mixed >> (64 - slot_bits)) & (size - 1)
-
-    def _find(self, keys: Integers) -> Integers:
-        """Return the row of each key. For an unknown key, return the free row in which the key belongs."""
-        slots, left = self._slots(keys), np.arange(len(keys))
-        while len(left):
-            stored = self._rows[slots[left], 0]
-            left = left[(stored != keys[left]) & (stored != _NO_KEY)]
-            slots[left] = (slots[left] + 1) & (len(self._rows) - 1)
-        return slots
-
-    def store(self, new: Integers) -> None:
-        """Add rows with new keys."""
-        self._count += len(new)
-        if 8 * self._count > len(self._rows):  # In an almost empty table, most keys are in their first row.
-            new = np.vstack([self._rows.compress(self._rows[:, 0] != _NO_KEY, axis=0), new])
-            self._rows = np.full((8 << self._count.bit_length(), new.shape[1]), _NO_KEY)
-        while len(new):
-            slots = self._find(new[:, 0])
-            self._rows[slots] = new  # If several rows want a slot, the last row wins.
-            new = new[self._rows[slots, 0] != new[:, 0]]
-
-
 class _Arrays:
     """Takes the steps of a model for whole arrays. Each kind of model has a subclass."""
 
@@ -240,9 +153,10 @@ class _Arrays:
         """
         raise NotImplementedError
 
-    def _cache(self, results: int, read: Callable[[Any, int], tuple[int, ...]]) -> _Cache:
+    def _cache(self, results: int, read: Callable[[Any, int], tuple[int, ...]]) -> Cache:
+        """Return a cache for `read`, which takes an object and an integer. `results` counts the integers it returns."""
         objects = self._objects
-        return _Cache(self._caches, results, lambda key: read(objects[key >> BITS], key & FIELD))
+        return Cache(self._caches, results, lambda key: read(objects[key >> BITS], key & FIELD))
 
     def _number(self, it: object) -> int:
         number = self._numbers.setdefault(id(it), len(self._objects))
@@ -291,6 +205,18 @@ class _ReferenceArrays(_Arrays):
         return for_network, _in_its_field(difference - for_network), check
 
 
+class _Moves(NamedTuple):
+    """The possible moves of a batch. Each field has one item for each move. `_read_move` gives these values."""
+
+    differences: Integers  # The move adds this number to the column of its node.
+    remembering: Integers  # This table says how the move changes the past.
+    sending: Integers  # This table says how the move changes the network.
+    exchanges: Integers  # This list has the messages that the move sends.
+    exchange_counts: Integers
+    must_win: Integers  # If this is 1, we keep only the successors in which the node has won its election.
+    is_change: Integers  # This is 1 for a membership change.
+
+
 class _ClusterArrays(_Arrays):
     """Takes the steps of `ClusterModel`. Read `ClusterModel.successors` first: it does the same for one state.
 
@@ -319,7 +245,7 @@ class _ClusterArrays(_Arrays):
         self._list_actors = self._cache(2, cache(lambda own, network: listed(model.actors(own, network << BITS))))
         self._actor_at = self._cache(2, self._read_actor)
         self._list_moves = self._cache(2, lambda table, node: listed(table(node)))
-        self._move_at = self._cache(7, self._read_move)
+        self._move_at = self._cache(len(_Moves._fields), self._read_move)
         self._exchange_at = self._cache(3, self._read_exchange)
         self._deliver = self._cache(2, self._read_delivery)
         self._take_reply = self._cache(3, lambda table, node: self._read_effect(*table(node) or (0, None, None)))
@@ -338,15 +264,14 @@ class _ClusterArrays(_Arrays):
 
     def _successors(self, rows: Integers) -> tuple[Integers, Integers]:
         """Return the index of each successor's parent, and the successors."""
-        origins, actors, columns = self._possible_moves(rows)
-        differences, remembering, sending, exchanges, exchange_counts, must_win, _ = columns
+        origins, actors, possible = self._possible_moves(rows)
         ends = rows.take(origins, axis=0)
-        self._apply(ends, origins, actors, differences, remembering, sending)
-        ends, moves = self._with_exchanges(ends, origins, exchanges, exchange_counts)
+        self._apply(ends, origins, actors, possible.differences, possible.remembering, possible.sending)
+        ends, moves = self._with_exchanges(ends, origins, possible.exchanges, possible.exchange_counts)
         order = moves.argsort(kind="stable")  # The model's own loop gives the successors in this order.
-        if must_win.any():
+        if possible.must_win.any():
             (ranks,) = self._leader_rank(self._all_nodes, ends[order, actors[moves[order]]], origins[moves[order]])
-            order = order[(ranks > 0) | (must_win[moves[order]] == 0)]
+            order = order[(ranks > 0) | (possible.must_win[moves[order]] == 0)]
         origins, ends = origins[moves[order]], ends.take(order, axis=0)
         if self._model.limits.messages:
             losses = self._list_losses(self._all_losses, ends[:, _NETWORK], origins)
@@ -355,8 +280,8 @@ class _ClusterArrays(_Arrays):
             ends[:, _NETWORK] += lost
         return origins, ends
 
-    def _possible_moves(self, rows: Integers) -> tuple[Integers, Integers, Integers]:
-        """Return for each move: the index of its row, the column of its node, and the results of `_read_move`."""
+    def _possible_moves(self, rows: Integers) -> tuple[Integers, Integers, _Moves]:
+        """Return for each move: the index of its row, the column of its node, and what the move does."""
         states = np.arange(len(rows))
         (own,) = self._own_table(self._all_own, rows[:, _PAST], states)
         actor_lists = self._list_actors(own, rows[:, _NETWORK], states)
@@ -365,13 +290,13 @@ class _ClusterArrays(_Arrays):
         owners, origins, columns = _each(self._move_at, move_lists, origins)
         actors = actors[owners]
         if not self._model.limits.changes:
-            return origins, actors, columns
+            return origins, actors, _Moves(*columns)
         # Only the newest leader gets a membership change.
-        nodes, is_change = rows[:, _FIRST_NODE:], columns[-1]
+        nodes, is_change = rows[:, _FIRST_NODE:], _Moves(*columns).is_change
         (ranks,) = self._leader_rank(self._all_nodes, nodes.ravel(), states.repeat(nodes.shape[1]))
         newest_leaders = _FIRST_NODE + ranks.reshape(nodes.shape).argmax(axis=1)
         allowed = np.flatnonzero((actors == newest_leaders[origins]) | (is_change == 0))
-        return origins[allowed], actors[allowed], columns[:, allowed]
+        return origins[allowed], actors[allowed], _Moves(*columns[:, allowed])
 
     def _with_exchanges(
         self, ends: Integers, origins: Integers, exchanges: Integers, counts: Integers
@@ -437,7 +362,7 @@ def _in_its_field(difference: int) -> int:
     return difference >> (field * BITS)
 
 
-def _each(read: _Cache, listed: Iterable[Integers], origins: Integers) -> tuple[Integers, Integers, Integers]:
+def _each(read: Cache, listed: Iterable[Integers], origins: Integers) -> tuple[Integers, Integers, Integers]:
     """Read all items of many lists. `listed` has the lists' numbers and their sizes.
 
     Return the index of each item's list, this list's value in `origins`, and the results of `read`.
@@ -447,12 +372,6 @@ def _each(read: _Cache, listed: Iterable[Integers], origins: Integers) -> tuple[
     owners = np.arange(len(sizes)).repeat(sizes)
     places, origins = np.arange(len(owners)) - (sizes.cumsum() - sizes)[owners], origins[owners]
     return owners, origins, read(lists[owners], places, origins)
-
-
-def _distinct(keys: Integers) -> Integers:
-    """Return each key once, in rising order. `np.unique` does the same, but is slower."""
-    keys = np.sort(keys)
-    return keys.compress(keys != np.append(keys[1:], _NO_KEY))
 
 
 def _without_most_repeats(rows: Rows) -> Integers:

@@ -37,7 +37,7 @@ if TYPE_CHECKING:
 
     from numpy.typing import NDArray
 
-    from raftlab.jobs.batches import ForCache
+    from raftlab.jobs.caches import ForCache
     from raftlab.jobs.question import Question
     from raftlab.jobs.states import Rows
 

@@ -45,7 +45,7 @@ if TYPE_CHECKING:
     from raftlab.core.messages import Message
     from raftlab.core.scenario import Scenario
 
-# These are the kinds of heap items. Only items of the script can have the same (due, position).
+# These are the kinds of heap items.
 _FLIGHT, _TIMER, _FSYNC, _SCRIPT, _WORKLOAD, _RETRY = range(6)
 
 # Heap items normally have the position of the event that scheduled them.

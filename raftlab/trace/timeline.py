@@ -72,12 +72,13 @@ class Timeline:
         tail.append(event)
         if origin is not None:
             store.note(self._length, origin)
-        self._length = length = self._length + 1
+        length = self._length + 1
         if length % BLOCK == 1:
             self._starts.append(event.at_us)
         elif length % BLOCK == 0:
             store.grow()
-            self._keep(tail)
+            self._keep(tail, length)
+        self._length = length  # Set the length last, because another thread can read the new event at once.
 
     def follow(self, live: Cluster) -> None:
         """Copy each keyframe from `live`, the caller's cluster. This is faster than applying each event a second time.
@@ -86,10 +87,10 @@ class Timeline:
         """
         self._live = live
 
-    def _keep(self, block: list[Event]) -> None:
+    def _keep(self, block: list[Event], length: int) -> None:
         """Save the state after a full block, so that `state` can start from there."""
         live = self._live
-        if live is not None and live.position == self._length:
+        if live is not None and live.position == length:
             self._keyframes.append(live.copy())
             return
         state = self._keyframes[-1].copy()

@@ -20,6 +20,7 @@ from raftlab.session.lane import header_of
 from raftlab.trace import Timeline, TraceHeader, TraceLoader
 from raftlab.trace.checks import check_order
 from raftlab.trace.codec import BLOCK
+from raftlab.trace.store import MemoryStore
 from raftlab.trace.writer import TraceWriter
 from tests.runs import faulted, record
 
@@ -501,3 +502,13 @@ def test_the_last_event_of_a_block_is_checked_too(at_us: int, cause: int, words:
 
     with pytest.raises(TraceError, match=words):
         check_order(events, 0, 0, "us", "a.trace")
+
+
+def test_a_reader_in_another_thread_never_sees_an_event_before_its_keyframe(monkeypatch: pytest.MonkeyPatch) -> None:
+    timeline, grow = Timeline(), MemoryStore.grow
+    monkeypatch.setattr(MemoryStore, "grow", lambda store: (grow(store), timeline.state(len(timeline) - 1)))
+
+    for event in EVENTS[:1100]:
+        timeline.append(event)
+
+    assert len(timeline) == 1100

@@ -319,7 +319,14 @@ class Elections:
     # -- at the end of the run ------------------------------------------------------------------------------------
 
     def finish(self) -> None:
-        """Turn all elections into beats."""
+        """Turn all elections into beats. Each election belongs to the first class that fits:
+
+        1. A PreVote round gets its own kind of beat.
+        2. The requests are held: they never leave the node. Several such elections share one beat.
+        3. A node loses again, and nothing has changed. These elections share the beat "asks again".
+        4. Several rivals start together, and none wins. They share the beat of a split vote.
+        5. Any other election gets its own beats.
+        """
         terms = defaultdict(list)
         for election in self._all:
             if not election.is_pre_vote and not election.is_held:
@@ -333,43 +340,51 @@ class Elections:
                 self._pre_vote(election, last_beats)
                 split_term = 0  # With PreVote, the first timeout doesn't always start the next election.
                 continue
+            last = last_beats.get(election.node)
+            was_held = last is not None and last.is_about("elect.held")
             if election.is_held:
-                last = last_beats.get(election.node)
-                if last is None or not last.is_about("elect.held"):
+                if not was_held:
                     last_beats[election.node] = self._note("elect.held", election.position, election)
                 continue
             group = [it for it in terms[election.term] if self._is_rival(it, election)]
             rivals = [it for it in group if it is not election]
-            last = last_beats.get(election.node)
-            if last is not None and last.is_about("elect.held"):
-                last = None  # The earlier requests never left the node, so the beat must not say "again".
+            # If the earlier requests never left the node, the beat must not say "again".
+            is_news = was_held or self._must_show_refusal(election, behind)
             if any(it.reason == "log" for it in election.no):
-                is_new_after_action = self.walk.start > 0 and election.node not in behind
-                if is_new_after_action or self.walk.timeline.header.source == LIVE_ETCD:
-                    last = None  # A beat that says "again" would hide why the node loses.
                 behind.add(election.node)
-            if election.won:
-                last_beats, behind = {}, set()
-            if last is not None and not election.won and not rivals and self._nothing_done(last, election):
+            if not (election.won or rivals or is_news) and last is not None and self._nothing_done(last, election):
                 last_beats[election.node] = self._again(last, election)
             elif rivals and not any(it.won for it in group):
                 if election is group[0]:
                     self._split(group)
                     split_term = election.term if terms[election.term][-1] is group[-1] else 0
             else:
-                is_first = split_term and election.term == split_term + 1 and election is terms[election.term][0]
-                if is_first and election.cause != _BY_HAND:
-                    election.cause = (
-                        tr("Its random timer ran out first, so it starts term {term}.", term=election.term)
-                        if self._is_random(terms[split_term][0], election)
-                        else tr("Its timer ran out first, so it starts term {term}.", term=election.term)
-                    )
-                    if (failed := _failed_terms(terms, split_term)) > 2:  # The story tells only the first failures.
-                        text = tr("{count} terms in a row had no winner. Term {term} begins.")
-                        election.cause = text.format(count=failed, term=election.term)
+                self._explain_start_after_split(election, terms, split_term)
                 last_beats[election.node] = self._alone(election, rivals)
-                if election.won:
-                    del last_beats[election.node]  # The winner's next election won't count as a repetition.
+            if election.won:
+                last_beats, behind = {}, set()
+
+    def _must_show_refusal(self, election: Election, behind: set[str]) -> bool:
+        """Return whether a candidate loses because of its log, and a beat that says "again" would hide this reason.
+
+        The reason is news after a viewer's action, unless the node is already in `behind`. A live etcd always shows it.
+        """
+        is_new_after_action = self.walk.start > 0 and election.node not in behind
+        is_refused = any(it.reason == "log" for it in election.no)
+        return is_refused and (is_new_after_action or self.walk.timeline.header.source == LIVE_ETCD)
+
+    def _explain_start_after_split(self, election: Election, terms: dict[int, list[Election]], split_term: int) -> None:
+        """If this is the first election after the split vote of `split_term`, say why its candidate was first."""
+        is_first = split_term and election.term == split_term + 1 and election is terms[election.term][0]
+        if not is_first or election.cause == _BY_HAND:
+            return
+        if (failed := _failed_terms(terms, split_term)) > 2:  # The story shows only the first failures.
+            text = tr("{count} terms in a row had no winner. Term {term} begins.")
+            election.cause = text.format(count=failed, term=election.term)
+        elif self._is_random(terms[split_term][0], election):
+            election.cause = tr("Its random timer ran out first, so it starts term {term}.", term=election.term)
+        else:
+            election.cause = tr("Its timer ran out first, so it starts term {term}.", term=election.term)
 
     def _is_random(self, *elections: Election) -> bool:
         """Return whether only chance decides whose timeout ends first, at the start of each of these elections."""
