@@ -251,8 +251,8 @@ ELECTIONS: tuple[Rule, ...] = (
         tr(
             "A node says yes to a PreVote only if the candidate's log is not behind the node's own log. This yes is "
             "not a vote, so a node can say yes to several candidates.\n"
-            "In raftlab, a node can adopt a higher term from a PreVote request. An etcd node doesn't adopt the term "
-            "of a PreVote request."
+            "In raftlab, a PreVote request has the sender's current term, and a node can adopt this term. In etcd, the "
+            "request has the next term, and a node never adopts it."
         ),
         "Liveness",
     ),
