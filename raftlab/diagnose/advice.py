@@ -221,12 +221,17 @@ class Adviser:
         `missing` has the voters without log lines. `unused` has each added voter that has never answered, with its URL.
         `unreached` has the other voters without log lines to which connections fail.
 
-        The order of the passes matters, because each pass looks at the actions that the earlier ones have added:
+        The actions begin in the order of the playbook. Then these passes run, and each one sees the earlier results:
 
-        1. Add actions: starts that restore the majority, removals of unused voters, and checks.
-        2. If two findings replace the same node, keep this repair only in the main finding.
-        3. Before an action that adds a node, say what must happen to the other voters first.
-        4. If the majority needs every working voter, warn before each action that stops one of them.
+        1. `_with_starts` adds the starts that restore the majority.
+        2. `_with_late_stop` puts the start of nodes that are still down first, if the main crash is over.
+        3. `_with_removals` adds the removal of unused voters.
+        4. `_without_second_repair` keeps the replacement of a node only in the main finding.
+        5. `_with_earlier_error` puts an earlier error of the same node before all other actions.
+        6. `_with_leader_check` adds the check that the cluster has a leader.
+        7. `_with_order` says what must happen to the other voters before an action adds a node.
+        8. If the majority needs every working voter, `_with_stop_risk` warns before each action that stops one.
+           Then `_with_starts_before_stops` says which nodes to start before such an action.
         """
         if self.ending.cannot_commit and not self.history.shutdown:
             findings = self._with_starts(findings, missing)

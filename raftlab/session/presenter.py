@@ -252,8 +252,14 @@ class Presenter:
     def _next(self) -> None:
         """Play the next beat. After the last beat, go to the next scene. After the last scene, show all rules.
 
-        If the teacher has acted, more steps come between the last beat and the next scene. For example, after a crash
-        in a prepared scene, one PageDown shows the keys for another action. The next one returns to the story.
+        If the teacher has acted, more steps come after the last beat. The first row that fits says what happens:
+
+            `_ending`   condition                           PageDown
+            ""          the teacher has acted               shows the keys for another action ("keys")
+            "keys"      a live scene plans another action   does this action ("")
+            "keys"      a live scene has a rule             shows this rule ("rule")
+            any         a prepared scene has actions        returns to the prepared steps ("")
+            any         otherwise                           leaves the scene ("")
         """
         if self.shows_rules or self.player.next():
             return

@@ -87,6 +87,10 @@ class Stepper:
     """Shows the picture of one event, and beside it a panel with causes, events, nodes or breakpoints.
 
     `panels` maps each panel's name to its title and to a function for its content. `front` names the open panel.
+
+    `_now` is always the view at `lane.position`. After `seek`, `_asked` and `_marked` are this position, too. They
+    differ in two cases. A click on a cause calls only `_visit`, so the picture moves, but `_asked` and `_explained`
+    stay. And a step of the diagnosis can show its effect in the picture, while `_marked` is the event of its log line.
     """
 
     def __init__(self, browser: Browser, lane: Lane, run: DiagnosedRun, place: Callable[[str, int], str]) -> None:
