@@ -145,7 +145,7 @@ def test_each_wiping_action_of_a_repair_has_its_own_mark() -> None:
         ("forcenew-35", "Risk: you give up one cluster, and lose the changes"),
         ("forcenew-35", "stop n3, and keep a copy"),
         ("emptymajority-35", "even if no client uses this node"),
-        ("wipe-34", "client URL in the log files"),
+        ("wipe-34", "The log files name"),
         ("tls-35", "`--peer-trusted-ca-file` and `--peer-client-cert-auth`"),
     ],
 )

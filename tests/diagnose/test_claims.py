@@ -123,7 +123,7 @@ def test_no_text_of_the_diagnosis_says_that_the_files_lack_an_answer() -> None:
     [
         (
             "tlslisten-35",
-            "^n1 expected TLS.*\nn2 stays the leader.*no sign that this trouble has ended",
+            "^n1 expected TLS.*\nThe files show no new leader after n2.*no sign that this trouble has ended",
             "nc -vz|urls=http:",
         ),
         ("token-35", "(?s)^n2 and n3 lost their data.*first: If n1 still runs, stop it", "empty directory"),

@@ -71,7 +71,7 @@ def test_each_action_that_can_destroy_data_depends_on_the_end_of_the_files() -> 
         ),
         ("torn-35", "(?s)etcd FLAGS --force-new-cluster", "already repaired"),
         ("wipe-34", "client URL", "already repaired"),
-        ("wipe-34", "client URL in the log files", "ONE_NODE"),
+        ("wipe-34", "The log files name", "ONE_NODE"),
         (
             "copyvote-34",
             "main finding. Then do this:\n  (1. )?Turn on PreVote.*\n.*all nodes are running",
@@ -103,7 +103,7 @@ def test_each_command_for_a_full_database_is_one_action_and_the_placeholder_is_e
     text = as_text(found, 500)
 
     assert [len(it.command.splitlines()) for it in found.findings[0].do_first[:5]] == [1] * 5
-    assert text.count("client URL in the log files") == 1
+    assert text.count("The log files name") == 1
     assert text.index("client URL in") < text.index("\n  2. ")
 
 

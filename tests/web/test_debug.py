@@ -345,7 +345,7 @@ def test_the_search_goes_on_at_the_start_and_a_stopped_node_has_not_crashed():
         ("twice-34", "n2 logs", {"statusupupup"}),
         ("frozen-35", "n2 is paused.", {"statusupup → pausedup"}),
         ("pause-34", "n3 sees a higher term", {"statusupupup", "roleleaderfollowerleader → follower"}),
-        ("oneway-35", "n3 ignores one more", {"log ends atunknown8, term 28, term 2"}),
+        ("oneway-35", "n3 still ignores the", {"log ends atunknown8, term 28, term 2"}),
     ],
 )
 def test_the_table_of_nodes_shows_no_old_state(outage, step, rows):

@@ -10,7 +10,7 @@ from raftlab.core.etcd_flags import DEFAULT_PEER_URL
 from raftlab.diagnose.case import Case
 from raftlab.diagnose.changes import changes_before
 from raftlab.diagnose.ending import old_side_leader, rival_of, state_at_the_end
-from raftlab.diagnose.history import EVER, MOMENT, OLD_NEWS, is_majority
+from raftlab.diagnose.history import EVER, MOMENT, OLD_NEWS, ClusterHistory, is_majority
 from raftlab.diagnose.signs import MINUTE, SECOND, Sign
 
 
@@ -148,6 +148,16 @@ def has_another_id(case: Case) -> bool:
     return case.values["owner"] != case.node and not is_removed
 
 
+def _owner_still_logs(history: ClusterHistory, panic: Sign) -> bool:
+    """Return whether the owner of an ID goes on after a panic of the copy.
+
+    For example, copy.log ends with n2's panic, but n2.log has later lines of n2, and none of them ends the process.
+    """
+    later = history.all("line", panic.node, panic.at_us + SECOND)
+    has_ended = any(it.name == "signal" or it.values.get("fatal") for it in later)
+    return bool(later) and not has_ended and not history.is_one_process(panic, later[-1])
+
+
 def find_damage_of_the_copy(case: Case) -> None:
     """Add what a wrong ID has caused: a panic of the process that has the ID (the copy), or a panic of the owner.
 
@@ -160,9 +170,7 @@ def find_damage_of_the_copy(case: Case) -> None:
         case.end_us = again.at_us if again else history.end_us
         panic = case.marks["panic"]
         case.values["copy_fails"] = history.is_one_process(case.first, panic)
-        later = history.all("line", writer, panic.at_us + SECOND)
-        runs = later and not any(it.name == "signal" or it.values.get("fatal") for it in later)
-        case.values["owner_can_be_down"] = not (runs and not history.is_one_process(panic, later[-1]))
+        case.values["owner_can_be_down"] = not _owner_still_logs(history, panic)
     elif writer != (owner := case.values["owner"]):
         case.mark("owner_panic", history.first("entries-missing", owner, case.start_us, case.end_us + OLD_NEWS))
         case.values["owner_worked"] = case.has("owner_panic") and _worked_before(case, case.marks["owner_panic"])

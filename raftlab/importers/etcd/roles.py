@@ -74,7 +74,7 @@ def settings(builder: Builder, member: Member, fact: Fact, first: int = 0) -> st
 def _has_other_port(builder: Builder, member: Member, setting: str) -> bool:
     """Return whether a setting makes the node listen on the host of its peer URL, but not on the port of this URL.
 
-    If all nodes do this, they are behind a proxy, and the setting is no news.
+    This is news only if another node does listen on its peer URL. Otherwise all nodes can be behind a proxy.
     """
 
     def differs(identifier: str, addresses: str) -> bool:
@@ -89,7 +89,7 @@ def _has_other_port(builder: Builder, member: Member, setting: str) -> bool:
         for (flag, identifier), values in builder.names.settings.items()
         if flag == "listen-peer-urls" and identifier not in ("", member.id)
     ]
-    return not (others and all(others))
+    return not all(others)
 
 
 def failed_starts(streams: Sequence[Sequence[Fact]]) -> set[Fact]:

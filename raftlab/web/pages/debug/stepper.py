@@ -151,7 +151,11 @@ class Stepper:
                 self._explained = later
 
     def show_step(self, position: int, chosen: Finding | None, *, scrolls: bool) -> None:
-        """Go to a step of the `chosen` finding. If the event there doesn't match the step, show the step's text."""
+        """Go to a step of the `chosen` finding. The picture always shows the state at `position`.
+
+        Normally the card and the lists show this event, too. But the step's log line can be another event: of another
+        node, later, or on another line. Then the card has the step's own text, and the lists mark the line's event.
+        """
         self._findings = sorted(self._run.shown_findings, key=lambda it: it is not chosen)
         self.seek(position)
         self._reveals = self._reveals + 1 if scrolls else 0
