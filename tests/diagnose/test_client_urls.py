@@ -15,7 +15,7 @@ def test_the_test_of_writes_goes_to_a_node_that_runs() -> None:
     found = diagnosed(OUTAGES / "dead-35")
 
     assert re.fullmatch(r"etcdctl lease grant 10 --endpoints=http://10.99.0.2:\d+", found.write_command)
-    assert "is n2's client URL" in found.write_test
+    assert "as n2's client URL" in found.write_test
 
 
 def test_the_advice_has_the_url_and_explains_it_once() -> None:
@@ -27,7 +27,7 @@ def test_the_advice_has_the_url_and_explains_it_once() -> None:
 
 @pytest.mark.parametrize("outage", ["copy-34", "swap-34", "force-34", "emptymajority-35", "corrupt-35"])
 def test_raftlab_chooses_no_node_if_the_nodes_can_have_different_data(outage: str) -> None:
-    assert "'s client URL in" not in as_text(diagnosed(OUTAGES / outage), 500)
+    assert "The log files name" not in as_text(diagnosed(OUTAGES / outage), 500)
 
 
 @pytest.mark.parametrize("url", ["http://localhost:2379", r"http://0.0.0.0:\1", r"http://a:\1;reboot"])

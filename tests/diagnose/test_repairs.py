@@ -104,7 +104,7 @@ def test_each_command_for_a_full_database_is_one_action_and_the_placeholder_is_e
 
     assert [len(it.command.splitlines()) for it in found.findings[0].do_first[:5]] == [1] * 5
     assert text.count("The log files name") == 1
-    assert text.index("client URL in") < text.index("\n  2. ")
+    assert text.index("The log files name") < text.index("\n  2. ")
 
 
 def findings_of(outage: str, folder: Path) -> tuple[Finding, ...]:
