@@ -129,9 +129,9 @@ def lost_connections(known: Evidence, last: Sign) -> tuple[str, dict[str, int]]:
     """Return a sentence about the connections that break at the end, and the time at which each node is lost."""
     signs = known.history.all("connection-broke", start_us=last.at_us - SECOND)
     text = tr("Just before the files end, {nodes} <nodes:loses its connection|lose their connections> to {peer}.")
-    observeres = {peer: {it.node for it in signs if it.peer == peer} for peer in {it.peer for it in signs}}
-    lost = {it.peer: it.at_us for it in signs if it.peer and observeres[it.peer] == observeres[last.peer]}
-    return fill(text, {"nodes": sorted(observeres[last.peer]), "peer": sorted(lost)}), lost
+    observers = {peer: {it.node for it in signs if it.peer == peer} for peer in {it.peer for it in signs}}
+    lost = {it.peer: it.at_us for it in signs if it.peer and observers[it.peer] == observers[last.peer]}
+    return fill(text, {"nodes": sorted(observers[last.peer]), "peer": sorted(lost)}), lost
 
 
 def transfer_remark(known: Evidence, trouble_us: int = 0) -> str:

@@ -265,12 +265,8 @@ class LearnScreen(Acting):
             view = self.query_one(f"#{name}")
             view.display = self._with_picture and name in pictures and (both or name == self._front)
             if name in pictures:
-                title = titles[name]
-                if (
-                    not both
-                    and not self.show.is_playing
-                    and (others := [it for key, it in titles.items() if key != name])
-                ):
+                title, others = titles[name], [it for key, it in titles.items() if key != name]
+                if others and not both and not self.show.is_playing:
                     title = tr("{title} (press tab to see: {other})", title=title, other=others[0])
                 view.border_title = Content(f"{'▸ ' if name == focus else ''}{title}")
             view.set_class(len(pictures) > 1, "one-of-two")

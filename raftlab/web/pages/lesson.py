@@ -272,9 +272,9 @@ class LessonPage(Page):
         step, show = self.play.step, self._show
         are_two = len(step.show) + bool(step.board) > 1
 
-        def figure(name: str, is_told: bool, *parts: Child) -> Element:
+        def figure(name: str, is_animated: bool, *parts: Child) -> Element:
             title = are_two and tag("figcaption", marked(self.play.words.clusters[name]))
-            return tag("figure", title, parts, data_reveal=are_two and is_told)
+            return tag("figure", title, parts, data_reveal=are_two and is_animated)
 
         if show.board is not None:
             yield figure(step.board, show.board_is_playing, self._board(show.board))
@@ -308,13 +308,13 @@ class LessonPage(Page):
                 stage.has_rows_only = False
                 stage.is_still &= self._lacks_room or step.goal is None or not has_short_logs
             view = partial(self._acting.picture, stage) if number == self.play.session.focus else stage.view
-            is_told = show.is_playing and not show.board_is_playing and number == show.front
+            is_animated = show.is_playing and not show.board_is_playing and number == show.front
             room = tag("div.room", view(scene, is_narrow=self._lacks_room))
             words = caption(scene())
             if len(step.show) > 1 and words.text == caption(self._scene(1 - number)).text:
                 # One caption tells about both clusters.
                 words.attributes["data-shared"] = "hidden" if number else "across"
-            yield figure(name, is_told, words, room, len(step.show) > 1 and self._tables(number))
+            yield figure(name, is_animated, words, room, len(step.show) > 1 and self._tables(number))
 
     def _tables(self, cluster: int) -> Child:
         if self._show.has_table_in_picture:
