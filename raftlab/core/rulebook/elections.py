@@ -62,7 +62,8 @@ ELECTIONS: tuple[Rule, ...] = (
             "A node refuses requests from an older term, such as AppendEntries, InstallSnapshot, RequestVote and "
             "PreVote. The refusal contains the node's own term, which is higher. The node ignores all other messages "
             "from an older term: answers, `TimeoutNow`, forwarded commands and forwarded reads.\n"
-            "In a real etcd, forwarded commands and reads have no term, so the leader accepts them."
+            "A real etcd doesn't answer a RequestVote or a snapshot from an older term. Its forwarded commands and "
+            "reads have no term, so the leader accepts them."
         ),
         "Election Safety",
     ),

@@ -54,9 +54,8 @@ LOGS: tuple[Rule, ...] = (
         "check_consistency",
         "5.3",
         tr(
-            "A follower checks its own log for each AppendEntries, even for one without entries. This log must have "
-            "the same entry as the leader's log just before the new entries. Otherwise the follower refuses the new "
-            "entries."
+            "Each AppendEntries has the index and the term of the entry before the new ones. If a follower lacks this "
+            "entry, it refuses the message. The follower also does this check if the message brings no entries."
         ),
         "Log Matching",
         (
