@@ -9,7 +9,7 @@ tour:
   - When the leader hears that a majority has a new entry, it **commits** the entry. Now the entry must never get lost. The leader's dashed entry becomes filled. The followers hear of this later.
 words:
   - "Followers **confirm** an entry: “I have it”. To **apply** it means to run its command."
-  - Nodes identify an entry only by its term and its **index** (its number). A log is **behind** if its last entry has a lower term. In a tie, the shorter log is behind.
+  - Nodes identify an entry only by its term and its **index** (its number). A log is **behind** if its last entry has a lower term. With equal terms, the shorter log is behind.
   - A **heartbeat** is a leader's message without entries. If a follower hears no leader, its **timer** runs out, and it starts an election.
   - An **old leader** has missed a new leader's election. Its crown is grey. A candidate has a ring, but no crown.
   - All nodes together are the **cluster**. A **run** is one order of events. A **guarantee** is a promise of Raft, such as “a term never has two leaders”.
@@ -37,15 +37,15 @@ examples:
   Election Safety, Log Matching: Each leader of the term creates its own entry 1. A follower stores one leader's entry 1, and then the other leader's entry 2. Now the follower and this second leader have the same entry 2, but they differ at entry 1.
   Election Safety, State Machine Safety: Both leaders of a term commit their own command at the same index.
   Election Safety, Linearizable Read: One leader commits a new value. The other leader still answers with the old value.
-  Leader Completeness, State Machine Safety: A node has applied an entry that the new leader lacks. This leader commits another command with the same number.
+  Leader Completeness, State Machine Safety: A node has applied an entry that the new leader lacks. This leader commits another command at the same index.
   Leader Completeness, Linearizable Read: The new leader lacks the committed value. So it answers with an older value.
   Leader Completeness, Election Safety: A crash deletes a vote that isn't on disk yet. Then the node votes again in the same term.
-  lead-on-in-higher-term, Leader Completeness: The old leader misses an entry that a new leader commits. Then it takes a still higher term, and keeps its crown.
+  lead-on-in-higher-term, Leader Completeness: The old leader misses an entry that a new leader commits. Then the old leader takes an even higher term, and keeps its crown.
   change-before-own-commit, Election Safety: Two nodes use different lists of voters. In the same term, each gets a majority of its own list.
   change-before-own-commit, Log Matching: Two nodes with different lists of voters win the same term. Both store an empty entry at the same index, but their earlier entries differ.
   Leader Completeness, Log Matching: A crash deletes a vote. Then a term gets two leaders. A follower stores one leader's entry 1, and then the other leader's entry 2.
   Log Matching, State Machine Safety: The leader commits the shared entry. Then each node applies its own earlier entries.
-  Log Matching, Leader Completeness: The follower with the wrong earlier entry wins the next election.
+  Log Matching, Leader Completeness: A follower keeps a wrong entry instead of a committed one. Then it wins the next election.
   Log Matching, Linearizable Read: A follower applies its own old entry instead of a committed command. Raft lets followers answer reads, after they have asked the leader what is committed. This follower's answer lacks the command.
   State Machine Safety, Linearizable Read: A follower applies its own old entry instead of a committed command. Raft lets followers answer reads, after they have asked the leader what is committed. This follower's answer lacks the command.
   commit-old-term-by-counting, Linearizable Read: A node applies an entry. Later, a leader replaces this entry. A node applies each index only once, so it skips the new command. Then it answers a read with old data.
@@ -158,9 +158,9 @@ rules:
     sentence: A follower marks an entry as committed only after comparing it with the leader's log.
     protects: State Machine Safety
     also_breaks: [Linearizable Read]
-    why: The leader sends only the index of its last committed entry. A follower can have a different entry at this index. So in the Raft paper, the follower compares the logs first. (etcd's heartbeats use another solution. They have only an index that this follower has confirmed.)
+    why: "The leader sends only the index of its last committed entry. A follower can have a different entry at this index. So in the Raft paper, the follower compares the logs first. (etcd solves this differently: a heartbeat names only an entry that this follower has confirmed.)"
     asides:
-      7: A heartbeat is a message without entries. n2 sends one, although n1 still needs `x=2`. Raft allows this. We have changed the leader a little, so that it can happen here.
+      7: A heartbeat is a message without entries. n2 sends one, although n1 still needs `x=2`. Raft allows this. We have changed the leader a little for this run. Normally it would send `x=2`.
     with_rule: The heartbeat doesn't show that n1 has the same entry 1 as n2. So n1 doesn't commit its own `x=1`, and applies nothing wrong.
   acknowledge-past-message:
     title: Don't confirm too much
@@ -169,10 +169,10 @@ rules:
     also_breaks: [Linearizable Read]
     why: Later entries in the follower's log can differ from the leader's entries. If the follower confirms them, the leader counts copies that don't exist. Then the leader commits without a majority.
     asides:
-      7: n2 has no entry 1 yet. But a leader trusts its followers, so n2 just notes the number 1. Later, n2 will count n1 for its own entry 1.
+      7: n2 has no entry 1 yet. But a leader trusts its followers, so n2 accepts this answer. Later, n2 will think that n1 has n2's entry 1.
     with_rule: n1 doesn't confirm an entry that it never got from n2. So n2 counts only one copy of `x=2`, and doesn't commit it.
     remarks:
-      5: n1 steps down. The heartbeat compares no entry, so n1 confirms none.
+      5: n1 steps down. The heartbeat names no entry, so n1 confirms none.
       8: No other node has confirmed entry 1, so n2 can't commit it.
   commit-old-term-by-counting:
     title: Count only in your own term
@@ -186,7 +186,7 @@ rules:
       11: In the paper, S5 stores its entry earlier, before S1 leads again. This order changes nothing, because no other node stores `x=2` before term 4.
       18: The run ends before the confirmations for `x=2` reach n2.
     goes_on: But n2 doesn't have the committed `x=1`. Watch what happens to this entry.
-    with_rule: n2 still replaces `x=1`. But this time, n1 has not committed or applied `x=1`. Raft protects only committed entries, so no guarantee is broken. The client has got no confirmation for `x=1`.
+    with_rule: n2 still replaces `x=1`. But this time, n1 has not committed or applied `x=1`. Raft protects only committed entries, so no guarantee is broken. No client has heard that `x=1` is done.
     remarks:
       8: n3 stores `x=1`. But this entry is from an older term, so n1 doesn't commit it.
   acknowledge-before-fsync:
@@ -196,9 +196,9 @@ rules:
     also_breaks: [Election Safety, Log Matching, Linearizable Read]
     why: A leader commits an entry when a majority has confirmed it. But a crash deletes a copy that is only in memory. Then the nodes without the entry can be a majority.
     asides:
-      1: Without the rule, n2's vote hasn't waited for its disk. That does no harm in this run. Watch the entry that comes next.
+      1: Without the rule, n2 has sent its vote before saving it. That does no harm in this run. Watch the entry that comes next.
       3: A node first stores an entry in its memory. Saving it on the disk takes longer, and only the disk survives a crash.
-      7: n2's disk now has term 1. So after a crash, n2's next election will have term 2. Raft promises that its winner has `x=1`.
+      7: n2's disk now has term 1. So after a crash, n2's next election will have term 2. Raft promises that the leader of term 2 has `x=1`.
     mistake: n2 confirms `x=1` before saving it. So a crash can still delete this copy.
     with_rule: n2 saves `x=1` before it confirms this entry. So the crash deletes nothing, and the new leader n2 has `x=1`.
     remarks:
@@ -209,7 +209,7 @@ rules:
     protects: Leader Completeness
     also_breaks: [Election Safety, Log Matching, Linearizable Read]
     why: Here, n2 misses n1's change, and makes another change. n1 and n3 are a majority of n1's list. n2 and n4 are a majority of n2's list. These majorities share no node. With the rule, n2 would first have to commit an entry of term 2. Without n1, that needs n3. Then n3 would refuse to vote for n1.
-    with_rule: n1 had committed nothing, so it refused its change. For n2, we added the command `x=1`. n2 committed it on 3 of 4 nodes before its change. n1 lacks this entry, so n1 can't win.
+    with_rule: n1 had committed nothing, so it refused to change the voters. n2 first committed the extra command `x=1`. 3 of 4 nodes have this entry. n1 lacks it, so n1 can't win.
     asides:
       2: A node without colour isn't in the list of any leader or candidate. Only n1 uses the new list so far.
       8: n1 and n3 lack this committed entry. n1's entry 1 is a different one.

@@ -34,11 +34,11 @@ beats:
   - {skip: all}
   - at: 700ms
     say: "What if leader s1 adds one more entry before its crash?"
-    why: "We start at (c): 3 of 5 nodes have `x=2` from term 2. It isn't committed yet."
+    why: "We start at part (c): 3 of 5 nodes have `x=2` from term 2. It isn't committed yet."
     check: s1.leads and s3.log_has("x=2") and s1.commit <= 1
   - at: 755ms
     say: "s1 stores `y=4`, an entry of its own term 4."
-    why: "Any entry of term 4 can commit `x=2`. So real leaders add one at once."
+    why: "To commit `x=2`, s1 needs such an entry. Real leaders add one as soon as they win."
   - see: entry.can
     say: "Part (e): s1 commits `y=4`. This also commits `x=2`."
     why: "A majority has an entry of s1's own term. Now no leader can replace `x=2`."

@@ -152,9 +152,9 @@ MEMBERS: tuple[Rule, ...] = (
             "its own removal is committed, it normally starts no elections. But a removed voter might not hear about "
             "the commit, or might forget it in a restart. Then this node can still start elections.\n"
             "With `config-on: apply`, raftlab lets a removed node or a learner start an election in one more case. "
-            "The node must have entries above its commit index. And it must just have refused a vote, because the "
-            "candidate's log was behind. Otherwise this node could refuse all candidates for ever, and nobody would "
-            "win. etcd doesn't allow this election.\n"
+            "The node must have entries above its commit index. It must also have recently refused to vote for a "
+            "candidate whose log was behind. Without this exception, the node could refuse all candidates for ever, "
+            "and nobody would win. etcd doesn't allow this election.\n"
             "In etcd's Raft library, a removed leader steps down only if the option `StepDownOnRemoval` is on. In the "
             "etcd program, a removed node shuts down instead."
         ),

@@ -10,10 +10,10 @@ READING: tuple[Rule, ...] = (
         "read_index",
         "dissertation 6.4",
         tr(
-            "A read waits until the leader has committed an entry of its own term. Then the leader remembers its "
-            "commit index. Next, a majority must confirm that this node is still the leader. The leader applies all "
-            "entries up to the remembered index. Then it answers the read. If the leader steps down before a "
-            "majority has answered, it refuses the read.\n"
+            "A linearizable read waits until the leader has committed an entry of its own term. Then the leader "
+            "remembers its commit index. Next, a majority must confirm that this node is still the leader. The leader "
+            "applies all entries up to the remembered index. Then it answers the read. If the leader steps down "
+            "before a majority has answered, it refuses the read.\n"
             "With a valid read lease, the leader doesn't have to ask the other nodes. With `read-mode: log`, the "
             "leader skips these steps and adds the read to its log."
         ),
