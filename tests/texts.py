@@ -37,7 +37,7 @@ DATA = {
     r"|doubt|harm|danger|predict|verdict|damage_notes)",
     "lessons/scenarios/*.yaml": r"title|topic|teaches|beats(_without)?\.(say|why|ask|options|because)",
     "lessons/lecture/scenarios/*.yaml": r"title|teaches",
-    "lessons/lecture/lecture.yaml": r"title|about|scenes\.(title|rule|(long_)?notes"
+    "lessons/lecture/lecture.yaml": r"title|about|scenes\.(title|rule|before_buyer|(long_)?notes"
     r"|beats(_without)?\.(say|why|ask|options|because|frames\.label))",
     #
     # The diagnosis

@@ -28,8 +28,7 @@ from raftlab.language import tr
 
 _OPTIONAL: Final = (
     "scenario", "trace", "minutes", "rule", "notes", "long_notes", "only", "live", "without", "beats_without", "hide",
-    "commit_news",
-    "cuts",
+    "commit_news", "cuts", "before_buyer", "explains_old_entries",
 )  # fmt: skip
 
 
@@ -41,6 +40,8 @@ class LectureScene(Struct, frozen=True):
     `only` is "long" or "extra". It is empty if all versions of the lecture show the scene.
     The teacher gets `long_notes` before `notes`, but not in the short version.
     With `commit_news`, a node has a label until it knows of a commit.
+    `before_buyer` is a question for the students. It appears after the teacher's action, if a new buyer comes next.
+    With `explains_old_entries`, other scenes refer to this one when a leader can't commit an older term's entry.
     """
 
     title: str
@@ -58,6 +59,8 @@ class LectureScene(Struct, frozen=True):
     hide: tuple[str, ...] = ()
     commit_news: bool = False
     cuts: tuple[tuple[str, range], ...] = ()
+    before_buyer: str = ""
+    explains_old_entries: bool = False
 
 
 class Lecture(Struct, frozen=True):
@@ -88,7 +91,8 @@ def _scene(item: Reader) -> LectureScene:
     if "beats_without" in fields and "without" not in fields:
         item.wrong(tr("`beats_without` needs the key `without`. Add this key, and name the rule to turn off"))
     words: dict[str, str] = {key: fields[key].text() for key in ("scenario", "trace", "without") if key in fields}
-    words |= {key: tr(fields[key].text()) for key in ("title", "rule", "notes", "long_notes") if key in fields}
+    translated = ("title", "rule", "notes", "long_notes", "before_buyer")
+    words |= {key: tr(fields[key].text()) for key in translated if key in fields}
     return LectureScene(
         **{"title": "", **words},
         beats=read_story(fields["beats"], is_lecture=True) if "beats" in fields else (),
@@ -98,6 +102,7 @@ def _scene(item: Reader) -> LectureScene:
         is_live="live" in fields and fields["live"].boolean(),
         hide=fields["hide"].texts() if "hide" in fields else (),
         commit_news="commit_news" in fields and fields["commit_news"].boolean(),
+        explains_old_entries="explains_old_entries" in fields and fields["explains_old_entries"].boolean(),
         cuts=tuple(map(_cut, fields["cuts"].items())) if "cuts" in fields else (),
     )
 

@@ -36,6 +36,7 @@ class Part(Struct):
     After the teacher's own actions, the lecture returns to the scene's prepared beats, unless `is_live` is true.
     `without` is the same scene with a rule switched off. `lecture` has the title and the subtitle of the lecture.
     Only the scenes of a lecture have title slides.
+    `before_buyer` and `explains_old_entries` come from the lecture's file (see `LectureScene`).
     """
 
     name: str
@@ -48,6 +49,8 @@ class Part(Struct):
     is_live: bool = False
     lecture: tuple[str, str] | None = None
     task: Task | None = None
+    before_buyer: str = ""
+    explains_old_entries: bool = False
     minutes: float = 0  # The author has planned this time for the scene.
     is_extra: bool = False  # The lecture ends before such a scene. The teacher can choose it from the list.
 

@@ -20,6 +20,7 @@ from raftlab.session.opening import open_scenario, open_traces, scenario_names
 from raftlab.session.part import Part
 from raftlab.session.player import Player
 from raftlab.session.time_of_day import asked_range
+from raftlab.session.waiting_player import WaitingPlayer
 from raftlab.trace import Timeline
 
 if TYPE_CHECKING:
@@ -115,7 +116,7 @@ def trace_part(paths: list[str], kind: str | None = None, first: str | None = No
         lane = Lane(timeline, title=name)
         while loader and len(timeline) < LONG and loader.load_some(4):
             pass
-        return Player(lane, find()) if timeline.complete and len(timeline) < LONG else Player.finding(lane, find)
+        return Player(lane, find()) if timeline.complete and len(timeline) < LONG else WaitingPlayer(lane, find)
 
     if first is not None or last is not None:
         load_range()  # Report a wrong range before a window opens.
@@ -132,7 +133,8 @@ def lesson_parts(name: str) -> list[Part]:
     from raftlab.scene.slides import SlideShow
     from raftlab.session.lesson_details import add_details
     from raftlab.session.lesson_play import LessonPlay
-    from raftlab.session.lesson_slides import paragraphs, plain, solve_on_slides
+    from raftlab.session.lesson_slides import solve_on_slides
+    from raftlab.session.slide_texts import paragraphs, plain
     from raftlab.tutor.library import open_lesson
     from raftlab.tutor.progress import Progress
 
@@ -190,7 +192,8 @@ def _scene(scene: LectureScene, folder: Path) -> Part:
     without = _without(scenario, scene.title, scene.without, scene.beats_without, is_lecture=True)
     return Part(
         scene.scenario or scene.trace, scene.title, begin, scene.rule, scene.notes, without, is_live=scene.is_live,
-        minutes=scene.minutes, is_extra=scene.only == "extra",
+        minutes=scene.minutes, is_extra=scene.only == "extra", before_buyer=scene.before_buyer,
+        explains_old_entries=scene.explains_old_entries,
     )  # fmt: skip
 
 

@@ -6,70 +6,42 @@ player's scene. The player has no clock: the caller says how much time has passe
 
 from __future__ import annotations
 
-from threading import Thread
-from typing import TYPE_CHECKING, Final, NamedTuple
+from typing import TYPE_CHECKING, NamedTuple
 
-from raftlab.core.commands import Crash, Propose
+from raftlab.core.commands import Propose
 from raftlab.core.errors import CommandError
 from raftlab.core.events import CommandGiven
-from raftlab.core.model import CRASHED
-from raftlab.core.scenario import StoryLine
-from raftlab.language import sentences, tr
-from raftlab.scene.log_details import with_commit_news
-from raftlab.scene.reach import members, reached, runs
-from raftlab.scene.scene import Show
-from raftlab.scene.story.after_action import (
-    name_buyers,
-    name_other_client,
-    name_own_entry,
-    nothing_missing,
-    request_in_words,
-    waits_for_new_entry,
-    who_caught_up,
-    who_still_runs,
-)
-from raftlab.scene.story.beat import Beat
-from raftlab.scene.story.gaps import (
-    explain_gaps,
-    explain_lost_answers,
-    explain_surprises,
-    name_skipped_elections,
-    with_late_entries,
-    with_open_election,
-)
+from raftlab.language import tr
+from raftlab.session.action_effects import ActionEffects, simulate_effects
+from raftlab.session.live_questions import crashed_count, open_questions, questions_of
 
 if TYPE_CHECKING:
-    from collections.abc import Callable
-
     from raftlab.core.commands import AnyCommand
     from raftlab.core.model import Cluster
-    from raftlab.scene.scene import Scene
+    from raftlab.scene.scene import Scene, Show
+    from raftlab.scene.story.beat import Beat
     from raftlab.session.lane import Lane
     from raftlab.trace import Timeline
 
-AHEAD_US: Final = 3_000_000
-"""After an action, the player simulates at least this much time, because a beat depends on later events."""
 
+class UserAction(NamedTuple):
+    """The user has given `command` at the beat with this number. The command None has only let time pass."""
 
-class _Branch(NamedTuple):
-    """A run on the other side of a user's action. The user has given `command` at `beat` of the earlier run."""
-
-    lane: Lane
-    show: Show
     beat: int
     command: AnyCommand | None
 
 
-def _down(show: Show, beat: Beat) -> int:
-    """Return the number of crashed nodes at a beat."""
-    return sum(node.status is CRASHED for node in show.timeline.state(beat.position).nodes.values())
+class _Branch(NamedTuple):
+    """A run on the other side of a user's action: the run before the action, or the run after it."""
 
+    lane: Lane
+    show: Show
+    action: UserAction
 
-def _others_work(show: Show) -> bool:
-    """Return whether, at the last beat, the nodes that haven't crashed are running and connected."""
-    cluster = show.timeline.state(show.beats[-1].position)
-    others = {name for name in members(cluster) if cluster.nodes[name].status is not CRASHED}
-    return all(runs(cluster, name) and others <= {*reached(cluster, name)} for name in others)
+    @property
+    def seen(self) -> list[Beat]:
+        """Return the beats up to the action. This is only for a run before the action."""
+        return self.show.beats[: self.action.beat + 1]
 
 
 class Player:
@@ -78,13 +50,11 @@ class Player:
     `beat` is the number of the current beat, and `at_ms` is the time within this beat. If `playing` is true, the beats
     play automatically. Otherwise the player stops at the result of each beat.
 
-    With `is_live`, the user's own actions can bring up each question of the lecture once. A question needs as many
-    crashed nodes as its original picture has. All other nodes must be running and connected. The question appears
-    directly after the action, before its results.
+    With `is_live`, the user's own actions can bring up the questions of `show` (see `live_questions`).
     """
 
     def __init__(self, lane: Lane, show: Show, *, is_live: bool = False) -> None:
-        self._questions = [(it, _down(show, it)) for it in show.beats if it.question] if is_live else []
+        self._questions = questions_of(show) if is_live else []
         self.lane = lane
         self.show = show
         self.beat = 0
@@ -95,37 +65,26 @@ class Player:
         self._presses = 0  # The user has pressed "next" this many times at the current question.
         self._before: list[_Branch] = []  # Each action starts a new run. These are the earlier runs, oldest first.
         self._ahead: list[_Branch] = []  # `back` has left these later runs. The nearest one is last.
-        self._search: Thread | None = None
-        self._found: Show | Exception | None = None
-
-    @classmethod
-    def finding(cls, lane: Lane, find: Callable[[], Show]) -> Player:
-        """Return a player that shows a waiting message, while a background thread calls `find` to get the beats."""
-        line = StoryLine(at_us=0, say=tr("Please wait: raftlab is reading all events."))
-        player = cls(lane, Show(lane.timeline, stop=1, lines=(line,), only_lines=True))
-        player.finish()
-
-        def work() -> None:
-            try:
-                player._found = find()
-            except Exception as error:
-                player._found = error
-
-        player._search = Thread(target=work, name="find-beats", daemon=True)
-        player._search.start()
-        return player
 
     def whole_show(self) -> Show:
-        """Return the `Show` with all beats. If a background thread is still finding the beats, wait for it."""
-        if self._search is not None:
-            self._search.join()
-            self.tick(0)
+        """Return the `Show` with all beats. A `WaitingPlayer` first waits until it has found them."""
         return self.show
 
     @property
     def moving(self) -> bool:
         """Return whether the picture changes with time."""
-        return self.playing or self._moves or self._search is not None
+        return self.playing or self._moves
+
+    @property
+    def is_stopped_halfway(self) -> bool:
+        """Return whether the user has stopped the automatic playing before the result of the current beat."""
+        return not self.moving and 0 < self.at_ms < self._result_ms()
+
+    @property
+    def has_late_words(self) -> bool:
+        """Return whether the current beat's caption changes while it plays. A commit's sentence comes last."""
+        first, last = (self.show.scene(self.beat, it, by_key=self._by_key) for it in (0, self._result_ms()))
+        return (first.sentence, first.reason) != (last.sentence, last.reason)
 
     @property
     def at_end(self) -> bool:
@@ -135,7 +94,7 @@ class Player:
     @property
     def action_follows(self) -> bool:
         """Return whether the next step repeats an action that `back` has left."""
-        return bool(self._ahead) and self._ahead[-1].beat == self.beat
+        return bool(self._ahead) and self._ahead[-1].action.beat == self.beat
 
     @property
     def _is_last(self) -> bool:
@@ -155,17 +114,17 @@ class Player:
 
     @property
     def has_acted(self) -> bool:
-        """Return whether a person has changed this cluster."""
+        """Return whether an action of the user has led to this run."""
         return bool(self._before)
 
     @property
-    def actions(self) -> list[tuple[int, AnyCommand | None]]:
-        """Return the beat and the command of each action that the user has taken in this run."""
-        return [(beat, command) for _, _, beat, command in self._before]
+    def actions(self) -> list[UserAction]:
+        """Return the user's actions that have led to this run, oldest first."""
+        return [it.action for it in self._before]
 
     def used_commands(self) -> set[str]:
         """Return the commands that are in a log now, that the script sends, or that the user has sent."""
-        timelines = [*(lane.timeline for lane, _, _, _ in self._before[:1]), self.lane.timeline]
+        timelines = [*(it.lane.timeline for it in self._before[:1]), self.lane.timeline]
         events = (it.event(at) for it in timelines for at in it.postings("CommandGiven"))
         given = (it.command for it in events if isinstance(it, CommandGiven))
         stored = {it.text for node in self.state().nodes.values() for it in node.log.tail(node.log.last_index)}
@@ -174,27 +133,21 @@ class Player:
     @property
     def earlier_terms(self) -> tuple[int, ...]:
         """Return the term of each beat that the user saw before the last action."""
-        return tuple(term for _, show, beat, _ in self._before for term in show.terms[: beat + 1])
+        return tuple(term for it in self._before for term in it.show.terms[: len(it.seen)])
 
     @property
     def question_waits_for(self) -> int:
         """Return how many nodes must be down before the lecture's next question appears, or 0 if none will appear."""
         if not self._questions:
             return 0
-        shown = [(show, beat) for _, show, beat, _ in self._before] + [(self.show, -1)]
-        most = max(_down(show, show.beats[beat]) for show, beat in shown)
-        return min((down for _, down in self._open_questions() if down > most), default=0)
+        at_actions = [crashed_count(it.show, it.seen[-1]) for it in self._before]
+        most = max([*at_actions, crashed_count(self.show, self.show.beats[-1])])
+        waiting = open_questions(self._questions, self.show, self._seen())
+        return min((it.down for it in waiting if it.down > most), default=0)
 
     def _seen(self) -> list[Beat]:
         """Return the beats that the user saw before the last action."""
-        return [it for _, show, beat, _ in self._before for it in show.beats[: beat + 1]]
-
-    def _open_questions(self) -> list[tuple[Beat, int]]:
-        """Return the lecture's questions that can still appear, each with the number of crashed nodes that it needs."""
-        if not self._questions or not _others_work(self.show):
-            return []
-        seen = [it.question for it in self._seen()]
-        return [(beat, down) for beat, down in self._questions if beat.question not in seen]
+        return [beat for it in self._before for beat in it.seen]
 
     @property
     def can_act(self) -> bool:
@@ -228,13 +181,6 @@ class Player:
 
     def tick(self, elapsed_ms: float) -> None:
         """Move the animation forward by `elapsed_ms` of real time."""
-        if self._search is not None:
-            if isinstance(self._found, Exception):
-                raise self._found
-            if self._found is not None:
-                self.show, self._search = self._found, None
-                self._begin(0, by_key=True)
-            return
         if not self.moving:
             return
         self.at_ms += elapsed_ms
@@ -254,8 +200,6 @@ class Player:
         Returns:
             False if there is no next beat.
         """
-        if self._search is not None:
-            return True
         if self._moves:
             self.finish()
             return True
@@ -275,12 +219,16 @@ class Player:
 
     def _begin_next(self, *, by_key: bool) -> None:
         if self.action_follows:
-            lane, show, beat, command = self._ahead.pop()
-            self._before.append(_Branch(self.lane, self.show, beat, command))
-            self.lane, self.show = lane, show
+            self._before.append(self._change_to(self._ahead.pop()))
             self._begin(0, by_key=by_key)
         else:
             self._begin(self.beat + 1, by_key=by_key)
+
+    def _change_to(self, branch: _Branch) -> _Branch:
+        """Show the run on the other side of an action. Return the run that the player leaves."""
+        left = _Branch(self.lane, self.show, branch.action)
+        self.lane, self.show = branch.lane, branch.show
+        return left
 
     def reveal(self) -> None:
         """Show the answer to a question at once, without highlighting each option first."""
@@ -296,10 +244,8 @@ class Player:
         if self.beat:
             self.go(self.beat - 1)
         elif self._before:
-            lane, show, beat, command = self._before.pop()
-            self._ahead.append(_Branch(self.lane, self.show, beat, command))
-            self.lane, self.show = lane, show
-            self.go(beat)
+            self._ahead.append(self._change_to(self._before.pop()))
+            self.go(self._ahead[-1].action.beat)
         else:
             self.go(0)
             return False
@@ -310,6 +256,10 @@ class Player:
         self.beat = max(0, min(beat, len(self.show.beats) - 1))
         self._presses = 0
         self.finish()
+
+    def go_to_end(self) -> None:
+        """Show the result of the last beat."""
+        self.go(len(self.show.beats) - 1)
 
     def finish(self) -> None:
         """Stop the animation, and show the result of the current beat."""
@@ -351,33 +301,6 @@ class Player:
     def _begin(self, beat: int, *, by_key: bool) -> None:
         self.beat, self.at_ms, self._moves, self._by_key, self._presses = beat, 0.0, True, by_key, 0
 
-    def _explain_effects(self, command: AnyCommand | None, position: int) -> None:
-        """Add explanations to the beats that follow a command. The user has given it after the event at `position`."""
-        lane, is_lecture = self.lane, self.show.is_lecture
-        if any(client.workload for client in lane.state().clients.values()):
-            own = [it.text for _, it in self.actions if isinstance(it, Propose)]
-            name_other_client(lane.timeline, self.show.beats, own, self._seen())
-        if isinstance(command, Propose) and command.client == "you" and lane.state().clients:
-            name_own_entry(self.show.beats, command.text)
-        if is_lecture:
-            self.show.explain_filled_copies()
-            explain_gaps(lane.timeline, self.show.beats)
-        else:
-            name_skipped_elections(lane.timeline, self.show.beats, position)
-        explain_surprises(lane.timeline, self.show.beats, position, self._seen())
-        if is_lecture:
-            first = self.show.beats[0]
-            if isinstance(command, Propose) and command.client != "you" and first.is_about("entry."):
-                first.reason = sentences(first.reason, tr("{person} is a new buyer.", person=command.client))
-            name_buyers(self.show.beats)
-        last = self.show.beats[-1]
-        is_safe = lane.timeline.postings("CommitAdvanced") and not lane.timeline.postings("InvariantBroken")
-        if is_lecture and is_safe and not last.reason and not waits_for_new_entry(lane.state()):
-            number = len(self.show.beats) - 1
-            end = self.show.act(number).end
-            caught_up = who_caught_up(self.show.shown_before(number), end)
-            last.reason = sentences(caught_up, nothing_missing(end.columns[0] - 1))
-
     def act(self, command: AnyCommand | None, most_events: int = 0) -> None:
         """Give a command at the current beat, and play what follows. The command None only lets time pass.
 
@@ -387,48 +310,14 @@ class Player:
         """
         timeline, position = self._moment()
         lane = type(self.lane)(timeline, title=self.lane.title)
-        lane.scripted = False  # The scenario's script could hide the command's effect.
         lane.position = position
-        at_us = timeline.time_of(position)
-        if command is None:
-            lane.fork()
-        else:
-            lane.do(command, at_us - 1)  # Other events can be due at `at_us`, too. The picture hasn't shown them.
-        until_us = at_us + max(AHEAD_US, 3 * lane.state().parameters.election_timeout_max_us)
-        if most_events:
-            lane.run_limited(until_us, most_events)
-        lane.move_to(until_us)
-        is_lecture, has_commit_news = self.show.is_lecture, self.show.has_detail(with_commit_news)
-        self._before.append(_Branch(self.lane, self.show, self.beat, command))
+        simulate_effects(lane, command, most_events)
+        earlier = _Branch(self.lane, self.show, UserAction(self.beat, command))
+        self._before.append(earlier)
         self._ahead.clear()
-        self.lane = lane
-        self.show = Show(lane.timeline, start=position + 1, is_lecture=is_lecture, is_complete=True)
-        beats = with_open_election(lane.timeline, self.show.beats, position, self._seen())
-        if is_lecture:
-            beats = with_late_entries(lane.timeline, beats)
-        if isinstance(command, Propose) and f"`{command.text}`" not in beats[0].sentence:
-            # Something else happens first. Without a beat for the request, an entry would appear without a word.
-            given = next(at for at in lane.timeline.postings("CommandGiven") if at > position)
-            asked = next((at for at in lane.timeline.postings("ClientAsked") if at > given), None)
-            if asked and (node := lane.timeline.event(asked).node):
-                say = request_in_words(command, node)
-                beats = [Beat("own", given, at_us, say), *beats]
-        if len(beats) > len(self.show.beats):
-            self.show = Show(lane.timeline, beats=beats, start=position + 1, is_lecture=is_lecture)
-        if is_lecture:
-            self.show.simplify_commits()
-        if has_commit_news:
-            self.show.add_detail(with_commit_news)
-        self._explain_effects(command, position)
-        for beat, down in self._open_questions():
-            if down == _down(self.show, self.show.beats[0]):
-                if isinstance(command, Crash):  # The normal reason would reveal the answer.
-                    self.show.beats[0].reason = who_still_runs(lane.timeline.state(self.show.beats[0].position))
-                # Confirmations that are on their way can still commit an entry. This would contradict the answer.
-                commits = [at for at, it in enumerate(self.show.beats[:2]) if it.kind == "entry.commit"]
-                self.show.ask_after(max(commits, default=0), beat)
-        if is_lecture:
-            explain_lost_answers(lane.timeline, self.show.beats, position)
+        own_commands = [it.command.text for it in self.actions if isinstance(it.command, Propose)]
+        effects = ActionEffects(lane, position, command, self._seen(), own_commands)
+        self.lane, self.show = lane, effects.show(earlier.show, self._questions)
         if style := self._before[0].show.style:
             style(self.show)
         self._begin(0, by_key=True)
@@ -439,8 +328,8 @@ class Player:
             return False
         self._ahead.clear()
         if self._before:
-            self.lane, self.show, beat, _ = self._before.pop()
-            self.go(beat)
+            left = self._change_to(self._before.pop())
+            self.go(left.action.beat)
         return True
 
     def leave_actions(self) -> bool:

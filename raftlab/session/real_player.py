@@ -21,6 +21,7 @@ if TYPE_CHECKING:
     from raftlab.trace import Timeline
 
 LOOK_MS: Final = 200
+"""The player reads the cluster's new events at this interval."""
 SETTLE_MS: Final = 400
 """After new events, the player waits this long before it makes beats. A beat also depends on the next events."""
 LONGEST: Final = 10_000
@@ -51,7 +52,9 @@ class RealPlayer(Player):
         self.playing = True
         self._start, self._stop = 0, len(live.timeline)
         self._action: int | None = None  # This is the position of a command that is not shown yet.
-        self._look_ms = self._news_ms = self._clock_ms = 0.0
+        self._look_ms = 0.0  # the time since the player has read new events
+        self._news_ms = 0.0  # the time for which events have waited for their beats
+        self._clock_ms = 0.0  # the time since the cluster's first event
 
     @property
     def moving(self) -> bool:
@@ -115,7 +118,7 @@ class RealPlayer(Player):
         if self._has_news():
             self._make_beats(self._action or self._stop)
         self._action = None
-        self.go(len(self.show.beats) - 1)
+        self.go_to_end()
 
     def next(self) -> bool:
         """Go to the next beat. Don't stop the replay, because the cluster doesn't wait."""
@@ -128,6 +131,7 @@ class RealPlayer(Player):
         self.go(0)
 
     def _has_news(self, but: str = "") -> bool:
+        """Return whether an important event has no beat yet. Ignore the kind of event that `but` names."""
         return any(at >= self._stop for kind in _NEWS if kind != but for at in self.live.timeline.postings(kind)[-1:])
 
     def _make_beats(self, start: int) -> None:

@@ -15,11 +15,11 @@ from raftlab.scene.colours import DARK
 from raftlab.scene.lecture_screens import Hall, View
 from raftlab.scene.scene import Scene
 from raftlab.session import open_scenario, parts
-from raftlab.session.offers import Offers
 from raftlab.session.part import Part
 from raftlab.session.parts import lecture_parts, recorded, scenario_part, sequel_of, trace_part
-from raftlab.session.player import Player
+from raftlab.session.player import Player, UserAction
 from raftlab.session.presenter import Presenter
+from raftlab.session.presenter.offers import Offers
 from raftlab.trace.writer import TraceWriter
 from tests.runs import BUSY_CRASH
 from tests.session.talks import lecture, played, player
@@ -64,6 +64,60 @@ def test_a_key_while_something_moves_shows_the_result_and_skips_nothing() -> Non
     assert not it.moving
 
 
+def playing_a_commit() -> tuple[Presenter, str]:
+    """Return a presenter that has just begun a commit, and the sentence that appears only at its end."""
+    scenes = lecture_parts(data_path("lessons", "lecture", "lecture.yaml"))
+    it = Presenter([part for part in scenes if part.is_live])
+    show = it.player.show
+    number = next(at for at in range(1, len(show.beats)) if show.lead_in(at))
+    it.player.go(number - 1)
+    it.press("pagedown")
+    return it, show.beats[number].caption
+
+
+def sentence_of(it: Presenter) -> str:
+    scene = it.view().scene
+    assert scene is not None
+    return scene.sentence
+
+
+def test_a_click_at_the_moment_of_the_last_sentence_leaves_this_sentence_on_the_screen() -> None:
+    it, last_sentence = playing_a_commit()
+    assert sentence_of(it) != last_sentence
+
+    while it.player.moving:
+        it.tick(100)
+    press(it, "pagedown")  # The teacher has clicked during the step's last frame.
+    assert sentence_of(it) == last_sentence
+
+    press(it, "pagedown")
+    assert sentence_of(it) != last_sentence
+
+
+def test_a_click_in_a_stopped_step_shows_its_last_sentence_first() -> None:
+    it, last_sentence = playing_a_commit()
+    it.tick(100)
+    it.press("a")
+    it.press("a")
+
+    press(it, "pagedown")
+
+    assert sentence_of(it) == last_sentence
+
+
+def test_a_black_screen_comes_back_to_the_hints_after_an_action() -> None:
+    it = presenter()
+    press(it, *["pagedown"] * 6, "w")
+    it.player.go(len(it.player.show.beats) - 1)
+    press(it, "pagedown")
+    before = it.view()
+    assert ("PageDown", "undo the changes") in before.keys
+
+    press(it, "b", "b")
+
+    assert it.view() == before
+
+
 def test_a_lecture_goes_on_with_the_next_scene_and_back() -> None:
     it = presenter("healthy-cluster", "leader-crash")
     press(it, *["pagedown"] * len(it.player.show.beats), "pagedown")
@@ -94,7 +148,6 @@ def test_escape_goes_back_one_level_and_never_ends_the_lecture() -> None:
     for _ in range(3):
         press(it, "escape")
         assert it.view().scene == before
-    assert it.open
 
 
 @pytest.mark.parametrize(
@@ -125,7 +178,6 @@ def test_a_key_such_as_a_small_2_is_no_number(keys: tuple[str, ...]) -> None:
     it = presenter()
     press(it, "pagedown", *keys)
 
-    assert it.open
     assert given(it) == []
 
 
@@ -790,7 +842,7 @@ def test_small_letters_find_a_title_with_a_capital_letter() -> None:
 
 @pytest.mark.parametrize(("earlier", "name", "seat"), [(0, "Kim", "a"), (12, "Kim2", "a2"), (25, "Mia3", "b3")])
 def test_no_buyer_and_no_seat_comes_twice(earlier: int, name: str, seat: str, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(Player, "actions", [(0, Propose("x=1"))] * earlier)
+    monkeypatch.setattr(Player, "actions", [UserAction(0, Propose("x=1"))] * earlier)
 
     assert Offers(Part("one", "One", player)).next_buyer() == Propose(f"{seat}={name}", client=name)
 

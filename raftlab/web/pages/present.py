@@ -87,7 +87,7 @@ class Lecture(Page):
         place["without"] = int(part is not self._parts[number - 1])
         place["rules"], place["answer"] = int(self._presenter.shows_rules), int(player.scene().is_revealed)
         options = {name: it for name, it in (self._address.options | place | moment_options(player)).items() if it}
-        if self._presenter.slide == "lecture":
+        if self._presenter.shows_title:
             options = {name: it for name, it in options.items() if name in ("light", "embed")}
         return f"#/present/{self._address.name}?{urlencode(options)}".rstrip("?")
 
@@ -228,7 +228,7 @@ class Lecture(Page):
         if view.rules:
             return "pagedown"
         if not view.scene:
-            return "pageup" if self._presenter.slide == "lecture" else None
+            return "pageup" if self._presenter.shows_title else None
         presenter = self._presenter
         is_last = presenter.part is presenter.parts[-1] and not any(it.rule for it in self._parts)
         return leaving_keys(presenter.player, is_first=not presenter.at and not presenter.part.lecture, is_last=is_last)

@@ -12,32 +12,20 @@ from raftlab.language import tr, tr_as
 from raftlab.scene.lecture_screens import Key
 from raftlab.scene.reach import has_majority, longer_logs, sides
 from raftlab.scene.story.after_action import waits_for_new_entry
+from raftlab.session.presenter.keys import COMMAND_HINTS, CRASH, GO_ON, PAUSE, REPAIR, RESTART, RUN_AGAIN, UNDO, WRITE
 
 if TYPE_CHECKING:
     from collections.abc import Sequence
 
     from raftlab.scene.scene import Scene
+    from raftlab.session.part import Part, Task
 
-from raftlab.session.part import Part, Task
-
-GO_ON: Final = ("PageDown", tr("go on"))
-WRITE: Final = ("w", tr("write"))
-KEYS: Final[tuple[Key, ...]] = (
-    ("c", tr("crash")),
-    ("r", tr("restart")),
-    ("z", tr("pause")),
-    WRITE,
-    ("/", tr_as("action", "cut")),
-    ("x", tr("repair")),
-    ("u", tr("undo")),
-)
-"""The help (key `?`) lists these keys, after the numbers of the nodes."""
-_KEY_OF: Final = dict(zip(("crash", "restart", "pause", "propose", "partition", "heal"), KEYS, strict=False))
 _BUYERS: Final = ("Kim", "Mia", "Max", "Zoe", "Sam", "Amy", "Joe", "Liz", "Ben", "Sue", "Ted", "Pam")
 """The key `w` sends these buyers, one after another. They want the seats a, b, c and so on."""
 
 
 def has_dashed_entry(scene: Scene) -> bool:
+    """Return whether the picture has an entry that waits for its commit."""
     return any(it.state == "waiting" for row in scene.after.rows for it in row.log)
 
 
@@ -72,10 +60,26 @@ class Offers:
             found += [tuple(it for it in side if it in part), tuple(it for it in side if it not in part)]
         return Partition(tuple(group for group in found if group))
 
+    def _request_count(self) -> int:
+        """Return how many commands the teacher has sent in this scene."""
+        return sum(isinstance(it.command, Propose) for it in self.player.actions)
+
+    def next_request(self, leader: str | None) -> Propose:
+        """Return what the key `w` sends: the task's next entry, a lecture's next buyer, or a command such as `z=7`."""
+        task, count = self.open_task(), self._request_count()
+        if task and count < len(task.entries):
+            return Propose(task.entries[count], leader)
+        if self.player.show.is_lecture:
+            return self.next_buyer(leader)
+        used = self.player.used_commands()
+        number = max(node.log.last_index for node in self.player.state().nodes.values()) + 1
+        while f"z={number}" in used:  # Two entries with the same command would look like copies of one entry.
+            number += 1
+        return Propose(f"z={number}", leader)
+
     def next_buyer(self, leader: str | None = None) -> Propose:
         """Return a new buyer's request for a free seat. In a live scene, an entry has only the buyer's name."""
-        count = sum(isinstance(it, Propose) for _, it in self.player.actions)
-        rounds, place = divmod(count, len(_BUYERS))
+        rounds, place = divmod(self._request_count(), len(_BUYERS))
         suffix = str(rounds + 1) if rounds else ""
         name, seat = _BUYERS[place] + suffix, ascii_letters[place] + suffix
         return Propose(name if self.part.is_live else f"{seat}={name}", leader, client=name)
@@ -83,7 +87,8 @@ class Offers:
     def open_task(self) -> Task | None:
         """Return the scene's task, unless the lesson's solution has begun."""
         task, actions = self.part.task, self.player.actions
-        return task if task and (actions[0][0] if actions else self.player.beat) <= task.last_slide else None
+        last_prepared_beat = actions[0].beat if actions else self.player.beat
+        return task if task and last_prepared_beat <= task.last_slide else None
 
     def is_stuck(self) -> bool:
         """Return whether the teacher's actions have left no majority, and no question is still to come."""
@@ -92,19 +97,24 @@ class Offers:
             return False
         return not has_majority(player.state()) and not any(it.question for it in player.show.beats[player.beat :])
 
-    def next_live_action(self) -> Crash | Restart | Propose | None:
-        """Return what PageDown does in a live scene: crashes until the question, and then restarts.
+    def planned_action(self) -> Crash | Restart | Propose | None:
+        """Return the command that PageDown gives after the teacher's action, or None.
 
-        In any scene of a lecture, a new buyer can come first.
+        In any scene of a lecture, a new buyer can show the effect of a fault. A live scene then crashes followers
+        until its question appears. After the question, it restarts nodes until a majority runs.
         """
-        last = self.player.actions[-1][1] if self.player.has_acted else None
-        if last and not isinstance(last, Propose) and self._needs_buyer():
+        player = self.player
+        follows_fault = player.has_acted and not isinstance(player.actions[-1].command, Propose | None)
+        if follows_fault and self._needs_buyer():
             return self.next_buyer()
-        nodes = self.player.state().nodes.values() if self.part.is_live else ()
-        if self.player.question_waits_for:
+        if not self.part.is_live:
+            return None
+        nodes = player.state().nodes.values()
+        if player.question_waits_for:
             return next((Crash(it.name) for it in nodes if it.status is UP and it.role is not LEADER), None)
-        is_needed = self.is_stuck() and not self.is_network_cut()
-        return next((Restart(it.name) for it in nodes if it.status is CRASHED and is_needed), None)
+        if self.is_stuck() and not self.is_network_cut():
+            return next((Restart(it.name) for it in nodes if it.status is CRASHED), None)
+        return None
 
     def _needs_buyer(self) -> bool:
         """Return whether only a new entry can show the result of the teacher's last action."""
@@ -121,61 +131,63 @@ class Offers:
         is_visible = has_dashed_entry(scene) or any(row.remark for row in scene.after.rows)
         return is_last and is_visible and waits_for_new_entry(player.state())
 
-    def node_hint(self) -> Key:
+    def digits_hint(self) -> Key:
+        """Return the hint for the digits that choose a node, such as "1-5 node"."""
         numbers = [it for it in "123456789" if self.node_for(it)] or ["1"]
         return (f"{numbers[0]}-{numbers[-1]}" if len(numbers) > 1 else numbers[0], tr("node"))
 
-    def node_keys(self, name: str) -> tuple[Key, ...]:
+    def node_hints(self, name: str) -> tuple[Key, ...]:
+        """Return the hints for the keys that act on a chosen node."""
         node = self.player.state().nodes[name]
         if node.status is CRASHED:
-            return (("r", tr("restart")),)
+            return (RESTART,)
         if node.status is PAUSED:
-            return (("z", tr("run again")), ("c", tr("crash")))
+            return (RUN_AGAIN, CRASH)
         cluster = self.player.state()
         alone = all(cluster.is_cut(name, other) for other in cluster.nodes if other != name)
         return (
-            ("c", tr("crash")),
-            ("z", tr("pause")),
-            ("x", tr("repair")) if alone else ("/", tr_as("action", "cut off")),
+            CRASH,
+            PAUSE,
+            REPAIR if alone else ("/", tr_as("action", "cut off")),
             *((WRITE,) if node.role is LEADER else ()),
         )
 
-    def task_keys(self, task: Task) -> tuple[Key, ...]:
-        player, go_on = self.player, GO_ON
-        if player.at_end if player.has_acted else player.beat == task.last_slide:
-            go_on = ("PageDown", tr("show a solution"))
-        own = [_KEY_OF[it] for it in task.allowed if it in _KEY_OF and player.can_act]
-        return (self.node_hint(), *own, go_on) if own else (go_on,)
+    def task_hints(self, task: Task) -> tuple[Key, ...]:
+        player = self.player
+        solution_follows = player.at_end if player.has_acted else player.beat == task.last_slide
+        go_on = ("PageDown", tr("show a solution")) if solution_follows else GO_ON
+        own = [COMMAND_HINTS[it] for it in task.allowed if it in COMMAND_HINTS and player.can_act]
+        return (self.digits_hint(), *own, go_on) if own else (go_on,)
 
-    def keys_without_majority(self) -> tuple[Key, ...]:
+    def hints_without_majority(self) -> tuple[Key, ...]:
         """Return the keys that can bring a majority back, and what the next PageDown will do."""
         statuses = [it.status for it in self.player.state().nodes.values()]
         offers = {
-            self.node_hint(): True,
-            ("c", tr("crash")): self.part.is_live and UP in statuses,
-            ("r", tr("restart")): CRASHED in statuses,
-            ("z", tr("run again")): PAUSED in statuses,
-            ("x", tr("repair")): self.is_network_cut(),
-            ("u", tr("undo")): True,
-            self._leave_key() if self.player.at_end else GO_ON: True,
+            self.digits_hint(): True,
+            CRASH: self.part.is_live and UP in statuses,
+            RESTART: CRASHED in statuses,
+            RUN_AGAIN: PAUSED in statuses,
+            REPAIR: self.is_network_cut(),
+            UNDO: True,
+            self._page_down_hint() if self.player.at_end else GO_ON: True,
         }
         return tuple(key for key, helps in offers.items() if helps)
 
-    def _leave_key(self) -> Key:
-        if isinstance(command := self.next_live_action(), Propose):
+    def _page_down_hint(self) -> Key:
+        if isinstance(command := self.planned_action(), Propose):
             return ("PageDown", tr("next buyer"))
         if command:
             words = tr("crash {node}") if isinstance(command, Crash) else tr("restart {node}")
             return ("PageDown", words.format(node=command.node))
         return ("PageDown", tr("end the scene") if self.part.is_live else tr("undo the changes"))
 
-    def last_step_keys(self) -> tuple[Key, ...]:
+    def next_action_hints(self) -> tuple[Key, ...]:
         """Return what the teacher can do after the last beat of an action, and what the next PageDown will do."""
-        leave = self._leave_key()
-        repair = (("x", tr("repair")),) if self.is_network_cut() else ()
+        leave = self._page_down_hint()
+        repair = (REPAIR,) if self.is_network_cut() else ()
         if self.player.question_waits_for:
-            return (self.node_hint(), ("c", tr("crash")), *repair, leave)
+            return (self.digits_hint(), CRASH, *repair, leave)
         keys = (*repair, WRITE, leave) if longer_logs(self.player.state()) else (*repair, leave)
         if self.part.is_live:
-            return (self.node_hint(), ("c", tr("crash")), ("r", tr("restart")), *keys)
+            return (self.digits_hint(), CRASH, RESTART, *keys)
         return keys

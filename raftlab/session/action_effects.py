@@ -1,0 +1,146 @@
+"""Simulate what follows a user's command, and make the beats that explain these effects."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING, Final
+
+from msgspec import Struct
+
+from raftlab.core.commands import Propose
+from raftlab.language import sentences, tr
+from raftlab.scene.log_details import with_commit_news
+from raftlab.scene.scene import Show
+from raftlab.scene.story.after_action import (
+    name_buyers,
+    name_other_client,
+    name_own_entry,
+    nothing_missing,
+    request_in_words,
+    waits_for_new_entry,
+    who_caught_up,
+)
+from raftlab.scene.story.beat import Beat
+from raftlab.scene.story.gaps import (
+    explain_gaps,
+    explain_lost_answers,
+    explain_surprises,
+    name_skipped_elections,
+    with_late_entries,
+    with_open_election,
+)
+from raftlab.session.live_questions import ask_if_due, open_questions
+
+if TYPE_CHECKING:
+    from raftlab.core.commands import AnyCommand
+    from raftlab.session.lane import Lane
+    from raftlab.session.live_questions import LiveQuestion
+
+_LEAST_AHEAD_US: Final = 3_000_000
+_TIMEOUTS_AHEAD: Final = 3
+"""A beat depends on later events. So the simulation runs for this many election timeouts, or for `_LEAST_AHEAD_US`."""
+
+
+def simulate_effects(lane: Lane, command: AnyCommand | None, most_events: int) -> None:
+    """Give a command at the lane's position, and let the cluster run on. The command None only lets time pass.
+
+    Raises:
+        CommandError: the command isn't possible.
+        ScenarioError: `most_events` isn't 0, and the run would have more events.
+    """
+    lane.scripted = False  # The scenario's script could hide the command's effect.
+    at_us = lane.timeline.time_of(lane.position)
+    if command is None:
+        lane.fork()
+    else:
+        lane.do(command, at_us - 1)  # Other events can be due at `at_us`, too. The picture hasn't shown them.
+    until_us = at_us + max(_LEAST_AHEAD_US, _TIMEOUTS_AHEAD * lane.state().parameters.election_timeout_max_us)
+    if most_events:
+        lane.run_limited(until_us, most_events)
+    lane.move_to(until_us)
+
+
+class ActionEffects(Struct, frozen=True):
+    """The run after a user's command.
+
+    Attributes:
+        lane: This is the new run, at its end.
+        position: The user has given `command` after this event.
+        seen: The user has seen these beats before the command.
+        own_commands: The user has sent these commands to the cluster, including this one.
+    """
+
+    lane: Lane
+    position: int
+    command: AnyCommand | None
+    seen: list[Beat]
+    own_commands: list[str]
+
+    def show(self, earlier: Show, questions: list[LiveQuestion]) -> Show:
+        """Return the beats of the effects, in the manner of the `earlier` beats, with the `questions` that are due."""
+        show = self._find_beats(is_lecture=earlier.is_lecture)
+        if show.is_lecture:
+            show.simplify_commits()
+        if earlier.has_detail(with_commit_news):
+            show.add_detail(with_commit_news)
+        self._explain(show)
+        for question in open_questions(questions, show, self.seen):
+            ask_if_due(question, show, self.command)
+        if show.is_lecture:
+            explain_lost_answers(self.lane.timeline, show.beats, self.position)
+        return show
+
+    def _find_beats(self, *, is_lecture: bool) -> Show:
+        timeline, start = self.lane.timeline, self.position + 1
+        show = Show(timeline, start=start, is_lecture=is_lecture, is_complete=True)
+        beats = with_open_election(timeline, show.beats, self.position, self.seen)
+        if is_lecture:
+            beats = with_late_entries(timeline, beats)
+        if request := self._missing_request(beats[0]):
+            beats = [request, *beats]
+        return Show(timeline, beats=beats, start=start, is_lecture=is_lecture) if len(beats) > len(show.beats) else show
+
+    def _missing_request(self, first: Beat) -> Beat | None:
+        """Return a beat for the user's request, if the `first` beat is about something else.
+
+        Otherwise an entry would appear without a word.
+        """
+        timeline, command = self.lane.timeline, self.command
+        if not isinstance(command, Propose) or f"`{command.text}`" in first.sentence:
+            return None
+        given = next(at for at in timeline.postings("CommandGiven") if at > self.position)
+        asked = next((at for at in timeline.postings("ClientAsked") if at > given), None)
+        if asked and (node := timeline.event(asked).node):
+            return Beat("own", given, timeline.time_of(self.position), request_in_words(command, node))
+        return None
+
+    def _explain(self, show: Show) -> None:
+        """Add explanations to the beats."""
+        timeline, command, clients = self.lane.timeline, self.command, self.lane.state().clients
+        if any(client.workload for client in clients.values()):
+            name_other_client(timeline, show.beats, self.own_commands, self.seen)
+        if isinstance(command, Propose) and command.client == "you" and clients:
+            name_own_entry(show.beats, command.text)
+        if show.is_lecture:
+            show.explain_filled_copies()
+            explain_gaps(timeline, show.beats)
+        else:
+            name_skipped_elections(timeline, show.beats, self.position)
+        explain_surprises(timeline, show.beats, self.position, self.seen)
+        if show.is_lecture:
+            self._name_buyers(show)
+            self._say_that_nothing_is_missing(show)
+
+    def _name_buyers(self, show: Show) -> None:
+        first, command = show.beats[0], self.command
+        if isinstance(command, Propose) and command.client != "you" and first.is_about("entry."):
+            first.reason = sentences(first.reason, tr("{person} is a new buyer.", person=command.client))
+        name_buyers(show.beats)
+
+    def _say_that_nothing_is_missing(self, show: Show) -> None:
+        """If the run ends well, say so in the last beat, unless this beat already has a reason."""
+        timeline, last = self.lane.timeline, len(show.beats) - 1
+        is_safe = timeline.postings("CommitAdvanced") and not timeline.postings("InvariantBroken")
+        if is_safe and not show.beats[last].reason and not waits_for_new_entry(self.lane.state()):
+            end = show.act(last).end
+            caught_up = who_caught_up(show.shown_before(last), end)
+            show.beats[last].reason = sentences(caught_up, nothing_missing(end.columns[0] - 1))

@@ -1,0 +1,292 @@
+"""Handle the teacher's keyboard and remote control. The window and the browser only draw the presenter's `view`.
+
+PageDown plays the next beat and stops at its result. PageUp goes back. A digit chooses a node. The next key can crash
+this node, pause it, or cut it off. The simulation goes on from there. Escape never ends a lecture: it only cancels a
+choice, or closes the help or the list of scenes.
+
+The screen is a stack of layers, and each layer has its own `press` and `view`. The `Story` is at the bottom.
+"""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING, Final
+
+from msgspec.structs import replace
+
+from raftlab.language import tr
+from raftlab.scene.story.beat import LETTERS
+from raftlab.session.presenter.acting import Action, ChosenNode
+from raftlab.session.presenter.keys import BACK, BLACK, GENERAL_HINTS, GO_ON, HELP, NEXT
+from raftlab.session.presenter.layer import Layer, Reply
+from raftlab.session.presenter.offers import Offers
+from raftlab.session.presenter.scene_list import SceneList
+from raftlab.session.presenter.slides import BlackScreen, LectureTitle, RuleList, SceneTitle, TitleSlide
+from raftlab.session.presenter.story import Story
+from raftlab.session.real_player import RealPlayer
+
+if TYPE_CHECKING:
+    from collections.abc import Callable, Sequence
+
+    from raftlab.core.commands import AnyCommand
+    from raftlab.scene.lecture_screens import Key, View
+    from raftlab.session.part import Part
+    from raftlab.session.player import Player
+
+__all__ = ["BACK", "BLACK", "NEXT", "Presenter"]
+
+_REACTION_MS: Final = 500
+"""A click that comes this soon after a step's last sentence was meant for the moving picture, not for the next step."""
+
+
+class Presenter:
+    """Knows the current scene and the layers on the screen, and leads from one scene to another.
+
+    `planned` has the scenes of the lecture. `parts` also has the scenes that the teacher has opened since: a scene
+    without its rule, or one of the `others`. `at` is the place of the current scene in `parts`.
+    `act` passes the teacher's commands to a `Player`.
+    """
+
+    def __init__(
+        self,
+        parts: Sequence[Part],
+        others: Sequence[Part] = (),
+        act: Callable[[Player, AnyCommand], None] = lambda player, command: player.act(command),
+    ) -> None:
+        self.planned, self.parts, self.others, self.act = tuple(parts), list(parts), list(others), act
+        self.at = 0
+        self.story = Story(self)
+        self.layers: list[Layer] = [self.story]
+        self.reply = Reply()
+        self._before_detour: list[Layer] = []  # The layers above the story, which return after a detour.
+        self._reaction_left_ms = 0.0  # While this is above 0, a click counts as too early.
+
+    @property
+    def part(self) -> Part:
+        """Return the current scene."""
+        return self.parts[self.at]
+
+    @property
+    def player(self) -> Player:
+        """Return the player of the current scene."""
+        return self.part.begin()
+
+    @property
+    def offers(self) -> Offers:
+        return Offers(self.part)
+
+    @property
+    def rules(self) -> tuple[str, ...]:
+        """Return the rules that the students should remember."""
+        return tuple(part.rule for part in self.parts if part.rule)
+
+    @property
+    def part_with_rule(self) -> Part | None:
+        """If the teacher has switched a rule off, return the same scene with the rule on. Otherwise return None."""
+        return next((part for part in self.parts if part.without is self.part), None)
+
+    @property
+    def _is_detour(self) -> bool:
+        """Return whether the teacher has opened one of the `others` in the middle of a lecture."""
+        return self.part in self.others and self.part not in self.planned and bool(self.planned[0].lecture)
+
+    # -- the layers -----------------------------------------------------------------------------------------------
+
+    @property
+    def top(self) -> Layer:
+        return self.layers[-1]
+
+    def _has(self, kind: type[Layer]) -> bool:
+        return any(isinstance(layer, kind) for layer in self.layers)
+
+    @property
+    def is_listing(self) -> bool:
+        """Return whether the list of scenes is open. There, F5 shows the chosen scene and doesn't change the screen."""
+        return self._has(SceneList)
+
+    @property
+    def shows_rules(self) -> bool:
+        return self._has(RuleList)
+
+    @property
+    def shows_title(self) -> bool:
+        """Return whether the lecture is at its own title slide."""
+        return self._has(LectureTitle)
+
+    def show_title(self) -> None:
+        """Show the title slide of the lecture. Without a lecture, show the result of the first beat."""
+        if self.part.lecture:
+            self.layers[1:] = [LectureTitle(self)]
+        else:
+            self.player.finish()
+
+    def show_rules(self) -> None:
+        """Show the last picture, which lists the rules up to this scene. Do nothing if no scene has a rule."""
+        if self.rules:
+            if self._has(SceneTitle) and self.at:  # The students have seen only the title of this scene.
+                self.previous_scene()
+            self.layers[1:] = [RuleList(self)]
+
+    def choose_node(self, name: str) -> None:
+        """Choose the node that the next key acts on."""
+        action = Action(self)
+        action.finish_step()
+        self.layers[1:] = [ChosenNode(self, name, action)]
+        if action.skipped:
+            self.reply.message = tr("We have moved on, because these steps are one action.")
+
+    def turn_page(self, pages: int) -> None:
+        """If the list of scenes is open, turn it forward by `pages`, or back if `pages` is negative."""
+        if isinstance(self.top, SceneList):
+            self.top.turn_page(pages)
+
+    # -- keys and time --------------------------------------------------------------------------------------------
+
+    def press(self, key: str) -> None:
+        """Handle a key: one of `NEXT` or `BACK`, "escape", "home", "end", "f5", or a character."""
+        is_early = key in NEXT and self._reaction_left_ms > 0 and self.top is self.story
+        closes_help = key in ("escape", *HELP) and self.reply.shows_help
+        numbered_scene = self.reply.longer_numbers.get(key)
+        self.reply, self._reaction_left_ms = Reply(), 0
+        if is_early or closes_help:
+            return
+        if numbered_scene:
+            self.open_scene(numbered_scene)
+        elif key in BLACK and not self.top.takes_every_key:
+            self.layers.append(BlackScreen(self))
+        else:
+            self.top.press(key)
+
+    @property
+    def moving(self) -> bool:
+        """Return whether the display must call `tick`."""
+        return not self.top.stops_animation and (self.player.moving or self._reaction_left_ms > 0)
+
+    def tick(self, elapsed_ms: float) -> None:
+        """Move the animation forward by `elapsed_ms` of real time."""
+        if not self.moving:
+            return
+        player = self.player
+        was_moving, before_ms = player.moving, player.at_ms
+        player.tick(elapsed_ms)
+        has_just_stopped = was_moving and not player.moving
+        if has_just_stopped and player.has_late_words:
+            rest_of_step_ms = player.at_ms - before_ms
+            self._reaction_left_ms = rest_of_step_ms + _REACTION_MS
+        self._reaction_left_ms = max(0, self._reaction_left_ms - elapsed_ms)
+
+    # -- from scene to scene --------------------------------------------------------------------------------------
+
+    def go(self, number: int) -> None:
+        """Show the scene `parts[number]` from its beginning, without its title slide."""
+        self.at = number
+        del self.layers[1:]
+        self.player.leave_actions()
+        self.player.rewind()
+
+    def _begin_scene(self, number: int) -> None:
+        """Show a scene's title slide. If the scene has none, play its first beat."""
+        self.go(number)
+        if self.part.lecture:
+            self.layers.append(SceneTitle(self))
+        else:
+            self.player.start()
+
+    def open_scene(self, part: Part) -> None:
+        """Begin any scene. If `parts` doesn't have it yet, add it after the current scene."""
+        self._remove_scene_without_rule()
+        if self._is_detour and part is not self.part.without:
+            self._end_detour()
+        elif self.part in self.planned:
+            self._before_detour = [it for it in self.layers if isinstance(it, TitleSlide)]
+        if part not in self.parts:
+            self.parts.insert(self.at + 1, part)
+        self._begin_scene(self.parts.index(part))
+        if self._is_detour:
+            self.reply.message = tr("To return to the lecture, go past the last step or the first step.")
+
+    def leave_forwards(self) -> None:
+        """Go on after the end of a scene. This doesn't lead from the normal scenes to the extra ones."""
+        following = self.parts[self.at + 1] if self.at + 1 < len(self.parts) else None
+        if self.part_with_rule:
+            self.switch_rule()
+        elif self._is_detour:
+            self._end_detour()
+        elif following and (self.part.is_extra or not following.is_extra):
+            self._begin_scene(self.at + 1)
+        elif self.rules:
+            self.show_rules()
+        elif not isinstance(self.player, RealPlayer):  # A real cluster has no end.
+            self.reply.message = tr("This is the end. Press PageUp to go back, or s to choose a scene.")
+
+    def leave_backwards(self) -> None:
+        """Go back from the first beat of a scene."""
+        if self.part_with_rule:
+            self.switch_rule()
+        elif self._is_detour:
+            self._end_detour()
+        elif self.part.lecture:
+            self.layers.append(SceneTitle(self))
+        elif self.at:
+            self.previous_scene()
+
+    def previous_scene(self) -> None:
+        """Show the last beat of the previous scene. The teacher's actions in that scene stay."""
+        self.at -= 1
+        self.player.go_to_end()
+
+    def switch_rule(self) -> None:
+        """Show this scene without its rule. If the rule is off, return to the step at which it was switched off."""
+        if self.part.without is not None:
+            self.open_scene(self.part.without)
+        elif self.part_with_rule:
+            self._remove_scene_without_rule()
+            self.reply.message = tr("The rule is on again.")
+        else:
+            self.reply.message = tr("In this scene, you can't switch a rule off.")
+
+    def _remove_scene_without_rule(self) -> None:
+        """If a rule is off, go to the scene with the rule. PageDown must not lead to the other version again."""
+        if with_rule := self.part_with_rule:
+            del self.parts[self.at]
+            self.at = self.parts.index(with_rule)
+
+    def _end_detour(self) -> None:
+        del self.parts[self.at]
+        self.at -= 1
+        self.layers[1:] = self._before_detour
+
+    # -- what people see ------------------------------------------------------------------------------------------
+
+    @property
+    def watching_hints(self) -> tuple[Key, ...]:
+        """Return the hints for the keys that don't change the cluster."""
+        return (("End", tr("rules")), GO_ON, *GENERAL_HINTS) if self.rules else (GO_ON, *GENERAL_HINTS)
+
+    def view(self) -> View:
+        """Return what the screen shows now."""
+        view = self.top.view()
+        if view.scene is None or view.rules or not self.player.lane.timeline.header.modified:
+            return view
+        # Before a lecture's question, the label would give away the answer.
+        show = self.player.show
+        is_secret = show.is_lecture and any(it.question for it in show.beats[self.player.beat :])
+        return replace(view, is_modified=not is_secret)
+
+    def upcoming(self) -> tuple[str, str]:
+        """Return the sentence and the reason of the next step, for the teacher. Both are empty if they aren't known."""
+        player = self.player
+        if self.is_listing or self.shows_rules:
+            return "", ""
+        if self.shows_title:
+            return self.part.title, ""
+        if self._has(SceneTitle):
+            return player.show.beats[0].caption, player.show.beats[0].reason
+        question = None if player.action_follows else player.show.beats[player.beat].question
+        if question and not (scene := player.scene()).is_revealed:
+            next_option = 0 if scene.lit is None else scene.lit + 1
+            if not player.playing and next_option < len(question.options):
+                return tr("Hands up for {letter}!", letter=LETTERS[next_option]), ""
+            return tr("The right answer is {letter}.", letter=LETTERS[question.right]), question.because
+        if beat := player.next_beat:
+            return beat.caption, beat.reason
+        return ("" if player.has_acted else tr("This scene has no more steps.")), ""

@@ -1,0 +1,152 @@
+"""Let the teacher change the cluster. Two layers prepare a command: a chosen node, and a planned cut."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+from msgspec.structs import replace
+
+from raftlab.core.commands import Crash, Heal, Partition, Pause, Restart, Resume
+from raftlab.core.errors import CommandError
+from raftlab.core.model import CRASHED, LEADER, PAUSED, UP
+from raftlab.language import listed, sentences, tr, tr_as
+from raftlab.scene.lecture_screens import Key, View
+from raftlab.scene.reach import sides
+from raftlab.session.presenter.layer import Layer
+
+if TYPE_CHECKING:
+    from raftlab.core.commands import AnyCommand
+    from raftlab.session.presenter import Presenter
+
+
+class Action:
+    """One action of the teacher, from its first key to its command. If it isn't possible, the reply says why."""
+
+    def __init__(self, presenter: Presenter) -> None:
+        self._presenter, self._player, self._offers = presenter, presenter.player, presenter.offers
+        self.skipped = ""  # `finish_step` has jumped to a beat with this sentence.
+
+    def finish_step(self) -> None:
+        """Go to the end of the node's step, because a command can't interrupt it."""
+        player = self._player
+        if not player.finish_step():
+            return
+        beat, self.skipped = player.show.beats[player.beat], player.scene().sentence.replace("`", "")
+        if beat.commits_older:
+            self.skipped = sentences(self.skipped, tr("All entries before it are committed, too."))
+        elif player.show.is_lecture and beat.kind == "entry.commit":
+            self.skipped = sentences(self.skipped, tr("A majority had already confirmed it."))
+
+    def write(self, leader: str | None = None) -> None:
+        """Send a new command to `leader`. With None, send it to the leader of the highest term."""
+        self.finish_step()
+        if self._player.state().leader() is None:
+            self._presenter.reply.message = tr("There is no leader now, so no node can store your entry.")
+        else:
+            self.give(self._offers.next_request(leader))
+
+    def repair(self) -> None:
+        if self._offers.is_network_cut():
+            self.finish_step()
+            self.give(Heal())
+        else:
+            self._presenter.reply.message = tr("The network isn't cut.")
+
+    def give(self, command: AnyCommand) -> None:
+        player, reply = self._player, self._presenter.reply
+        if isinstance(command, Partition) and len(command.groups) == len(sides(player.state())) > 1:
+            reply.message = tr("The network is already cut there.")
+            return
+        has_prepared_steps = not (player.has_acted or player.at_end or player.show.is_lecture)
+        try:
+            self._presenter.act(player, command)
+        except CommandError as error:
+            reply.message = str(error)
+            return
+        if self.skipped:  # After two quick keys, the students haven't read that beat.
+            reply.message = tr("Just before that: {quotation}", quotation=self.skipped)
+        reply.has_left_steps = has_prepared_steps and player.has_acted
+
+
+class ChosenNode(Layer):
+    """The teacher has chosen a node. The next key acts on it, or chooses another node."""
+
+    def __init__(self, presenter: Presenter, name: str, action: Action) -> None:
+        super().__init__(presenter)
+        self._name, self._action = name, action
+
+    def press(self, key: str) -> None:
+        presenter, name, action = self.presenter, self._name, self._action
+        if other := presenter.offers.node_for(key):
+            self._name = other
+            return
+        self.close()
+        node, reply = presenter.player.state().nodes[name], presenter.reply
+        if key == "r" and node.status is not CRASHED:
+            reply.message = tr("{node} hasn't crashed, so you can't restart it.", node=name)
+        elif key == "r":
+            action.give(Restart(name))
+        elif key in ("c", "z") and node.status is CRASHED:
+            reply.message = tr("{node} has already crashed.", node=name)
+        elif key == "c":
+            action.give(Crash(name))
+        elif key == "z":
+            action.give(Resume(name) if node.status is PAUSED else Pause(name))
+        elif key == "/":
+            action.give(presenter.offers.partition((name,)))
+        elif key == "x":
+            action.repair()
+        elif key == "w" and node.role is LEADER and node.status is UP:
+            action.write(name)
+        elif key == "w" and presenter.offers.leader():
+            reply.message = tr(
+                "Only a running leader takes commands, so {node} can't. To ask the leader, press only w.", node=name
+            )
+        elif key in ("u", "w", "?") or key.isdecimal():
+            presenter.story.press(key)
+
+    def view(self) -> View:
+        presenter = self.presenter
+        hints = presenter.offers.node_hints(self._name)
+        return View(presenter.story.scene(), node=self._name, keys=hints, message=presenter.reply.message)
+
+
+class PlannedCut(Layer):
+    """The teacher plans a partition: with a line between two rows, or with the numbers of the nodes to cut off."""
+
+    def __init__(self, presenter: Presenter, action: Action) -> None:
+        super().__init__(presenter)
+        self._action, self._names = action, presenter.offers.names()
+        self._above_line = max(1, len(self._names) // 2)  # a number of nodes
+        self._chosen: list[str] = []  # If the teacher has chosen nodes, the line doesn't count.
+
+    def press(self, key: str) -> None:
+        names, offers = self._names, self.presenter.offers
+        if key in ("down", "up"):
+            moved = self._above_line + (1 if key == "down" else -1)
+            self._above_line, self._chosen = max(1, min(len(names) - 1, moved)), []
+            return
+        if key.isdecimal():  # A second press takes the node out again. One node must stay on the other side.
+            chosen = {*self._chosen} ^ {offers.node_for(key)}
+            if not chosen >= {*names}:
+                self._chosen = [it for it in names if it in chosen]
+            return
+        self.close()
+        if key in ("l", "L") and (leader := offers.leader()):
+            self._action.give(offers.partition((leader,)))
+        elif key == "enter":
+            self._action.give(offers.partition(self._chosen or names[: self._above_line]))
+
+    def view(self) -> View:
+        scene, offers = self.presenter.story.scene(), self.presenter.offers
+        hints: tuple[Key, ...]
+        if self._chosen:
+            nodes, (digits, _) = listed(self._chosen), offers.digits_hint()
+            sentence = tr("We will cut off {nodes}.", nodes=nodes)
+            reason = tr("If necessary, the rows will move to their side of the cut.")
+            hints = (("enter", tr("cut off {nodes}", nodes=nodes)), (digits, tr("add or remove a node")))
+            return View(replace(scene, sentence=sentence, reason=reason), keys=hints)
+        hints = (("↑ ↓", tr("move the line")), offers.digits_hint(), ("enter", tr_as("action", "cut")))
+        if leader := offers.leader():
+            hints += (("L", tr("cut off only {leader}", leader=leader)),)
+        return View(scene, cut=self._above_line, keys=hints)

@@ -1,0 +1,90 @@
+"""These layers hide the cluster: the black screen, the title slides, and the list of rules."""
+
+from __future__ import annotations
+
+from raftlab.language import tr, tr_as
+from raftlab.scene.lecture_screens import Key, View
+from raftlab.session.presenter.keys import BACK, COMMAND_HINTS, GENERAL_HINTS, GO_ON, HELP, NEXT
+from raftlab.session.presenter.layer import Layer
+
+
+class BlackScreen(Layer):
+    """Any key brings the picture back."""
+
+    stops_animation = takes_every_key = True
+
+    def press(self, key: str) -> None:
+        self.close()
+
+    def view(self) -> View:
+        return View(black=True)
+
+
+class TitleSlide(Layer):
+    """The keys that both kinds of title slides have."""
+
+    stops_animation = True
+
+    def press(self, key: str) -> None:
+        presenter = self.presenter
+        if key in NEXT:
+            self.close()
+            self._go_on()
+        elif key in BACK and presenter.at:
+            self.close()
+            presenter.previous_scene()
+        elif key in BACK:
+            presenter.show_title()
+        elif key in ("s", "end", *HELP):
+            presenter.story.press(key)
+        elif key in ("o", "u", *dict(COMMAND_HINTS.values())) or key.isdecimal():
+            presenter.reply.message = tr("begin the scene first")
+
+    def _go_on(self) -> None:
+        raise NotImplementedError
+
+    def _hints(self) -> tuple[Key, ...]:
+        reply = self.presenter.reply
+        if reply.shows_help:
+            return self.presenter.watching_hints
+        return (("PageDown", reply.message),) if reply.message else ()
+
+
+class LectureTitle(TitleSlide):
+    def _go_on(self) -> None:
+        self.presenter.layers.append(SceneTitle(self.presenter))
+
+    def view(self) -> View:
+        return View(slide=self.presenter.part.lecture, keys=self._hints() or (GO_ON, ("?", tr_as("keyboard", "Keys"))))
+
+
+class SceneTitle(TitleSlide):
+    def _go_on(self) -> None:
+        self.presenter.player.start()
+
+    def view(self) -> View:
+        part, planned = self.presenter.part, self.presenter.planned
+        if part.is_extra:
+            return View(slide=(part.title, tr("Extra scene")), keys=self._hints())
+        number, count = planned.index(part) + 1, sum(not it.is_extra for it in planned)
+        place = tr("Scene {number} of {count}", number=number, count=count)
+        return View(slide=(part.title, place), keys=self._hints())
+
+
+class RuleList(Layer):
+    """The last picture of a lecture. It lists the rules up to the current scene, or all rules if there are none yet."""
+
+    def press(self, key: str) -> None:
+        if key in BACK:
+            self.close()
+        elif key == "home":
+            self.close()
+            self.presenter.player.go(0)
+        elif key in ("s", *HELP):
+            self.presenter.story.press(key)
+
+    def view(self) -> View:
+        presenter = self.presenter
+        taught = tuple(part.rule for part in presenter.parts[: presenter.at + 1] if part.rule)
+        hints = GENERAL_HINTS if presenter.reply.shows_help else ()
+        return View(rules=taught or presenter.rules, scene=presenter.player.scene(), keys=hints)

@@ -1,0 +1,258 @@
+"""The bottom layer plays the beats of the current scene. Two more layers end a series of the teacher's actions.
+
+After the last beat of an action, PageDown first shows `NextActionHints`. The next PageDown does the planned action, if
+there is one. Otherwise it returns to the prepared steps. A live scene doesn't return: it ends with its `SceneRule`.
+"""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING, Final
+
+from msgspec.structs import replace
+
+from raftlab.core.commands import Propose
+from raftlab.language import sentences, tr
+from raftlab.scene.lecture_screens import Key, View
+from raftlab.scene.scene import OLD_ENTRY
+from raftlab.session.presenter.acting import Action, PlannedCut
+from raftlab.session.presenter.keys import BACK, COMMAND_HINTS, CRASH, HELP, NEXT, UNDO, WRITE
+from raftlab.session.presenter.layer import Layer
+from raftlab.session.presenter.offers import has_dashed_entry
+from raftlab.session.presenter.scene_list import SceneList
+from raftlab.session.real_player import RealPlayer
+
+if TYPE_CHECKING:
+    from raftlab.scene.scene import Scene
+    from raftlab.session.part import Task
+
+_NODE_FIRST: Final = tr(
+    "Press a node's number first. Then c crashes the node, r restarts it, z pauses it, and / cuts it off."
+)
+_HELP: Final = tr("Press a node's number, and then c, r, z, w or /. To cut off several nodes, press / first.")
+_ONLY_WATCH: Final = tr("In this picture, you can't crash nodes or cut the network.")
+
+
+class Story(Layer):
+    """Shows the cluster and its caption. This layer never closes."""
+
+    @property
+    def _is_what_if(self) -> bool:
+        """Return whether the teacher has changed a scene of a lecture."""
+        return bool(self.presenter.player.has_acted and self.presenter.part.lecture)
+
+    # -- keys -----------------------------------------------------------------------------------------------------
+
+    def press(self, key: str) -> None:
+        presenter, player = self.presenter, self.presenter.player
+        if key in NEXT:
+            self._next()
+        elif key in BACK:
+            if not player.back():
+                presenter.leave_backwards()
+        elif key == "home" and self._is_what_if:
+            presenter.reply.has_undone_actions = player.leave_actions()
+        elif key == "home":
+            player.go(0)
+        elif key == "end" and isinstance(player, RealPlayer):
+            player.skip_to_now()
+        elif key == "end":
+            presenter.show_rules()
+        elif key == "s":
+            presenter.layers.append(SceneList(presenter))
+        elif key == "a":
+            player.play()
+        elif key == "o":
+            presenter.switch_rule()
+        elif key == "u":
+            self._undo()
+        elif key in HELP:
+            presenter.reply.shows_help = True
+        elif key in dict(COMMAND_HINTS.values()) or (key.isascii() and key.isdecimal()):
+            self._begin_action(key)
+
+    def _next(self) -> None:
+        presenter, player = self.presenter, self.presenter.player
+        if player.is_stopped_halfway:
+            player.finish()  # The beat's last sentence can still be hidden.
+        elif player.next():
+            return
+        elif task := presenter.offers.open_task():
+            self._show_solution(task)
+        elif presenter.offers.is_stuck():  # The picture already has the hints for the next action.
+            self.go_on_after_action()
+        elif player.has_acted:
+            presenter.layers.append(NextActionHints(presenter))
+        else:
+            self._end_actions()
+
+    def _show_solution(self, task: Task) -> None:
+        player = self.presenter.player
+        player.leave_actions()
+        player.go(task.last_slide)
+        player.next()
+        self.presenter.reply.message = tr("We start again, with the lesson's own solution.")
+
+    def go_on_after_action(self) -> None:
+        """Do the next planned action. Without one, show a live scene's rule, or end the teacher's actions."""
+        presenter = self.presenter
+        if command := presenter.offers.planned_action():
+            Action(presenter).give(command)
+        elif presenter.part.is_live and presenter.part.rule:
+            presenter.layers.append(SceneRule(presenter))
+        else:
+            self._end_actions()
+
+    def _end_actions(self) -> None:
+        """Return to the prepared steps. If the scene is live, or the teacher hasn't acted, leave the scene."""
+        presenter = self.presenter
+        if not presenter.part.is_live and presenter.player.leave_actions():
+            presenter.reply.has_undone_actions = True
+        else:
+            presenter.leave_forwards()
+
+    def _undo(self) -> None:
+        presenter = self.presenter
+        if presenter.part_with_rule and not presenter.player.has_acted:
+            presenter.switch_rule()
+        elif not presenter.player.undo():
+            presenter.reply.message = tr("There is nothing to undo.")
+
+    def _begin_action(self, key: str) -> None:
+        """Handle a node's number, or the key of a command."""
+        presenter, reply, action = self.presenter, self.presenter.reply, Action(self.presenter)
+        if not presenter.player.can_act:
+            reply.message = self._why_no_action()
+        elif name := presenter.offers.node_for(key):
+            presenter.choose_node(name)
+        elif key.isdecimal():
+            reply.message = tr("No node has the number {number}.", number=key)
+        elif key == "/" and len(presenter.offers.names()) < 2:
+            reply.message = tr("This cluster has only one node, so there is no network to cut.")
+        elif key == "/":
+            action.finish_step()
+            presenter.layers.append(PlannedCut(presenter, action))
+        elif key == "x":
+            action.repair()
+        elif key == "w":
+            action.write()
+        else:
+            reply.message = _NODE_FIRST
+
+    def _why_no_action(self) -> str:
+        presenter, player = self.presenter, self.presenter.player
+        later = (at + 1 for at, part in enumerate(presenter.parts) if at > presenter.at and part.begin().can_act)
+        if "members" in player.show.hidden and (number := next(later, None)):
+            return tr(
+                "This scene is only a simple example, so you can't change it. Try this key in scene {number}.",
+                number=number,
+            )
+        if player.show.moment(player.beat) is not None and not player.lane.can_fork:
+            return tr("This is a recording. You can't change it.")
+        return tr("You can't change this picture.")
+
+    # -- what the students see ------------------------------------------------------------------------------------
+
+    def scene(self) -> Scene:
+        """Return the player's picture. It keeps the terms that the students saw before the teacher's actions."""
+        player = self.presenter.player
+        return replace(player.scene(), earlier_terms=player.earlier_terms)
+
+    def view(self) -> View:
+        presenter, player = self.presenter, self.presenter.player
+        if presenter.reply.shows_help:
+            return self._help_view()
+        scene = self._with_remarks(self.scene())
+        if presenter.rules and not player.beat and not player.has_acted:
+            return self._first_view(scene)
+        if task := presenter.offers.open_task():
+            return self._task_view(scene, task)
+        return self._beat_view(scene)
+
+    def _with_remarks(self, scene: Scene) -> Scene:
+        """Say that the teacher's actions are undone. Or name the scene that explains why an old entry must wait."""
+        presenter = self.presenter
+        if presenter.reply.has_undone_actions:
+            scene = replace(scene, sentence=tr("We undo your change, and return to the story."), reason=scene.sentence)
+        if scene.reason == OLD_ENTRY:
+            for number, part in enumerate(presenter.planned, 1):
+                if part.explains_old_entries and part is not presenter.part:
+                    return replace(scene, reason=sentences(OLD_ENTRY, tr("See scene {number}.", number=number)))
+        return scene
+
+    def _help_view(self) -> View:
+        presenter, player = self.presenter, self.presenter.player
+        hints = presenter.watching_hints
+        if presenter.part_with_rule:
+            hints = (("o", tr("rule on")), *hints)
+        elif presenter.part.without is not None:
+            hints = (("o", tr("rule off")), *hints)
+        if not player.can_act:
+            return View(self.scene(), keys=hints, message=_ONLY_WATCH)
+        undo = (UNDO,) if player.lane.can_fork else ()
+        hints = (presenter.offers.digits_hint(), *COMMAND_HINTS.values(), *undo, *hints)
+        return View(self.scene(), keys=hints, message=_HELP)
+
+    def _first_view(self, scene: Scene) -> View:
+        """Return the first picture of a scene in a lecture."""
+        presenter, part = self.presenter, self.presenter.part
+        hints = (presenter.offers.digits_hint(), CRASH) if part.is_live else ()
+        heading = "" if part.lecture else part.title  # A title slide has shown the title.
+        return View(scene, heading=heading, keys=hints, message=presenter.reply.message)
+
+    def _task_view(self, scene: Scene, task: Task) -> View:
+        presenter, player = self.presenter, self.presenter.player
+        if player.has_acted and player.at_end and task.is_solved(player.lane.timeline, player.lane.position):
+            scene = replace(scene, sentence=tr("You have reached the goal."), reason=scene.sentence)
+        return View(scene, keys=presenter.offers.task_hints(task), message=presenter.reply.message)
+
+    def _beat_view(self, scene: Scene) -> View:
+        offers, reply, rule = self.presenter.offers, self.presenter.reply, self.presenter.part.rule
+        hints: tuple[Key, ...] = (("u", tr("return to the prepared steps")),) if reply.has_left_steps else ()
+        if offers.needs_new_entry(scene):
+            reason = tr("A new leader commits older entries only together with a new entry.")
+            if not has_dashed_entry(scene):
+                reason = tr("The nodes will learn of the commit when {node} commits a new entry.", node=offers.leader())
+            scene, hints = replace(scene, reason=scene.reason or reason), (WRITE,)
+        if offers.is_stuck():
+            hints = offers.hints_without_majority()
+        heading = tr("What if? (The Home key returns to the story.)") if self._is_what_if else ""
+        is_rule = bool(rule) and scene.sentence == rule
+        return View(scene, heading=heading, keys=hints, message=reply.message, is_rule=is_rule)
+
+
+class NextActionHints(Layer):
+    """Shows the last beat of an action again, with the keys for another action."""
+
+    def press(self, key: str) -> None:
+        self.close()
+        if key in NEXT:
+            self.presenter.story.go_on_after_action()
+        else:
+            self.presenter.story.press(key)
+
+    def view(self) -> View:
+        presenter = self.presenter
+        view, question = presenter.story.view(), presenter.part.before_buyer
+        assert view.scene is not None
+        scene = view.scene
+        if question and isinstance(presenter.offers.planned_action(), Propose):
+            scene = replace(scene, sentence=question, reason="")
+        elif down := presenter.player.question_waits_for:
+            reason = tr("We want to see what happens when {count} nodes are down.", count=down)
+            scene = replace(scene, sentence=tr("Which node should crash next?"), reason=reason)
+        return replace(view, scene=scene, keys=presenter.offers.next_action_hints())
+
+
+class SceneRule(Layer):
+    """Shows a live scene's rule above the cluster that the teacher's actions have left."""
+
+    def press(self, key: str) -> None:
+        self.close()
+        if key in NEXT:
+            self.presenter.leave_forwards()
+        elif key not in BACK:  # The rule is no beat of the player, so the player must not go back.
+            self.presenter.story.press(key)
+
+    def view(self) -> View:
+        scene = self.presenter.story.scene()
+        return View(replace(scene, sentence=self.presenter.part.rule, reason="", question=None), is_rule=True)
