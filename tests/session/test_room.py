@@ -21,7 +21,8 @@ from raftlab.scene.scene import Scene
 from raftlab.session.experiment import VARIANTS
 from raftlab.session.room import Room, trial
 from raftlab.session.room.content import Experiment, content
-from raftlab.session.room.game import MOVES, Game, moves_of, suspects
+from raftlab.session.room.experiments import MOVES, moves_of, suspects
+from raftlab.session.room.game import Game
 from raftlab.session.room.secret_run import SecretRun
 from raftlab.session.room.trial import Trial
 from raftlab.tui.home import HomeScreen
@@ -1364,7 +1365,7 @@ async def test_a_small_terminal_needs_no_scrolling_after_a_win(secret: str) -> N
 def test_a_problem_in_another_experiment_counts_as_evidence() -> None:
     room = after_experiment("vote-twice", "3")
 
-    room.game._guess("vote-twice")
+    room.game.guess("vote-twice")
 
     assert "Was it a guess?" not in room.panel().text
 

@@ -10,7 +10,7 @@ from raftlab.scene.picture import Row
 from raftlab.scene.places import fitted
 from raftlab.session.room import Room
 from raftlab.session.room.content import content
-from raftlab.session.room.game import suspects
+from raftlab.session.room.experiments import suspects
 from raftlab.tui.help import KeyHelp
 from raftlab.tui.room import RoomScreen
 from raftlab.web.page import Browser

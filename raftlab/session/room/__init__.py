@@ -9,7 +9,8 @@ from msgspec.structs import replace
 from raftlab.core.errors import RaftlabError
 from raftlab.language import tr
 from raftlab.session.room.content import content
-from raftlab.session.room.game import Game, suspects
+from raftlab.session.room.experiments import suspects
+from raftlab.session.room.game import Game
 from raftlab.session.room.panel import Button, Panel, is_last, paragraphs
 from raftlab.session.room.trial import Trial
 from raftlab.session.room.words import IN_TOUR, Words
@@ -52,12 +53,13 @@ class Room:
         """Return what the screen shows now."""
         if self._words:
             return self._words.panel()
-        panel = self.trial.panel() if self.trial else self.game.panel() if self.name else _entrance(self.game)
+        page = self.trial or self.game
+        panel = page.panel() if self.name else _entrance(self.game)
         return replace(panel, buttons=[*panel.buttons, Button(tr("Raft words"), self._toggle_words, "w ?")])
 
     def _toggle_words(self) -> None:
         if self._words and is_last(self._words.player):
-            self.game.skip_definitions(IN_TOUR)
+            self.game.definitions.skip(IN_TOUR)
         self._words = None if self._words else Words(self._toggle_words)
 
     def take(self, button: Button) -> None:

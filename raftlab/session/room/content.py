@@ -3,12 +3,16 @@
 from __future__ import annotations
 
 from functools import cache
+from typing import Final
 
 import msgspec
 from msgspec import Struct
 
 from raftlab.content import data_path
 from raftlab.language import sentences, tr
+
+NODES: Final = ("n1", "n2", "n3")
+"""Each experiment of the game has these nodes."""
 
 
 class Switch(Struct, frozen=True):

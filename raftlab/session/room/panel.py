@@ -119,6 +119,10 @@ def next_button(player: Player) -> Button:
     return Button(tr("Next"), partial(step_on, player), "enter")
 
 
+def previous_button(player: Player) -> Button:
+    return Button(tr("Previous picture"), player.back, "left", look="previous")
+
+
 def step_on(player: Player) -> None:
     """End the animation, and play the next beat. If the caption was still waiting, stay, so that people can read it."""
     stays = caption_waits(player)

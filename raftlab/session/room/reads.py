@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, NamedTuple
 
 from raftlab.core import events as e
 from raftlab.core.messages import ReadIndex
@@ -16,29 +16,41 @@ if TYPE_CHECKING:
     from raftlab.trace import Timeline
 
 
-def unanswered_reads(timeline: Timeline, start: int) -> Iterator[tuple[str, ...]]:
-    """Yield a sentence and a reason for each read that gets no value during an action, also for older reads.
+class UnansweredRead(NamedTuple):
+    """The caption for a read without a value. If the read still waits, `waits_at` names its node."""
 
-    If the read still waits, also yield its node. The events of the action go from `start` to the end of the timeline.
+    sentence: str
+    reason: str
+    waits_at: str = ""
+
+
+def unanswered_reads(timeline: Timeline, start: int) -> Iterator[UnansweredRead]:
+    """Yield each read that gets no value during an action, also for older reads.
+
+    The events of the action go from `start` to the end of the timeline.
     """
     events = timeline.events(start)
     before, after = timeline.state(start - 1).nodes, timeline.state(len(timeline) - 1).nodes
     for at, event in enumerate(events, start):
         name = event.node or ""
         if isinstance(event, e.NodeCrashed) and any(it.origin is None for it in before[name].reads.values()):
-            yield tr("The read at {name} gets no answer.", name=name), tr("A crash deletes all waiting reads.")
+            yield UnansweredRead(
+                tr("The read at {name} gets no answer.", name=name), tr("A crash deletes all waiting reads.")
+            )
         if (
             isinstance(event, e.ReadAbandoned)
             and timeline.state(at - 1).nodes[name].reads[event.context].origin is None
         ):
-            yield tr("{name} refuses the waiting read.", name=name), tr("Its term has changed since the read arrived.")
+            yield UnansweredRead(
+                tr("{name} refuses the waiting read.", name=name), tr("Its term has changed since the read arrived.")
+            )
         if isinstance(event, e.ReadStarted) and event.origin is None and event.context in after[name].reads:
             why = _why_waiting(after, name, event.context, events)
-            yield tr("{name} can't answer the read yet.", name=name), why, name
+            yield UnansweredRead(tr("{name} can't answer the read yet.", name=name), why, name)
     for name, node in after.items():
         if any(it.origin is None and context in before[name].reads for context, it in node.reads.items()):
             why = tr("This is an earlier read. In this game, only your actions make the nodes send messages.")
-            yield tr("A client still waits for {name} to answer its read.", name=name), why, name
+            yield UnansweredRead(tr("A client still waits for {name} to answer its read.", name=name), why, name)
 
 
 def _why_waiting(nodes: dict[str, Node], name: str, context: str, events: list[e.Event]) -> str:

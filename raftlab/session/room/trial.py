@@ -22,14 +22,16 @@ from raftlab.scene.story import Beat
 from raftlab.session.lane import Lane
 from raftlab.session.player import Player
 from raftlab.session.room.content import content, harm_of
+from raftlab.session.room.labels import with_labels
 from raftlab.session.room.panel import Button, Panel, is_last, paragraphs, start_at_difference, step_on
-from raftlab.session.room.secret_run import with_labels
 from raftlab.trace import Timeline
 
 SLICE_S: Final = 0.04
 """The search pauses after this many seconds, so that the display can handle keys."""
 MOST_STATES: Final = 1_000_000
 """The search stops at this many states, because a phone has little memory."""
+_STEPS_PER_LOOK: Final = 10
+"""The search does this many steps between two looks at the clock."""
 _LEAVE: Final = Button(tr("All rules"), "", "escape")
 
 
@@ -38,19 +40,22 @@ class Trial:
 
     def __init__(self, variant: str, title: str, about: str = "") -> None:
         self._variant, self._rule, self._title, self._about = variant, content().rules[variant], title, about
-        self._guess = self._broken = ""
+        self._guess = self._broken = ""  # The user has predicted one guarantee, and the bad run breaks one.
         self._search: Exploration | None = None
         self._players: list[Player] = []  # The bad run, and the same run with the rule on.
-        self._first_beat = 0
+        self._first_beat = 0  # The run with the rule on begins at this beat.
         self.result: Result | None = None
-        self.is_searching = self._is_on = self._shows_why = self._searches_again = False
+        self.is_searching = False  # A paused search doesn't count.
+        self._shows_why = False  # After the bad run, the panel says why the rule exists.
+        self._is_on = False  # The user has switched the rule on again.
+        self._searches_again = False  # The panel shows the search with the rule on.
 
     def work(self) -> None:
         """Continue the search for about `SLICE_S` seconds."""
         search, until = self._search, monotonic() + SLICE_S
         assert search is not None
         while self.is_searching:
-            search.advance(10)
+            search.advance(_STEPS_PER_LOOK)
             if search.done or search.progress().distinct >= MOST_STATES:
                 self.result, self.is_searching = search.result(), False
             elif monotonic() >= until:
@@ -59,7 +64,7 @@ class Trial:
     def _predict(self, guess: str) -> None:
         self._guess, self._search, self.is_searching = guess, explore((self._variant,)), True
 
-    def _pause(self) -> None:
+    def _toggle_pause(self) -> None:
         self.is_searching = not self.is_searching
 
     def _toggle_why(self) -> None:
@@ -146,7 +151,7 @@ class Trial:
             news = tr("**raftlab is searching.**") if self.is_searching else tr("**The search is paused.**")
             # People press `enter` to go on, so this key never pauses the search.
             label, key = (tr("Pause"), "p") if self.is_searching else (tr("Go on"), "enter p")
-            buttons = [Button(label, self._pause, key), _LEAVE]
+            buttons = [Button(label, self._toggle_pause, key), _LEAVE]
         elif result.found:
             news = tr("**raftlab has found a run that goes wrong.** One such run is enough, so the search has stopped.")
             buttons = [Button(tr("Watch the run"), self._watch, "enter"), _LEAVE]

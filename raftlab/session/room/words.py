@@ -10,7 +10,7 @@ from msgspec.structs import replace
 from raftlab.core.commands import Propose, SetTimer
 from raftlab.language import tr
 from raftlab.session.room.content import Experiment, Preparation, content
-from raftlab.session.room.panel import Button, Panel, has_ended, next_button
+from raftlab.session.room.panel import Button, Panel, has_ended, next_button, previous_button
 from raftlab.session.room.secret_run import SecretRun
 
 IN_TOUR: Final = ("term", "crown", "candidate", "majority", "higher_term", "client", "entry", "follower", "commit")
@@ -36,7 +36,7 @@ class Words:
         if has_ended(player):
             buttons = [replace(self._back, key="enter escape")]  # not translated
         if player.beat:
-            buttons.append(Button(tr("Previous picture"), player.back, "left", look="previous"))
+            buttons.append(previous_button(player))
         buttons.append(Button(tr("List of all words"), self._toggle, "w"))
         return Panel("words", title, buttons=buttons, note=content().tour[player.beat], player=player)
 
