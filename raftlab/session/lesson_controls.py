@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from contextlib import contextmanager
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, NamedTuple
 
 from raftlab.core.commands import Propose
 from raftlab.core.errors import CommandError
@@ -30,6 +30,23 @@ _REFUSALS = {
     "nobody": tr("{node} isn't running, so the client gets no answer."),
 }
 _NO_LEADER = tr("There was no leader, so no node got `{text}`. Send it again when there is a leader.")
+
+
+class Reply(NamedTuple):
+    """The verdict on a try, for the screen. In an exam, `where_to_learn` names the lesson that teaches the answer."""
+
+    is_right: bool
+    title: str
+    explanation: str
+    where_to_learn: str
+
+
+class ShownOption(NamedTuple):
+    """An option of a question, for the screen. `is_marked_right` is false while the answer is still a secret."""
+
+    label: str
+    is_chosen: bool
+    is_marked_right: bool
 
 
 def preview(name: str, at: str | None) -> LessonShow:
@@ -140,29 +157,26 @@ class LessonControls:
             return tr('Are your changes complete? Then test the cluster with "Write a value" (`p`).')
         return tr("It is your turn. The simulation waits until you act or press `space`.")
 
-    def reply(self) -> tuple[bool, str, str, str] | None:
-        """Return the verdict to show, or None if there is none yet.
-
-        The tuple begins with True for a right try, a title and the explanation. In an exam, the last item says
-        which lesson teaches the answer.
-        """
+    def reply(self) -> Reply | None:
+        """Return the verdict to show, or None if there is none yet."""
         step, verdict = self.play.step, self.play.verdict
         if verdict is None or not verdict.words or self.show.is_playing:
             return None
         is_shown = step.answer and self.play.solution_shown
-        title = tr("This is the solution.") if is_shown else step.verdicts[not verdict.right]
+        title = step.right_title if verdict.right else step.wrong_title
+        if is_shown:
+            title = tr("This is the solution.")
         where = step.taught_in and where_to_learn(step.taught_in)
-        return verdict.right, title, verdict.words, where
+        return Reply(verdict.right, title, verdict.words, where)
 
-    def options(self) -> Iterator[tuple[str, bool, bool]]:
-        """Yield (label, is chosen, is marked as right) for each option."""
+    def options(self) -> Iterator[ShownOption]:
         play, is_playing = self.play, self.show.is_playing
         over = play.verdict is not None and not is_playing
         is_given = play.chosen is not None and (over or is_playing)
         for place, option in enumerate(play.choices):
             right = over and option.name == play.step.answer and (play.kind == "predict" or play.passed)
             is_chosen = option.name == play.chosen if is_given else place == self.choice
-            yield option.label, is_chosen, right
+            yield ShownOption(option.label, is_chosen, right)
 
     def board_keys(self) -> dict[str, Key]:
         """Return the keyboard keys that act on the board now. A question or an animation can block some keys."""

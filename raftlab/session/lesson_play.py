@@ -12,15 +12,12 @@ from typing import TYPE_CHECKING
 
 from msgspec import Struct
 
-from raftlab.boards.result import Result
 from raftlab.core.errors import CommandError
 from raftlab.language import tr, typed
-from raftlab.session.lane import Lane
+from raftlab.session.lesson_clusters import LessonClusters
+from raftlab.session.lesson_record import LessonRecorder
 from raftlab.session.lesson_runner import LessonRunner
-from raftlab.session.played_step import PlayedStep
 from raftlab.session.session import Session
-from raftlab.tutor.exam import result_sheet
-from raftlab.tutor.progress import FirstTry, StepRecord
 from raftlab.tutor.script import Script
 from raftlab.view.modified import variants_of
 
@@ -29,6 +26,7 @@ if TYPE_CHECKING:
 
     from raftlab.boards.board import Board, Key
     from raftlab.core.commands import AnyCommand
+    from raftlab.session.played_step import PlayedStep, StepStart
     from raftlab.tutor.judge import Verdict
     from raftlab.tutor.lesson import Action, Lesson
     from raftlab.tutor.progress import Progress
@@ -56,17 +54,15 @@ class LessonPlay:
         self.progress = progress
         self._played: list[PlayedStep] = []
         self._index = 0
-        self._living: dict[str, tuple[Lane, int]] = {}  # each cluster so far, and the time up to which it has run
-        result = Result(lambda: result_sheet(lesson, progress.lesson(lesson.name)))
-        self._boards = {name: result if isinstance(it, Result) else it for name, it in lesson.boards.items()}
-        self._silent = True  # While this is true, raftlab solves steps itself, so it saves no progress.
+        self._clusters = LessonClusters(lesson, words, progress)
+        self._recorder = LessonRecorder(lesson, progress)
         first = lesson.steps[0]
-        self.session = Session([self._lane(name) for name in first.show])
+        self.session = Session([self._clusters.lane(name) for name in first.show])
         self._runner = LessonRunner(self.session, lesson.file)
         self._enter(first)
         self._resume(at)
-        self._silent = False
-        self._settle()
+        self._recorder.is_on = True
+        self._note_progress()
 
     # -- what a screen shows ---------------------------------------------------------------------------------
 
@@ -160,9 +156,11 @@ class LessonPlay:
     @property
     def solution_shown(self) -> bool:
         """Return whether the step shows a solution that the learner hasn't found, now or in an earlier visit."""
-        record = self.progress.lesson(self.lesson.name).steps.get(self.step.id)
-        was_found = record is not None and not record.shown and not (self.kind == "predict" and record.tries)
-        return self._current.judge.solution_shown and not was_found
+        record = self._recorder.record.steps.get(self.step.id)
+        if record is None or record.shown:
+            return self._current.judge.solution_shown
+        has_predicted_wrongly = self.kind == "predict" and record.tries > 0
+        return self._current.judge.solution_shown and has_predicted_wrongly
 
     @property
     def hints_left(self) -> int:
@@ -176,7 +174,7 @@ class LessonPlay:
     @property
     def credit(self) -> int:
         """Return the learner's best score for this step, from 0 to FULL_CREDIT. Return 0 while there is no verdict."""
-        record = self.progress.lesson(self.lesson.name).steps.get(self.step.id)
+        record = self._recorder.record.steps.get(self.step.id)
         return 0 if record is None or self.verdict is None else record.credit
 
     @property
@@ -230,13 +228,13 @@ class LessonPlay:
             self.go(self._index + 1)
             return True
         if not played.passed:
-            return self._hurry()
+            return self._finish_showing()
         if self._index + 1 >= len(self.lesson.steps):
             return False
         if not played.judge.done:
             self._solve()  # The learner restarted a solved step, but the next step needs the solved cluster.
         self._enter(self.lesson.steps[self._index + 1])
-        self._settle()
+        self._note_progress()
         return True
 
     def back(self) -> bool:
@@ -254,13 +252,12 @@ class LessonPlay:
         self._pass_on_solution()
         self._index = max(0, min(index, self.reached))
         self._current.show(self.session)
-        if not self._silent:
-            self.progress.move_to(self.lesson.name, self.step.id)
+        self._recorder.save_place(self._current)
 
     @property
     def is_repeated(self) -> bool:
         """Return whether the learner has finished this lesson before, and plays it again."""
-        return not self.done and self.progress.lesson(self.lesson.name).done
+        return not self.done and self._recorder.record.done
 
     @property
     def last_open(self) -> int:
@@ -268,8 +265,7 @@ class LessonPlay:
         return self.steps - 1 if self.is_repeated else self.reached
 
     @property
-    def start(self) -> tuple[list[int], int]:
-        """Return where the step began: the position of each cluster, and the time in microseconds."""
+    def start(self) -> StepStart:
         return self._current.start
 
     def reset(self) -> None:
@@ -286,7 +282,7 @@ class LessonPlay:
         """
         played = self._current
         self._runner.answer(played, typed(text))
-        self._settle()
+        self._note_progress()
         return played.judge.verdict
 
     def do(self, command: AnyCommand) -> None:
@@ -297,12 +293,12 @@ class LessonPlay:
         """
         played = self._current
         played.look(self.session.now_us)
-        self._settle()
+        self._note_progress()
         if self.allowed and self.verdict is not None and self.verdict.right:
             raise CommandError(tr("you have already solved this task, so raftlab skips this command"))
         self._runner.do(played, command, self.session.focus, by_learner=True)
         played.script, played.showing = Script(), False  # If the solution is playing, the learner's action stops it.
-        self._settle()
+        self._note_progress()
 
     def move(self, text: str) -> None:
         """Make a move on the step's board.
@@ -311,7 +307,7 @@ class LessonPlay:
             CommandError: the step doesn't allow the move, this try has failed, or the move isn't possible.
         """
         self._runner.move(self._current, typed(text), by_learner=True)
-        self._settle()
+        self._note_progress()
 
     def hint(self) -> str | None:
         """Return the next hint, or None if there are no more. After the step is done, a hint costs no points."""
@@ -330,7 +326,7 @@ class LessonPlay:
         played.script.add(played.step.solution)
         played.showing = played.step.goal is not None
         self._runner.give_due(played)
-        self._settle()
+        self._note_progress()
 
     # -- running without an animation ------------------------------------------------------------------------
 
@@ -338,17 +334,17 @@ class LessonPlay:
         """Run these actions as if the learner did them, without an animation. Stop early if there is a verdict."""
         self._current.script.add(actions)
         self._runner.finish_script(self._current)
-        self._settle()
+        self._note_progress()
 
     def let_pass(self, for_us: int) -> None:
         """Let simulated time pass without a picture. Stop early if there is a verdict."""
-        self._runner.live(self._current, self.session.now_us + for_us)
-        self._settle()
+        self._runner.run_until(self._current, self.session.now_us + for_us)
+        self._note_progress()
 
     def conclude(self) -> None:
-        """Run the clusters until there is a verdict, without an animation."""
+        """Run the clusters until there is a verdict or the runner's time limit, without an animation."""
         self._runner.conclude(self._current)
-        self._settle()
+        self._note_progress()
 
     @property
     def already_met(self) -> bool:
@@ -368,37 +364,22 @@ class LessonPlay:
     def _words(self) -> StepWords:
         return self.words.steps[self.step.id]
 
-    def _lane(self, name: str) -> Lane:
-        """Return a live cluster of the lesson. Create it at its first use."""
-        if name not in self._living:
-            lane = Lane.begin(self.lesson.clusters[name])
-            lane.title = self.words.clusters.get(name, name)
-            self._living[name] = (lane, 0)
-        return self._living[name][0]
-
     def _enter(self, step: LessonStep) -> None:
         """Begin a step for the first time. The step gets the clusters of the earlier steps, and runs its setup."""
         if self._played:
             self._current.save_view(self.session)
-            now_us = self.session.now_us
-            for name, lane in self._current.hand_over().items():
-                self._living[name] = (lane, max(now_us, lane.timeline.end_us))
-            if self.boards:
-                self._boards[self.step.board] = self.boards[-1]
-        lanes = {name: self._lane(name) for name in step.show}
-        now_us = max((self._living[name][1] for name in step.show), default=0)
-        played = PlayedStep(step, self.words.steps[step.id], lanes, now_us, self._boards.get(step.board))
+            self._clusters.take_from(self._current)
+        played = self._clusters.give_to(step)
         self._played.append(played)
         self._index = self.reached
         played.show(self.session)
-        self.session.move_to(now_us)  # A hidden cluster doesn't run, so it must catch up now.
+        self.session.move_to(played.now_us)  # A hidden cluster doesn't run, so it must catch up now.
         played.skip_to_now()
         played.script.add(step.setup)
         self._runner.finish_script(played)
         played.begin(self.session.now_us)
         played.passed = played.judge.done
-        if not self._silent:
-            self.progress.move_to(self.lesson.name, step.id)
+        self._recorder.save_place(played)
 
     def _pass_on_solution(self) -> None:
         """If the learner has solved a task again, give the new run to the next steps that show this run."""
@@ -411,17 +392,10 @@ class LessonPlay:
 
     def _resume(self, wanted: str | None) -> None:
         """Go to the step `wanted`, or else to the learner's last step. Solve the earlier steps without a picture."""
-        record = self.progress.lesson(self.lesson.name)
-        ids = [step.id for step in self.lesson.steps]
-        last = len(ids) - 1
-        at = next((ids.index(it) for it in (wanted, record.at) if it in ids), 0)
-        if record.done and at == last and wanted is None:
-            return  # The learner has finished this lesson, so start it from the beginning.
-        if wanted is None and record.steps:  # The teacher may have added an exam question. Don't solve it.
-            exam = [place for place, it in enumerate(self.lesson.steps) if it.taught_in and it.id not in record.steps]
-            at = min([at, *exam])
-        first_unsolved = next((place for place, name in enumerate(ids) if name not in record.steps), last)
-        self._solve_up_to(max(at, first_unsolved))
+        at = self._recorder.place_to_resume(wanted)
+        if at is None:
+            return
+        self._solve_up_to(max(at, self._recorder.first_unsolved()))
         if at <= self.reached:
             self.go(at)
 
@@ -436,7 +410,7 @@ class LessonPlay:
 
     def _solve(self) -> None:
         """Solve the step with the lesson's own solution, without an animation and without points."""
-        silent, self._silent = self._silent, True
+        was_on, self._recorder.is_on = self._recorder.is_on, False
         played = self._current
         if not played.judge.done:
             self.reset()
@@ -444,9 +418,9 @@ class LessonPlay:
             self.follow(played.step.solution)
             self.conclude()
         played.result_saved = True
-        self._silent = silent
+        self._recorder.is_on = was_on
 
-    def _hurry(self) -> bool:
+    def _finish_showing(self) -> bool:
         """Run the clusters until there is a verdict. Return False if the learner must act instead."""
         played = self._current
         if not self.showing:
@@ -455,19 +429,10 @@ class LessonPlay:
         self.conclude()
         return True
 
-    def _settle(self) -> None:
+    def _note_progress(self) -> None:
         """Mark the step as passed if it is done, and save the learner's progress."""
         played = self._current
         played.passed = played.passed or played.judge.done
-        if self._silent:
-            return
-        if played.step.taught_in and played.judge.chosen is not None and not played.result_saved:
-            answer = "" if played.judge.solution_shown else played.judge.chosen
-            self.progress.note_try(self.lesson.name, played.step.id, FirstTry(answer, answer == played.step.answer))
-        if played.judge.done and not played.result_saved:
-            played.result_saved = True
-            tutor = played.judge
-            record = StepRecord(tutor.tries, tutor.hints_shown, tutor.solution_shown, tutor.credit)
-            self.progress.finish_step(self.lesson.name, played.step.id, record)
-        if self.done and not self.progress.lesson(self.lesson.name).done:
-            self.progress.finish_lesson(self.lesson.name)
+        self._recorder.save_result(played)
+        if self.done:
+            self._recorder.save_end()

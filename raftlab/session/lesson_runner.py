@@ -32,7 +32,7 @@ class LessonRunner:
         self._session = session
         self._file = file
 
-    def live(self, played: PlayedStep, until_us: int, *, script_only: bool = False) -> None:
+    def run_until(self, played: PlayedStep, until_us: int, *, script_only: bool = False) -> None:
         """Run the clusters until `until_us` or a new verdict. With `script_only`, also stop when the script ends."""
         session = self._session
         was_decided = played.judge.verdict is not None
@@ -50,13 +50,13 @@ class LessonRunner:
         end_us = self._session.now_us + _LONGEST_US
         self.give_due(played)
         while not played.script.finished and self._session.now_us < end_us and played.judge.verdict is None:
-            self.live(played, end_us, script_only=True)
+            self.run_until(played, end_us, script_only=True)
 
     def conclude(self, played: PlayedStep) -> None:
         """Run the clusters until there is a verdict, but for at most `_LONGEST_US`."""
         end_us = self._session.now_us + _LONGEST_US
         while (played.judge.open or played.judge.revealing) and self._session.now_us < end_us:
-            self.live(played, end_us)
+            self.run_until(played, end_us)
 
     def give_due(self, played: PlayedStep) -> None:
         """Run the script's actions that are due now. Do nothing while the clusters replay earlier events."""
@@ -94,7 +94,7 @@ class LessonRunner:
                 )
             )
         if by_learner and word not in board.looks:
-            _may(played, word)
+            _check_allowed(played, word)
         played.boards += board.move(word, rest)
         played.look_at_board(self._session.now_us)
 
@@ -118,7 +118,7 @@ class LessonRunner:
         """
         session = self._session
         if by_learner:
-            _may(played, word_of(command))
+            _check_allowed(played, word_of(command))
         played.look(session.now_us)
         lane = played.lanes[number]
         timeline, position = lane.timeline, lane.position
@@ -128,7 +128,7 @@ class LessonRunner:
         played.look(session.now_us)
 
 
-def _may(played: PlayedStep, word: str) -> None:
+def _check_allowed(played: PlayedStep, word: str) -> None:
     """Raise CommandError if the step doesn't allow the command `word`, or if this try has already failed."""
     if word not in played.step.allow:
         words = ", ".join(played.step.allow) or tr("no commands")

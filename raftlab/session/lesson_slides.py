@@ -22,10 +22,12 @@ from raftlab.scene.slides import Slide, Values
 from raftlab.scene.story import status
 from raftlab.scene.story.beat import LETTERS, Question
 from raftlab.scene.tables import of_each_node
-from raftlab.session.lesson_show import LessonShow, outcome
+from raftlab.session.lesson_outlook import outcome
+from raftlab.session.lesson_show import LessonShow
 from raftlab.session.part import Task
+from raftlab.session.slide_texts import paragraphs, plain, sentences_of
 from raftlab.tutor.lesson import Give
-from raftlab.view.markdown import blocks, spans
+from raftlab.view.markdown import blocks
 
 if TYPE_CHECKING:
     from raftlab.session.lesson_play import LessonPlay
@@ -36,31 +38,6 @@ _BOLD_WORDS: Final = 5
 """If a bold text has this many words, its sentence becomes the heading of a slide."""
 _GOES_ON: Final = ("So ", "But ", "And ")  # not translated
 """A sentence that begins with such a word needs the sentence before it."""
-_SENTENCE: Final = re.compile(
-    r"""(?:`[^`]*`|"[^"]*"|“[^”]*”|\([^)]*\)|（[^）]*）|.)+?"""
-    r"""(?:(?<=[.?!])(?= )|(?<=[.?!][")])(?= (?:[A-Z(]|n\d))|(?<=[。？！])|(?<=[。？！]）)|$)"""
-)
-"""This matches one sentence. A sentence doesn't end inside code, a quotation or brackets."""
-_KEY: Final = r"`(?:[a-z/]|enter|space)`"
-_BUTTON: Final = re.compile(rf'(?:(?<=[Pp]ress )|(?<=\w with ))"[^"]+" \(({_KEY})\)')
-_CHINESE_BUTTON: Final = re.compile(rf"按“[^”]+”（{_KEY}）(?!。)，?|(?:^|(?<=。))请?按“[^”]+”（`enter`）。")
-_KEYS: Final = re.compile(
-    rf"(?:^| )Press `enter`\.|Begin with {_KEY}\."
-    rf"| with {_KEY}(?: and {_KEY})?| \((?:Press )?{_KEY}[^)]*\)| Press \d.*|`↑`.*|▸ | with ← and →"
-)
-_PRESS: Final = re.compile(rf"(?:Then press|Press|Use) {_KEY},? (?:and |to )?(\w)")
-_ABOUT_A_KEY: Final = re.compile(
-    r"(?:^|(?<=[.?]) )(?:Keys: `|With `e`,|In its window, `|In that window, press `|[^.?]*: press `"
-    r"|The key `e` makes|`r` restarts|`/` cuts|`x` repairs|`p` writes|[^.?]*: `g` opens"
-    r"|`e` starts an election|`m` hands|`c` crashes|`l` can cut|`p` sends a)[^.]*\."
-)
-"""This matches a sentence about keyboard keys. A letter alone isn't enough: `c` can also be a key in the store."""
-_CHINESE_KEYS: Final = re.compile(
-    rf"（(?:按 )?{_KEY}[^）]*）|按 (?:`↑`|\d).*| ?▸ ?|用 ← 和 → "
-    r"|(?:^|(?<=[。？]))(?:按键：|在弹出的窗口里|按 `[el]` (?:可以|发起)|按 `m` 把领导权"
-    r"|[^。？]*按 `b`|按 `.`[^。，]+，[按用] `)[^。]*。"
-    rf"|按 {_KEY}[， ]"
-)
 
 
 def solve_on_slides(play: LessonPlay) -> tuple[list[Slide], Task | None]:
@@ -68,7 +45,7 @@ def solve_on_slides(play: LessonPlay) -> tuple[list[Slide], Task | None]:
     show, step, words = LessonShow(play), play.step, play.words.steps[play.step.id]
     is_summary = step is play.lesson.steps[-1] and step.kind == "read" and not play.goal_text
     page, title = Slide(Sheet()) if is_summary else _page(show), plain(words.goal)
-    slides = _told(page, words.text, title=play.words.title) or [_with_caption(page, play.words.title)]
+    slides = _text_slides(page, words.text, title=play.words.title) or [_with_caption(page, play.words.title)]
     if step is play.lesson.steps[0]:
         slides.insert(0, _with_caption(page, play.words.title, plain(play.words.summary)))
     task = _task(play, len(slides)) if step.allow else None
@@ -86,7 +63,7 @@ def solve_on_slides(play: LessonPlay) -> tuple[list[Slide], Task | None]:
     page = _page(show)
     if solved := _parts_of_question(play, solved=True):
         slides.append(replace(_with_caption(page, title), text=solved))
-    return slides + _told(page, words.right, title=title), task
+    return slides + _text_slides(page, words.right, title=title), task
 
 
 def _question(play: LessonPlay) -> Question:
@@ -99,7 +76,7 @@ def _question(play: LessonPlay) -> Question:
 
 def _parts_of_question(play: LessonPlay, *, solved: bool) -> tuple[str, ...]:
     """Return the lines that belong to a question, such as sentences to put in order."""
-    return paragraphs("\n\n".join(play.step.lines_for_a_hall(play.words.steps[play.step.id].options, solved=solved)))
+    return paragraphs("\n\n".join(play.step.lines_on_slide(play.words.steps[play.step.id].options, solved=solved)))
 
 
 def _solution(show: LessonShow) -> list[Slide]:
@@ -130,11 +107,11 @@ def _reaches_goal(step: LessonStep, first: int, timeline: Timeline, last: int) -
     if len(step.show) != 1 or step.board:
         return False
     name, news = step.show[0], islice(timeline.events(first + 1), last - first)
-    return outcome(step, {name: timeline.state(first)}, {name: news}, timeline.time_of(first))[0]
+    return outcome(step, {name: timeline.state(first)}, {name: news}, timeline.time_of(first)).is_solved
 
 
-def _told(page: Slide, text: str, *, title: str) -> list[Slide]:
-    """Return the slides that tell a text above the picture of `page`.
+def _text_slides(page: Slide, text: str, *, title: str) -> list[Slide]:
+    """Return the slides that show a text above the picture of `page`.
 
     A list or a piece of code can't be cut into captions. Such a text gets one slide, with the heading `title`.
     """
@@ -143,13 +120,13 @@ def _told(page: Slide, text: str, *, title: str) -> list[Slide]:
     bold = [plain(it) for it in re.findall(r"\*\*(.+?)\*\*", text, re.DOTALL) if words_to_read(it) >= _BOLD_WORDS]
     captions: list[tuple[str, str]] = []
     for paragraph in paragraphs(text):
-        for place, sentence in enumerate(_sentences_of(paragraph)):
+        for place, sentence in enumerate(sentences_of(paragraph)):
             can_follow = place > 0 or (bool(captions) and words_to_read(paragraph) <= _BOLD_WORDS)
             longer = sentences(captions[-1][1], sentence) if can_follow else ""
             if can_follow and fits_one_line(captions[-1][0], longer) and not any(it in sentence for it in bold):
                 captions[-1] = captions[-1][0], longer
             elif sentence[0] + sentence[-1] in ("()", "（）"):
-                first, *rest = _sentences_of(sentence[1:-1])
+                first, *rest = sentences_of(sentence[1:-1])
                 captions.append((first, sentences(*rest)))
             else:
                 captions.append((sentence, ""))
@@ -158,13 +135,9 @@ def _told(page: Slide, text: str, *, title: str) -> list[Slide]:
 
 def _reminder(text: str) -> str:
     """Return the last sentences of a situation, as many as fit into the line below its question, or at least one."""
-    found = [it for paragraph in paragraphs(text) for it in _sentences_of(paragraph) if it[0] not in "(（"]
+    found = [it for paragraph in paragraphs(text) for it in sentences_of(paragraph) if it[0] not in "(（"]
     endings = [sentences(*found[first:]) for first in range(len(found))]
     return next((it for it in endings if fits_one_line("", it) and not it.startswith(_GOES_ON)), "".join(endings[-1:]))
-
-
-def _sentences_of(paragraph: str) -> list[str]:
-    return [it.strip() for it in _SENTENCE.findall(paragraph)]
 
 
 def _with_caption(page: Slide, sentence: str, reason: str = "") -> Slide:
@@ -183,7 +156,7 @@ def _beat(show: LessonShow, cluster: int, number: int) -> Slide:
         values = Values(table.names[0], of_each_node(story.timeline.state(moment[1]), table.names[0]))
     rows = tuple(row for table in tables for row in table.rows(*moment, heading=True) if row)
     title = lane.title if len(show.players) > 1 or (show.board and show.board.sheet.act) else play.label
-    if beat.kind == "log.drop" and act.end.check:  # A hall must look at the conflict, and not at the check.
+    if beat.kind == "log.drop" and act.end.check:  # The students must look at the conflict, and not at the check.
         act = replace(act, end=replace(act.end, check=None, lit=beat.index))
     elif act.flights and (check := act.end.check) and check.node == act.end.rows[-1].name:  # Its arrows have room.
         act = with_check_answer(replace(act, flights=tuple(replace(it, stays=True) for it in act.flights)))
@@ -217,22 +190,3 @@ def _repeats_nodes(table: Sheet, act: Act | None) -> bool:
     """Return whether a table only repeats the logs that the picture shows."""
     rows = [[box.text.strip() for box in row] for row in table.rows]
     return act is not None and all([it.name, *(str(cell.term) for cell in it.log)] in rows for it in act.end.rows)
-
-
-def paragraphs(text: str) -> tuple[str, ...]:
-    """Split a lesson's text into paragraphs, list items and lines of code. Remove the words about keyboard keys."""
-    found = (
-        f"    {text}" if kind == "code" else plain(f"{mark.replace('•', '-')} {text}")
-        for kind, text, mark in blocks(text)
-    )
-    return tuple(it for it in found if it.strip())
-
-
-def plain(text: str) -> str:
-    """Return a text as one line, without emphasis and without words about keyboard keys. Code keeps its backticks."""
-    parts = spans(" ".join(text.replace("**", "").split()))
-    line = "".join(f"`{words}`" if style == "code" else words for style, words in parts)
-    line = line.replace('Press "Watch" (`enter`), and', "Watch, and")  # not translated
-    line = _BUTTON.sub(r"\1", _CHINESE_BUTTON.sub("", line))
-    line = _KEYS.sub("", _CHINESE_KEYS.sub("", line))
-    return _PRESS.sub(lambda it: it[1].upper(), _ABOUT_A_KEY.sub("", line)).strip()

@@ -5,7 +5,7 @@ Each step keeps its clusters as the learner left them. An action in an earlier s
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, NamedTuple
 
 from raftlab.core.events import LinkChanged
 from raftlab.session.lane import Lane
@@ -22,6 +22,21 @@ if TYPE_CHECKING:
     from raftlab.trace import Timeline
     from raftlab.tutor.steps import LessonStep
     from raftlab.tutor.text_file import StepWords
+
+
+class StepStart(NamedTuple):
+    """Says where each try of a step begins: the position of each cluster, and the time."""
+
+    positions: list[int]
+    at_us: int
+
+
+class _Origin(NamedTuple):
+    """A try of a step forks its cluster from this run, after the event at `position`."""
+
+    timeline: Timeline
+    position: int
+    title: str
 
 
 class PlayedStep:
@@ -48,12 +63,12 @@ class PlayedStep:
         self.script = Script()
         self.passed = self.begun = self.showing = self.result_saved = False
         self.clusters: dict[str, Cluster] = {}
-        self._seen: list[int] = []
-        self._start: list[tuple[Timeline, int, str]] = []
+        self._seen: list[int] = []  # The judge has seen each cluster up to this position.
+        self._start: list[_Origin] = []
         self._start_us = now_us
         self.skip_to_now()
 
-    # -- coming and going ------------------------------------------------------------------------------------
+    # -- changing steps --------------------------------------------------------------------------------------
 
     def show(self, session: Session) -> None:
         """Put this step's clusters, focus and time into the session."""
@@ -67,16 +82,15 @@ class PlayedStep:
 
     def hand_over(self) -> dict[str, Lane]:
         """Return the running clusters by name, for the next steps. This step keeps only a recording of their events."""
-        living: dict[str, Lane] = {}
+        running: dict[str, Lane] = {}
         for name, lane in zip(self.names, self.lanes, strict=True):
-            twin = Lane(lane.timeline, live=lane.live, title=lane.title)
+            running[name] = Lane(lane.timeline, live=lane.live, title=lane.title)
             lane.timeline, lane.live = lane.timeline.fork(lane.position), None
-            living[name] = twin
-        return living
+        return running
 
     def begin_after(self, earlier: PlayedStep) -> None:
         """Replace this step's clusters with copies of the clusters of `earlier`. The learner's answer stays."""
-        self._start = [(lane.timeline, lane.position, lane.title) for lane in earlier.lanes]
+        self._start = [_Origin(lane.timeline, lane.position, lane.title) for lane in earlier.lanes]
         self.lanes = [Lane.forked(*start) for start in self._start]
         self.now_us = self._start_us = earlier.now_us
         self.skip_to_now()
@@ -85,16 +99,15 @@ class PlayedStep:
 
     def begin(self, now_us: int) -> None:
         """Begin the first try, and remember this state for later tries."""
-        self._start = [(lane.timeline, lane.position, lane.title) for lane in self.lanes]
+        self._start = [_Origin(lane.timeline, lane.position, lane.title) for lane in self.lanes]
         self._start_us = now_us
         del self.boards[:-1]
         self.begun = True
         self._begin_try(now_us)
 
     @property
-    def start(self) -> tuple[list[int], int]:
-        """Return where each try begins: the position of each cluster, and the time in microseconds."""
-        return [position for _, position, _ in self._start], self._start_us
+    def start(self) -> StepStart:
+        return StepStart([it.position for it in self._start], self._start_us)
 
     def restart(self, session: Session) -> None:
         """Begin another try from the start of the step."""

@@ -31,27 +31,28 @@ class WatchedGoal:
         self.goal = goal
         self.began_us = now_us
         self.met = False
-        self._since_us: int | None = None
+        self._since_us: int | None = None  # All queries have been true since this time.
         self._holding = {name: query.holds(clusters[name]) for name, query in goal.queries}
         self._seen: dict[str, tuple[int, int]] = {}  # the last position and number of nodes of each cluster
         self._board_holds = goal.on_board is None
-        self._weigh(now_us)
+        self._update_met(now_us)
 
     def see_board(self, board: Board, now_us: int) -> None:
         """Check the goal against a new state of the step's board."""
         self._board_holds = self.goal.on_board is None or self.goal.on_board.holds_with(board.facts())
-        self._weigh(now_us)
+        self._update_met(now_us)
 
     def see(self, name: str, event: Event, cluster: Cluster) -> None:
         """Check the goal after an event. `cluster` is the state after this event."""
         self.pass_time(event.at_us)
         # Most events change only timers and messages. But after a rewind, the last answer is about another state.
-        is_quiet = type(event) in UNASKED_KINDS and self._seen.get(name) == (cluster.position - 1, len(cluster.nodes))
+        follows_last_event = self._seen.get(name) == (cluster.position - 1, len(cluster.nodes))
+        is_quiet = follows_last_event and type(event) in UNASKED_KINDS
         self._seen[name] = (cluster.position, len(cluster.nodes))
         for wanted, query in self.goal.queries:
             if wanted == name and not (is_quiet and query.about_state_alone):
                 self._holding[name] = query.holds(cluster, event)
-        self._weigh(event.at_us)
+        self._update_met(event.at_us)
 
     def pass_time(self, now_us: int) -> None:
         """Check the goal at `now_us`. No event has happened since the last check."""
@@ -72,7 +73,8 @@ class WatchedGoal:
         held_us = None if self._since_us is None else self._since_us + self.goal.holds_for_us
         return None if self.met else min((due for due in (held_us, self.deadline_us) if due is not None), default=None)
 
-    def _weigh(self, now_us: int) -> None:
+    def _update_met(self, now_us: int) -> None:
+        """Note since when all queries are true, and whether this is long enough."""
         if not (self._board_holds and all(self._holding.values())):
             self._since_us = None
         elif self._since_us is None or self._since_us > now_us:

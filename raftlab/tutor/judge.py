@@ -99,35 +99,35 @@ class Judge:
     def see(self, name: str, event: Event, cluster: Cluster) -> None:
         """Judge the try after an event. `cluster` is the state after this event."""
         if self.open:
-            for expected in self._expected():
-                expected.see(name, event, cluster)
+            for watched in self._watched_goals():
+                watched.see(name, event, cluster)
             self._judge(event.at_us)
 
     def see_board(self, board: Board, now_us: int) -> None:
         """Judge the try with a new state of the step's board."""
         if self.open:
-            for expected in self._expected():
-                expected.see_board(board, now_us)
+            for watched in self._watched_goals():
+                watched.see_board(board, now_us)
             self._judge(now_us)
 
     def pass_time(self, now_us: int) -> None:
         """Judge the try at `now_us`. No event has happened since the last call."""
         if self.open:
-            for expected in self._expected():
-                expected.pass_time(now_us)
+            for watched in self._watched_goals():
+                watched.pass_time(now_us)
             self._judge(now_us)
 
     def due_us(self) -> int | None:
         """Return the next time at which a verdict can come without an event, or None if there is no such time."""
         return self._goal.due_us() if self.open and self._goal is not None else None
 
-    def _expected(self) -> list[WatchedGoal]:
+    def _watched_goals(self) -> list[WatchedGoal]:
         assert self._goal is not None
-        return [self._goal, *(expected for _, expected in self._fails)]
+        return [self._goal, *(watched for _, watched in self._fails)]
 
     def _judge(self, now_us: int) -> None:
         assert self._goal is not None
-        failed = next((name for name, expected in self._fails if expected.met), None)
+        failed = next((name for name, watched in self._fails if watched.met), None)
         if failed is not None:
             self._decide(failed)
         elif self._goal.met:

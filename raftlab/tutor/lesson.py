@@ -89,7 +89,10 @@ class WrongPath(Struct, frozen=True):
 
 
 class Lesson(Struct, frozen=True):
-    """A lesson has `steps`. Each step shows some of the `clusters` and `boards`. `name` identifies the lesson."""
+    """A lesson has `steps`. Each step shows some of the `clusters` and `boards`. `name` identifies the lesson.
+
+    The flags change the pictures. docs/writing-lessons.md explains their keys, which `lesson_file` maps to these names.
+    """
 
     name: str
     minutes: int

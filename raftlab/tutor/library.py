@@ -15,7 +15,8 @@ from raftlab.core.errors import LessonError
 from raftlab.files import read_text_file
 from raftlab.language import LANGUAGE, tr
 from raftlab.tutor.lesson import Lesson
-from raftlab.tutor.lesson_file import NAME, read_lesson
+from raftlab.tutor.lesson_file import read_lesson
+from raftlab.tutor.step_fields import NAME
 from raftlab.tutor.text_file import Words, read_words
 
 STRUCTURE = "lesson.yaml"

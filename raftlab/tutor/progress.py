@@ -116,7 +116,7 @@ class _Version(Struct):
     raftlab_progress: int
 
 
-class _Kept(_Version):
+class _ProgressFile(_Version):
     """The content of a progress file."""
 
     lessons: dict[str, LessonRecord] = {}
@@ -140,7 +140,7 @@ class Progress:
         self._unsaved: list[tuple[str, Change]] = []
         if path is not None:
             try:
-                self._take(path, read_saved_file(path))
+                self._load(path, read_saved_file(path))
             except FileNotFoundError:
                 pass
             except OSError as error:
@@ -241,7 +241,7 @@ class Progress:
         def merge(document: bytes | None) -> bytes:
             known, was_damaged = self.lessons, self._next_backup != free_name(path, "damaged")
             if document is not None:
-                self._take(path, document)
+                self._load(path, document)
             if was_damaged:  # Another raftlab has replaced the damaged file. The new file lacks our records.
                 for name, record in known.items():
                     self.lesson(name).add(record)
@@ -271,7 +271,7 @@ class Progress:
             self._unsaved.append((lesson, change))
         self.save()
 
-    def _take(self, path: Path, document: bytes) -> None:
+    def _load(self, path: Path, document: bytes) -> None:
         """Load the records from the file's content. If the file is damaged, keep the records that are in memory.
 
         Raises:
@@ -280,7 +280,7 @@ class Progress:
         try:
             if msgspec.json.decode(document, type=_Version).raftlab_progress > _VERSION:
                 raise OSError(None, tr("a newer version of raftlab wrote this file"))
-            kept = msgspec.json.decode(document, type=_Kept)
+            content = msgspec.json.decode(document, type=_ProgressFile)
         except JSON_ERRORS as error:
             aside = set_aside(path)
             self.notice = tr(
@@ -290,12 +290,12 @@ class Progress:
                 name=aside.name,
             )
             return
-        self.lessons = kept.lessons
+        self.lessons = content.lessons
 
 
 def write_records(lessons: dict[str, LessonRecord]) -> bytes:
     """Return the content of a progress file."""
-    return msgspec.json.format(msgspec.json.encode(_Kept(_VERSION, lessons)), indent=1) + b"\n"
+    return msgspec.json.format(msgspec.json.encode(_ProgressFile(_VERSION, lessons)), indent=1) + b"\n"
 
 
 def loses_answers(lessons: dict[str, LessonRecord], others: dict[str, LessonRecord]) -> bool:
@@ -322,9 +322,9 @@ def _exported(path: Path) -> dict[str, LessonRecord]:
 def read_records(text: str, file: str) -> dict[str, LessonRecord]:
     """Return the records in the text of a progress file. Raise LessonError for any other text."""
     try:
-        kept = msgspec.json.decode(text, type=_Kept)
+        content = msgspec.json.decode(text, type=_ProgressFile)
     except JSON_ERRORS:
         raise LessonError(tr("this file is not from `raftlab progress export`. Name another file"), file=file) from None
-    if kept.raftlab_progress > _VERSION:
+    if content.raftlab_progress > _VERSION:
         raise LessonError(tr("a newer version of raftlab wrote this file. Update raftlab first"), file=file)
-    return kept.lessons
+    return content.lessons

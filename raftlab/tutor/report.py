@@ -33,13 +33,14 @@ def write_report(path: Path, progress: Progress, name: str, exams: Sequence[tupl
         LessonError: the course has mistakes.
         RaftlabError: the file exists, and isn't a report.
     """
-    _keep_other_than_report(path)
+    _refuse_other_file(path)
     page = report_page(progress, name, exams)
-    with whole_file(path, _keep_other_than_report) as file:
+    with whole_file(path, _refuse_other_file) as file:
         file.write(page.encode(errors="replace"))
 
 
-def _keep_other_than_report(path: Path) -> None:
+def _refuse_other_file(path: Path) -> None:
+    """Raise a RaftlabError if the file exists and isn't a report. A line of the style sheet marks a report."""
     refuse_other_kind(path, r"(?s)<!doctype html>.*print-color-adjust: exact; }\nhtml { --fill")  # not translated
 
 

@@ -84,10 +84,10 @@ def read_words(text: str, lesson: Lesson, file: str) -> Words:
     Raises:
         LessonError: a section is missing, empty, repeated or unknown. The message has file:line for each one.
     """
-    return _Check(lesson, file).read(text)
+    return _TextReader(lesson, file).read(text)
 
 
-class _Check:
+class _TextReader:
     """Reads the sections, and collects their mistakes."""
 
     def __init__(self, lesson: Lesson, file: str) -> None:
@@ -229,8 +229,8 @@ class _Check:
             filled.get("goal", filled.get("question", "")),
             tuple(self._filled(hint) for hint in hints),
             filled.get("right", ""),
-            {name[5:].strip(): text for name, text in filled.items() if name == "wrong" or name.startswith("wrong ")},
-            {name[7:]: text for name, text in filled.items() if name.startswith("option ")},
+            _named("wrong", filled),
+            _named("option", filled),
         )
 
     def _filled(self, section: _Section) -> str:
@@ -246,6 +246,11 @@ class _Check:
             (line, message), *rest = sorted(self._problems)
             more = [f"{self._file}:{line}: {message}" for line, message in rest]
             raise LessonError("\n".join([message, *more]), file=self._file, line=line)
+
+
+def _named(kind: str, texts: dict[str, str]) -> dict[str, str]:
+    """Return the texts with a heading such as "option yes", by the name after the `kind`. This name can be ""."""
+    return {title.removeprefix(kind).strip(): text for title, text in texts.items() if title.split()[0] == kind}
 
 
 def wrong_words(words: StepWords, name: str) -> str:

@@ -190,8 +190,8 @@
   new: found.append(tuple(f"message:{name}" for name in sorted(self.messages)))
   why: The filter or breakpoint `message AppendEntries` misses the events at which such a message is lost.
 - file: raftlab/session/lesson_play.py
-  old: "played.result_saved = True\n        self._silent = silent"
-  new: self._silent = silent
+  old: "played.result_saved = True\n        self._recorder.is_on = was_on"
+  new: self._recorder.is_on = was_on
   why: 'A learner goes back to a solved step (1 point), leaves, and opens the lesson again: raftlab solves the step by itself and records 3 points for it.'
 - file: raftlab/session/played_step.py
   old: "self._seen[number] = position\n            self.clusters[self.names[number]] = self.lanes[number].timeline.state(position)"
@@ -213,7 +213,7 @@
   old: credit = max(record.credit, it.steps.get(step, record).credit)
   new: credit = it.steps.get(step, record).credit
   why: 'A learner does a step again and earns more: the first, lower credit stays.'
-- file: raftlab/tutor/steps.py
+- file: raftlab/tutor/steps/questions.py
   old: 'if text.isdecimal() and 1 <= int(text) <= len(self.options):'
   new: 'if text.isdecimal() and 1 <= int(text) < len(self.options):'
   why: The number of the last option isn't accepted as an answer.
@@ -237,7 +237,7 @@
   old: return max(1, FULL_CREDIT - self.tries - self.hints_shown) if is_right else 1
   new: return max(0, FULL_CREDIT - self.tries - self.hints_shown) if is_right else 1
   why: A step that is solved after three or more hints and wrong tries earns nothing (or the 1 point that should always remain is lost).
-- file: raftlab/tutor/lesson_file.py
+- file: raftlab/tutor/step_fields.py
   old: queries[name] = self._query(value, name)
   new: queries[name] = self._query(value, focus)
   why: 'A goal of two clusters: the nodes in each query are checked against the cluster in focus, so a goal about n5 of the larger cluster is refused.'

@@ -15,9 +15,9 @@ from raftlab.scene.picture import Picture, Row
 from raftlab.scene.places import WIDE
 from raftlab.scene.scene import Scene, Show
 from raftlab.scene.shapes import Text
-from raftlab.session.lesson_slides import paragraphs, plain
 from raftlab.session.parts import lesson_parts
 from raftlab.session.presenter import Presenter
+from raftlab.session.slide_texts import paragraphs, plain
 from raftlab.tutor.library import lesson_names, open_lesson
 from tests.scene.test_drawing import box, covers
 

@@ -10,7 +10,7 @@ from raftlab.session.lesson_check import check_lesson
 from raftlab.session.lesson_play import LessonPlay
 from raftlab.tutor import Progress, open_lesson
 from raftlab.tutor.lesson import Answer, WrongPath
-from raftlab.tutor.lesson_file import StepFields
+from raftlab.tutor.step_fields import StepFields
 from raftlab.tutor.steps import KINDS, LessonStep
 from tests.tutor.small import small
 

@@ -1,183 +1,19 @@
-"""A lesson has these kinds of steps: read, watch, ask, predict, order, numbers and act.
-
-Each kind is one class. The class defines its keys in lesson.yaml, its sections in the text, and its valid answers. It
-also decides when the learner can go on. Most other code uses only the fields of `LessonStep`. To add a kind, write a
-class here and put it into KINDS. If the kind needs new keys or a new look, also change `session.lesson_controls` and
-the screens.
-"""
+"""These kinds of steps ask a question: ask, predict, order and numbers."""
 
 from __future__ import annotations
 
 from itertools import zip_longest
 from typing import TYPE_CHECKING, Any, ClassVar
 
-from msgspec import Struct
-
 from raftlab.core.errors import CommandError
-from raftlab.documents.settings import PARAMETERS
 from raftlab.language import tr
-from raftlab.tutor.lesson import LATE, NOT_YET, Answer, Fail, WrongPath
+from raftlab.tutor.lesson import Answer, WrongPath
+from raftlab.tutor.steps.base import MOST_DIGITS, LessonStep, bold
 
 if TYPE_CHECKING:
     from collections.abc import Mapping
 
-    from raftlab.core.scenario import StoryLine
-    from raftlab.scene.tables import Table
-    from raftlab.tutor.lesson import Action, Goal
-    from raftlab.tutor.lesson_file import StepFields
-
-
-class LessonStep(Struct, frozen=True, kw_only=True):
-    """The data that all kinds of steps have. Each kind fills in the fields that it needs.
-
-    `line` is the step's line in lesson.yaml. `show` names the clusters beside the text. `board` names the step's board,
-    if it has one. `focus` names the cluster or board that gets the commands. The actions in `setup` run before the
-    learner sees the step.
-
-    With an `answer`, the step asks a question. Without `options`, the learner types the answer. The actions in `script`
-    run at the start of the step, or after the answer to a question. The clusters must reach the `goal`, and must not
-    reach any of the `fails`.
-
-    `allow` names the commands that the learner can use. `parameters` names what the command `set` can change. With
-    `experiment`, the learner gives only one command, and then the clusters run until there is a verdict.
-
-    Normally, the picture pauses shortly before a try would fail, so the learner can still prevent the failure.
-    `tested_by` names the commands that end a try, such as `propose`. After these commands, there is no such pause.
-
-    `beats` are moments that the picture must show, in this order. Their times count from the start of the step.
-
-    `tables` appear below the cluster. `offer` has commands that the learner can choose instead of typing them.
-
-    A question with `taught_in` belongs to an exam. `taught_in` names the lesson that teaches the answer.
-
-    `lessons --check` plays the `solution` and the `wrong` paths.
-    """
-
-    id: str
-    line: int
-    show: tuple[str, ...]
-    focus: str
-    board: str = ""
-    setup: tuple[Action, ...] = ()
-    answer: str = ""
-    unit: str = ""  # The learner can type this unit after a number, such as "ms".
-    options: tuple[str, ...] = ()
-    script: tuple[Action, ...] = ()
-    goal: Goal | None = None
-    fails: tuple[Fail, ...] = ()
-    allow: tuple[str, ...] = ()
-    parameters: tuple[str, ...] = ()
-    experiment: bool = False
-    tested_by: tuple[str, ...] = ()
-    real_etcd: tuple[str, ...] = ()  # These are names of optional demonstrations from `lab.demos`.
-    game: bool = False  # If this is true, the step offers the game in which the learner tries to break Raft.
-    beats: tuple[StoryLine, ...] = ()
-    on_the_way: tuple[str, ...] = ()  # The first picture shows the oldest message from this sender to this receiver.
-    tables: tuple[Table, ...] = ()
-    offer: tuple[str, ...] = ()
-    hints: int = 0
-    taught_in: str = ""
-    solution: tuple[Action, ...] = ()
-    wrong: tuple[WrongPath, ...] = ()
-
-    kind: ClassVar[str]
-    required: ClassVar[tuple[str, ...]] = ()
-    """A step of this kind must have these keys in lesson.yaml."""
-    optional: ClassVar[tuple[str, ...]] = ()
-    optional_sections: ClassVar[tuple[str, ...]] = ()
-    wanted: ClassVar[str] = ""
-    """If the learner tries to go on too early, this text appears."""
-    verdicts: ClassVar[tuple[str, str]] = ("", "")
-    """These are the titles of the verdict, after a right try and after a wrong try."""
-
-    @staticmethod
-    def read(fields: StepFields) -> dict[str, Any]:
-        """Read the keys that only this kind of step has, and return them as arguments for the class."""
-        return {}
-
-    @property
-    def sections(self) -> tuple[str, ...]:
-        """Return the sections that the step's text must have, besides its hints."""
-        return ()
-
-    def read_answer(self, text: str) -> str:
-        """Return the learner's input in the same format as `answer`, so that the judge can compare the two.
-
-        Raises:
-            CommandError: the text is not a valid answer.
-        """
-        raise CommandError(tr("this step asks no question"))
-
-    def type_key(self, typed: str, key: str) -> str:
-        """Add a pressed key to the typed answer, and return the result. `key` is a digit, or " " to end a number."""
-        return (typed + key).strip()[-6:]
-
-    def missing(self, typed: str) -> str:
-        """Return a sentence that asks for the missing input, or "" if the answer is complete."""
-        return "" if typed else tr("Type a number first.")
-
-    def kept(self, typed: str) -> str:
-        """Return the beginning of a wrong answer that the learner doesn't have to type again."""
-        return ""
-
-    def form(self, typed: str, labels: Mapping[str, str], cursor: str) -> list[str]:
-        """Return the lines that show a typed answer, in Markdown. `labels` has the text of each option."""
-        return [tr("Your answer: {typed}{cursor}", typed=_bold(typed), cursor=cursor)]
-
-    @property
-    def spoken_answer(self) -> str:
-        """Return the right answer of a question without options, with commas between its numbers."""
-        return ", ".join(self.answer.split())
-
-    def lines_for_a_hall(self, labels: Mapping[str, str], *, solved: bool) -> list[str]:
-        """Return the lines that show the question's parts on a slide. With `solved`, they also show the answer."""
-        return []
-
-    def mistake(self, answer: str) -> str:
-        """Return the name of the text that explains a wrong answer."""
-        return answer
-
-    def is_done(self, right: bool | None) -> bool:
-        """Return whether the learner can go on. `right` says whether the learner was right (None: not decided yet)."""
-        return bool(right)
-
-
-def _bold(text: str) -> str:
-    return f"**{text}**" if text else ""
-
-
-class ReadStep(LessonStep, frozen=True, kw_only=True):
-    """This step shows a text beside a cluster that doesn't move."""
-
-    kind = "read"
-    optional = ("game",)
-
-    @staticmethod
-    def read(fields: StepFields) -> dict[str, Any]:
-        return {"game": "game" in fields and fields["game"].boolean()}
-
-    def is_done(self, right: bool | None) -> bool:
-        return True
-
-
-class WatchStep(LessonStep, frozen=True, kw_only=True):
-    """In this step, the learner watches the clusters run until they reach the goal."""
-
-    kind = "watch"
-    required = ("until",)
-    optional = ("within", "holds-for", "then")
-    optional_sections = ("right",)
-
-    @staticmethod
-    def read(fields: StepFields) -> dict[str, Any]:
-        return {"goal": fields.goal("until"), "script": fields.actions("then")}
-
-    @property
-    def sections(self) -> tuple[str, ...]:
-        return ("goal",)
-
-    def is_done(self, right: bool | None) -> bool:
-        return right is not None
+    from raftlab.tutor.step_fields import StepFields
 
 
 class AskStep(LessonStep, frozen=True, kw_only=True):
@@ -187,7 +23,8 @@ class AskStep(LessonStep, frozen=True, kw_only=True):
 
     kind = "ask"
     wanted = tr("First answer the question.")
-    verdicts = (tr("Right."), tr("Not yet."))
+    right_title = tr("Right.")
+    wrong_title = tr("Not yet.")
     required: ClassVar[tuple[str, ...]] = ("answer",)
     optional: ClassVar[tuple[str, ...]] = ("options", "wrong", "unit", "then", "hints", "taught-in")
 
@@ -203,7 +40,7 @@ class AskStep(LessonStep, frozen=True, kw_only=True):
             answer = fields["answer"].choice(options) if options else ""
             wrong = tuple(option for option in options if option != answer)
         else:
-            answer = str(fields["answer"].integer(0, 999_999))  # A learner can type 6 digits, and no sign.
+            answer = str(fields["answer"].integer(0, 10**MOST_DIGITS - 1))
             wrong = tuple(str(item.integer()) for item in fields["wrong"].items()) if "wrong" in fields else ()
             if "wrong" not in fields:
                 fields["answer"].wrong(tr("this question also needs 'wrong': a list of wrong numbers, such as [2, 5]"))
@@ -250,7 +87,8 @@ class PredictStep(AskStep, frozen=True, kw_only=True):
 
     kind = "predict"
     wanted = tr("First predict what will happen.")
-    verdicts = (tr("Right."), tr("Not quite."))
+    right_title = tr("Right.")
+    wrong_title = tr("Not quite.")
     required = ("options", "answer", "shows")
     optional = ("then", "hints", "within", "holds-for", "taught-in")
 
@@ -312,13 +150,13 @@ class OrderStep(AskStep, frozen=True, kw_only=True):
         left = {str(number): f"**{number}**  {labels[name]}" for number, name in enumerate(self.parts, 1)}
         chosen = [left.pop(digit) for digit in typed]
         rest = ["", tr("Type the number of the next sentence:"), *left.values()] if left else []
-        return [tr("Your order: {typed}{cursor}", typed=_bold(" ".join(typed)), cursor=cursor), *chosen, *rest]
+        return [tr("Your order: {typed}{cursor}", typed=bold(" ".join(typed)), cursor=cursor), *chosen, *rest]
 
     @property
     def spoken_answer(self) -> str:
         return ", ".join(self.answer)
 
-    def lines_for_a_hall(self, labels: Mapping[str, str], *, solved: bool) -> list[str]:
+    def lines_on_slide(self, labels: Mapping[str, str], *, solved: bool) -> list[str]:
         return [f"{it}. {labels[self.parts[int(it) - 1]]}" for it in (self.answer if solved else sorted(self.answer))]
 
     def mistake(self, answer: str) -> str:
@@ -367,11 +205,11 @@ class NumbersStep(AskStep, frozen=True, kw_only=True):
         return "".join(f"{it} " for it in typed.split()[: self.parts.index(wrong)]) if wrong else ""
 
     def form(self, typed: str, labels: Mapping[str, str], cursor: str) -> list[str]:
-        values = [_bold(number) for number in typed.split(" ")]
+        values = [bold(number) for number in typed.split(" ")]
         values[-1] += cursor
         return [f"- {labels[name]} {value}" for name, value in zip_longest(self.parts, values, fillvalue="")]
 
-    def lines_for_a_hall(self, labels: Mapping[str, str], *, solved: bool) -> list[str]:
+    def lines_on_slide(self, labels: Mapping[str, str], *, solved: bool) -> list[str]:
         return self.form(self.answer if solved else " ".join("_" * len(self.parts)), labels, "")
 
     def mistake(self, answer: str) -> str:
@@ -389,44 +227,3 @@ def _question(fields: StepFields, answer: str, wrong: Mapping[str, str]) -> dict
         "solution": (Answer(answer),),
         "wrong": tuple(WrongPath((Answer(text),), name) for name, text in wrong.items()),
     }
-
-
-class ActStep(LessonStep, frozen=True, kw_only=True):
-    """The learner gives commands until the clusters reach the goal."""
-
-    kind = "act"
-    wanted = tr("First do your task.")
-    verdicts = (tr("Done."), tr("Not yet."))
-    required = ("allow", "goal", "hints", "solution", "wrong")
-    optional = ("holds-for", "within", "offer", "parameters", "experiment", "tested-by", "fail")
-
-    @staticmethod
-    def read(fields: StepFields) -> dict[str, Any]:
-        fails = fields.fails("fail")
-        wrong = fields.wrong_paths("wrong", (*(fail.name for fail in fails), LATE, NOT_YET))
-        parameters = fields["parameters"].items() if "parameters" in fields else ()
-        tests = fields["tested-by"].items() if "tested-by" in fields else ()
-        allow = tuple(item.choice(fields.commands) for item in fields["allow"].items())
-        if not allow:
-            fields["allow"].wrong(tr("a task needs at least one command, such as [crash]"))
-        return {
-            "allow": allow,
-            "goal": fields.goal("goal"),
-            "fails": fails,
-            "offer": fields["offer"].texts() if "offer" in fields else (),
-            "parameters": tuple(item.choice(PARAMETERS) for item in parameters),
-            "experiment": "experiment" in fields and fields["experiment"].boolean(),
-            "tested_by": tuple(item.choice(fields.commands) for item in tests),
-            "hints": fields["hints"].integer(1, 9),
-            "solution": fields.actions("solution"),
-            "wrong": wrong,
-        }
-
-    @property
-    def sections(self) -> tuple[str, ...]:
-        return ("goal", "right", "wrong", *(f"wrong {fail.name}" for fail in self.fails))  # not translated
-
-
-KINDS: dict[str, type[LessonStep]] = {
-    kind.kind: kind for kind in (ReadStep, WatchStep, AskStep, PredictStep, OrderStep, NumbersStep, ActStep)
-}

@@ -1,0 +1,101 @@
+"""Simulate the future of a task on copies of its clusters. Find out whether the learner must act before it fails."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING, Final, NamedTuple
+
+from raftlab.scene.reach import has_majority
+from raftlab.scene.scene import Show
+from raftlab.session.lane import Lane
+from raftlab.session.played_step import fold_in_order
+from raftlab.tutor.goals import WatchedGoal
+
+if TYPE_CHECKING:
+    from collections.abc import Iterable, Mapping, Sequence
+
+    from raftlab.core.events import Event
+    from raftlab.core.model import Cluster
+    from raftlab.session.lesson_play import LessonPlay
+    from raftlab.tutor.steps import LessonStep
+
+_LEAST_AHEAD_US: Final = 1_500_000
+_TIMEOUTS_AHEAD: Final = 3
+"""To find the next beats, the copies run for this many election timeouts, but at least for `_LEAST_AHEAD_US`."""
+_REQUESTS: Final = frozenset({"propose", "read", "members", "transfer"})
+"""These commands can't stop a try from failing.
+
+So in a step with no other commands, the animation doesn't pause before a failure.
+"""
+
+
+class Outcome(NamedTuple):
+    """Says whether a try reaches its goal. If the try fails first, `fails_at_us` is the time of this failure."""
+
+    is_solved: bool = False
+    fails_at_us: int | None = None
+
+
+class Outlook(NamedTuple):
+    """The beats of each cluster, if the learner does nothing more.
+
+    The animation must wait for the learner before `stop_us`, unless this is None. `is_solved` means that the goal
+    will be reached. If the learner can't prevent a failure any more, nobody looks at the goal, and this is false.
+    """
+
+    shows: list[Show]
+    is_solved: bool = False
+    stop_us: int | None = None
+
+
+def look_ahead(play: LessonPlay, firsts: Sequence[int], last_command: str) -> Outlook:
+    """Return the beats after the positions `firsts`. The judge doesn't see the future events.
+
+    `last_command` is the word of the command that the learner has just given, or "".
+    """
+    step, lanes, now_us = play.step, play.session.lanes, play.session.now_us
+    shows, clusters, news = [], {}, {}
+    for name, lane, first in zip(step.show, lanes, firsts, strict=True):
+        copy, clusters[name] = Lane.forked(lane.timeline, lane.position, lane.title), lane.state()
+        timeouts_us = _TIMEOUTS_AHEAD * clusters[name].parameters.election_timeout_max_us
+        copy.move_to(now_us + max(_LEAST_AHEAD_US, timeouts_us))
+        shows.append(Show(copy.timeline, start=first + 1, has_short_commits=play.lesson.has_short_commits))
+        news[name] = copy.timeline.events(lane.position + 1)
+    has_ended_try = play.verdict is not None or last_command in step.tested_by
+    if has_ended_try or play.allowed <= _REQUESTS:
+        return Outlook(shows)
+    result = outcome(step, clusters, news, now_us)
+    if result.is_solved or result.fails_at_us is not None:
+        return Outlook(shows, result.is_solved, result.fails_at_us)
+    return Outlook(shows, stop_us=_first_unwanted_election(play, shows, last_command))
+
+
+def _first_unwanted_election(play: LessonPlay, shows: Sequence[Show], last_command: str) -> int | None:
+    """Return the time of the next election, if the learner must get a turn before it. Otherwise return None.
+
+    Without a majority, elections only raise the terms. And after a crash, a learner who can start elections
+    wants to choose the candidate.
+    """
+    is_hopeless = not any(has_majority(it.state()) for it in play.session.lanes)
+    can_choose = "timer" in play.allowed and last_command in ("crash", "restart")
+    if play.lesson.skips_lost_elections or not (is_hopeless or can_choose):
+        return None
+    return min((beat.at_us for it in shows for beat in it.beats if beat.is_about("elect.", "pre.")), default=None)
+
+
+def outcome(
+    step: LessonStep, clusters: dict[str, Cluster], news: Mapping[str, Iterable[Event]], now_us: int
+) -> Outcome:
+    """Return whether new events reach a step's goal, or make the try fail. This folds the events into `clusters`."""
+    if step.goal is None:
+        return Outcome()
+    goal = WatchedGoal(step.goal, clusters, now_us)
+    fails = [WatchedGoal(fail.goal, clusters, now_us) for fail in step.fails]
+    for name, event in fold_in_order(clusters, news):
+        for fail in fails:
+            fail.see(name, event, clusters[name])
+            if fail.met:
+                return Outcome(fails_at_us=event.at_us)
+        goal.see(name, event, clusters[name])
+        if goal.met:
+            return Outcome(is_solved=True)
+    return Outcome()

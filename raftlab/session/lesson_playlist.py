@@ -1,0 +1,75 @@
+"""Choose the beats that a lesson's animation plays, and put the beats of its clusters into one order."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING, NamedTuple
+
+from msgspec import Struct
+
+from raftlab.scene.reach import longer_logs
+
+if TYPE_CHECKING:
+    from raftlab.scene.scene import Show
+    from raftlab.session.lesson_play import LessonPlay
+
+
+class ListedBeat(NamedTuple):
+    """One beat in a playlist: its time, the number of its cluster, and its number in this cluster's show."""
+
+    at_us: int
+    cluster: int
+    beat: int
+
+
+class Playlist(Struct):
+    """The beats of one animation. `now` is playing, and `coming` follows. After the last beat, `now` is None.
+
+    With `is_ahead`, the beats come from copies that have run ahead of the lesson's clusters. If the learner's try fails
+    there, or can't make progress, the playlist ends early.
+    `held_back` then has the remaining beats. Otherwise it is None.
+    """
+
+    is_ahead: bool = False
+    now: ListedBeat | None = None
+    coming: list[ListedBeat] = []
+    held_back: list[ListedBeat] | None = None
+
+    @property
+    def plays_ahead(self) -> bool:
+        """Return whether a beat of the copies is playing. The lesson's clusters must catch up with such a beat."""
+        return self.is_ahead and self.now is not None
+
+    def add(self, cluster: int, show: Show, *, skips_lost_elections: bool) -> None:
+        """Add a cluster's beats, in the order of time. If the beats are ahead, skip those in which nothing happens.
+
+        With `skips_lost_elections`, lost elections play only until the learner has seen a first result of the action.
+        """
+        won = {(it.node, it.term) for it in show.beats if it.kind == "elect.win"}
+        has_result = False
+        for place, beat in enumerate(show.beats):
+            is_lost = beat.is_about("elect.") and (beat.node, beat.term) not in won
+            is_repetition = skips_lost_elections and has_result and is_lost
+            is_idle = self.is_ahead and beat.kind == "stays"
+            if not (is_repetition or is_idle):
+                self.coming.append(ListedBeat(beat.at_us, cluster, place))
+            has_result |= beat.is_about("elect.lost", "elect.split", "entry.wait", "entry.commit")
+        self.coming.sort()
+
+    def stop_before(self, at_us: int) -> None:
+        """Hold back the beats from `at_us` on. If no beat comes earlier, play all beats."""
+        if earlier := sum(it.at_us < at_us for it in self.coming):
+            self.coming, self.held_back = self.coming[:earlier], self.coming[earlier:]
+
+
+def adapt_beats(play: LessonPlay, show: Show) -> None:
+    """Change the captions of the beats, and the moments at which they appear, for the current step."""
+    is_open_task = play.allowed and play.verdict is None
+    for beat in show.beats:
+        beat.is_side_by_side = len(play.session.lanes) > 1 and beat.kind == "own"
+        if beat.kind == "fault" and play.step.tables:
+            # The tables would contradict the caption while people read it.
+            beat.is_immediate = beat.reason_waits = True
+        if is_open_task and beat.kind == "stays" and longer_logs(show.timeline.state(beat.position)):
+            beat.reason = ""  # The reason says how to repair the logs, and this can be the task.
+    if play.lesson.has_simple_commits:
+        show.simplify_commits()

@@ -1,0 +1,69 @@
+"""Save what a learner achieves in one lesson, and find the step at which the learner goes on later."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+from raftlab.tutor.progress import FirstTry, StepRecord
+
+if TYPE_CHECKING:
+    from raftlab.session.played_step import PlayedStep
+    from raftlab.tutor.lesson import Lesson
+    from raftlab.tutor.progress import LessonRecord, Progress
+
+
+class LessonRecorder:
+    """Writes into the learner's progress. While raftlab solves steps itself, `is_on` is false, and nothing is saved."""
+
+    def __init__(self, lesson: Lesson, progress: Progress) -> None:
+        self._lesson, self._progress = lesson, progress
+        self.is_on = False
+
+    @property
+    def record(self) -> LessonRecord:
+        """Return the learner's progress in this lesson."""
+        return self._progress.lesson(self._lesson.name)
+
+    def save_place(self, played: PlayedStep) -> None:
+        """Save that the learner is at this step."""
+        if self.is_on:
+            self._progress.move_to(self._lesson.name, played.step.id)
+
+    def save_result(self, played: PlayedStep) -> None:
+        """Save the answer to an exam question. If the step is done, also save its points, but only once."""
+        name, step, judge = self._lesson.name, played.step, played.judge
+        if not self.is_on or played.result_saved:
+            return
+        if step.taught_in and judge.chosen is not None:
+            answer = "" if judge.solution_shown else judge.chosen
+            self._progress.note_try(name, step.id, FirstTry(answer, answer == step.answer))
+        if judge.done:
+            played.result_saved = True
+            record = StepRecord(judge.tries, judge.hints_shown, judge.solution_shown, judge.credit)
+            self._progress.finish_step(name, step.id, record)
+
+    def save_end(self) -> None:
+        """Save that the learner has finished the lesson."""
+        if self.is_on and not self.record.done:
+            self._progress.finish_lesson(self._lesson.name)
+
+    def first_unsolved(self) -> int:
+        """Return the number of the first step that the learner has never finished, or else of the last step."""
+        steps = self._lesson.steps
+        return next((place for place, it in enumerate(steps) if it.id not in self.record.steps), len(steps) - 1)
+
+    def place_to_resume(self, wanted: str | None) -> int | None:
+        """Return the number of the step with the id `wanted`, or else of the learner's last step.
+
+        Return None if the learner has left a finished lesson at its end. Then the lesson starts again.
+        """
+        record, steps = self.record, self._lesson.steps
+        ids = [step.id for step in steps]
+        at = next((ids.index(it) for it in (wanted, record.at) if it in ids), 0)
+        if wanted is not None:
+            return at
+        if record.done and at == len(steps) - 1:
+            return None
+        # The teacher may have added an exam question. raftlab must not solve it for the learner.
+        unanswered = [place for place, it in enumerate(steps) if it.taught_in and it.id not in record.steps]
+        return min([at, *unanswered]) if record.steps else at

@@ -1,0 +1,131 @@
+"""Make the still picture of a lesson's cluster. The learner sees it before and between the animations."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING, Final
+
+from msgspec.structs import replace
+
+from raftlab.core.events import MessageSent
+from raftlab.core.model import CANDIDATE
+from raftlab.core.scenario import StoryLine
+from raftlab.language import sentences, tr
+from raftlab.scene.acts.messages import look_of
+from raftlab.scene.log_details import check_in, with_failed_checks
+from raftlab.scene.picture import YES
+from raftlab.scene.reach import runs
+from raftlab.scene.scene import STAYS_AT, Flying, Show
+from raftlab.scene.story import status
+from raftlab.scene.words import as_sentence
+from raftlab.session.lesson_details import check_and_entry, with_open_check
+from raftlab.session.player import Player
+
+if TYPE_CHECKING:
+    from collections.abc import Callable
+
+    from raftlab.core.model import Cluster
+    from raftlab.scene.acts.director import Flight
+    from raftlab.session.lane import Lane
+    from raftlab.session.lesson_play import LessonPlay
+
+_UNSEEN_ENTRIES: Final = 3
+"""A log can grow by this many entries before the learner needs a new picture."""
+
+
+def still_player(play: LessonPlay, lane: Lane, reason: str, add_details: Callable[[Show], None]) -> Player:
+    """Return a player with one picture of the cluster as it is now. `reason` is the caption's second line, or ""."""
+    timeline, waiting = lane.timeline, _waiting_message(play, lane)
+    line = _caption(play, lane, reason, waiting)
+    show = Show(timeline, lines=(line,), only_lines=True)
+    if play.allowed and lane.state().leader() is not None and show.act(0).end.bars:
+        # With the kind `stays`, the majority bar counts the nodes that the leader reaches, and not votes.
+        show = Show(timeline, only_lines=True, lines=(line,), beats=[replace(show.beats[0], kind="stays")])
+    add_details(show)
+    if waiting:
+        show.waiting = (Flying(_flight_of(waiting, lane), STAYS_AT),)
+        if play.lesson.shows_checks and (check := check_in(waiting.message, waiting.to)):
+            asked = with_failed_checks(check, timeline, lane.position)
+            show.add_detail(lambda act, *_: with_open_check(act, asked))
+    player = Player(lane, show)
+    player.go(0)
+    return player
+
+
+def _waiting_message(play: LessonPlay, lane: Lane) -> MessageSent | None:
+    """Return the message that the step's text is about, until the clusters begin to run."""
+    if [it.position for it in play.session.lanes] != play.start.positions:
+        return None
+    sent = (it for it in lane.state().flights.values() if isinstance(it, MessageSent))
+    return next((it for it in sent if (it.node, it.to) == play.step.on_the_way), None)
+
+
+def _caption(play: LessonPlay, lane: Lane, reason: str, waiting: MessageSent | None) -> StoryLine:
+    timeline, why = lane.timeline, ""
+    two_leaders = "" if play.lesson.hides_terms else _two_leaders(lane.state())
+    say = as_sentence(two_leaders or status(lane.state()))
+    if waiting:
+        say = tr("{sender}'s message is on its way to {node}.", sender=waiting.node, node=waiting.to)
+        why = check_and_entry(waiting)
+    elif not play.lesson.has_simple_commits and _has_only_given_logs(lane):
+        why = tr("All boxes start dashed here: the picture doesn't show commits of the past.")
+    if play.step.goal is None and play.step.beats:  # Nothing moves, so the first beat is the caption.
+        say, why = play.step.beats[0].say or say, play.step.beats[0].why
+    return StoryLine(at_us=timeline.time_of(max(0, lane.position)) - timeline.time_of(0), say=say, why=reason or why)
+
+
+def _flight_of(waiting: MessageSent, lane: Lane) -> Flight:
+    """Return the look of a message that stays in front of its receiver."""
+    flight = replace(look_of(waiting.message, str(waiting.node), waiting.to).flight, stays=True)
+    if flight.kind != "vote":
+        return flight
+    receiver, term = lane.timeline.state(len(lane.timeline) - 1).nodes[waiting.to], waiting.message.term
+    if term < receiver.current_term:
+        return replace(flight, kind="ask", text=tr("yes (term {term})", term=term))
+    return replace(flight, text=YES)  # Without a majority bar, the sender's name would look like a second node.
+
+
+def _has_only_given_logs(lane: Lane) -> bool:
+    """Return whether all nodes have entries from the lesson's file, and no node has led or knows of a commit."""
+    has_led = any(it <= lane.position for it in lane.timeline.postings("BecameLeader"))
+    return not has_led and all(len(it.log) and not it.commit_index for it in lane.state().nodes.values())
+
+
+def _two_leaders(cluster: Cluster) -> str:
+    """Return a sentence about the leader and an old leader, or "" if the cluster doesn't have these two."""
+    leaders = sorted(cluster.leaders(), key=lambda it: it.current_term)
+    if len({it.current_term for it in leaders if runs(cluster, it.name)}) == len(leaders) == 2:
+        old, new = leaders
+        return tr(
+            "{leader} leads term {term}. {old} is the old leader of term {old_term}.",
+            leader=new.name, term=new.current_term, old=old.name, old_term=old.current_term,
+        )  # fmt: skip
+    return ""
+
+
+def why_outdated(play: LessonPlay, player: Player, now: Cluster) -> str:
+    """Return the reason for a new picture if a term has risen, or a log has grown much, since the player's beat.
+
+    Return "" if the player's picture is good enough for the cluster's state `now`.
+    """
+    reason = tr("Some time has passed.")
+    if play.lesson.hides_terms:  # Without terms, only another leader is worth a new picture.
+        has_other_leader = [it.name for it in player.state().leaders()] != [it.name for it in now.leaders()]
+        return reason if has_other_leader else ""
+    rows = player.show.act(player.beat).end.rows
+    has_higher_term = any(it.term is not None and it.term < now.nodes[it.name].current_term for it in rows)
+    ends = {it.name: it.log[-1].index for it in rows if it.log and not it.has_newer}
+    unseen = 0 if play.step.tables else _UNSEEN_ENTRIES  # The picture must agree with the tables.
+    has_longer_log = any(end + unseen < now.nodes[name].log.last_index for name, end in ends.items())
+    if not (has_higher_term or has_longer_log):
+        return ""
+    if not any(it.role is CANDIDATE for it in now.nodes.values()):
+        return reason
+    if play.lesson.has_simple_commits:  # Such a lesson is for beginners.
+        return sentences(reason, tr("Each election starts a higher term. A node's small number is its term."))
+    return sentences(reason, tr("Each election starts a higher term."))
+
+
+def last_committed(player: Player) -> int:
+    """Return the highest committed index in the last picture of the player's current beat."""
+    rows = player.show.act(player.beat).end.rows
+    return max((cell.index for row in rows for cell in row.log if cell.state == "committed"), default=0)

@@ -1,0 +1,77 @@
+"""Make the tables below a lesson's clusters. Some tables go into the picture instead, as labels of the nodes."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+from msgspec.structs import replace
+
+from raftlab.language import tr
+from raftlab.session.lesson_details import with_timers, with_trips
+
+if TYPE_CHECKING:
+    from raftlab.scene.scene import Scene
+    from raftlab.scene.sheet import Rows
+    from raftlab.session.lesson_play import LessonPlay
+    from raftlab.trace import Timeline
+
+
+class StepTables:
+    """The tables of the step that `play` is at."""
+
+    def __init__(self, play: LessonPlay) -> None:
+        self._play = play
+        self._cache: dict[int, tuple[object, Rows]] = {}  # For each cluster: the last arguments, and their rows.
+
+    @property
+    def kinds(self) -> list[str]:
+        return [it.kind for it in self._play.step.tables]
+
+    @property
+    def are_the_answer(self) -> bool:
+        """Return whether an `ask` step's only table has commit indices. Such a table would give away the answer."""
+        return self._play.step.kind == "ask" and self.kinds == ["commits"]
+
+    @property
+    def are_hidden(self) -> bool:
+        """Return whether the learner must first find the answer that the table has."""
+        return self.are_the_answer and not (self._play.verdict and self._play.verdict.right)
+
+    @property
+    def are_in_picture(self) -> bool:
+        """Return whether the step's only table has election timers, or the round trips of two clusters."""
+        return self.kinds == ["timers"] or (self.kinds == ["round-trips"] and self._has_two_clusters)
+
+    @property
+    def _has_two_clusters(self) -> bool:
+        return len(self._play.session.lanes) > 1
+
+    def rows(self, cluster: int, timeline: Timeline, position: int, *, headings: bool) -> Rows:
+        """Return the rows for one cluster, after the event at `position`."""
+        tables, lanes = self._play.step.tables, self._play.session.lanes
+        arguments = (tables, timeline, position, headings)
+        # The screen calls this method for every frame, so cache the rows.
+        if cluster not in self._cache or self._cache[cluster][0] != arguments:
+            # The timer bars of two clusters have the same scale, so that people can compare them.
+            longest_us = max(it.state().parameters.election_timeout_max_us for it in lanes)
+            scaled = (replace(it, full_us=longest_us if self._has_two_clusters else 0) for it in tables)
+            foreign = {name for it in lanes for name in it.state().nodes} - {*lanes[cluster].state().nodes}
+            own = (replace(it, names=tuple(name for name in it.names if name not in foreign)) for it in scaled)
+            rows = tuple(row for it in own for row in it.rows(timeline, position, heading=headings))
+            self._cache[cluster] = arguments, rows
+        return self._cache[cluster][1]
+
+    def put_into(self, scene: Scene, rows: Rows, *, is_playing: bool) -> Scene:
+        """Return the scene with each node's time from the `rows`. Use this only if `are_in_picture` is true."""
+        if self.kinds == ["round-trips"]:
+            return replace(scene, before=with_trips(scene.before, rows), after=with_trips(scene.after, rows))
+        if not is_playing and self._play.verdict is None and not scene.reason:
+            scene = replace(scene, reason=self._about_timers(scene))
+        return replace(scene, before=with_timers(scene.before, rows), after=with_timers(scene.after, rows))
+
+    def _about_timers(self, scene: Scene) -> str:
+        if any(row.role == "candidate" for row in scene.after.rows):
+            return tr("Each small clock is a timer. If a candidate's timer runs out, the candidate asks again.")
+        if self._has_two_clusters:
+            return tr("Each small clock is a timer. All clocks have the same scale.")
+        return tr("Each small clock is a timer. Its filled part is the time that is left.")
