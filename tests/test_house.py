@@ -121,6 +121,17 @@ def test_help_loads_nothing_heavy_and_no_command() -> None:
     assert ran.stdout.splitlines()[-1] == "loaded:"
 
 
+def test_a_list_in_the_terminal_and_the_table_of_keys_load_no_yaml() -> None:
+    script = (
+        "import sys, raftlab.tui.chooser, raftlab.session.cluster_keys\n"
+        "print(*(name for name in ('yaml', 'raftlab.documents') if name in sys.modules))\n"
+    )
+
+    ran = subprocess.run([sys.executable, "-c", script], cwd=ROOT, capture_output=True, text=True, check=True)
+
+    assert ran.stdout.split() == []
+
+
 # --- packages and words -----------------------------------------------------------------------------------------------
 
 

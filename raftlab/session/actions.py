@@ -40,12 +40,26 @@ if TYPE_CHECKING:
     from raftlab.core.model import Cluster, Node
 
 
+_RECENT_ENTRIES: Final = 64
+"""To suggest a key or a value, raftlab looks at this many entries at the end of each log."""
+_LONGEST_COUNTER: Final = 9
+"""raftlab suggests the next number only after a value with at most this many digits."""
+
+
+class TextField(Struct, frozen=True):
+    """The input field of an action. `suggest` returns its first text. The node's name replaces {} in the `hint`."""
+
+    label: str
+    suggest: Callable[[Cluster], str]
+    hint: str
+
+
 class Action(Struct, frozen=True):
     """An action is one row of the menu. `word` is the name of its command in lessons, such as "transfer".
 
     `command` makes the command from a node's name and a typed text. If the action needs a node, `question` asks for
-    this node. If the action needs a text, `field` has the label, the default value and the hint of the input field. The
-    node's name replaces {} in the hint.
+    this node. If the action needs a text, `field` asks for this text.
+    An action without `command` has its own dialog in `Menus.ask_for`.
     """
 
     label: str
@@ -53,7 +67,7 @@ class Action(Struct, frozen=True):
     word: str
     command: Callable[[str, str], AnyCommand] | None = None
     question: str = ""
-    field: tuple[str, str, str] | None = None
+    field: TextField | None = None
 
 
 def _rate_ppm(text: str) -> int:
@@ -64,6 +78,25 @@ def _rate_ppm(text: str) -> int:
     return int(found[1]) * 10_000 + int((found[2] or "").ljust(4, "0"))
 
 
+def leases(cluster: Cluster) -> list[str]:
+    """Return the names of the leases in the leader's state machine, or [] if there is no leader."""
+    leader = cluster.leader()
+    return [] if leader is None else list(leader.machine.leases())
+
+
+def last_key(cluster: Cluster) -> str:
+    """Return the key of the first `Put` command that `_recent_puts` finds, or "x" if it finds none."""
+    return next((put.key for put in _recent_puts(cluster)), "x")
+
+
+def _recent_puts(cluster: Cluster) -> Iterator[Put]:
+    """Yield the `Put` commands at the end of each log, newest first. Begin with the leader, then the longest log."""
+    leader = cluster.leader()
+    for node in sorted(cluster.nodes.values(), key=lambda node: (node is leader, node.log.last_index), reverse=True):
+        operations = (parse(entry.text) for entry in reversed(node.log.tail(_RECENT_ENTRIES)))
+        yield from (it for it in operations if isinstance(it, Put))
+
+
 _KEY: Final = tr("type a name, such as “x”. {} gets the request")
 ACTIONS: Final = {
     "read": Action(
@@ -72,7 +105,7 @@ ACTIONS: Final = {
         "read",
         lambda node, key: Read(key, node or None),
         tr("Which node should answer?"),
-        (tr_as("a key", "read"), "", _KEY),
+        TextField(tr_as("a key", "read"), last_key, _KEY),
     ),
     "read-old": Action(
         tr("local read"),
@@ -80,7 +113,7 @@ ACTIONS: Final = {
         "read",
         lambda node, key: Read(key, node or None, "serializable"),
         tr("Which node should answer?"),
-        (tr_as("a key", "read"), "", _KEY),
+        TextField(tr_as("a key", "read"), last_key, _KEY),
     ),
     "watch": Action(
         tr("watch a key"),
@@ -88,9 +121,9 @@ ACTIONS: Final = {
         "watch",
         lambda node, key: Watch(key, node or None),
         tr("Which node should report the changes?"),
-        (
+        TextField(
             tr_as("a key", "watch"),
-            "",
+            last_key,
             tr("type the name of a key. {} gets the request. x* watches all keys that begin with x"),
         ),
     ),
@@ -118,7 +151,7 @@ ACTIONS: Final = {
         "disk",
         lambda node, text: SetDisk(node, fsync_us=typed_duration_us(text)),
         tr("Which disk should be slow?"),
-        (tr("fsync takes"), "20ms", tr("how long each fsync on {} takes, such as 20ms")),
+        TextField(tr("fsync takes"), lambda _: "20ms", tr("how long each fsync on {} takes, such as 20ms")),
     ),
     "stall": Action(
         tr("stop a disk"),
@@ -126,7 +159,7 @@ ACTIONS: Final = {
         "stall",
         lambda node, text: StallDisk(node, typed_duration_us(text)),
         tr("Which disk should stop for a while?"),
-        (tr("stop for"), "500ms", tr("how long the disk of {} writes nothing, such as 500ms")),
+        TextField(tr("stop for"), lambda _: "500ms", tr("how long the disk of {} writes nothing, such as 500ms")),
     ),
     "timer": Action(
         tr("start an election"),
@@ -143,14 +176,18 @@ ACTIONS: Final = {
         "clock",
         lambda node, text: SetClock(node, _rate_ppm(text)),
         tr("Which clock should run fast or slow?"),
-        (tr("run at"), "110%", tr("the clock speed of {}: 100% is normal, 110% is faster, and 50% is half as fast")),
+        TextField(
+            tr("run at"),
+            lambda _: "110%",
+            tr("the clock speed of {}: 100% is normal, 110% is faster, and 50% is half as fast"),
+        ),
     ),
     "keep-alive": Action(
         tr("keep a lease alive"),
         tr("restart the timer of a lease"),
         "keep-alive",
         lambda _, lease: KeepAlive(lease),
-        field=(tr("keep alive"), "", tr("the name of a lease")),
+        field=TextField(tr("keep alive"), lambda cluster: leases(cluster)[0], tr("the name of a lease")),
     ),
     "remove": Action(
         tr("switch off for ever"),
@@ -162,8 +199,6 @@ ACTIONS: Final = {
     "histories": Action(tr("check the answers"), tr("are the clients' answers linearizable?"), "histories"),
 }
 """The menu offers the actions in this order."""
-WITH_KEY: Final = ("timer", "link", "set")
-"""The user can also start these actions with a keyboard shortcut."""
 
 
 def refusal(cluster: Cluster, command: AnyCommand) -> str:
@@ -186,7 +221,9 @@ def why_not(cluster: Cluster, name: str) -> str:
     if not ACTIONS[name].question:
         return ""
     reasons = [node_refusal(cluster, name, node) for node in present(cluster)]
-    return "" if not all(reasons) else (reasons[0] if len(set(reasons)) == 1 else tr("no node can do this now"))
+    if not all(reasons):
+        return ""
+    return reasons[0] if len(set(reasons)) == 1 else tr("no node can do this now")
 
 
 def node_refusal(cluster: Cluster, name: str, node: str) -> str:
@@ -204,14 +241,8 @@ def node_refusal(cluster: Cluster, name: str, node: str) -> str:
             return tr("is only an old voter") if node in config.outgoing else tr("has no vote, so it can't lead")
     action = ACTIONS[name]
     assert action.command is not None
-    text = (action.field[1] or last_key(cluster)) if action.field else ""
+    text = action.field.suggest(cluster) if action.field else ""
     return refusal(cluster, action.command(node, text))
-
-
-def leases(cluster: Cluster) -> list[str]:
-    """Return the names of the leases in the leader's state machine, or [] if there is no leader."""
-    leader = cluster.leader()
-    return [] if leader is None else list(leader.machine.leases())
 
 
 def members_now(cluster: Cluster) -> ChangeMembers:
@@ -221,27 +252,14 @@ def members_now(cluster: Cluster) -> ChangeMembers:
     return ChangeMembers(voters, learners)
 
 
-def last_key(cluster: Cluster) -> str:
-    """Return the key of the newest `Put` command that `written` finds, or "x" if it finds none."""
-    return next((put.key for put in written(cluster)), "x")
-
-
 def present(cluster: Cluster) -> dict[str, Node]:
     """Return the nodes that are not removed."""
     return {name: node for name, node in cluster.nodes.items() if node.status is not REMOVED}
 
 
-def written(cluster: Cluster) -> Iterator[Put]:
-    """Yield the `Put` commands in the last 64 entries of each log. Begin with the leader, then the longest log."""
-    leader = cluster.leader()
-    for node in sorted(cluster.nodes.values(), key=lambda node: (node is leader, node.log.last_index), reverse=True):
-        operations = (parse(entry.text) for entry in reversed(node.log.tail(64)))
-        yield from (it for it in operations if isinstance(it, Put))
-
-
 def next_value(cluster: Cluster) -> str:
     """Suggest a client's next command. After "shop=6", the result is "shop=7"."""
-    if puts := [put for put in written(cluster) if put.value.isdecimal() and len(put.value) < 10]:
+    if puts := [put for put in _recent_puts(cluster) if put.value.isdecimal() and len(put.value) <= _LONGEST_COUNTER]:
         key = puts[0].key
         return f"{key}={max(int(put.value) for put in puts if put.key == key) + 1}"
     return f"x={max(node.log.last_index for node in cluster.nodes.values()) + 1}"

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import re
-from typing import TYPE_CHECKING, Final
+from typing import TYPE_CHECKING, Any, Final
 
 from msgspec.structs import replace
 
@@ -33,6 +33,7 @@ OFFERED: Final = {
 # After an action, raftlab simulates several election timeouts. With too many heartbeats, that could take minutes.
 LEAST_HEARTBEAT_US: Final = 10_000
 MOST_HEARTBEATS: Final = 500
+_LONGEST_DELAY_US: Final = 10_000_000
 
 
 def typed_duration_us(text: str) -> int:
@@ -59,7 +60,7 @@ def link_changes(cluster: Cluster, one: str, other: str) -> dict[str, SetLink]:
 def link_delay(source: str, target: str, text: str) -> SetLink:
     """Return the command that delays messages from `source` to `target`. `text` is a time such as "500ms"."""
     delay_us = typed_duration_us(text)
-    if delay_us > 10_000_000:
+    if delay_us > _LONGEST_DELAY_US:
         raise CommandError(tr("Choose a delay of at most 10s, or cut the link."))
     return SetLink(source, target, latency_us=delay_us)
 
@@ -88,9 +89,17 @@ def parameter_change(parameters: Parameters, word: str, text: str) -> SetParamet
     Raises:
         CommandError: the parameter can't have this value, or the value conflicts with another parameter.
     """
+    values = _read_value(word, text)
+    _check_change(word, replace(parameters, **values))
+    return SetParameters(values)
+
+
+def _read_value(word: str, text: str) -> dict[str, Any]:
+    """Return the new values of the parameter `word`, by the names of their fields in `Parameters`."""
     text = text.strip()
-    if PARAMETERS[word].fields[0].endswith("_us") and text[:1].isdecimal() and text[-1].isdecimal():
-        text = re.sub(r"(\d)(?=\s*-|$)", r"\1ms", text)
+    is_time = PARAMETERS[word].fields[0].endswith("_us")
+    if is_time and text[:1].isdecimal() and text[-1].isdecimal():
+        text = re.sub(r"(\d)(?=\s*-|$)", r"\1ms", text)  # "300-600" becomes "300ms-600ms".
     if word == "election-timeout" and len(re.findall(r"[\d.]+", text)) < 2:  # The parser reads "1s" as "1s-2s".
         raise CommandError(_RANGE)
     try:
@@ -101,7 +110,11 @@ def parameter_change(parameters: Parameters, word: str, text: str) -> SetParamet
         if word == "election-timeout":  # The field's label doesn't show the parameter's name.
             raise CommandError(_RANGE) from None
         raise CommandError(error.message) from None
-    changed = replace(parameters, **values)
+    return values
+
+
+def _check_change(word: str, changed: Parameters) -> None:
+    """Raise CommandError if the new value of the parameter `word` doesn't fit the other parameters."""
     if word == "election-timeout" and changed.election_timeout_min_us <= changed.heartbeat_interval_us:
         raise CommandError(
             tr(
@@ -129,4 +142,3 @@ def parameter_change(parameters: Parameters, word: str, text: str) -> SetParamet
                 seconds=longest_us / 1e6,
             )
         )
-    return SetParameters(values)

@@ -11,6 +11,7 @@ from raftlab.session.actions import members_now, next_name, present, refusal
 from raftlab.view.command_words import describe_command
 
 _WAYS: Final = (None, "joint", "single")
+_VOTER, _LEARNER, _OUTSIDE = range(3)  # the columns of a `Membership`
 
 
 class Cut:
@@ -26,7 +27,10 @@ class Cut:
         self.places[name] = 1 - self.places[name]
 
     def commands(self, *, one_way: bool = False) -> tuple[AnyCommand, ...]:
-        """Return the commands that make this partition. If one side has no node, the result is empty."""
+        """Return the commands that make this partition. If one side has no node, the result is empty.
+
+        With `one_way`, only the messages from the first side to the second side get lost.
+        """
         this, that = _first_columns(self.places)
         if one_way:
             return tuple(SetLink(one, other, cut=True) for one in this for other in that)
@@ -36,6 +40,7 @@ class Cut:
 class Membership:
     """The planned voters and learners.
 
+    `places` has the column of each node. `way` is the method of the change, or None for the cluster's usual method.
     If `stays` is true, the cluster will stay in joint consensus.
     """
 
@@ -44,7 +49,8 @@ class Membership:
     def __init__(self, cluster: Cluster) -> None:
         self.cluster = cluster
         self._now = now = members_now(cluster)
-        self.places = {it: 0 if it in now.voters else 1 if it in now.learners else 2 for it in present(cluster)}
+        self.places = dict.fromkeys(present(cluster), _OUTSIDE)
+        self.places |= dict.fromkeys(now.learners, _LEARNER) | dict.fromkeys(now.voters, _VOTER)
         self.way: str | None = None
         self.stays = False
 
@@ -72,7 +78,7 @@ class Membership:
     def put(self, name: str, column: int) -> None:
         """Put a node into a column."""
         self.places[name] = column
-        if column == 2 and name not in self.cluster.nodes:
+        if column == _OUTSIDE and name not in self.cluster.nodes:
             del self.places[name]  # This node existed only in the plan, so forget it.
 
     def move(self, name: str) -> None:
@@ -84,7 +90,7 @@ class Membership:
         name = next_name([*self.cluster.nodes, *self.places])
         if refusal(self.cluster, ChangeMembers((*self.wish.voters, name), self.wish.learners)):
             return False
-        self.places[name] = 0
+        self.places[name] = _VOTER
         return True
 
     def change_way(self) -> None:
@@ -99,4 +105,5 @@ class Membership:
 
 
 def _first_columns(places: dict[str, int]) -> list[tuple[str, ...]]:
+    """Return the nodes of the first column, and the nodes of the second column."""
     return [tuple(name for name, place in places.items() if place == column) for column in (0, 1)]

@@ -2,72 +2,21 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Sequence
+from collections.abc import Callable, Iterable
 from functools import partial
 from typing import Protocol
-
-from msgspec import Struct
 
 from raftlab.core.commands import AnyCommand, Crash, Heal, Pause, Propose, Restart, Resume
 from raftlab.core.errors import CommandError
 from raftlab.core.model import CRASHED, PAUSED, UP, Cluster, Node
 from raftlab.language import tr
-from raftlab.session.actions import ACTIONS, last_key, leases, next_value, node_refusal, present, refusal, why_not
+from raftlab.session.actions import ACTIONS, next_value, node_refusal, present, refusal, why_not
 from raftlab.session.changes import OFFERED, link_changes, link_delay, link_state, parameter_change, parameter_text
 from raftlab.session.drafts import Cut, Membership
+from raftlab.session.questions import AnswerCheck, Choice, Field, Option, Writing
 from raftlab.view.looks import GLYPHS, Look, look_of, state_word, word_for
 
-
-class Option(Struct, frozen=True):
-    """An option is one row of a menu. `value` is the answer that it gives, and `group` is the heading above it."""
-
-    value: str
-    label: str
-    note: str = ""
-    possible: bool = True
-    group: str = ""
-
-
-class Choice(Struct, frozen=True):
-    """Asks the user to choose an option.
-
-    The callback `then` gets the option's value. The cursor starts at `place`. `hint` explains the question.
-    With `takes_text`, `then` also accepts a typed text. A display can then replace the last option with a field.
-    """
-
-    title: str
-    options: Sequence[Option]
-    place: int = 0
-    then: Callable[[str], None] = lambda value: None
-    hint: str = ""
-    takes_text: bool = False
-
-
-class Field(Struct):
-    """Asks for a text.
-
-    `check` raises a RaftlabError if the text is not valid. The callback `then` gets the text.
-    """
-
-    label: str
-    value: str
-    hint: str
-    check: Callable[[str], object]
-    then: Callable[[str], None]
-
-
-class Writing(Struct):
-    """Asks for a client's command, and for the node that gets it.
-
-    If `node` is None, the leader gets the command.
-    """
-
-    value: str
-    then: Callable[[Propose], None]
-    node: str | None = None
-
-
-Question = Choice | Field | Writing | Cut | Membership
+Question = Choice | Field | Writing | Cut | Membership | AnswerCheck
 
 
 class Display(Protocol):
@@ -91,6 +40,9 @@ class Display(Protocol):
     def parameters(self) -> tuple[str, ...]:
         """Return the parameters that the user can change. If the result is empty, the menu uses `OFFERED`."""
 
+    def suggestions(self) -> tuple[str, ...]:
+        """Return the client's commands that the user can choose without typing."""
+
 
 def node_options(cluster: Cluster, possible: Callable[[str], bool]) -> list[Option]:
     """Return an option for each node that is not removed. The option is disabled if `possible(name)` is false."""
@@ -112,7 +64,10 @@ def node_label(cluster: Cluster, name: str) -> str:
 
 
 class Menus:
-    """Asks one series of questions. The series can end in a command for the display."""
+    """Asks one series of questions. The series can end in a command for the display.
+
+    With `with_delays`, the user can also delay the messages of a link.
+    """
 
     def __init__(self, display: Display, *, with_delays: bool = False) -> None:
         self._with_delays = with_delays
@@ -144,22 +99,21 @@ class Menus:
             )
             self._choose_node(tr("Which node should pause?"), Pause, None, hint)
 
-    def write(self, offer: Sequence[str] = ()) -> None:
-        """Ask for a client's command. `offer` has commands that the user can choose without typing."""
-
-        def take(text: str) -> None:
-            if text:
-                self._propose(Propose(text))
-            else:
-                self._display.ask(Writing(next_value(self._cluster), self._propose))
-
-        if offer:
-            options = [*(Option(text, text) for text in offer), Option("", tr("type something else"))]
-            self._display.ask(
-                Choice(tr("What does the client send to the leader?"), options, then=take, takes_text=True)
-            )
+    def write(self) -> None:
+        """Ask for a client's command. If the display has suggestions, offer these first."""
+        if suggestions := self._display.suggestions():
+            options = [*(Option(text, text) for text in suggestions), Option("", tr("type something else"))]
+            title = tr("What does the client send to the leader?")
+            self._display.ask(Choice(title, options, then=self._send_or_ask, takes_text=True))
         else:
-            take("")
+            self._send_or_ask("")
+
+    def _send_or_ask(self, text: str) -> None:
+        """Send `text` to the leader. If `text` is empty, let the user type a command."""
+        if text:
+            self._propose(Propose(text))
+        else:
+            self._display.ask(Writing(next_value(self._cluster), self._propose))
 
     def cut(self) -> None:
         """Ask for the two sides of a partition."""
@@ -169,23 +123,25 @@ class Menus:
         """Repair the network."""
         self._display.give(Heal())
 
-    def more(self, then: Callable[[str], None], names: Iterable[str] = ACTIONS) -> None:
-        """Ask the user to choose one of the actions in `names`, and call `then` with its name."""
+    def more(self, names: Iterable[str] = ACTIONS) -> None:
+        """Ask the user to choose one of the actions in `names`. Then ask this action's questions."""
         reasons = {it: why_not(self._cluster, it) for it in names if self._display.offers(ACTIONS[it].word)}
         options = [
             Option(it, ACTIONS[it].label, reason or ACTIONS[it].note, not reason) for it, reason in reasons.items()
         ]
         if len(options) == 1 and options[0].possible:
-            then(options[0].value)
+            self.ask_for(options[0].value)
         elif len(options) == 1:
             self._display.refused(tr("You can't do this now: {reason}.", reason=options[0].note))
         else:
-            self._display.ask(Choice(tr("What do you want to do?"), options, then=then))
+            self._display.ask(Choice(tr("What do you want to do?"), options, then=self.ask_for))
 
     def ask_for(self, name: str) -> None:
         """Ask the questions that the action `name` needs. Then give its command."""
         if not ACTIONS[name].question and (reason := why_not(self._cluster, name)):
             self._display.refused(tr("You can't do this now: {reason}.", reason=reason))
+        elif name == "histories":
+            self._display.ask(AnswerCheck())
         elif name == "members":
             self._display.ask(Membership(self._cluster))
         elif name == "link":
@@ -223,7 +179,7 @@ class Menus:
         """
         cluster, place = self._cluster, 0
         if ACTIONS[name].word in ("read", "watch"):
-            options = [*node_options(cluster, lambda node: True)]
+            options = node_options(cluster, lambda node: True)
             if cluster.leaders():
                 options.append(Option("", "  " + tr("the current leader")))
             running = (at for at, node in enumerate(present(cluster)) if cluster.nodes[node].status is UP)
@@ -245,14 +201,11 @@ class Menus:
             if reason := refusal(self._cluster, make(node, text)):
                 raise CommandError(reason)
 
-        label, value, hint = field
-        if not value:
-            value = leases(self._cluster)[0] if name == "keep-alive" else last_key(self._cluster)
         self._display.ask(
             Field(
-                label,
-                value=value,
-                hint=hint.format(node or tr("The leader")),
+                field.label,
+                value=field.suggest(self._cluster),
+                hint=field.hint.format(node or tr("The leader")),
                 check=possible,
                 then=lambda text: self._display.give(make(node, text)),
             )

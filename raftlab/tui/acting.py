@@ -4,13 +4,15 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, ClassVar
 
-from textual.binding import BindingType
+from textual.binding import Binding, BindingType
 from textual.screen import Screen
 
 from raftlab.core.commands import AnyCommand
-from raftlab.language import tr, tr_as, typed
+from raftlab.language import typed
+from raftlab.session.cluster_keys import CLUSTER_KEYS
 from raftlab.session.drafts import Cut, Membership
-from raftlab.session.menus import Choice, Field, Menus, Question, Writing
+from raftlab.session.menus import Menus, Question
+from raftlab.session.questions import AnswerCheck, Choice, Field, Writing
 from raftlab.tui.chooser import Chooser
 from raftlab.tui.choosing import ProposeScreen
 from raftlab.tui.columns import CutScreen, MembersScreen
@@ -22,21 +24,19 @@ if TYPE_CHECKING:
     from raftlab.trace import Timeline
 
 
+def binding_for(name: str) -> Binding:
+    """Return the binding for a row of `CLUSTER_KEYS`."""
+    row = CLUSTER_KEYS[name]
+    action = f"open_menu({name!r})" if row.menu else f"ask_for({name!r})"
+    if row.key == "/":
+        return shown("slash", action, row.label, row.tip, display="/")
+    return shown(row.key, action, row.label, row.tip)
+
+
 class Acting(Screen[None]):
     """The base class for screens on which the user can change a cluster."""
 
-    BINDINGS: ClassVar[list[BindingType]] = [
-        shown("c", "crash", tr_as("key", "crash"), tr("crash a node")),
-        shown("r", "restart", tr_as("key", "restart"), tr("restart a crashed node")),
-        shown("p", "propose", tr_as("key", "write"), tr("write a value")),
-        shown("slash", "cut", tr_as("key", "cut"), tr("cut the network into two parts"), display="/"),
-        shown("x", "heal", tr_as("key", "repair"), tr("repair the network")),
-        shown("e", "ask_for('timer')", tr_as("key", "election"), tr("start an election on a node")),
-        shown("l", "ask_for('link')", tr("one link"), tr("cut or repair one link, or one direction of it")),
-        shown("o", "ask_for('set')", tr_as("key", "parameters"), tr("change the timeouts or another parameter")),
-        shown("m", "more", tr_as("key", "more"), tr("more actions, such as reading a value")),
-        shown("z", "pause_node", tr("pause node"), tr("pause a node, or let a paused node run again")),
-    ]
+    BINDINGS: ClassVar[list[BindingType]] = [binding_for(name) for name in CLUSTER_KEYS]
 
     # -- methods for subclasses -----------------------------------------------------------------------------------
 
@@ -66,6 +66,10 @@ class Acting(Screen[None]):
         """Return the parameters that the user can change here. An empty tuple selects the default list."""
         return ()
 
+    def suggestions(self) -> tuple[str, ...]:
+        """Return the client's commands that the user can choose without typing."""
+        return ()
+
     # -- keys -------------------------------------------------------------------------------------------------------
 
     def menus(self) -> Menus:
@@ -73,38 +77,19 @@ class Acting(Screen[None]):
         self.hold()
         return Menus(self)
 
-    def action_crash(self) -> None:
-        self.menus().crash()
-
-    def action_restart(self) -> None:
-        self.menus().restart()
-
-    def action_pause_node(self) -> None:
-        self.menus().pause()
-
-    def action_propose(self) -> None:
-        self.menus().write()
-
-    def action_cut(self) -> None:
-        self.menus().cut()
-
-    def action_heal(self) -> None:
-        self.menus().heal()
-
-    def action_more(self) -> None:
-        self.menus().more(self.action_ask_for)
+    def action_open_menu(self, name: str) -> None:
+        """Handle a key of `CLUSTER_KEYS` that has its own menu."""
+        if menu := CLUSTER_KEYS[name].menu:
+            menu(self.menus())
 
     def action_ask_for(self, name: str) -> None:
-        if name == "histories":
-            self.action_histories()
-        else:
-            self.menus().ask_for(name)
+        """Handle the key for a row of `ACTIONS`."""
+        self.menus().ask_for(name)
 
-    def action_histories(self) -> None:
+    def _check_answers(self) -> None:
         """Check the answers that clients got. If an answer is wrong, the user can open it in the debugger."""
         from raftlab.tui.histories import HistoriesScreen
 
-        self.hold()
         HistoriesScreen(self.timeline()).ask(self, self.open_debugger)
 
     def open_debugger(self, position: int, title: str = "") -> None:
@@ -130,6 +115,8 @@ class Acting(Screen[None]):
                 CutScreen(question, offers_one_way=self.offers("link")).ask(self, self._cut)
             case Membership():
                 MembersScreen(question, with_joint=self.offers("joint")).ask(self, self.give)
+            case AnswerCheck():
+                self._check_answers()
 
     def _cut(self, commands: tuple[AnyCommand, ...]) -> None:
         for command in commands:

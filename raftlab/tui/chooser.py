@@ -15,7 +15,7 @@ from textual.binding import BindingType
 from raftlab.core.widths import padded
 from raftlab.language import tr, tr_as, typed
 from raftlab.scene.cells import BOLD
-from raftlab.session.menus import Option as Option
+from raftlab.session.questions import Option as Option
 from raftlab.tui.fitting import join, key_rows, wrap
 from raftlab.tui.keys import hidden, shown
 from raftlab.tui.modal import Box, Modal

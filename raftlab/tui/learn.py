@@ -15,8 +15,9 @@ from raftlab.core.widths import cells
 from raftlab.language import tr, tr_as
 from raftlab.scene.cells.places import fewest_lines
 from raftlab.scene.sheet import Sheet
-from raftlab.session.actions import ACTIONS, WITH_KEY
+from raftlab.session.actions import ACTIONS
 from raftlab.session.changes import set_label
+from raftlab.session.cluster_keys import CLUSTER_KEYS
 from raftlab.session.lesson_controls import LessonControls
 from raftlab.session.lesson_play import LessonPlay
 from raftlab.session.lesson_show import LessonShow
@@ -52,16 +53,8 @@ NAME_WIDTH: Final = 12
 """The title line needs this many cells for the name raftlab and the gaps."""
 LEAST_PICTURE: Final = 13
 """An animation needs this many lines. A still picture can be lower."""
-_WORDS: Final[dict[str, tuple[str, ...]]] = {
-    "crash": ("crash",),
-    "restart": ("restart",),
-    "propose": ("propose",),
-    "cut": ("partition",),
-    "heal": ("heal",),
-    "pause_node": ("pause", "resume"),
-    "more": tuple(dict.fromkeys(it.word for it in ACTIONS.values() if it.word not in WITH_KEY)),
-}
-"""Maps the action of a key to its commands. The key works if the current step allows one of these commands."""
+_MORE_COMMANDS: Final = tuple(it.word for name, it in ACTIONS.items() if name not in CLUSTER_KEYS)
+"""These commands have no key of their own. The key `m` works if the current step allows one of them."""
 MOST_COMMANDS: Final = 4
 """If a task allows more commands, the last line of a small terminal has no room for all their keys."""
 _EDIT_HINT: Final = tr("type a new value, or press → to change the old one · enter: done · esc: close")
@@ -470,9 +463,8 @@ class LearnScreen(Acting):
         self.controls.give(command)
         self._changed()
 
-    def action_propose(self) -> None:
-        """Let the learner choose one of the step's commands, or type one."""
-        self.menus().write(self.play.step.offer)
+    def suggestions(self) -> tuple[str, ...]:
+        return self.play.step.offer
 
     def refused(self, words: str) -> None:
         self.controls.message, self.show.paused = words, False  # The advice can be to wait, so time must go on.
@@ -487,8 +479,10 @@ class LearnScreen(Acting):
     def check_action(self, action: str, parameters: tuple[object, ...]) -> bool | None:
         """Return whether the key for `action` does something now."""
         play = self.play
-        if words := parameters if action == "ask_for" else _WORDS.get(action):
-            return not self.controls.allowed.isdisjoint(words)
+        if action == "ask_for":
+            return parameters[0] in self.controls.allowed
+        if action == "open_menu":
+            return not self.controls.allowed.isdisjoint(CLUSTER_KEYS[str(parameters[0])].commands or _MORE_COMMANDS)
         action = str(parameters[0]) if action == "do" else action
         if action == "solve":
             return not self.controls.typed  # People type a unit after their number, as in "300ms".
@@ -515,8 +509,8 @@ class LearnScreen(Acting):
         Return "" for the default label, or None to hide the key.
         """
         play = self.play
-        if action == "more":
-            words = play.allowed.intersection(_WORDS[action])
+        if action == "open_menu('more')":
+            words = play.allowed.intersection(_MORE_COMMANDS)
             if words == {"read"}:
                 return tr("read a value")
             labels = [it.label for it in ACTIONS.values() if it.word in words]

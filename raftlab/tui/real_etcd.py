@@ -17,7 +17,8 @@ from raftlab.scene.picture import MEMBERS
 from raftlab.session import Lane, Opened, Session
 from raftlab.session.drafts import Membership
 from raftlab.session.following import Following
-from raftlab.session.menus import Menus, Question, Writing
+from raftlab.session.menus import Menus, Question
+from raftlab.session.questions import Writing
 from raftlab.session.real_guide import RealGuide
 from raftlab.session.real_player import RealPlayer
 from raftlab.tui.bars import TitleLine

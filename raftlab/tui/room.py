@@ -19,7 +19,7 @@ from raftlab.scene.cells import BOLD
 from raftlab.session.room import Button, Panel, Room
 from raftlab.session.room.game import ALLOWED
 from raftlab.session.room.panel import paragraphs
-from raftlab.tui.acting import Acting
+from raftlab.tui.acting import Acting, binding_for
 from raftlab.tui.bars import TitleLine
 from raftlab.tui.cells import REVERSE
 from raftlab.tui.keys import KeyLine, hidden, shown
@@ -42,7 +42,7 @@ _KEYS: Final = {"left": "←", "escape": "esc"}
 _ACTIONS: Final = ("crash", "restart", "cut", "heal", "propose")  # A repair comes directly after its fault.
 _ACTION_BINDINGS: Final = (
     shown("e", "ask_for('timer')", tr_as("key", "elect"), tr("start an election on a node")),
-    *(it for action in _ACTIONS for it in Acting.BINDINGS if isinstance(it, Binding) and it.action == action),
+    *map(binding_for, _ACTIONS),
     shown("m", "ask_for('read')", tr_as("key", "read"), tr("read a value")),
 )
 _ON = tr_as("switch", "on")
@@ -220,7 +220,7 @@ class RoomScreen(Acting):
             return parameters[0] in ALLOWED and self.room.panel().can_act
         if (action, parameters) == ("press", ("escape",)):
             return any("escape" in it.key for it in self.room.panel().buttons)
-        return self.room.panel().can_act if action in _ACTIONS else action not in ("pause_node", "more")
+        return action != "open_menu" or (parameters[0] in _ACTIONS and self.room.panel().can_act)
 
     def action_move(self, way: int) -> None:
         panel = self.room.panel()

@@ -15,8 +15,10 @@ from raftlab.scene.picture import Row
 from raftlab.scene.scene import Scene
 from raftlab.session.actions import ACTIONS, present
 from raftlab.session.changes import set_label
+from raftlab.session.cluster_keys import CLUSTER_KEYS
 from raftlab.session.drafts import Cut, Membership
-from raftlab.session.menus import Choice, Field, Menus, Question, Writing
+from raftlab.session.menus import Menus, Question
+from raftlab.session.questions import Choice, Field, Writing
 from raftlab.view.describe.phrases import capital
 from raftlab.view.looks import to_the_leader
 from raftlab.web.elements import Child, Element, button, marked, tag
@@ -25,14 +27,9 @@ from raftlab.web.stage import Stage
 if TYPE_CHECKING:
     from raftlab.tutor.steps import LessonStep
 
-_BUTTONS: Final = (
-    ("crash", "c", tr("Crash a node"), Menus.crash),
-    ("restart", "r", tr("Restart a node"), Menus.restart),
-    ("partition", "/", tr("Cut the network"), Menus.cut),
-    ("heal", "x", tr("Repair the network"), Menus.heal),
-)
-"""Each row has a command's name, its key, the label of its button, and the function that opens its menu."""
-_KEYS: Final = {"timer": "e", "link": "l", "set": "o"}
+_FIRST_BUTTONS: Final = ("crash", "restart", "cut", "heal")  # A repair comes directly after its fault.
+_MORE_KEY: Final = CLUSTER_KEYS["more"].key
+_LONGEST_TEXT: Final = 200
 _WAYS: Final = {
     None: tr("Method: as usual"),
     "joint": tr("Method: joint consensus"),
@@ -58,8 +55,8 @@ class Acting:
     ) -> None:
         self._cluster, self._give, self._hold, self._step, self._resume = cluster, give, hold, step, resume
         self.question: Question | None = None
-        self._asked = 0
-        self._refusals = 0
+        self._asked = 0  # Each dialog gets a new number, so that the browser builds it again.
+        self._refusals = 0  # Each refusal gets a new number, so that the browser moves the focus again.
         self._was_refused = False
 
     def close(self) -> None:
@@ -90,6 +87,9 @@ class Acting:
     def parameters(self) -> tuple[str, ...]:
         return self._step().parameters if self._step else ()
 
+    def suggestions(self) -> tuple[str, ...]:
+        return self._step().offer if self._step else ()
+
     # -- the picture --------------------------------------------------------------------------------------------------
 
     def picture(self, stage: Stage, scene: Callable[[], Scene], *, is_narrow: bool = False) -> Element:
@@ -100,6 +100,7 @@ class Acting:
         return stage.view(scene, is_narrow=is_narrow, node=self._node, link=link, chosen=chosen)
 
     def _node(self, row: Row) -> tuple[str, Callable[[], object]] | None:
+        """Return the label and the effect of a click on a node, or None if a click does nothing."""
         name, question = row.name, self.question
         if isinstance(question, Choice) and any(it.value == name and it.possible for it in question.options):
             return tr("Choose {name}", name=name), partial(question.then, name)
@@ -144,28 +145,30 @@ class Acting:
         return tag("div.acting", bool(row.children) and row, self._dialog(hint), tabindex=-1, data_focus=focus)
 
     def has_own_keys(self) -> bool:
-        """Return whether the actions in `_KEYS` get their own buttons. Otherwise they are in the menu "More"."""
+        """Return whether the `ACTIONS` with a shortcut get their own buttons. Otherwise they are in the menu "More"."""
         return self._step is not None
 
     def action_buttons(self) -> Iterator[tuple[str | None, str, Callable[[Menus], None]]]:
         """Yield the key, the label and the dialog of each action that the page offers."""
-        yield from (it[1:] for it in _BUTTONS if self.offers(it[0]))
-        if self.offers("propose"):
-            yield "p", tr("Write a value"), partial(Menus.write, offer=self._step().offer if self._step else ())
-        if self.offers("pause") or self.offers("resume"):
-            is_paused = any(node.status is PAUSED for node in self.cluster().nodes.values())
-            yield "z", tr("Let a node run again") if is_paused else tr("Pause a node"), Menus.pause
-        actions = [name for name, action in ACTIONS.items() if self.offers(action.word)]
+        for name in dict.fromkeys((*_FIRST_BUTTONS, *CLUSTER_KEYS)):
+            row = CLUSTER_KEYS[name]
+            if row.menu and any(map(self.offers, row.commands)):
+                resumes = name == "pause" and any(it.status is PAUSED for it in self.cluster().nodes.values())
+                yield row.key, tr("Let a node run again") if resumes else row.button, row.menu
         # Lesson texts name the keys of the terminal app. As in that app, `m` lists the actions that have no key.
-        others = [it for it in actions if it not in _KEYS or not self.has_own_keys()]
-        for name in actions:
-            if name not in others or len(others) == 1:
+        offered = [name for name, action in ACTIONS.items() if self.offers(action.word)]
+        in_menu = [it for it in offered if it not in CLUSTER_KEYS or not self.has_own_keys()]
+        if len(in_menu) == 1:  # A single action needs no menu.
+            in_menu = []
+        for name in offered:
+            if name not in in_menu:
+                key = CLUSTER_KEYS[name].key if name in CLUSTER_KEYS else _MORE_KEY
                 label = (name == "set" and set_label(self.parameters())) or ACTIONS[name].label
-                yield _KEYS.get(name, "m"), capital(label), partial(Menus.ask_for, name=name)
-        if len(others) > 1:
-            only_reads = all(ACTIONS[it].word == "read" for it in others)
-            label, names = (tr("Read a value"), others) if only_reads else (tr("More …"), list(ACTIONS))
-            yield "m", label, lambda menus: menus.more(menus.ask_for, names)
+                yield key, capital(label), partial(Menus.ask_for, name=name)
+        if in_menu:
+            only_reads = all(ACTIONS[it].word == "read" for it in in_menu)
+            label, names = (tr("Read a value"), in_menu) if only_reads else (tr("More …"), list(ACTIONS))
+            yield _MORE_KEY, label, partial(Menus.more, names=names)
 
     def _begin(self, ask: Callable[[Menus], None]) -> None:
         self._hold()
@@ -258,7 +261,7 @@ def _options(choice: Choice) -> Child:
     other = choice.options[-1].label
     field = choice.takes_text and tag(
         "input", on_enter=lambda text: choice.then(typed(text).strip()), placeholder=other, aria_label=other,
-        autocapitalize="off", spellcheck="false", maxlength=200,
+        autocapitalize="off", spellcheck="false", maxlength=_LONGEST_TEXT,
     )  # fmt: skip
     return bool(choice.hint) and tag("p.muted", choice.hint), tag("div.menu", options), field and tag("div.row", field)
 
@@ -292,6 +295,6 @@ def _input(question: Field | Writing, label: str, verb: str, then: Callable[[str
 
     field = tag(
         "input", value=question.value, aria_label=label, on_input=partial(setattr, question, "value"), on_enter=send,
-        data_focus=True, autocapitalize="off", spellcheck="false", maxlength=200,
+        data_focus=True, autocapitalize="off", spellcheck="false", maxlength=_LONGEST_TEXT,
     )  # fmt: skip
     return tag("div.row", field, button(verb, lambda: send(question.value), main=True))

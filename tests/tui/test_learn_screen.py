@@ -164,15 +164,15 @@ async def test_a_choice_is_made_with_the_arrows() -> None:
 async def test_only_what_the_step_allows_is_offered() -> None:
     async with showing(learning) as (app, pilot):
         foot = app.screen.query_one(KeyLine)
-        assert not {"crash", "propose"} & {binding.action for binding in foot.hints()}
+        assert not {"open_menu('crash')", "open_menu('propose')"} & {binding.action for binding in foot.hints()}
         await pilot.press("c")
         assert isinstance(app.screen, LearnScreen)
 
     async with showing(lambda: learning("stop-it")) as (app, _pilot):
         foot = app.screen.query_one(KeyLine)
         actions = {binding.action for binding in foot.hints()}
-        assert {"crash", "propose"} <= actions
-        assert not {"restart", "cut", "heal"} & actions
+        assert {"open_menu('crash')", "open_menu('propose')"} <= actions
+        assert not {"open_menu('restart')", "open_menu('cut')", "open_menu('heal')"} & actions
 
 
 async def test_the_learner_acts_sees_what_follows_and_reaches_the_goal() -> None:

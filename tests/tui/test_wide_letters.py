@@ -6,7 +6,7 @@ import pytest
 from textual.screen import Screen
 from textual.widgets import Static
 
-from raftlab.session.menus import Option
+from raftlab.session.questions import Option
 from raftlab.tui.chooser import Chooser, RowAction
 from raftlab.tui.modal import Modal
 from raftlab.tui.pane import Pane, Piece

@@ -20,7 +20,7 @@ from raftlab.scene.sheet import Sheet
 from raftlab.session.board_show import BoardShow
 from raftlab.session.lesson_controls import LessonControls
 from raftlab.session.lesson_play import LessonPlay
-from raftlab.session.menus import Choice, Field, Option
+from raftlab.session.questions import Choice, Field, Option
 from raftlab.tutor.course import course
 from raftlab.tutor.library import open_lesson
 from raftlab.tutor.report import report_page

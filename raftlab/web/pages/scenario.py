@@ -12,7 +12,7 @@ from raftlab.scene.colours import term_colour
 from raftlab.scene.scene import Scene
 from raftlab.scene.story.beat import LETTERS
 from raftlab.session.experiment import VARIANTS, Experiment, Replay, act_within_limits
-from raftlab.session.menus import Choice, Field, Option
+from raftlab.session.questions import Choice, Field, Option
 from raftlab.view.modified import modified_label
 from raftlab.web.acting import Acting, dialog
 from raftlab.web.elements import Child, Element, button, header, marked, menu, tag
