@@ -35,7 +35,10 @@ if TYPE_CHECKING:
 __all__ = ["BACK", "BLACK", "NEXT", "Presenter"]
 
 _REACTION_MS: Final = 500
-"""A click that comes this soon after a step's last sentence was meant for the moving picture, not for the next step."""
+"""A click that comes this soon after a step's last sentence was meant for the moving picture, not for the next step.
+
+People need time to react. And on the site, Python is some frames ahead of the screen.
+"""
 
 
 class Presenter:
