@@ -128,7 +128,7 @@ async def test_writing_skips_no_beat_and_a_question_shows_the_present() -> None:
 
         faults.write(live, "z")
         async with showing(lambda: screen, SMALL) as (app, pilot):
-            screen.action_crash()
+            screen.action_open_menu("crash")
             assert screen.player.shows_now
             await pilot.pause()
             await pilot.press("escape", "d")
