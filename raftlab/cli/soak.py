@@ -195,7 +195,7 @@ def _play(seed: int, off: tuple[str, ...], shrink: bool) -> SeedResult:
     from raftlab.sim.campaign import play
     from raftlab.sim.chaos import campaign
     from raftlab.sim.failing import ASSERTION, shrink_campaign
-    from raftlab.sim.shrink import without_strangers
+    from raftlab.sim.shrink import without_unknown_nodes
 
     what = campaign(seed)
     what = replace(what, scenario=replace(what.scenario, off=off))
@@ -214,4 +214,4 @@ def _play(seed: int, off: tuple[str, ...], shrink: bool) -> SeedResult:
         it = shrunk.scenario
         text = write_scenario(it)
         small = Small(len(it.nodes), len(it.script), it.end_us or 0, shrunk.tried, shrunk.text, text)
-    return replace(run, scenario=write_scenario(without_strangers(what.scenario)), shrunk=small)
+    return replace(run, scenario=write_scenario(without_unknown_nodes(what.scenario)), shrunk=small)

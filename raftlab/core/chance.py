@@ -13,29 +13,29 @@ from __future__ import annotations
 from hashlib import blake2b
 from struct import Struct
 
-_WORDS = Struct("<8Q").unpack
-WORD = 1 << 64
-"""Every draw is smaller than this number."""
+_DRAWS_IN_BLOCK = 8
+_unpack_block = Struct(f"<{_DRAWS_IN_BLOCK}Q").unpack
 
 
 class Stream:
-    """The random numbers for one purpose and one owner. `words` caches the eight draws of one block (`number`)."""
+    """The draws for one purpose and one owner."""
 
-    __slots__ = ("_begun", "number", "words")
+    __slots__ = ("_block", "_block_number", "_common_start")
 
-    def __init__(self, key: bytes, purpose: str, who: str) -> None:
+    def __init__(self, key: bytes, purpose: str, owner: str) -> None:
         # The hash of each block begins with the same bytes, so hash these bytes only once.
-        self._begun = blake2b(f"{purpose}\0{who}\0".encode(), key=key)
-        self.number = -1
-        self.words: tuple[int, ...] = ()
+        self._common_start = blake2b(f"{purpose}\0{owner}\0".encode(), key=key)
+        self._block_number = -1
+        self._block: tuple[int, ...] = ()
 
-    def turn(self, number: int) -> tuple[int, ...]:
-        """Compute the eight random numbers of block `number`, cache them, and return them."""
-        begun = self._begun.copy()
-        begun.update(b"%d" % number)
-        self.number = number
-        self.words = words = _WORDS(begun.digest())
-        return words
+    def draw(self, counter: int) -> int:
+        """Return a random integer from 0 to 2**64 - 1. The same counter always gives the same integer."""
+        block_number = counter // _DRAWS_IN_BLOCK
+        if block_number != self._block_number:
+            hashed = self._common_start.copy()
+            hashed.update(b"%d" % block_number)
+            self._block_number, self._block = block_number, _unpack_block(hashed.digest())
+        return self._block[counter % _DRAWS_IN_BLOCK]
 
 
 class Chance:
@@ -44,27 +44,17 @@ class Chance:
     __slots__ = ("_key", "_streams")
 
     def __init__(self, seed: int) -> None:
-        self._key = (b"%d" % seed)[:64]
-        self._streams: dict[str, dict[str, Stream]] = {}  # The outer key is `purpose`, the inner key is `who`.
+        self._key = (b"%d" % seed)[: blake2b.MAX_KEY_SIZE]
+        self._streams: dict[str, dict[str, Stream]] = {}
 
-    def stream(self, purpose: str, who: str) -> Stream:
-        """Return the Stream for a purpose and an owner (`who`). For many draws, a Stream is faster than `word`."""
-        owners = self._streams.setdefault(purpose, {})
-        found = owners.get(who)
-        if found is None:
-            found = owners[who] = Stream(self._key, purpose, who)
-        return found
+    def stream(self, purpose: str, owner: str) -> Stream:
+        """Return a new Stream for a purpose and an owner."""
+        return Stream(self._key, purpose, owner)
 
-    def word(self, purpose: str, who: str, ordinal: int) -> int:
-        """Return a random integer from 0 to 2**64 - 1. The same arguments always give the same integer."""
+    def between(self, low: int, high: int, purpose: str, owner: str, counter: int) -> int:
+        """Return a random integer from `low` to `high`, both included. The same arguments give the same integer."""
         try:
-            stream = self._streams[purpose][who]
+            stream = self._streams[purpose][owner]
         except KeyError:
-            stream = self.stream(purpose, who)
-        number = ordinal >> 3
-        words = stream.words if stream.number == number else stream.turn(number)
-        return words[ordinal & 7]
-
-    def between(self, low: int, high: int, purpose: str, who: str, ordinal: int) -> int:
-        """Return a random integer from `low` to `high`, both included."""
-        return low + (self.word(purpose, who, ordinal) * (high - low + 1) >> 64)
+            stream = self._streams.setdefault(purpose, {})[owner] = self.stream(purpose, owner)
+        return low + (stream.draw(counter) * (high - low + 1) >> 64)

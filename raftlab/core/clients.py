@@ -50,3 +50,8 @@ class Client(Struct, frozen=True, gc=False):
     retry_due_us: int | None = None
     workload: Workload | None = None
     next_due_us: int | None = None
+
+    @property
+    def waits_in_session(self) -> bool:
+        """Whether the client has a request that it will repeat until an answer comes."""
+        return any(request.retry_us is not None for request in self.outstanding)

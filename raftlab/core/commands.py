@@ -6,17 +6,31 @@ goes to the current leader. Durations are in microseconds. The groups of a parti
 
 from __future__ import annotations
 
+from collections.abc import Mapping
 from functools import reduce
 from operator import or_
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Self
 
 from msgspec import Struct
+from msgspec.structs import replace
 
 from raftlab.core.log import UNKNOWN
+
+_NODE_FIELDS = ("node", "source", "target")
+"""In every command, a field with one of these names has the name of one node."""
 
 
 class Command(Struct, frozen=True, tag_field="do", tag=True, omit_defaults=True):
     """The base of all commands."""
+
+    def needed_nodes(self) -> list[str]:
+        """Return the names of the nodes that must exist before this command runs. A name can be an alias."""
+        return [name for field in _NODE_FIELDS if (name := getattr(self, field, None)) is not None]
+
+    def renamed(self, new_names: Mapping[str, str]) -> Self:
+        """Return this command with other names for its nodes. A name that isn't in `new_names` stays."""
+        old = {field: getattr(self, field, "") for field in _NODE_FIELDS}
+        return replace(self, **{field: new_names[name] for field, name in old.items() if name in new_names})
 
 
 class Propose(Command, frozen=True):
@@ -74,6 +88,12 @@ class Partition(Command, frozen=True):
     """Cut all links between the groups, in both directions. A node in no group is cut off from all others."""
 
     groups: tuple[tuple[str, ...], ...]
+
+    def needed_nodes(self) -> list[str]:
+        return [name for group in self.groups for name in group]
+
+    def renamed(self, new_names: Mapping[str, str]) -> Self:
+        return replace(self, groups=tuple(_renamed(group, new_names) for group in self.groups))
 
 
 class Heal(Command, frozen=True):
@@ -143,6 +163,9 @@ class ChangeMembers(Command, frozen=True):
     mode: str | None = None
     leave: str = "auto"
 
+    def renamed(self, new_names: Mapping[str, str]) -> Self:
+        return replace(self, voters=_renamed(self.voters, new_names), learners=_renamed(self.learners, new_names))
+
 
 class LeaveJoint(Command, frozen=True):
     """Ask the leader to end the joint configuration (section 6)."""
@@ -195,6 +218,10 @@ class TakeSnapshot(Command, frozen=True):
     """Ask a node to take a snapshot and delete old entries from its log (section 7)."""
 
     node: str
+
+
+def _renamed(names: tuple[str, ...], new_names: Mapping[str, str]) -> tuple[str, ...]:
+    return tuple(new_names.get(name, name) for name in names)
 
 
 if TYPE_CHECKING:

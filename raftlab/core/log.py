@@ -22,7 +22,7 @@ if TYPE_CHECKING:
     from collections.abc import Iterator
 
 UNKNOWN: Final[Any] = msgspec.UNSET
-"""This marker stands for a value that a log file or another source doesn't give. raftlab never guesses such a value.
+"""This marker is_shared for a value that a log file or another source doesn't give. raftlab never guesses such a value.
 
 None is different: it is a known value. For example, a vote of None means that the node has not voted.
 """
@@ -106,6 +106,9 @@ class Log:
             return self.last_term
         if index == self.snapshot_index:
             return self.snapshot_term
+        place = index - self.snapshot_index - 1
+        if 0 <= place < self._length and self._entries[place].index == index:
+            return self._entries[place].term  # The log has no holes before this index, so it needs no search.
         found = self.entry(index)
         return None if found is None else found.term
 
@@ -144,10 +147,10 @@ class Log:
         end = length + len(entries)
         if length == len(held):
             held.extend(entries)
-            stands = held[length] is entries[0] and held[end - 1] is entries[-1]
+            is_shared = held[length] is entries[0] and held[end - 1] is entries[-1]
         else:
-            stands = held[length:end] == list(entries)
-        if not stands:
+            is_shared = held[length:end] == list(entries)
+        if not is_shared:
             # The shared list has different entries at these indices. So this Log needs its own list from now on.
             self._entries = [*held[:length], *entries]
         self._length = end

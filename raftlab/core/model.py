@@ -36,6 +36,7 @@ from raftlab.core.node_parts import (
     Receiving,
     Snapshot,
     Timer,
+    Traffic,
     Watch,
 )
 from raftlab.core.settings import DiskModel, LinkModel, Parameters
@@ -94,7 +95,7 @@ class Scheduled(Struct, frozen=True):
     command: AnyCommand
 
 
-class Node(Struct):
+class Node(Struct, gc=False):  # With `gc=False`, events can set the fields faster.
     """The state of one node.
 
     Raft:
@@ -127,7 +128,7 @@ class Node(Struct):
     - `disk` is None if the disk has no delays. `disk_model` is None if the disk uses the cluster's parameters.
     - `torn` is set if the disk has lost saved data in a crash.
     - The disk hangs until `stalled_us`. `held` has the messages that wait for the disk.
-    - `sent[peer]` has the number of messages to `peer`, the last arrival time, and the time when the link is free.
+    - `sent[peer]` says what the node has sent to `peer` so far.
 
     Copies of a node share `reads`, `watches`, `leases` and `held`. So replace these fields, and never change them in
     place.
@@ -177,7 +178,7 @@ class Node(Struct):
     heard_us: int | None = None
     blocked_us: int | None = None
     held: tuple[Held, ...] = ()
-    sent: dict[str, tuple[int, int, int]] = UNKNOWN
+    sent: dict[str, Traffic] = UNKNOWN
 
     @classmethod
     def blank(cls, name: str, config: Config) -> Node:
@@ -222,6 +223,11 @@ class Node(Struct):
         return self.status is CRASHED and not self.crashes
 
     @property
+    def newest_snapshot_index(self) -> int:
+        """The last index in the node's newest snapshot, or 0. The log can still have some entries up to this index."""
+        return self.log.snapshot_index if self.snapshot is None else self.snapshot.index
+
+    @property
     def durable_index(self) -> int:
         """The last index of the log that is on disk."""
         return self.log.last_index if self.disk is None else self.disk.index
@@ -253,8 +259,8 @@ class Cluster:
     is the link from a to b. Copies share `links`, so a change must replace the whole table. `link_model` describes the
     links that are not in the table. `script[script_done:]` has the commands that haven't run yet.
 
-    This is a plain class with slots, because every event sets its attributes. In a Struct, setting an attribute would
-    take five times as long.
+    This is a plain class with slots, because every event sets its attributes. In a normal Struct, setting an attribute
+    would take five times as long.
     """
 
     __slots__ = (

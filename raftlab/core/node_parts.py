@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Final, NamedTuple
 
 from msgspec import Struct
 
@@ -19,6 +19,20 @@ class Link(Struct, frozen=True):
 
     model: LinkModel
     cut: bool = False
+
+
+class Traffic(Struct, frozen=True, gc=False):
+    """What a node has sent over one link so far.
+
+    The last of these `messages` arrives at `last_due_us`. With a limited bandwidth, the link is busy until `free_us`.
+    """
+
+    messages: int = 0
+    last_due_us: int = 0
+    free_us: int = 0
+
+
+NO_TRAFFIC: Final = Traffic()
 
 
 class Config(Struct, frozen=True, gc=False):
@@ -64,7 +78,8 @@ class Progress(Struct, frozen=True, gc=False):
     `inflight` has the last index of each message that has no answer yet. `state` is one of these words:
     - "probe": The leader sends one message at a time.
     - "replicate": The leader sends many messages without waiting for answers.
-    - "snapshot": The leader is sending the snapshot that ends at index `pending_snapshot`.
+    - "snapshot": The leader is sending the snapshot that ends at index `pending_snapshot`. In this state, `sent_index`
+      and `inflight` store `chunk_offset` and `chunk_sent_us`. This could be better, but saved traces use these fields.
     """
 
     match_index: int = 0
@@ -73,6 +88,21 @@ class Progress(Struct, frozen=True, gc=False):
     state: str = "probe"
     inflight: tuple[int, ...] = ()
     pending_snapshot: int = 0
+
+    @classmethod
+    def of_chunk(cls, match_index: int, snapshot_index: int, offset: int, sent_us: int) -> Progress:
+        """Return the Progress of a follower to which the leader has just sent a chunk of its snapshot."""
+        return cls(match_index, snapshot_index + 1, offset, "snapshot", (sent_us,), snapshot_index)
+
+    @property
+    def chunk_offset(self) -> int:
+        """The number of the snapshot's characters before the last chunk that the leader has sent."""
+        return self.sent_index
+
+    @property
+    def chunk_sent_us(self) -> int:
+        """The time on the leader's clock at which it sent the last chunk."""
+        return self.inflight[0]
 
 
 class Timer(Struct, frozen=True, gc=False):
@@ -138,13 +168,17 @@ class Held(Struct, frozen=True, gc=False):
     next: bool
 
 
+CONFIRMED: Final = -1
+"""A confirmed read has this value in `since_us`."""
+
+
 class PendingRead(Struct, frozen=True, gc=False):
     """A read that waits for an answer.
 
     First the leader must prove that it still led at `since_us`, a time on its own clock. Then the node must apply
     the entries up to `index`. If a follower has forwarded the read, `origin` names this follower. `asked_us` is when
     the read began, or when a follower last asked the leader about the read (simulated time). When the node needs no
-    more proof, `since_us` becomes -1.
+    more proof, `since_us` becomes CONFIRMED.
     """
 
     key: str
@@ -155,16 +189,33 @@ class PendingRead(Struct, frozen=True, gc=False):
     origin: str | None = None
     asked_us: int = 0
 
+    @property
+    def is_confirmed(self) -> bool:
+        """Whether the leader has proved that it still led. Then the read waits only for the entries up to `index`."""
+        return self.since_us == CONFIRMED
+
+
+class Round(NamedTuple):
+    """One round in which a new node copies the log. It began at `since_us`, and ends with the entry `up_to`."""
+
+    number: int
+    up_to: int
+    since_us: int
+
+    @property
+    def is_node_ready(self) -> bool:
+        """Whether the node needs no further round. The number 0 marks this."""
+        return self.number == 0
+
 
 class CatchUp(Struct, frozen=True, gc=False):
     """New nodes that copy the log before they get a vote (dissertation 4.2.1).
 
-    `target` is the configuration that comes next. For each new node, `rounds` has the number, the last index and the
-    start time of the current round.
+    `target` is the configuration that comes next. `rounds` has the current round of each new node.
     """
 
     target: Config
-    rounds: dict[str, tuple[int, int, int]]
+    rounds: dict[str, Round]
 
 
 class Watch(Struct, frozen=True, gc=False):

@@ -160,15 +160,10 @@ def names_in(scenario: Scenario) -> set[str]:
     for ways in scenario.links.values():
         names.update(ways)
     names.update(load.node for load in scenario.workloads if load.node is not None)
-    brought: set[str] = set()
+    added: set[str] = set()
     for scheduled in sorted(scenario.script, key=lambda scheduled: scheduled.at_us):
         command = scheduled.command
-        for field in ("node", "source", "target"):
-            name = getattr(command, field, None)
-            if isinstance(name, str) and name not in brought:
-                names.add(name)
-        for group in getattr(command, "groups", ()):
-            names.update(name for name in group if name not in brought)
+        names.update(name for name in command.needed_nodes() if name not in added)
         if isinstance(command, ChangeMembers):
-            brought.update(command.voters, command.learners)
+            added.update(command.voters, command.learners)
     return names

@@ -12,7 +12,7 @@ from typing import Final
 from raftlab.core.commands import Propose, TransferLeadership
 from raftlab.core.events import CommandGiven, LeaderLearned, SourceNoted, TimerFired
 from raftlab.core.messages import InstallSnapshot
-from raftlab.core.model import FOLLOWER, LEADER, Config
+from raftlab.core.model import FOLLOWER, LEADER, Config, Progress
 from raftlab.dialect import elections, facts, flow_control, membership
 from raftlab.dialect.arguments import Unsupported, known_node, named_nodes, names_of, number_at, number_of, options_of
 from raftlab.dialect.changes import TRANSITIONS
@@ -104,7 +104,7 @@ def _report_unreachable(world: World, block: Block) -> None:
             SourceNoted(0, name, None, None, stored("it is told that {peer} can't be reached", peer=peer))
         )
         match = known.match_index
-        set_progress(world.enter(name, asked), "back_off", peer, match, match + 1, match, "probe")
+        set_progress(world.enter(name, asked), "back_off", peer, Progress(match, match + 1, match, "probe"))
 
 
 def _send_snapshot(world: World, block: Block) -> None:

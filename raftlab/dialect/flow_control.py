@@ -8,7 +8,6 @@ A snapshot goes only to a node that has answered recently. No timer sends the sn
 from __future__ import annotations
 
 from raftlab.core.events import AppendRefused, CommitAdvanced, FsyncDone, SnapshotTaken
-from raftlab.core.log import Log
 from raftlab.core.messages import AppendEntries, AppendEntriesReply, InstallSnapshot, InstallSnapshotReply, Message
 from raftlab.core.model import LEADER
 from raftlab.dialect.member import member_of
@@ -39,9 +38,9 @@ def apply_committed(step: Step) -> None:
     """Do nothing. In etcd, committed entries are applied later, when the script processes a Ready."""
 
 
-def needs_time(step: Step) -> bool:
-    """Return False: etcd's leader puts no time into its messages, because it only counts ticks."""
-    return False
+def time_stamp(step: Step) -> int:
+    """Return 0: etcd's leader puts no time into its messages, because it only counts ticks."""
+    return 0
 
 
 # -- the follower ----------------------------------------------------------------------------------------------------
@@ -61,19 +60,12 @@ def handle_append_entries(step: Step, leader: str, message: AppendEntries) -> No
     else:
         step.rules.hear_leader(step, leader)
         step.because(step.emit(AppendRefused(*step.stamp, "check_consistency", leader, prev)))
-        hint = last_fitting(node.log, min(prev, node.log.last_index), message.prev_log_term)
+        hint = progress.last_up_to_term(node.log, min(prev, node.log.last_index), message.prev_log_term)
         hint_term = node.log.term_at(hint) or 0
         refusal = AppendEntriesReply(
             node.current_term, success=False, rejected_index=prev, conflict_term=hint_term, conflict_index=hint + 1
         )
         step.send(leader, refusal, "check_consistency")
-
-
-def last_fitting(log: Log, index: int, term: int) -> int:
-    """Return the index of the last entry up to `index` whose term is `term` or lower. Later entries can't match."""
-    while index > log.snapshot_index and (log.term_at(index) or 0) > term:
-        index -= 1
-    return index
 
 
 def handle_install_snapshot(step: Step, leader: str, message: InstallSnapshot) -> None:
@@ -123,7 +115,7 @@ def back_off_window(step: Step, peer: str, reply: AppendEntriesReply) -> None:
     elif old.state == "probe" and reply.rejected_index == old.next_index - 1:
         hint = reply.conflict_index - 1
         if reply.conflict_term:
-            hint = last_fitting(node.log, min(hint, node.log.last_index), reply.conflict_term)
+            hint = progress.last_up_to_term(node.log, min(hint, node.log.last_index), reply.conflict_term)
         progress.retry_from(step, peer, min(reply.rejected_index, hint + 1))
 
 
@@ -141,8 +133,8 @@ def refresh_snapshot(step: Step, compact_to: int | None = None) -> None:
     node, index = step.node, step.node.last_applied
     kept = node.log.snapshot_index if compact_to is None else compact_to
     if compact_to is not None or node.snapshot is None or node.snapshot.index != index:
-        terms = (node.log.term_at(index) or 0, node.log.term_at(kept) or 0)
-        step.emit(SnapshotTaken(*step.stamp, "take_snapshot", index, terms[0], node.config, kept, terms[1]))
+        term, kept_term = node.log.term_at(index) or 0, node.log.term_at(kept) or 0
+        step.emit(SnapshotTaken(*step.stamp, "take_snapshot", index, term, node.config, kept, kept_term))
 
 
 def handle_install_snapshot_reply(step: Step, peer: str, reply: InstallSnapshotReply) -> None:

@@ -22,7 +22,7 @@ class EtcdRules(ScriptRules):
     become_leader = staticmethod(flow_control.become_leader)
     after_commit = staticmethod(flow_control.after_commit)
     apply_committed = staticmethod(flow_control.apply_committed)
-    needs_time = staticmethod(flow_control.needs_time)
+    time_stamp = staticmethod(flow_control.time_stamp)
     handle_append_entries = staticmethod(flow_control.handle_append_entries)
     handle_install_snapshot = staticmethod(flow_control.handle_install_snapshot)
     install_snapshot = staticmethod(flow_control.install_snapshot)

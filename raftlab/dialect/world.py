@@ -54,18 +54,18 @@ class World:
             self._remember(self.members[event.node], event)
         return position
 
-    def send(self, step: Step, to: str, message: m.Message, rule: str) -> None:
+    def send(self, to: str, message: m.Message, rule: str) -> None:
         """Keep a message until the next Ready sends it. A vote or a confirmation also waits for the disk."""
-        member = self.members[step.node.name]
-        envelope = Envelope(member.name, to, message, rule, step.cause)  # type: ignore[arg-type]
+        member = self.members[self.step.node.name]
+        envelope = Envelope(member.name, to, message, rule, self.step.cause)  # type: ignore[arg-type]
         (member.promises if envelope.kind in PROMISES else member.sends).append(envelope)
         if isinstance(message, m.AppendEntries | m.Heartbeat):
             member.peer(to).sent_commit = message.leader_commit
 
-    def set_timer(self, step: Step, timer: str, after_us: int, rule: str, drawn: bool) -> None:
+    def set_timer(self, timer: str, after_us: int, rule: str, drawn: bool = False) -> None:
         """Do nothing. etcd has no timers, because each node counts ticks."""
 
-    def start_fsync(self, step: Step) -> None:
+    def start_fsync(self) -> None:
         """Do nothing. The disk writes only when the script processes a Ready."""
 
     # -- nodes and messages ----------------------------------------------------------------------------------------

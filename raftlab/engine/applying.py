@@ -29,26 +29,17 @@ if TYPE_CHECKING:
 
 def apply_committed(step: Step) -> None:
     """Apply committed entries in order (§5.3). A leader then answers its clients."""
-    node, parameters = step.node, step.cluster.parameters
+    node = step.node
     first = node.last_applied + 1
     entries = node.log.between(first, node.commit_index)
     assert len(entries) == node.commit_index - first + 1, f"{node.name} has committed entries that it doesn't have"
     results = step.rules.execute(step, entries)
     if len(results) == 1:
-        step.emit(EntryApplied(step.now_us, step.node.name, step.cause, "apply_committed", first, results[0]))
+        step.emit(EntryApplied(*step.stamp, "apply_committed", first, results[0]))
     else:
-        step.emit(EntriesApplied(step.now_us, step.node.name, step.cause, "apply_committed", first, results))
+        step.emit(EntriesApplied(*step.stamp, "apply_committed", first, results))
     if node.waiting:
-        for entry, result in zip(entries, results, strict=True):
-            request = node.waiting.get(entry.index)
-            if request is not None:
-                client, sequence = request
-                outcome = result.client_outcome
-                answered = ClientAnswered(
-                    *step.stamp, "apply_committed", client, sequence, "ok", entry.index, None, result.answer,
-                    _missing_key(entry, result), _deleted_keys(entry, result), outcome == "repeated", outcome,
-                )  # fmt: skip
-                step.emit(answered)
+        _answer_clients(step, entries, results)
     if node.watches:
         notify_watches(step, results)
     if node.leases:
@@ -56,8 +47,20 @@ def apply_committed(step: Step) -> None:
             if result.lease is not None and result.lease.lease in node.leases:
                 # This lease has ended. Forget its deadline, so that a new lease with the same name gets its full time.
                 step.emit(LeaseRenewed(*step.stamp, "expire_leases", result.lease.lease, None))
-    if parameters.snapshot_count or parameters.config_on == "apply" or node.reads or node.role is LEADER:
-        follow_up(step, entries)
+    follow_up(step, entries)
+
+
+def _answer_clients(step: Step, entries: tuple[Entry, ...], results: tuple[Result, ...]) -> None:
+    """Answer each client that waits for one of these applied entries."""
+    for entry, result in zip(entries, results, strict=True):
+        if entry.index in step.node.waiting:
+            client, sequence = step.node.waiting[entry.index]
+            outcome = result.client_outcome
+            answered = ClientAnswered(
+                *step.stamp, "apply_committed", client, sequence, "ok", entry.index, None, result.answer,
+                _missing_key(entry, result), _deleted_keys(entry, result), outcome == "repeated", outcome,
+            )  # fmt: skip
+            step.emit(answered)
 
 
 def _missing_key(entry: Entry, result: Result) -> str | None:

@@ -34,17 +34,17 @@ def wait_for_disk(step: Step, to: str, message: Message, rule: str) -> None:
         step.send(to, message, rule)
         return
     pending = node.disk.pending if node.disk is not None else None
-    covers = pending is not None and (pending.up_to, pending.term, pending.vote) == (
-        node.log.last_index, node.current_term, node.voted_for,
-    )  # fmt: skip
-    step.emit(MessageHeld(*step.stamp, rule, to, message, pending is not None and not covers))  # type: ignore[arg-type]
+    written = (node.log.last_index, node.current_term, node.voted_for)
+    # The running fsync doesn't save what the node has written after its start.
+    needs_next_fsync = pending is not None and (pending.up_to, pending.term, pending.vote) != written
+    step.emit(MessageHeld(*step.stamp, rule, to, message, needs_next_fsync))  # type: ignore[arg-type]
 
 
 def persist(step: Step) -> None:
     """Start an fsync if the node has unsaved data, unless an fsync is already running (Figure 2)."""
     node = step.node
     if node.disk is not None and node.disk.pending is None and not is_durable(node):
-        step.fsync(step)
+        step.start_fsync()
 
 
 def refuse_torn_disk(node: Node) -> bool:

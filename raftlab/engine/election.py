@@ -47,14 +47,16 @@ if TYPE_CHECKING:
     from raftlab.engine.step import Step
 
 
+_TIMEOUT_DRAWS = "election timeout"  # not translated
+"""This is the purpose under which `Chance` draws the timeouts."""
+
+
 def randomize_timeout(step: Step) -> None:
     """Restart the election timer with a new random duration (§5.2)."""
     node, parameters = step.node, step.cluster.parameters
-    shortest = parameters.election_timeout_min_us
-    # The next two lines do the same as Chance.between, but faster. This code runs for each heartbeat.
-    word = step.chance.word("election timeout", node.name, node.timeouts_drawn)  # not translated
-    after_us = shortest + (word * (parameters.election_timeout_max_us - shortest + 1) >> 64)
-    step.timer(step, "election", after_us, "randomize_timeout", True)  # This is a faster `set_timer(drawn=True)`.
+    shortest, longest = parameters.election_timeout_min_us, parameters.election_timeout_max_us
+    after_us = step.chance.between(shortest, longest, _TIMEOUT_DRAWS, node.name, node.timeouts_drawn)
+    step.set_timer("election", after_us, "randomize_timeout", drawn=True)
 
 
 def adopt_term(step: Step, term: int, sender: str) -> None:
@@ -102,10 +104,6 @@ def can_start_election(step: Step) -> bool:
 
     Every voter can start an election. A removed voter can start one too, until its removal is committed. Perhaps only
     this node's log is new enough to win. A removed voter doesn't count its own vote.
-
-    With `config_on: apply`, there is one more case. For example, the voters are n1 and n2, and n1 applies its own
-    removal. n2 hasn't applied the removal, so it still needs n1's vote. But n1 has an uncommitted entry that n2
-    lacks, so n1 refuses. Now n2 can't win. So after this refusal, n1 can start an election too. etcd doesn't allow it.
     """
     node = step.node
     config, name = node.config, node.name
@@ -113,15 +111,26 @@ def can_start_election(step: Step) -> bool:
         return True
     if node.config_index > node.commit_index:
         return is_voter(config_at(node, node.config_index - 1)[0], name)
-    if step.cluster.parameters.config_on != "apply" or node.log.last_index == node.commit_index:
+    return step.cluster.parameters.config_on == "apply" and _blocks_an_election(step)
+
+
+def _blocks_an_election(step: Step) -> bool:
+    """Return whether a candidate needs this removed node's vote, but can't get it.
+
+    For example, the voters are n1 and n2, and n1 applies its own removal. n2 hasn't applied the removal, so it still
+    needs n1's vote. But n1 has an uncommitted entry that n2 lacks, so n1 refuses. Now n2 can't win. So after this
+    refusal, n1 can start an election too. etcd doesn't allow it.
+    """
+    node = step.node
+    if node.log.last_index == node.commit_index:
         return False
     if node.blocked_us is None or node.blocked_us < (node.heard_us or 0):
-        return False
+        return False  # This node has refused no candidate since it last heard from a leader.
     if step.clock_us - node.clock(node.blocked_us) > step.cluster.parameters.election_timeout_max_us:
         return False  # A whole timeout has passed since the refusal, so no candidate still needs this node's vote.
     # A candidate asks only its voters. So this node is still a voter in the refused candidate's configuration.
     # This node's log can't prove that, because a snapshot may have replaced the older configurations.
-    return bool(config.voters)
+    return bool(node.config.voters)
 
 
 def is_voter(config: Config, name: str) -> bool:
@@ -152,7 +161,7 @@ def _begin_election(step: Step, rule: str, *, transfer: bool) -> None:
     request = RequestVote(node.current_term, node.log.last_index, node.log.last_term, transfer)
     for peer in voting_peers(step):
         # The candidate's own vote must be on disk before the candidate asks for other votes (§5.2, Figure 2).
-        step.promise(peer, request, rule)
+        step.send_when_saved(peer, request, rule)
     step.rules.count_votes(step)
 
 
@@ -208,7 +217,7 @@ def grant_vote(step: Step, candidate: str, request: RequestVote) -> None:
         # After it votes, a node waits for a whole timeout before it starts its own election (§5.2).
         step.rules.randomize_timeout(step)
         granted = True
-    step.promise(candidate, RequestVoteReply(term, granted), "grant_vote")
+    step.send_when_saved(candidate, RequestVoteReply(term, granted), "grant_vote")
 
 
 def count_vote(step: Step, voter: str, reply: RequestVoteReply) -> None:
@@ -272,7 +281,7 @@ def step_down(step: Step, rule: str, reason: str) -> None:
         step.rules.give_up_requests(step, rule)
     step.emit(BecameFollower(*step.stamp, rule, node.current_term, None, reason))
     if was_leader:
-        for timer in ("heartbeat", "quorum", "transfer", "batch", "lease"):
+        for timer in step.rules.leader_timers:
             if timer in node.timers:
                 step.emit(TimerCancelled(*step.stamp, rule, timer))
         step.rules.randomize_timeout(step)

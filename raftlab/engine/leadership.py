@@ -46,15 +46,22 @@ def become_leader(step: Step) -> None:
         if peer != node.name:
             step.emit(ProgressChanged(*step.stamp, "become_leader", peer, 0, last + 1, last, "probe"))
     watch_quorum(step)
-    # The leader can commit an older membership change or lease only together with an entry of this term.
-    # The next command of a client may come much later, so append an empty entry now.
-    # A removed node also needs this entry, because it steps down only after a commit.
-    unfinished = (node.config.outgoing and node.config.auto_leave) or not is_voter(node.config, node.name)
-    if parameters.noop_on_election or unfinished or step.rules.one_change_pending(step) or _lease_waits(node):
+    if parameters.noop_on_election or _waits_for_commit(step):
         step.rules.append_noop(step)
     step.rules.look_after_leases(step)
     step.rules.begin_lead(step)
     step.rules.advance_commit(step)
+
+
+def _waits_for_commit(step: Step) -> bool:
+    """Return whether a new leader has unfinished work that only a commit can end.
+
+    The leader can commit only with an entry of its own term, and the next command of a client may come much later.
+    """
+    node = step.node
+    must_leave_joint = bool(node.config.outgoing) and node.config.auto_leave
+    must_step_down = not is_voter(node.config, node.name)
+    return must_leave_joint or must_step_down or step.rules.one_change_pending(step) or _lease_waits(node)
 
 
 def _lease_waits(node: Node) -> bool:
@@ -129,14 +136,14 @@ def keep_to_leader(step: Step, candidate: str, request: RequestVote | PreVote) -
     if not (heeds or parameters.check_quorum or parameters.read_mode == "lease"):
         return False
     # A leader refuses all candidates until it steps down.
-    keeps = node.role is LEADER or promised_us(step.cluster, node, step.now_us) > 0
+    keeps = node.role is LEADER or wait_before_vote_us(step.cluster, node, step.now_us) > 0
     if keeps:
         restarted = node.role is not LEADER and node.heard_us is None
         step.emit(VoteRefused(*step.stamp, "keep_to_leader", candidate, "lease", request.term, pre, restarted))
     return keeps
 
 
-def promised_us(cluster: Cluster, node: Node, now_us: int) -> int:
+def wait_before_vote_us(cluster: Cluster, node: Node, now_us: int) -> int:
     """Return how long the node must still wait before it can vote (on its own clock). The result can be negative.
 
     After the leader's last message, the node waits for `election_timeout_min_us`. A higher term doesn't end this wait.
@@ -156,7 +163,7 @@ def confirm_lead(step: Step, peer: str, clock_us: int) -> None:
     `clock_us` is 0 if the message had no time stamp. Such an answer counts only for CheckQuorum.
     """
     if clock_us > step.node.acked.get(peer, 0) or _silent_since_check(step.node, peer):
-        step.emit(LeadConfirmed(step.now_us, step.node.name, step.cause, "confirm_lead", peer, clock_us))
+        step.emit(LeadConfirmed(*step.stamp, "confirm_lead", peer, clock_us))
         if step.node.reads:
             step.rules.confirm_reads(step)
 

@@ -81,30 +81,23 @@ def change_members(step: Step, command: ChangeMembers) -> None:
     """Start a membership change, or refuse it (§6). With `catch_up_rounds`, new voters first copy the log."""
     node, parameters = step.node, step.cluster.parameters
     wanted = Config(command.voters, (), tuple(name for name in command.learners if name not in command.voters))
+    is_joint = (command.mode or parameters.membership) == "joint"
     reason = step.rules.forbid_change(step, wanted)
-    mode = command.mode or parameters.membership
-    if not reason and mode == "single":
-        # The next two rules are only for changes of a single voter.
-        # A joint change is safe without these rules, because it always needs a majority of the old voters.
-        changed = set(wanted.voters) ^ set(node.config.voters)
-        if changed and not step.rules.commit_before_change(step):
-            reason = "own term"  # not translated
-        elif not step.rules.one_at_a_time(step, changed):
-            reason = "several"
+    if not reason and not is_joint:
+        reason = _forbid_single_change(step, wanted)
     if reason:
         leader = node.leader if node.role is not LEADER else None
         step.emit(ConfigRefused(*step.stamp, "change_members", wanted, reason, leader))
         return
     auto = command.leave == "auto" and parameters.auto_leave
-    joint = mode == "joint"
-    target = _joint(node.config, wanted, auto=auto) if joint else wanted
-    strangers = tuple(name for name in wanted.voters if name not in node.config.members())
-    behind = tuple(name for name in wanted.voters if name not in node.config.voters)
-    if behind and parameters.catch_up_rounds:
-        if strangers:
+    target = _joint(node.config, wanted, auto=auto) if is_joint else wanted
+    new_nodes = tuple(name for name in wanted.voters if name not in node.config.members())
+    new_voters = tuple(name for name in wanted.voters if name not in node.config.voters)
+    if new_voters and parameters.catch_up_rounds:
+        if new_nodes:
             # The new nodes start as learners: they get entries, but have no vote yet (dissertation 4.2.1).
-            append_config(step, Config(node.config.voters, (), (*node.config.learners, *strangers)))
-        started = CatchUpStarted(*step.stamp, "catch_up", target, behind, node.log.last_index)
+            append_config(step, Config(node.config.voters, (), (*node.config.learners, *new_nodes)))
+        started = CatchUpStarted(*step.stamp, "catch_up", target, new_voters, node.log.last_index)
         step.because(step.emit(started))
         step.rules.send_out(step)
         return
@@ -136,15 +129,30 @@ def forbid_change(step: Step, wanted: Config) -> str:
     return "same" if same else ""
 
 
+def _forbid_single_change(step: Step, wanted: Config) -> str:
+    """Return why a change without a joint configuration is unsafe now, or "" if it is safe (dissertation 4.1).
+
+    A joint change needs no such check, because it always needs a majority of the old voters.
+    """
+    changed = set(wanted.voters) ^ set(step.node.config.voters)
+    if changed and not step.rules.commit_before_change(step):
+        return "own term"  # not translated
+    return "" if step.rules.one_at_a_time(step, changed) else "several"
+
+
 def one_change_pending(step: Step) -> bool:
     """Return whether the log has a membership change that isn't committed. The next one must wait (dissertation 4.1).
 
     With `config_on: apply` (etcd), a change is pending until it is also applied.
     """
     node = step.node
-    done = node.commit_index if step.cluster.parameters.config_on == "append" else node.last_applied
-    pending = node.log.between(max(done, node.log.snapshot_index) + 1, node.log.last_index)
+    pending = node.log.between(max(_finished_up_to(step), node.log.snapshot_index) + 1, node.log.last_index)
     return any(entry.kind == "config" for entry in pending)
+
+
+def _finished_up_to(step: Step) -> int:
+    """Return the index up to which a configuration is no longer pending: it is committed or, in etcd, applied."""
+    return step.node.commit_index if step.cluster.parameters.config_on == "append" else step.node.last_applied
 
 
 def commit_before_change(step: Step) -> bool:
@@ -180,17 +188,19 @@ def count_round(step: Step, peer: str) -> None:
     catch_up = node.catch_up
     if catch_up is None or peer not in catch_up.rounds:
         return
-    number, up_to, since_us = catch_up.rounds[peer]
-    if number == 0 or peer not in node.progress or node.progress[peer].match_index < up_to:
+    current = catch_up.rounds[peer]
+    has_entries = peer in node.progress and node.progress[peer].match_index >= current.up_to
+    if current.is_node_ready or not has_entries:
         return
-    timeout_us = parameters.election_timeout_min_us
-    if step.clock_us - node.clock(since_us) < timeout_us:
-        step.emit(CatchUpRound(*step.stamp, "catch_up", peer, 0, up_to))  # Round 0 means that the node is ready.
+    if step.clock_us - node.clock(current.since_us) < parameters.election_timeout_min_us:
+        step.emit(
+            CatchUpRound(*step.stamp, "catch_up", peer, 0, current.up_to)
+        )  # Round 0 means that the node is ready.
         promote_if_ready(step)
-    elif number >= parameters.catch_up_rounds:
+    elif current.number >= parameters.catch_up_rounds:
         _give_up(step, "slow", peer)
     else:
-        step.emit(CatchUpRound(*step.stamp, "catch_up", peer, number + 1, node.log.last_index))
+        step.emit(CatchUpRound(*step.stamp, "catch_up", peer, current.number + 1, node.log.last_index))
         step.rules.count_round(step, peer)  # If the node has all entries already, the new round ends at once.
 
 
@@ -200,12 +210,15 @@ def give_up_catch_up(step: Step) -> None:
     assert node.catch_up is not None
     longest_us = SILENT_TIMEOUTS * step.cluster.parameters.election_timeout_min_us
     rounds = max(1, step.cluster.parameters.catch_up_rounds)  # The setting can change during a round.
-    for peer, (number, _, since_us) in node.catch_up.rounds.items():
-        if number and step.clock_us - node.clock(max(since_us, node.active_us.get(peer, 0))) >= longest_us:
+    for peer, current in node.catch_up.rounds.items():
+        if current.is_node_ready:
+            continue
+        silent_since_us = max(current.since_us, node.active_us.get(peer, 0))
+        if step.clock_us - node.clock(silent_since_us) >= longest_us:
             _give_up(step, "silent", peer)
             return
         # A node that answers might still never end its round: its disk hangs, or new snapshots restart the copying.
-        if number and step.clock_us - node.clock(since_us) >= rounds * longest_us:
+        if step.clock_us - node.clock(current.since_us) >= rounds * longest_us:
             _give_up(step, "slow", peer)
             return
 
@@ -218,9 +231,12 @@ def promote_if_ready(step: Step) -> None:
     """Make the new nodes voters when they are all up to date (dissertation 4.2.1). Wait for a pending change first."""
     node = step.node
     catch_up = node.catch_up
-    if catch_up is None or node.transfer_to is not None or any(number for number, _, _ in catch_up.rounds.values()):
+    if catch_up is None or node.transfer_to is not None:
         return
-    if not step.rules.one_change_pending(step) and (catch_up.target.outgoing or step.rules.commit_before_change(step)):
+    if not all(current.is_node_ready for current in catch_up.rounds.values()) or step.rules.one_change_pending(step):
+        return
+    is_joint = bool(catch_up.target.outgoing)
+    if is_joint or step.rules.commit_before_change(step):
         step.because(step.emit(CatchUpEnded(*step.stamp, "catch_up", "done")))
         append_config(step, catch_up.target)
         step.rules.send_out(step)
@@ -228,32 +244,33 @@ def promote_if_ready(step: Step) -> None:
 
 def after_commit(step: Step) -> None:
     """Continue a membership change after a commit (§6). A leader that is no longer a voter steps down."""
-    node, parameters = step.node, step.cluster.parameters
+    node = step.node
     if node.role is not LEADER:
         return
     if node.catch_up is not None:
         promote_if_ready(step)
     config = node.config
-    applied = node.commit_index if parameters.config_on == "append" else node.last_applied
-    if node.config_index <= applied:
-        if (
-            config.outgoing
-            and config.auto_leave
-            and node.transfer_to is None
-            and not step.rules.one_change_pending(step)
-        ):
-            step.rules.leave_joint(step)
-        elif not config.outgoing and node.name not in config.voters:
-            if parameters.max_inflight or parameters.config_on == "apply":
-                send_commit_index(step)  # The other nodes must learn that the change is committed.
-            if node.transfer_to is not None:
-                # The leader steps down now, so it can't wait until the transfer's target has all entries.
-                # A target that is behind does no harm: it only loses its election.
-                step.rules.let_take_over(step, node.transfer_to)
-            step.rules.step_down(step, "leave_cluster", stored("it is no longer a voter"))
+    if node.config_index <= _finished_up_to(step):
+        if not config.outgoing and node.name not in config.voters:
+            _leave_cluster(step)
             return
-    if parameters.max_inflight:
+        wants_to_leave_joint = config.outgoing and config.auto_leave
+        if wants_to_leave_joint and node.transfer_to is None and not step.rules.one_change_pending(step):
+            step.rules.leave_joint(step)
+    if step.cluster.parameters.max_inflight:
         send_commit_index(step)
+
+
+def _leave_cluster(step: Step) -> None:
+    """Step down, because the committed configuration doesn't have this leader among its voters (§6)."""
+    node, parameters = step.node, step.cluster.parameters
+    if parameters.max_inflight or parameters.config_on == "apply":
+        send_commit_index(step)  # The other nodes must learn that the change is committed.
+    if node.transfer_to is not None:
+        # The leader steps down now, so it can't wait until the transfer's target has all entries.
+        # A target that is behind does no harm: it only loses its election.
+        step.rules.let_take_over(step, node.transfer_to)
+    step.rules.step_down(step, "leave_cluster", stored("it is no longer a voter"))
 
 
 def send_commit_index(step: Step) -> None:

@@ -6,16 +6,14 @@ in the state "probe" gets only one message, because the leader doesn't know yet 
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Final
+from typing import TYPE_CHECKING
 
+from raftlab.core.model import Progress
 from raftlab.engine.progress import set_progress
 from raftlab.engine.replication import send_entries
 
 if TYPE_CHECKING:
     from raftlab.engine.step import Step
-
-_SEND_EMPTY: Final = {"send_heartbeat": "always", "replicate": "never"}
-"""If no entries can be sent, does this rule send an empty message? Other rules send one if the window has room."""
 
 
 def replicate_in_window(step: Step, peer: str, rule: str) -> None:
@@ -25,12 +23,13 @@ def replicate_in_window(step: Step, peer: str, rule: str) -> None:
     is_probe = progress.state != "replicate"
     has_room = len(progress.inflight) < (1 if is_probe else step.cluster.parameters.max_inflight)
     has_entries = progress.next_index <= node.log.last_index
-    send_empty = _SEND_EMPTY.get(rule)
-    if has_entries and is_probe and (has_room or send_empty == "always"):  # A heartbeat repeats a lost probe.
+    is_heartbeat = rule == "send_heartbeat"
+    if has_entries and is_probe and (has_room or is_heartbeat):  # A heartbeat repeats a lost probe.
         _probe(step, peer, rule)
     elif has_entries and has_room:
         _fill_window(step, peer, rule)
-    elif send_empty == "always" or (has_room and send_empty != "never"):
+    elif is_heartbeat or (has_room and rule != "replicate"):
+        # The rule "replicate" only sends entries. For other rules, an empty message helps: it has the commit index.
         send_entries(step, peer, rule, progress.next_index - 1, ())
 
 
@@ -39,7 +38,7 @@ def _probe(step: Step, peer: str, rule: str) -> None:
     log, progress = step.node.log, step.node.progress[peer]
     first = progress.next_index
     last = min(log.last_index, first - 1 + step.cluster.parameters.max_entries_per_message)
-    set_progress(step, "replicate", peer, progress.match_index, first, last, "probe", (last,))
+    set_progress(step, "replicate", peer, Progress(progress.match_index, first, last, "probe", (last,)))
     send_entries(step, peer, rule, first - 1, log.between(first, last))
 
 
@@ -50,7 +49,7 @@ def _fill_window(step: Step, peer: str, rule: str) -> None:
     while first <= log.last_index and len(inflight) < parameters.max_inflight:
         last = min(log.last_index, first - 1 + parameters.max_entries_per_message)
         inflight = (*inflight, last)
-        set_progress(step, "replicate", peer, progress.match_index, last + 1, last, "replicate", inflight)
+        set_progress(step, "replicate", peer, Progress(progress.match_index, last + 1, last, "replicate", inflight))
         # `rule` explains only the first message. The others follow because there are more entries.
         reason = rule if first == progress.next_index else "replicate"
         send_entries(step, peer, reason, first - 1, log.between(first, last))

@@ -11,9 +11,11 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
+from msgspec.structs import astuple
+
 from raftlab.core.events import CommitAdvanced, ProgressChanged
-from raftlab.core.messages import AppendEntriesReply, HeartbeatReply
-from raftlab.core.model import LEADER
+from raftlab.core.messages import AppendEntriesReply
+from raftlab.core.model import LEADER, Log, Progress
 
 if TYPE_CHECKING:
     from raftlab.engine.step import Step
@@ -21,80 +23,74 @@ if TYPE_CHECKING:
 
 def handle_append_entries_reply(step: Step, peer: str, reply: AppendEntriesReply) -> None:
     """As the leader, handle an answer to an AppendEntries of the current term (§5.3)."""
-    node = step.node
+    node, parameters = step.node, step.cluster.parameters
     if node.role is not LEADER or peer not in node.progress:
         return
-    if reply.clock_us or step.cluster.parameters.check_quorum:
+    if reply.clock_us or parameters.check_quorum:
         step.rules.confirm_lead(step, peer, reply.clock_us)
+    progress = node.progress[peer]
     if reply.success:
-        progress = node.progress[peer]
+        # Late answers and most answers to heartbeats tell the leader nothing new.
         if reply.match_index > progress.match_index or progress.state != "replicate":
-            # Late answers and most answers to heartbeats change nothing, so the condition above skips them.
             step.rules.record_progress(step, peer, reply.match_index)
         elif node.catch_up is not None:
             step.rules.count_round(step, peer)  # A new node may have had all entries from the start.
-    elif step.cluster.parameters.max_inflight:
+    elif parameters.max_inflight:
         step.rules.back_off_window(step, peer, reply)
-    elif reply.rejected_index == node.progress[peer].next_index - 1 and node.progress[peer].state != "snapshot":
+    elif reply.rejected_index == progress.next_index - 1 and progress.state != "snapshot":
         # Lower nextIndex only if the follower refused the newest message. An older refusal is out of date.
         step.rules.back_off(step, peer, reply)
 
 
-def record_progress(step: Step, peer: str, match: int) -> None:
+def record_progress(step: Step, peer: str, match_index: int) -> None:
     """Raise the follower's matchIndex, commit the entries that a majority has, and send the missing entries (§5.3)."""
-    node = step.node
+    node, max_inflight = step.node, step.cluster.parameters.max_inflight
     old = node.progress[peer]
-    if old.state == "snapshot" and match < node.log.snapshot_index:
+    if old.state == "snapshot" and match_index < node.log.snapshot_index:
         step.rules.resume_snapshot(step, peer)
         return
-    window = step.cluster.parameters.max_inflight
-    was_full = window and len(old.inflight) >= (window if old.state == "replicate" else 1)
-    grown = match > old.match_index
-    match = max(match, old.match_index)
-    if window:
-        freed = tuple([last for last in old.inflight if last > match]) if old.state == "replicate" else ()
-        following = max(old.next_index, match + 1) if old.state == "replicate" else match + 1
-        it = (match, following, following - 1, "replicate", freed)
-    else:
-        it = (match, match + 1, max(old.sent_index, match), "replicate", ())
-    if it != (old.match_index, old.next_index, old.sent_index, old.state, old.inflight):
-        step.because(set_progress(step, "record_progress", peer, *it))
-    if grown:
-        if match > node.commit_index:
-            step.rules.advance_commit(step)
-        if node.catch_up is not None:
-            step.rules.count_round(step, peer)
-        if node.transfer_to == peer and match == node.log.last_index:
-            step.rules.let_take_over(step, peer)
+    match_index = max(match_index, old.match_index)  # A late answer must not lower matchIndex.
+    new = _after_confirmation(old, match_index, max_inflight)
+    if new != old:
+        step.because(set_progress(step, "record_progress", peer, new))
+    if match_index > old.match_index:
+        use_match_index(step, peer, match_index)
         if node.role is not LEADER or peer not in node.progress:
             return  # The commit has removed the leader or the follower from the cluster.
-    if window:
-        if was_full or old.state != "replicate":
-            step.rules.replicate(step, peer, "replicate")
-    elif match == it[2] < node.log.last_index:
+    if max_inflight:
+        waited_for_answer = old.state != "replicate" or len(old.inflight) >= max_inflight
+    else:
+        waited_for_answer = match_index == new.sent_index and match_index < node.log.last_index
+    if waited_for_answer:
         step.rules.replicate(step, peer, "replicate")
 
 
-def handle_heartbeat_reply(step: Step, peer: str, reply: HeartbeatReply) -> None:
-    """Handle the answer to an etcd heartbeat. Send missing entries again, in case the last message was lost."""
+def _after_confirmation(old: Progress, match_index: int, max_inflight: int) -> Progress:
+    """Return what the leader knows about a follower that has confirmed the entries up to `match_index`."""
+    if not max_inflight:
+        return Progress(match_index, match_index + 1, max(old.sent_index, match_index), "replicate")
+    if old.state != "replicate":
+        return Progress(match_index, match_index + 1, match_index, "replicate")
+    # With pipelining, later messages can still be on their way. The leader doesn't send their entries again.
+    next_index = max(old.next_index, match_index + 1)
+    unanswered = tuple([last for last in old.inflight if last > match_index])
+    return Progress(match_index, next_index, next_index - 1, "replicate", unanswered)
+
+
+def use_match_index(step: Step, peer: str, match_index: int) -> None:
+    """Continue what has waited for a follower's entries: a commit, a membership change or a leadership transfer."""
     node = step.node
-    if node.role is not LEADER or peer not in node.progress:
-        return
-    if reply.clock_us or step.cluster.parameters.check_quorum:
-        step.rules.confirm_lead(step, peer, reply.clock_us)
-    old = node.progress[peer]
-    if old.state == "probe" and old.inflight:
-        set_progress(step, "record_progress", peer, old.match_index, old.next_index, old.sent_index, "probe")
-    if old.match_index < node.log.last_index or old.state == "probe":
-        step.rules.replicate(step, peer, "send_heartbeat")
+    if match_index > node.commit_index:
+        step.rules.advance_commit(step)
     if node.catch_up is not None:
         step.rules.count_round(step, peer)
+    if node.transfer_to == peer and match_index == node.log.last_index:
+        step.rules.let_take_over(step, peer)
 
 
 def back_off(step: Step, peer: str, reply: AppendEntriesReply) -> None:
     """Lower nextIndex, because the follower's log doesn't match (§5.3). The parameter `back_off` says by how much."""
-    old = step.node.progress[peer]
-    retry_from(step, peer, min(_hinted(step, peer, reply), old.next_index - 1))
+    retry_from(step, peer, _lower_next_index(step, peer, reply))
 
 
 def back_off_window(step: Step, peer: str, reply: AppendEntriesReply) -> None:
@@ -104,75 +100,73 @@ def back_off_window(step: Step, peer: str, reply: AppendEntriesReply) -> None:
         if reply.rejected_index > old.match_index:
             retry_from(step, peer, old.match_index + 1)
     elif old.state == "probe" and reply.rejected_index == old.next_index - 1:
-        retry_from(step, peer, min(_hinted(step, peer, reply), old.next_index - 1))
+        retry_from(step, peer, _lower_next_index(step, peer, reply))
 
 
-def _hinted(step: Step, peer: str, reply: AppendEntriesReply) -> int:
-    """Return the nextIndex to try after a refusal (§5.3). Normally the leader goes back by one entry.
+def _lower_next_index(step: Step, peer: str, reply: AppendEntriesReply) -> int:
+    """Return the nextIndex to try after a refusal (§5.3). The leader goes back by at least one entry."""
+    one_back = step.node.progress[peer].next_index - 1
+    if step.cluster.parameters.back_off == "by_term":
+        return min(one_back, _skip_conflicting_term(step.node.log, reply))
+    return one_back
 
-    With `back_off: by_term`, the leader skips the whole conflicting term. If the leader has entries of that term, it
-    tries the index after its last such entry. Otherwise it tries the follower's first index of that term.
+
+def _skip_conflicting_term(log: Log, reply: AppendEntriesReply) -> int:
+    """Return the index after the leader's last entry of the conflicting term (§5.3).
+
+    If the leader has no entry of this term, or the follower's log is too short, return the follower's `conflict_index`.
     """
-    if step.cluster.parameters.back_off != "by_term":
-        return step.node.progress[peer].next_index - 1
     if not reply.conflict_term:
         return reply.conflict_index
-    log = step.node.log
-    index = min(reply.rejected_index, log.last_index)
-    while index > log.snapshot_index and (log.term_at(index) or 0) > reply.conflict_term:
-        index -= 1
+    index = last_up_to_term(log, min(reply.rejected_index, log.last_index), reply.conflict_term)
     return index + 1 if log.term_at(index) == reply.conflict_term else reply.conflict_index
+
+
+def last_up_to_term(log: Log, index: int, term: int) -> int:
+    """Go back from `index` to an entry whose term is `term` or lower, and return its index. Stop at the snapshot."""
+    while index > log.snapshot_index and (log.term_at(index) or 0) > term:
+        index -= 1
+    return index
 
 
 def retry_from(step: Step, peer: str, next_index: int) -> None:
     """Send entries again from `next_index`, one message at a time. Never send confirmed entries again."""
     old = step.node.progress[peer]
     next_index = max(next_index, old.match_index + 1)
-    step.because(set_progress(step, "back_off", peer, old.match_index, next_index, next_index - 1, "probe"))
+    step.because(set_progress(step, "back_off", peer, Progress(old.match_index, next_index, next_index - 1, "probe")))
     step.rules.replicate(step, peer, "back_off")
 
 
-def set_progress(
-    step: Step,
-    rule: str,
-    peer: str,
-    match_index: int,
-    next_index: int,
-    sent_index: int,
-    state: str,
-    inflight: tuple[int, ...] = (),
-    pending_snapshot: int = 0,
-) -> int:
+def set_progress(step: Step, rule: str, peer: str, progress: Progress) -> int:
     """Record what the leader knows about a follower in a ProgressChanged event. Return the event's position."""
-    now_us, name, cause = step.now_us, step.node.name, step.cause
-    return step.emit(
-        ProgressChanged(
-            now_us, name, cause, rule, peer, match_index, next_index, sent_index, state, inflight, pending_snapshot
-        )
-    )
+    return step.emit(ProgressChanged(*step.stamp, rule, peer, *astuple(progress)))
 
 
 def advance_commit(step: Step) -> None:
     """Find the last entry that a majority has on disk. Commit it if it is from the current term (§5.3, §5.4.2)."""
     node, rules = step.node, step.rules
-    commit_index, progress = node.commit_index, node.progress
-    durable = node.log.last_index if node.disk is None else node.disk.index
-    above = [it.match_index for it in progress.values() if it.match_index > commit_index]
-    if durable > commit_index:
-        above.append(durable)
-    for index in sorted(set(above), reverse=True) if len(above) > 1 else above:
-        holders = [peer for peer, it in progress.items() if it.match_index >= index]
-        if durable >= index:
-            holders.append(node.name)
-        if rules.is_quorum(step, holders):
-            if rules.commit_own_term(step, index):
-                step.because(step.emit(CommitAdvanced(*step.stamp, "advance_commit", index)))
-                config = node.config
-                rules.apply_committed(step)
-                rules.after_commit(step)
-                if node.config is not config and node.role is LEADER:
-                    rules.advance_commit(step)  # The voters have changed, so later entries may have a majority now.
-            return
+    index = _last_on_majority(step)
+    if index is None or not rules.commit_own_term(step, index):
+        return
+    step.because(step.emit(CommitAdvanced(*step.stamp, "advance_commit", index)))
+    config = node.config
+    rules.apply_committed(step)
+    rules.after_commit(step)
+    if node.config is not config and node.role is LEADER:
+        rules.advance_commit(step)  # The voters have changed, so later entries may have a majority now.
+
+
+def _last_on_majority(step: Step) -> int | None:
+    """Return the index of the last uncommitted entry that a majority has on disk, or None if there is no such entry."""
+    node = step.node
+    stored_up_to = {peer: progress.match_index for peer, progress in node.progress.items()}
+    stored_up_to[node.name] = node.durable_index
+    for index in sorted(set(stored_up_to.values()), reverse=True):
+        if index <= node.commit_index:
+            break
+        if step.rules.is_quorum(step, [name for name, last in stored_up_to.items() if last >= index]):
+            return index
+    return None
 
 
 def commit_own_term(step: Step, index: int) -> bool:

@@ -37,7 +37,7 @@ def accept_proposal(step: Step, text: str, client: str, sequence: int, session: 
         # With a session, the entry names its client and sequence number. So a repeated request has no effect.
         whose = (client, sequence) if session else (None, 0)
         entry = Entry(node.log.last_index + 1, node.current_term, "normal", text, *whose)
-        step.because(step.emit(EntryAppended(step.now_us, step.node.name, step.cause, "accept_proposal", entry)))
+        step.because(step.emit(EntryAppended(*step.stamp, "accept_proposal", entry)))
         step.emit(RequestAccepted(*step.stamp, "accept_proposal", node.log.last_index, client, sequence))
         step.rules.send_out(step)
         return
@@ -51,7 +51,7 @@ def accept_batch(step: Step, texts: list[str]) -> None:
         return
     first, term = node.log.last_index + 1, node.current_term
     entries = tuple([Entry(index, term, "normal", text) for index, text in enumerate(texts, first)])
-    step.because(step.emit(EntriesAppended(step.now_us, step.node.name, step.cause, "accept_proposal", entries)))
+    step.because(step.emit(EntriesAppended(*step.stamp, "accept_proposal", entries)))
     step.rules.send_out(step)
 
 
@@ -86,7 +86,7 @@ def send_out(step: Step) -> None:
         for peer in list(node.progress):
             step.rules.replicate(step, peer, "replicate")
     if node.log.last_index > node.commit_index:
-        step.rules.advance_commit(step)
+        step.rules.advance_commit(step)  # The leader's own copy is a majority if the leader is the only voter.
 
 
 def send_batch(step: Step) -> None:

@@ -34,6 +34,10 @@ if TYPE_CHECKING:
     from raftlab.engine.step import Step
 
 
+_TICK_US = 2
+"""In this time, each clock with at least half the normal speed moves on."""
+
+
 def accept_read(step: Step, key: str, client: str, sequence: int, consistency: str) -> None:
     """Handle a client's request to read a key at this node (dissertation 6.4)."""
     node, rules = step.node, step.rules
@@ -60,7 +64,7 @@ def ask_again(step: Step, leader: str) -> None:
     """If a read has waited for a whole election timeout, ask the leader about it again (dissertation 6.4)."""
     node, timeout_us = step.node, step.cluster.parameters.election_timeout_min_us
     for context, read in list(node.reads.items()):
-        if read.since_us != -1 and step.clock_us - node.clock(read.asked_us) >= timeout_us:
+        if not read.is_confirmed and step.clock_us - node.clock(read.asked_us) >= timeout_us:
             ask_leader(step, leader, context, read.key, read.client, read.sequence)
 
 
@@ -71,10 +75,9 @@ def start_read(step: Step, context: str, key: str, client: str, sequence: int, o
         return  # The follower's message has arrived twice.
     index = node.commit_index if rules.read_after_own_commit(step) else UNKNOWN
     since_us = step.clock_us
-    if node.clock(step.now_us - 2) == since_us and not (rules.lease_holds(step) or rules.is_quorum(step, [node.name])):
+    if node.clock(step.now_us - _TICK_US) == since_us and _needs_heartbeat(step):
         # A very slow clock can show the same time before and after the read arrives.
         # So only an answer to a message with a later clock time proves that the node still led.
-        # The test looks back 2 µs. In this time, each clock with at least half the normal speed moves on.
         since_us += 1
     lease = _has_lease(step)
     after_transfer = lease is False and node.lease_broken
@@ -86,10 +89,15 @@ def start_read(step: Step, context: str, key: str, client: str, sequence: int, o
         # A leader knows the newest commit index only after it commits an entry of its own term (dissertation 6.4).
         rules.append_noop(step)
         rules.send_out(step)
-    if rules.lease_holds(step) or rules.is_quorum(step, [node.name]):
-        rules.confirm_reads(step)
-    else:
+    if _needs_heartbeat(step):
         rules.send_heartbeat(step)
+    else:
+        rules.confirm_reads(step)
+
+
+def _needs_heartbeat(step: Step) -> bool:
+    """Return whether the leader must ask its followers before a read: it has no lease, and is no majority alone."""
+    return not step.rules.lease_holds(step) and not step.rules.is_quorum(step, [step.node.name])
 
 
 def _has_lease(step: Step) -> bool | None:
@@ -129,11 +137,11 @@ def lease_us(step: Step) -> int:
 def confirm_reads(step: Step) -> None:
     """Confirm a waiting read if this node can prove that it led when the read arrived (dissertation 6.4)."""
     node, rules = step.node, step.rules
-    if not any(read.since_us >= 0 for read in node.reads.values()) or not rules.read_after_own_commit(step):
+    if all(read.is_confirmed for read in node.reads.values()) or not rules.read_after_own_commit(step):
         return
     proof_us = step.clock_us if rules.lease_holds(step) else led_at_us(step)
     for context, read in list(node.reads.items()):
-        if 0 <= read.since_us <= proof_us:
+        if not read.is_confirmed and read.since_us <= proof_us:
             index = node.commit_index if read.index is UNKNOWN else read.index
             if read.origin is None:
                 step.emit(ReadConfirmed(*step.stamp, "read_index", context, index))
@@ -154,9 +162,7 @@ def handle_read_index(step: Step, follower: str, message: ReadIndex) -> None:
 def handle_read_index_reply(step: Step, leader: str, message: ReadIndexReply) -> None:
     """Record the index that the leader sent (dissertation 6.4). Answer the read after applying this index."""
     if message.context in step.node.reads and message.read_index is not UNKNOWN:
-        step.because(
-            step.emit(ReadConfirmed(*step.stamp, "follower_read", message.context, message.read_index))
-        )  # fmt: skip
+        step.because(step.emit(ReadConfirmed(*step.stamp, "follower_read", message.context, message.read_index)))
         step.rules.answer_reads(step)
 
 
@@ -164,13 +170,11 @@ def answer_reads(step: Step) -> None:
     """Answer each confirmed read if this node has applied all entries up to the read's index (dissertation 6.4)."""
     node = step.node
     for context, read in list(node.reads.items()):
-        if read.since_us == -1 and node.last_applied >= read.index:
+        if read.is_confirmed and node.last_applied >= read.index:
             _answer(step, "read_index", context, read.key, read.client, read.sequence, "linearizable")
 
 
-def _answer(
-    step: Step, rule: str, context: str, key: str, client: str, sequence: int, consistency: str
-) -> None:  # fmt: skip
+def _answer(step: Step, rule: str, context: str, key: str, client: str, sequence: int, consistency: str) -> None:
     machine = step.node.machine
     step.emit(
         ReadAnswered(
@@ -183,7 +187,7 @@ def abandon_reads(step: Step, rule: str) -> None:
     """Refuse all unconfirmed reads, because this node's term or role has changed (dissertation 6.4)."""
     node = step.node
     for context, read in list(node.reads.items()):
-        if read.since_us != -1:
+        if not read.is_confirmed:
             step.emit(ReadAbandoned(*step.stamp, rule, context))
             _refuse(step, rule, read)
 

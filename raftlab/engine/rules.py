@@ -3,9 +3,6 @@
 Rules call each other through this table (`step.rules.grant_vote(...)`). So a broken variant can replace one rule and
 leave all others as they are. core.rulebook explains the most important rules. The other functions in the table are
 helpers.
-
-To save time, `replication` skips some calls for the most frequent messages, such as `hear_leader` and `follow_commit`.
-So before you write a variant of a rule, read the code that calls this rule.
 """
 
 from __future__ import annotations
@@ -19,6 +16,7 @@ from raftlab.engine import (
     applying,
     durability,
     election,
+    heartbeats,
     leadership,
     membership,
     pipelining,
@@ -37,7 +35,7 @@ Variants = dict[str, dict[str, Callable[..., Any]]]
 class Rules:
     """The rules that the nodes of a run follow.
 
-    `handlers` has the rule for each type of message. `timers` has the rule for each timer of a leader.
+    `handlers` has the rule for each type of message. `leader_timers` has the rule for each timer of a leader.
 
     Args:
         off: The broken variants with these names replace the correct rules.
@@ -87,10 +85,11 @@ class Rules:
     give_up_requests = staticmethod(proposals.give_up_requests)
     replicate = staticmethod(replication.replicate)
     replicate_in_window = staticmethod(pipelining.replicate_in_window)
-    needs_time = staticmethod(replication.needs_time)
-    begin_lead = staticmethod(replication.begin_lead)
-    send_heartbeat = staticmethod(replication.send_heartbeat)
-    handle_heartbeat = staticmethod(replication.handle_heartbeat)
+    time_stamp = staticmethod(replication.time_stamp)
+    begin_lead = staticmethod(heartbeats.begin_lead)
+    send_heartbeat = staticmethod(heartbeats.send_heartbeat)
+    handle_heartbeat = staticmethod(heartbeats.handle_heartbeat)
+    handle_heartbeat_reply = staticmethod(heartbeats.handle_heartbeat_reply)
     handle_append_entries = staticmethod(replication.handle_append_entries)
     check_consistency = staticmethod(replication.check_consistency)
     refuse_entries = staticmethod(replication.refuse_entries)
@@ -98,7 +97,6 @@ class Rules:
     append_entries = staticmethod(replication.append_entries)
     follow_commit = staticmethod(replication.follow_commit)
     handle_append_entries_reply = staticmethod(progress.handle_append_entries_reply)
-    handle_heartbeat_reply = staticmethod(progress.handle_heartbeat_reply)
     record_progress = staticmethod(progress.record_progress)
     back_off = staticmethod(progress.back_off)
     back_off_window = staticmethod(progress.back_off_window)
@@ -175,7 +173,7 @@ class Rules:
             messages.ReadIndexReply: self.handle_read_index_reply,
             messages.Proposal: self.take_forwarded,
         }
-        self.timers: dict[str, Callable[..., None]] = {
+        self.leader_timers: dict[str, Callable[..., None]] = {
             "heartbeat": self.send_heartbeat,
             "quorum": self.check_quorum,
             "transfer": self.resume_leading,

@@ -10,9 +10,9 @@ from typing import TYPE_CHECKING
 
 from raftlab.core.events import ConfigChanged, SnapshotChunkStored, SnapshotInstalled, SnapshotTaken
 from raftlab.core.messages import AppendEntries, InstallSnapshot, InstallSnapshotReply
-from raftlab.core.model import LEADER
+from raftlab.core.model import LEADER, Progress
 from raftlab.engine.configuration import config_at
-from raftlab.engine.progress import set_progress
+from raftlab.engine.progress import set_progress, use_match_index
 
 if TYPE_CHECKING:
     from raftlab.engine.step import Step
@@ -22,20 +22,19 @@ def take_snapshot(step: Step) -> None:
     """Save the state machine and delete the applied entries, except the last `catch_up_entries` (§7)."""
     node = step.node
     index = node.last_applied
-    done = node.log.snapshot_index if node.snapshot is None else node.snapshot.index
     config, _ = config_at(node, index)
-    if index <= done or not config.voters:  # A new node knows no voters until it applies a configuration.
+    # A new node knows no voters until it applies a configuration.
+    if index <= node.newest_snapshot_index or not config.voters:
         return
-    keep_from = max(node.log.snapshot_index, index - step.cluster.parameters.catch_up_entries)
-    terms = (node.log.term_at(index) or 0, node.log.term_at(keep_from) or 0)
-    step.emit(SnapshotTaken(*step.stamp, "take_snapshot", index, terms[0], config, keep_from, terms[1]))
+    last_deleted = max(node.log.snapshot_index, index - step.cluster.parameters.catch_up_entries)
+    term, last_deleted_term = node.log.term_at(index) or 0, node.log.term_at(last_deleted) or 0
+    step.emit(SnapshotTaken(*step.stamp, "take_snapshot", index, term, config, last_deleted, last_deleted_term))
 
 
 def snapshot_if_due(step: Step) -> None:
     """Take a snapshot if the node has applied `snapshot_count` entries since the last snapshot (§7)."""
     node, count = step.node, step.cluster.parameters.snapshot_count
-    done = node.log.snapshot_index if node.snapshot is None else node.snapshot.index
-    if count and node.last_applied - done >= count:
+    if count and node.last_applied - node.newest_snapshot_index >= count:
         step.rules.take_snapshot(step)
 
 
@@ -47,10 +46,13 @@ def replicate_snapshot(step: Step, peer: str, rule: str) -> None:
         send_chunk(step, peer, 0)
     elif rule == "send_heartbeat":
         # The follower always accepts this heartbeat. If it answers the heartbeat but not the chunk, the chunk was lost.
-        before = progress.match_index if node.log.term_at(progress.match_index) is not None else 0
-        term = node.log.term_at(before) or 0 if before else 0
-        beat = AppendEntries(node.current_term, before, term, (), node.commit_index, step.clock_us)
-        step.send(peer, beat, "send_heartbeat")
+        prev_log_index, prev_log_term = progress.match_index, node.log.term_at(progress.match_index)
+        if prev_log_term is None:  # The leader has deleted this entry. Every log matches at index 0.
+            prev_log_index = prev_log_term = 0
+        heartbeat = AppendEntries(
+            node.current_term, prev_log_index, prev_log_term, (), node.commit_index, step.clock_us
+        )
+        step.send(peer, heartbeat, "send_heartbeat")
 
 
 def send_chunk(step: Step, peer: str, offset: int) -> None:
@@ -62,16 +64,11 @@ def send_chunk(step: Step, peer: str, offset: int) -> None:
     size = step.cluster.parameters.snapshot_chunk or len(text)
     data = text[offset : offset + size]
     done = offset + len(data) >= len(text)
-    match = node.progress[peer].match_index
     clock_us = step.clock_us
-    # While the leader sends a snapshot, two fields of Progress have a special meaning.
-    # `sent_index` is the offset of the last chunk, and `inflight` has the time at which that chunk was sent.
-    state = (match, snapshot.index + 1, offset, "snapshot", (clock_us,), snapshot.index)
-    step.because(set_progress(step, "send_snapshot", peer, *state))
+    progress = Progress.of_chunk(node.progress[peer].match_index, snapshot.index, offset, clock_us)
+    step.because(set_progress(step, "send_snapshot", peer, progress))
     config = snapshot.config if done else None
-    message = InstallSnapshot(
-        node.current_term, snapshot.index, snapshot.term, offset, data, done, config, clock_us
-    )  # fmt: skip
+    message = InstallSnapshot(node.current_term, snapshot.index, snapshot.term, offset, data, done, config, clock_us)
     step.send(peer, message, "send_snapshot")
 
 
@@ -79,9 +76,14 @@ def resume_snapshot(step: Step, peer: str) -> None:
     """Send the latest chunk again if it seems lost: the follower has answered only a later heartbeat (§7)."""
     node = step.node
     progress = node.progress[peer]
-    if node.acked.get(peer, 0) > progress.inflight[0]:
-        same = node.snapshot is not None and node.snapshot.index == progress.pending_snapshot
-        send_chunk(step, peer, progress.sent_index if same else 0)
+    if node.acked.get(peer, 0) > progress.chunk_sent_us:
+        _continue_snapshot(step, peer, progress.chunk_offset)
+
+
+def _continue_snapshot(step: Step, peer: str, offset: int) -> None:
+    """Send the chunk at `offset`. If the leader has taken a new snapshot since the last chunk, start again."""
+    is_same_snapshot = step.node.newest_snapshot_index == step.node.progress[peer].pending_snapshot
+    send_chunk(step, peer, offset if is_same_snapshot else 0)
 
 
 def handle_install_snapshot(step: Step, leader: str, message: InstallSnapshot) -> None:
@@ -98,25 +100,25 @@ def handle_install_snapshot(step: Step, leader: str, message: InstallSnapshot) -
         answer(step, leader, node.commit_index, 0, message.clock_us)
         return
     receiving = node.receiving
-    ours = receiving is not None and (receiving.index, receiving.term) == (index, term)
-    held = receiving.text if ours and receiving is not None else ""
-    if message.offset != len(held):
-        if message.offset != 0:
-            answer(step, leader, 0, len(held), message.clock_us)  # A chunk is missing, or came twice.
-            return
-        held = ""
-    if message.done:
-        rules.install_snapshot(step, message, held + message.data)
+    stored = ""  # The first chunk always begins a new text.
+    if message.offset and receiving is not None and (receiving.index, receiving.term) == (index, term):
+        stored = receiving.text
+    if message.offset != len(stored):
+        answer(step, leader, 0, len(stored), message.clock_us)  # A chunk is missing, or came twice.
+    elif message.done:
+        rules.install_snapshot(step, message, stored + message.data)
         answer(step, leader, index, 0, message.clock_us)
     else:
         chunk = SnapshotChunkStored(*step.stamp, "install_snapshot", index, term, message.offset, message.data)
         step.because(step.emit(chunk))
-        answer(step, leader, 0, len(held) + len(message.data), message.clock_us)
+        answer(step, leader, 0, len(stored) + len(message.data), message.clock_us)
 
 
 def answer(step: Step, leader: str, match: int, stored: int, clock_us: int) -> None:
     """Answer an InstallSnapshot with the match index, or with the number of characters stored so far (§7)."""
-    step.promise(leader, InstallSnapshotReply(step.node.current_term, match, stored, clock_us), "install_snapshot")
+    step.send_when_saved(
+        leader, InstallSnapshotReply(step.node.current_term, match, stored, clock_us), "install_snapshot"
+    )
 
 
 def install_snapshot(step: Step, message: InstallSnapshot, text: str) -> None:
@@ -129,8 +131,8 @@ def install_snapshot(step: Step, message: InstallSnapshot, text: str) -> None:
     installed = SnapshotInstalled(*step.stamp, "install_snapshot", index, term, config, text, deleted_up_to)
     step.because(step.emit(installed))
     config, index = config_at(node, node.log.last_index)
-    counts = step.cluster.parameters.config_on == "append"
-    if index and counts and (config, index) != (node.config, node.config_index):
+    uses_stored_config = step.cluster.parameters.config_on == "append"
+    if index and uses_stored_config and (config, index) != (node.config, node.config_index):
         step.emit(ConfigChanged(*step.stamp, "see_config", config, index))
     if node.reads:
         step.rules.answer_reads(step)
@@ -148,14 +150,9 @@ def handle_install_snapshot_reply(step: Step, peer: str, reply: InstallSnapshotR
         return
     if reply.match_index >= node.log.snapshot_index and reply.match_index > 0:
         match = max(reply.match_index, progress.match_index)
-        step.because(set_progress(step, "record_progress", peer, match, match + 1, match, "probe"))
-        if match > node.commit_index:
-            step.rules.advance_commit(step)
-        step.rules.count_round(step, peer)
-        if node.transfer_to == peer and match == node.log.last_index:
-            step.rules.let_take_over(step, peer)
+        step.because(set_progress(step, "record_progress", peer, Progress(match, match + 1, match, "probe")))
+        use_match_index(step, peer, match)
         if node.role is LEADER and peer in node.progress:
             step.rules.replicate(step, peer, "record_progress")
-    elif reply.clock_us >= progress.inflight[0]:
-        same = node.snapshot is not None and node.snapshot.index == progress.pending_snapshot
-        send_chunk(step, peer, reply.stored if same else 0)
+    elif reply.clock_us >= progress.chunk_sent_us:
+        _continue_snapshot(step, peer, reply.stored)

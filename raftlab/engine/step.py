@@ -14,8 +14,6 @@ from raftlab.core.messages import PreVote, RequestVote
 from raftlab.core.model import LEADER
 
 if TYPE_CHECKING:
-    from collections.abc import Callable
-
     from raftlab.core.chance import Chance
     from raftlab.core.events import Event
     from raftlab.core.messages import Message
@@ -24,80 +22,82 @@ if TYPE_CHECKING:
 
 
 class World(Protocol):
-    """The rules use this interface to reach the network, the timers, the disks and the trace."""
+    """The rules use this interface to reach the network, the timers, the disks and the trace.
+
+    A world has one Step. "The node" is the node of this Step.
+    """
 
     def emit(self, event: Event) -> int:
         """Record an event, and update the cluster with it. Return the event's position in the trace."""
 
-    def send(self, step: Step, to: str, message: Message, rule: str) -> None:
-        """Send a message from step.node."""
+    def send(self, to: str, message: Message, rule: str) -> None:
+        """Send a message from the node, without waiting for the disk."""
 
-    def set_timer(self, step: Step, timer: str, after_us: int, rule: str, drawn: bool) -> None:
-        """Restart a timer of step.node. `after_us` is on the node's own clock."""
+    def set_timer(self, timer: str, after_us: int, rule: str, drawn: bool = False) -> None:
+        """Restart a timer of the node. `after_us` is on the node's own clock. `drawn` marks a random duration."""
 
-    def start_fsync(self, step: Step) -> None:
-        """Start an fsync for the unsaved data of step.node."""
+    def start_fsync(self) -> None:
+        """Start an fsync for the unsaved data of the node."""
 
 
 class Step:
-    """Each rule gets a Step. A Step has the node and the time. It can emit events, send messages and set timers.
+    """Each rule gets a Step. A Step has the node and the time. It also offers the methods of its `World`.
 
-    A simulation has only one Step. `enter` reuses it for the next node.
+    `enter` reuses the Step for the next node.
     """
 
     __slots__ = (
-        "cause", "chance", "cluster", "emit", "fsync", "node", "now_us", "rules", "send_to", "timer",
-    )  # fmt: skip
+        "cause",
+        "chance",
+        "cluster",
+        "emit",
+        "node",
+        "now_us",
+        "rules",
+        "send",
+        "set_timer",
+        "stamp",
+        "start_fsync",
+    )
 
-    cluster: Cluster
     node: Node
     now_us: int
     cause: int | None
+    stamp: tuple[int, str, int | None]
+    """The time, the node's name and the cause are the first three fields of each event."""
 
     def __init__(self, cluster: Cluster, rules: Rules, chance: Chance, world: World) -> None:
         self.cluster = cluster
         self.rules = rules
         self.chance = chance
-        self.emit: Callable[[Event], int] = world.emit
-        # `send` and `set_timer` wrap the next two. Code that runs for each message skips this wrapper, to save time.
-        self.send_to: Callable[[Step, str, Message, str], None] = world.send
-        self.timer: Callable[[Step, str, int, str, bool], None] = world.set_timer
-        self.fsync: Callable[[Step], None] = world.start_fsync
+        self.emit = world.emit
+        self.send = world.send
+        self.set_timer = world.set_timer
+        self.start_fsync = world.start_fsync
 
     def enter(self, node: Node, now_us: int, cause: int | None) -> None:
         """Begin a step of a node. The next events happen on that node, at `now_us`, because of the event `cause`."""
         self.node = node
         self.now_us = now_us
         self.cause = cause
+        self.stamp = now_us, node.name, cause
 
     def because(self, position: int) -> None:
         """Name the event at `position` as the cause of the next events."""
         self.cause = position
-
-    @property
-    def stamp(self) -> tuple[int, str, int | None]:
-        """Return the time, the node's name and the cause, which are the first three fields of each event."""
-        return self.now_us, self.node.name, self.cause
-
-    def send(self, to: str, message: Message, rule: str) -> None:
-        """Send a message to another node, without waiting for the disk."""
-        self.send_to(self, to, message, rule)
-
-    def promise(self, to: str, message: Message, rule: str) -> None:
-        """Send a message as soon as this node's term, vote and log are on disk (Figure 2)."""
-        if self.node.disk is None:
-            self.send_to(self, to, message, rule)
-        else:
-            self.rules.wait_for_disk(self, to, message, rule)
-
-    def set_timer(self, timer: str, after_us: int, rule: str, *, drawn: bool = False) -> None:
-        """Restart a timer of this node. The timer runs out after `after_us` on this node's clock."""
-        self.timer(self, timer, after_us, rule, drawn)
+        self.stamp = self.now_us, self.node.name, position
 
     @property
     def clock_us(self) -> int:
         """Return the time on this node's own clock."""
         return self.node.clock(self.now_us)
+
+    def send_when_saved(self, to: str, message: Message, rule: str) -> None:
+        """Send a message as soon as this node's term, vote and log are on disk (Figure 2)."""
+        if self.node.disk is None:  # This disk saves everything at once.
+            self.send(to, message, rule)
+        else:
+            self.rules.wait_for_disk(self, to, message, rule)
 
     def finish(self) -> None:
         """End the step. If the node has unsaved data, start an fsync."""
@@ -124,10 +124,9 @@ def receive(step: Step, sender: str, message: Message) -> None:
 
 def timer_fired(step: Step, timer: str) -> None:
     """Call the rule for a timer of `step.node` that has run out."""
-    rules, leads = step.rules, step.node.role is LEADER
-    if timer == "election":
-        if not leads:
-            rules.time_out(step)
-    elif leads:
-        rules.timers[timer](step)
+    is_leader = step.node.role is LEADER
+    if timer == "election" and not is_leader:
+        step.rules.time_out(step)
+    elif timer != "election" and is_leader:
+        step.rules.leader_timers[timer](step)
     step.finish()

@@ -131,7 +131,7 @@ class Restart(Action, frozen=True):
     keep: int = 0
 
     def run(self, step: Step) -> None:
-        step.emit(disk.crash(step.cluster, step.node, 0, 0, Keep(self.keep), self.lose))
+        step.emit(disk.crash(step.node, 0, 0, Keep(self.keep), self.lose))
         if not step.rules.refuse_torn_disk(step.node):
             step.emit(NodeRestarted(*step.stamp, None))
             step.rules.recover(step)

@@ -152,14 +152,14 @@ class NodeStates:
         event.evolve(self._cluster)
         return 0
 
-    def send(self, step: Step, to: str, message: Message, rule: str) -> None:
+    def send(self, to: str, message: Message, rule: str) -> None:
         """Record that the node sends a message."""
-        self._sent.append(self._messages[Receive(to, step.node.name, message)])
+        self._sent.append(self._messages[Receive(to, self._step.node.name, message)])
 
-    def set_timer(self, step: Step, timer: str, after_us: int, rule: str, drawn: bool) -> None:
+    def set_timer(self, timer: str, after_us: int, rule: str, drawn: bool = False) -> None:
         """Do nothing: in a search, a timer can run out at any moment."""
 
-    def start_fsync(self, step: Step) -> None:
+    def start_fsync(self) -> None:
         """Start an fsync that can end at any moment."""
-        node = step.node
-        self.emit(FsyncStarted(*step.stamp, "persist", 0, node.log.last_index, node.current_term, node.voted_for))
+        node = self._step.node
+        self.emit(FsyncStarted(*self._step.stamp, "persist", 0, node.log.last_index, node.current_term, node.voted_for))

@@ -23,8 +23,8 @@ from raftlab.explore.replay import empty_timeline
 from raftlab.explore.result import Progress, Result
 from raftlab.language import shown, stored, tr
 from raftlab.sim import Simulation
+from raftlab.sim.dice import Dice
 from raftlab.sim.liveness import LIVENESS, LateWrites
-from raftlab.sim.random_campaign import Dice
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterator

@@ -21,12 +21,9 @@ from raftlab.trace import Timeline, TraceHeader
 from raftlab.trace.codec import VERSION
 
 if TYPE_CHECKING:
-    from collections.abc import Callable
-
     from raftlab.core.invariants import Broken
     from raftlab.core.messages import Message
     from raftlab.core.scenario import Scenario
-    from raftlab.engine import Step
     from raftlab.explore.cluster import ClusterModel
 
 LATENCY_US: Final = 10_000
@@ -130,29 +127,27 @@ class Planned(Simulation):
         else:
             self.give(commands.Propose(action.text, action.node, SESSION, wait_us), at_us)
 
-    def _sender(self) -> Callable[[Step, str, Message, str], None]:
-        def send(step: Step, to: str, message: Message, rule: str) -> None:
-            arrivals = self._plan.arrivals.pop((step.now_us, _without_clock(Receive(to, step.node.name, message))), [])
-            due_us = arrivals[0] if arrivals else step.now_us + LATENCY_US
-            fate = "deliver" if arrivals or due_us > self._plan.end_us else "lose"
-            sent = MessageSent(*step.stamp, rule, to, message, due_us, fate)  # type: ignore[arg-type]
-            position = self.emit(sent)
-            for again_us in arrivals[1:]:
-                self.duplicate(position, sent, step.now_us, again_us, position)
+    def send(self, to: str, message: Message, rule: str) -> None:
+        arrivals = self._plan.arrivals.pop(
+            (self.step.now_us, _without_clock(Receive(to, self.step.node.name, message))), []
+        )
+        due_us = arrivals[0] if arrivals else self.step.now_us + LATENCY_US
+        fate = "deliver" if arrivals or due_us > self._plan.end_us else "lose"
+        sent = MessageSent(*self.step.stamp, rule, to, message, due_us, fate)  # type: ignore[arg-type]
+        position = self.emit(sent)
+        for again_us in arrivals[1:]:
+            self.duplicate(position, sent, self.step.now_us, again_us, position)
 
-        return send
+    def set_timer(self, timer: str, after_us: int, rule: str | None, drawn: bool = False) -> None:
+        due_us = self._plan.next_us(TimeOut(self.step.node.name, timer), self.step.now_us, after_us)
+        self.emit(TimerSet(*self.step.stamp, rule, timer, due_us, drawn))
 
-    def _timekeeper(self) -> Callable[[Step, str, int, str | None, bool], None]:
-        def set_timer(step: Step, timer: str, after_us: int, rule: str | None, drawn: bool) -> None:
-            due_us = self._plan.next_us(TimeOut(step.node.name, timer), step.now_us, after_us)
-            self.emit(TimerSet(*step.stamp, rule, timer, due_us, drawn))
-
-        return set_timer
-
-    def start_fsync(self, step: Step) -> None:
-        node = step.node
-        due_us = self._plan.next_us(Save(node.name), step.now_us, PAUSE_US)
-        self.emit(FsyncStarted(*step.stamp, "persist", due_us, node.log.last_index, node.current_term, node.voted_for))
+    def start_fsync(self) -> None:
+        node = self.step.node
+        due_us = self._plan.next_us(Save(node.name), self.step.now_us, PAUSE_US)
+        self.emit(
+            FsyncStarted(*self.step.stamp, "persist", due_us, node.log.last_index, node.current_term, node.voted_for)
+        )
 
 
 def _without_clock(it: Receive) -> Receive:

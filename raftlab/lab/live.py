@@ -31,7 +31,7 @@ from raftlab.lab.endpoint import EtcdError, encode
 from raftlab.lab.journal import Journal, now_us
 from raftlab.lab.recorder import Recorder
 from raftlab.language import stored, tr
-from raftlab.sim.commands import check, resolve
+from raftlab.sim.command_checks import check, resolve
 from raftlab.trace import Timeline, TraceHeader
 from raftlab.trace.codec import VERSION
 from raftlab.view.quorum import configuration

@@ -1,6 +1,6 @@
 """Define the menu of less common actions on a cluster, and the questions that each action asks.
 
-If an action isn't possible, the user sees why. Most reasons come from `sim.commands`. This module adds a few, for
+If an action isn't possible, the user sees why. Most reasons come from `sim.command_checks`. This module adds a few, for
 example for a command that would change nothing.
 """
 
@@ -31,7 +31,7 @@ from raftlab.core.model import LEADER, REMOVED, UP
 from raftlab.core.operations import Put, parse
 from raftlab.language import tr, tr_as
 from raftlab.session.changes import typed_duration_us
-from raftlab.sim.commands import check, resolve
+from raftlab.sim.command_checks import check, resolve
 from raftlab.view.quorum import configuration
 
 if TYPE_CHECKING:

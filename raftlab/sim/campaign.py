@@ -113,12 +113,12 @@ def run_calm(simulation: Simulation, calm: Calm) -> list[str]:
     cluster = simulation.cluster
     before = highest_commit(cluster)
     until_us = calm.from_us
-    while until_us < calm.to_us and dead(cluster, calm, before):
+    while until_us < calm.to_us and liveness_problems(cluster, calm, before):
         # Count from `until_us`, not from `cluster.now_us`, which doesn't change while no event happens.
         until_us = min(calm.to_us, until_us + cluster.parameters.election_timeout_max_us)
         if not run_until(simulation, until_us):
             break
-    return dead(cluster, calm, before)
+    return liveness_problems(cluster, calm, before)
 
 
 def run_until(simulation: Simulation, until_us: int, checker: Checker | None = None) -> bool:
@@ -136,7 +136,7 @@ def highest_commit(cluster: Cluster) -> int:
     return max(node.commit_index for node in cluster.nodes.values())
 
 
-def dead(cluster: Cluster, calm: Calm, commit_before: int) -> list[str]:
+def liveness_problems(cluster: Cluster, calm: Calm, commit_before: int) -> list[str]:
     """Check that `calm.majority` has a leader and commits something new. Return a list with the problem, or []."""
     leaders = leaders_in(cluster, calm)
     if not leaders:

@@ -13,14 +13,14 @@ from raftlab.core.events import ClientAnswered, ClientAsked, RetryScheduled, Tur
 from raftlab.core.model import LEADER, UP
 
 if TYPE_CHECKING:
-    from raftlab.core.model import Cluster, Request
+    from raftlab.core.model import Cluster, Node, Request
     from raftlab.sim.simulation import Simulation
 
 _MOST_HINTS = 3
 """A client asks at most this many nodes in a row. Otherwise two nodes could redirect it to each other for ever."""
 
 
-def propose(simulation: Simulation, name: str, due_us: int, now_us: int) -> int:
+def next_request(simulation: Simulation, name: str, due_us: int, now_us: int) -> int:
     """Send a client's next request. Skip this request if the client has a session and still waits for an answer.
 
     Return the time at which the client's next request is due.
@@ -29,7 +29,7 @@ def propose(simulation: Simulation, name: str, due_us: int, now_us: int) -> int:
     load = client.workload
     assert load is not None
     next_us = due_us + load.every_us
-    if load.retry_us is not None and any(it.retry_us is not None for it in client.outstanding):
+    if load.retry_us is not None and client.waits_in_session:
         simulation.emit(TurnSkipped(now_us, None, None, None, name, next_us))
         return next_us
     text = load.text.replace("{n}", str(client.sequence + 1))
@@ -74,17 +74,22 @@ def ask(
         else:
             step.rules.accept_proposal(step, text, client, sequence, retry_us is not None)
         step.finish()
-        hint = node.leader
-        if retry_us is None or node.role is LEADER or hint is None or cluster.nodes[hint].status is not UP:
+        hint = _redirection(cluster, node) if retry_us is not None and reads is None else None
+        if hint is None:
             break
-        if cluster.parameters.forward_proposals or reads is not None or hint == target:
-            break  # The node forwards the request itself.
         sent_by = sent_by or target
         target, cause, next_us = hint, asked, None
     if retry_us is not None and any(it.sequence == sequence for it in cluster.clients[client].outstanding):
         due_us = now_us + retry_us
         simulation.emit(RetryScheduled(now_us, None, cause, None, client, due_us))
         simulation.retry_at(client, due_us)
+
+
+def _redirection(cluster: Cluster, node: Node) -> str | None:
+    """Return the running leader to which a node sends a client with its command, or None."""
+    if node.role is LEADER or cluster.parameters.forward_proposals or node.leader in (None, node.name):
+        return None
+    return node.leader if cluster.nodes[node.leader].status is UP else None
 
 
 def retry(simulation: Simulation, client: str, now_us: int, cause: int) -> None:

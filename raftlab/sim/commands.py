@@ -1,11 +1,4 @@
-"""Check each command, and emit the events that it causes.
-
-`check` finds impossible commands, such as the crash of a crashed node. If a person gives such a command, raftlab raises
-an error. In a scenario's script, the command does nothing, and its CommandGiven event says why.
-
-`_why_useless` finds some allowed commands that have no effect now, such as a transfer to the current leader. Such a
-command never raises an error. Its CommandGiven event says why nothing happens.
-"""
+"""Run a command: record it, and emit the events that it causes. `command_checks` says whether it can run."""
 
 from __future__ import annotations
 
@@ -39,7 +32,6 @@ from raftlab.core.commands import (
     TransferLeadership,
     Watch,
 )
-from raftlab.core.errors import CommandError
 from raftlab.core.events import (
     ClockChanged,
     CommandGiven,
@@ -57,27 +49,16 @@ from raftlab.core.events import (
     WatchStarted,
 )
 from raftlab.core.log import UNKNOWN
-from raftlab.core.messages import Proposal
 from raftlab.core.model import (
-    CRASHED,
     LEADER,
     PAUSED,
-    REMOVED,
-    UP,
-    Cluster,
     Config,
     DiskModel,
     LinkModel,
-    Node,
 )
-from raftlab.core.operations import wrong_key
-from raftlab.core.scenario import MOST_NODES, is_alias
-from raftlab.core.settings import wrong_together
-from raftlab.core.times import format_us
-from raftlab.engine.applying import can_renew
-from raftlab.engine.leadership import promised_us, watch_quorum
-from raftlab.language import stored
+from raftlab.engine.leadership import watch_quorum
 from raftlab.sim import clients, disk
+from raftlab.sim.command_checks import resolve, why_impossible, why_useless
 
 if TYPE_CHECKING:
     from collections.abc import Callable
@@ -85,230 +66,15 @@ if TYPE_CHECKING:
     from raftlab.engine import Step
     from raftlab.sim.simulation import Simulation
 
-_NOT_RUNNING = {
-    CRASHED: stored("this command needs a running node, but {node} is crashed"),
-    PAUSED: stored("this command needs a running node, but {node} is paused"),
-    REMOVED: stored("this command needs a running node, but {node} is removed"),
-}
-_WRONG_STATUS = {
-    Crash: {CRASHED: stored("{node} has already crashed"), REMOVED: _NOT_RUNNING[REMOVED]},
-    Restart: {
-        UP: stored("this command needs a node that is crashed, but {node} is up"),
-        PAUSED: stored("this command needs a node that is crashed, but {node} is paused"),
-        REMOVED: stored("this command needs a node that is crashed, but {node} is removed"),
-    },
-    Pause: _NOT_RUNNING,
-    Resume: {
-        UP: stored("this command needs a node that is paused, but {node} is up"),
-        CRASHED: stored("this command needs a node that is paused, but {node} is crashed"),
-        REMOVED: stored("this command needs a node that is paused, but {node} is removed"),
-    },
-    Remove: {
-        REMOVED: stored("this command needs a node that is still in the cluster, but {node} is removed"),
-    },
-    TakeSnapshot: _NOT_RUNNING,
-}
-"""This table has the errors for commands that don't fit a node's status, such as a Crash for a crashed node."""
-
-
-def resolve(cluster: Cluster, command: AnyCommand) -> AnyCommand:
-    """Return a command with real names instead of `leader`, `follower-N` and `crashed-N`."""
-    running = [node.name for node in cluster.nodes.values() if node.status is UP]
-    leader = cluster.leader()
-    aliases = {} if leader is None else {"leader": leader.name}
-    followers = [name for name in running if leader is None or name != leader.name]
-    aliases.update({f"follower-{number}": name for number, name in enumerate(followers, 1)})
-    crashed = [node.name for node in cluster.nodes.values() if node.status is CRASHED]
-    aliases.update({f"crashed-{number}": name for number, name in enumerate(crashed, 1)})
-    changed: dict[str, Any] = {
-        field: aliases[getattr(command, field)]
-        for field in ("node", "source", "target")
-        if getattr(command, field, None) in aliases
-    }
-    if isinstance(command, ChangeMembers):
-        for field in ("voters", "learners"):
-            changed[field] = tuple(aliases.get(name, name) for name in getattr(command, field))
-    if isinstance(command, Partition):
-        changed["groups"] = tuple(tuple(aliases.get(name, name) for name in group) for group in command.groups)
-    return replace(command, **changed) if changed else command
-
-
-def check(cluster: Cluster, command: AnyCommand, now_us: int = 0) -> None:
-    """Check that a command is possible now. `now_us` can be later than the last event of the cluster.
-
-    Raises:
-        CommandError: The command isn't possible. The message says why.
-    """
-    for name in _names(command):
-        if name not in cluster.nodes:
-            raise CommandError(_why_missing(cluster, name))
-    if errors := _WRONG_STATUS.get(type(command)):
-        node = cluster.nodes[command.node]  # type: ignore[attr-defined]
-        if node.status in errors:
-            raise CommandError(errors[node.status].format(node=node.name))
-    if isinstance(command, DropMessage | DuplicateMessage) and command.flight not in cluster.flights:
-        raise CommandError(
-            stored(
-                "event {flight} is not a message on its way. Choose a message that hasn't arrived yet",
-                flight=command.flight,
-            )
-        )
-    if isinstance(command, DuplicateMessage):
-        message = cluster.flights[command.flight].message
-        if isinstance(message, Proposal) and not message.session:
-            raise CommandError(stored("the leader would store this command twice. Give the client a `retry`"))
-    if isinstance(command, Read) and (wrong := wrong_key(command.key)):
-        raise CommandError(wrong)
-    if isinstance(command, SetParameters):
-        wrong = wrong_together(cluster.parameters, command.values)
-        if wrong:
-            raise CommandError(wrong)
-    if isinstance(command, ChangeMembers):
-        _check_members(cluster, command)
-    if isinstance(command, SetLink) and command.source == command.target:  # An alias such as `leader` can hide this.
-        raise CommandError(
-            stored("a link can't lead from {source} to itself: name two different nodes", source=command.source)
-        )
-    if isinstance(command, SetClock) and not 1 <= command.rate_ppm <= 100_000_000:
-        raise CommandError(stored("raftlab can't simulate this clock speed. Choose a speed from 0.0001% to 10000%"))
-    if isinstance(command, SetTimer):
-        _check_timer(cluster, command, max(now_us, cluster.now_us))
-    if isinstance(command, KeepAlive):
-        _check_lease(cluster, command.lease, max(now_us, cluster.now_us))
-
-
-def _why_missing(cluster: Cluster, name: str) -> str:
-    """Return why no node matches a name such as `n9` or `leader`."""
-    if not is_alias(name):
-        return stored("there is no node {name!r}. The nodes are {nodes}", name=name, nodes=", ".join(cluster.nodes))
-    if name == "leader":
-        return stored("the cluster has no leader at this time")
-    if name.startswith("follower"):
-        return stored("too few followers are running at this time, so there is no `{name}`", name=name)
-    return stored("too few nodes are crashed at this time, so there is no `{name}`", name=name)
-
-
-def _check_lease(cluster: Cluster, lease: str, now_us: int) -> None:
-    leader = cluster.leader()
-    if leader is not None and not can_renew(leader, lease, leader.clock(now_us)):
-        raise CommandError(
-            stored(
-                "leader {name} has no lease {lease} now. If the leader is new, wait and try again. "
-                "Otherwise create the lease first",
-                name=leader.name,
-                lease=lease,
-            )
-        )
-
-
-def _check_timer(cluster: Cluster, command: SetTimer, now_us: int) -> None:
-    node = cluster.nodes[command.node]
-    if command.timer not in node.timers and node.status is CRASHED:
-        raise CommandError(stored("{node} has crashed, so it has no timers. Restart it first", node=node.name))
-    if command.timer == "election" and command.timer not in node.timers and node.role is LEADER:
-        raise CommandError(
-            stored("{node} is the leader, so it starts no election. Choose another node", node=node.name)
-        )
-    if command.timer not in node.timers:
-        raise CommandError(
-            stored(
-                "the {timer} timer of {node} isn't running. Choose another timer or node",
-                timer=command.timer,
-                node=command.node,
-            )
-        )
-    if command.timer == "election" and cluster.parameters.read_mode == "lease":
-        left_us = promised_us(cluster, node, now_us)
-        if command.after_us < left_us:
-            raise CommandError(
-                stored(
-                    "a leader can still have a read lease, so {node} must wait {left} before it starts an election. "
-                    "Give the timer more time, or choose another read-mode",
-                    node=command.node,
-                    left=format_us(left_us),
-                )
-            )
-
-
-def _check_members(cluster: Cluster, command: ChangeMembers) -> None:
-    names = [*command.voters, *command.learners]
-    if not command.voters:
-        raise CommandError(stored("a cluster without voters can't commit anything. Name at least one voter"))
-    if len(set(names)) != len(names):
-        raise CommandError(stored("a node is named twice. Name it once, as a voter or as a learner"))
-    strangers = [name for name in names if name not in cluster.nodes]
-    nobody = [name for name in strangers if is_alias(name)]
-    if nobody:
-        raise CommandError(_why_missing(cluster, nobody[0]))
-    if len(cluster.nodes) + len(strangers) > MOST_NODES:
-        raise CommandError(
-            stored("a cluster can have at most {most_nodes} nodes, including removed nodes", most_nodes=MOST_NODES)
-        )
-    gone = [name for name in names if name in cluster.nodes and cluster.nodes[name].status is REMOVED]
-    if gone:
-        raise CommandError(stored("a removed node can't return: {gone}. Use a new name", gone=", ".join(gone)))
-
-
-def refusal(cluster: Cluster, command: AnyCommand, now_us: int = 0) -> str:
-    """Return why a command isn't possible now, or "" if it is."""
-    try:
-        check(cluster, command, now_us)
-    except CommandError as error:
-        return str(error.args[0])
-    return ""
-
-
-def _why_useless(cluster: Cluster, command: AnyCommand) -> str:
-    """Return why an allowed command would have no effect now, or "" if there is no such reason."""
-    if isinstance(command, Propose) and command.retry_us is not None:
-        # A session remembers only its newest request.
-        # If the newer request arrived first, the cluster could confirm the older request without applying it.
-        client = cluster.clients.get(command.client)
-        if client is not None and any(it.retry_us is not None for it in client.outstanding):
-            return stored("this client is still waiting for an answer. Wait, or use another client")
-    if isinstance(command, TakeSnapshot):
-        owner = cluster.nodes[command.node]
-        if owner.last_applied <= (owner.log.snapshot_index if owner.snapshot is None else owner.snapshot.index):
-            return stored("{node} has applied no new entries, so it needs no snapshot", node=owner.name)
-    if not isinstance(command, TransferLeadership | ChangeMembers | LeaveJoint | KeepAlive | Watch):
-        return ""
-    node = cluster.nodes[command.node] if isinstance(command, Watch) and command.node else cluster.leader()
-    if node is None:
-        return stored("this command needs a leader, but there is none now")
-    if node.status is not UP and not (isinstance(command, Watch) and command.node):
-        return stored("this command needs a running leader, but leader {node} is paused", node=node.name)
-    if node.status is not UP:
-        return _NOT_RUNNING[node.status].format(node=node.name)
-    return _why_no_transfer(node, command.target) if isinstance(command, TransferLeadership) else ""
-
-
-def _why_no_transfer(leader: Node, target: str) -> str:
-    if target == leader.name:
-        return "" if leader.transfer_to else stored("{node} is already the leader", node=target)
-    if target == leader.transfer_to:
-        return stored("the transfer to {node} has already started", node=target)
-    if target in leader.config.outgoing and target not in leader.config.voters:
-        return stored(
-            "{node} is an old voter, and isn't in the new list of voters. Choose a node from the new list", node=target
-        )
-    if target not in leader.config.voters:
-        return stored("{node} isn't in the leader's list of voters", node=target)
-    return ""
-
-
-def _names(command: AnyCommand) -> list[str]:
-    names = [getattr(command, field, None) for field in ("node", "source", "target")]
-    for group in getattr(command, "groups", ()):
-        names.extend(group)
-    return [name for name in names if name is not None]
-
 
 def carry_out(simulation: Simulation, command: AnyCommand, now_us: int, *, scripted: bool) -> None:
-    """Record a command, and run it if it is possible."""
-    command = resolve(simulation.cluster, command)
-    node, refused = getattr(command, "node", None), refusal(simulation.cluster, command, now_us)
-    refused = refused or _why_useless(simulation.cluster, command)
-    node = node if node in simulation.cluster.nodes else None  # Perhaps no node matches a name such as `leader`.
+    """Record a command, and run it unless it is impossible or useless now."""
+    cluster = simulation.cluster
+    command = resolve(cluster, command)
+    refused = why_impossible(cluster, command, now_us) or why_useless(cluster, command)
+    node = getattr(command, "node", None)
+    if node not in cluster.nodes:  # Perhaps no node matches a name such as `leader`.
+        node = None
     cause = simulation.emit(CommandGiven(now_us, node, None, None, command, scripted, refused))
     if not refused:
         _HANDLERS[type(command)](simulation, command, now_us, cause)
@@ -323,10 +89,9 @@ def _read(simulation: Simulation, command: Read, now_us: int, cause: int) -> Non
 
 
 def _crash(simulation: Simulation, command: Crash, now_us: int, cause: int) -> None:
-    cluster = simulation.cluster
-    node = cluster.nodes[command.node]
+    node = simulation.cluster.nodes[command.node]
     was_paused = node.status is PAUSED
-    event = disk.crash(cluster, node, now_us, cause, simulation.chance, command.lose)
+    event = disk.crash(node, now_us, cause, simulation.chance, command.lose)
     simulation.emit(replace(event, never_ran=True) if command.never_ran and not node.current_term else event)
     if was_paused:
         simulation.reschedule()  # The messages that waited for the paused node are lost now.
@@ -405,9 +170,8 @@ def _duplicate(simulation: Simulation, command: DuplicateMessage, now_us: int, c
 
 
 def _set_timer(simulation: Simulation, command: SetTimer, now_us: int, cause: int) -> None:
-    step = simulation.step
-    step.enter(simulation.cluster.nodes[command.node], now_us, cause)
-    simulation.set_timer(step, command.timer, command.after_us, None, False)
+    simulation.step.enter(simulation.cluster.nodes[command.node], now_us, cause)
+    simulation.set_timer(command.timer, command.after_us, rule=None)
 
 
 def _set_parameters(simulation: Simulation, command: SetParameters, now_us: int, cause: int) -> None:
@@ -422,7 +186,7 @@ def _set_parameters(simulation: Simulation, command: SetParameters, now_us: int,
                 watch_quorum(step)
             if new.heartbeat_interval_us < old.heartbeat_interval_us:
                 # The timeouts can now be shorter than the old interval. So send the next heartbeat at once.
-                simulation.set_timer(step, "heartbeat", 0, None, False)
+                simulation.set_timer("heartbeat", 0, rule=None)
 
 
 def _transfer(simulation: Simulation, command: TransferLeadership, now_us: int, cause: int) -> None:
@@ -482,7 +246,7 @@ def _keep_alive(simulation: Simulation, command: KeepAlive, now_us: int, cause: 
 
 
 def _enter_leader(simulation: Simulation, now_us: int, cause: int) -> Step:
-    """Begin a step of the leader, and return it. `_why_useless` has checked that a leader is running."""
+    """Begin a step of the leader, and return it. `why_useless` has checked that a leader is running."""
     leader = simulation.cluster.leader()
     assert leader is not None
     simulation.step.enter(leader, now_us, cause)

@@ -35,7 +35,7 @@ if TYPE_CHECKING:
 ASSERTION: Final = tr("a rule's own assertion")
 """This name is for runs in which an `assert` in the engine fails. A broken rule can cause such a failure."""
 
-_RUN_AWAY_COSTS: Final = 20
+_ENDLESS_RUN_COSTS: Final = 20
 """A run that reaches MOST_EVENTS takes as long as this many normal runs.
 
 So the shrinker's budget is smaller for such runs.
@@ -52,7 +52,7 @@ def shrink_campaign(what: Campaign, *, budget: int, rules: Rules | None = None) 
     safety = Safety(rules)
     unsafe = safety(what.scenario)
     if unsafe is not None:
-        budget = max(1, budget // _RUN_AWAY_COSTS) if unsafe.what == RAN_AWAY else budget
+        budget = max(1, budget // _ENDLESS_RUN_COSTS) if unsafe.what == RAN_AWAY else budget
         return shrink(what.scenario, safety, budget=budget)
     for calm in what.calms:
         script = tuple(it for it in what.scenario.script if it.at_us <= calm.from_us)
@@ -73,7 +73,7 @@ class Safety:
         checker = Checker()
         simulation: Simulation | None = None
         try:
-            simulation = Simulation.begin(scenario, _nobody, checker=checker, rules=self._rules)
+            simulation = Simulation.begin(scenario, _ignore, checker=checker, rules=self._rules)
             run_until(simulation, scenario.end_us or 0, checker)
         except AssertionError as error:
             return Failure(ASSERTION, f"{ASSERTION}: {error}", simulation.cluster.now_us if simulation else 0)
@@ -85,7 +85,7 @@ class Safety:
         return None
 
 
-def _nobody(event: Event) -> None:
+def _ignore(event: Event) -> None:
     """Ignore an event."""
 
 
@@ -93,14 +93,14 @@ class Life:
     """A check that fails if the cluster doesn't work again within `calm_us` after the script's last command.
 
     Args:
-        origin: This is the original scenario. The check ignores a scenario with worse links, disks or clocks than
-            `origin`. It also ignores a scenario with other parameters or with new clients.
+        original: This is the original scenario. The check ignores a scenario with worse links, disks or clocks than
+            `original`. It also ignores a scenario with other parameters or with new clients.
         calm_us: The cluster has this much time to elect a leader and commit an entry.
     """
 
-    def __init__(self, origin: Scenario, calm_us: int, rules: Rules | None = None) -> None:
-        self._origin = origin
-        self._parameters = _in_the_end(origin)
+    def __init__(self, original: Scenario, calm_us: int, rules: Rules | None = None) -> None:
+        self._original = original
+        self._parameters = _final_parameters(original)
         self._calm_us = calm_us
         self._rules = rules
 
@@ -116,21 +116,21 @@ class Life:
 
     def _is_fair(self, scenario: Scenario) -> bool:
         """Return whether the scenario's settings are no harder for the cluster than those of the original."""
-        origin = self._origin
+        original = self._original
         return (
-            _in_the_end(scenario) == self._parameters
-            and all(load in origin.workloads for load in scenario.workloads)
-            and _is_no_worse(scenario.link, origin.link)
-            and all(ways in origin.links.values() for ways in scenario.links.values())
-            and set(scenario.clocks.values()) <= set(origin.clocks.values())
-            and all(disk in origin.disks.values() for disk in scenario.disks.values())
+            _final_parameters(scenario) == self._parameters
+            and all(load in original.workloads for load in scenario.workloads)
+            and _is_no_worse(scenario.link, original.link)
+            and all(ways in original.links.values() for ways in scenario.links.values())
+            and set(scenario.clocks.values()) <= set(original.clocks.values())
+            and all(disk in original.disks.values() for disk in scenario.disks.values())
         )
 
     def _play(self, scenario: Scenario, calm: Calm) -> Failure | None:
-        simulation = Simulation.begin(scenario, _nobody, rules=self._rules)
+        simulation = Simulation.begin(scenario, _ignore, rules=self._rules)
         if not run_until(simulation, calm.from_us):
             return None
-        majority = self._whole_majority(simulation.cluster, scenario.link)
+        majority = self._working_majority(simulation.cluster, scenario.link)
         calm = replace(calm, majority=majority)
         problems = run_calm(simulation, calm) if majority else []
         if not problems:
@@ -140,40 +140,40 @@ class Life:
             return None  # A missing commit proves nothing here: each client only reads, or always asks the same node.
         return Failure(what, problems[0], calm.to_us)
 
-    def _whole_majority(self, cluster: Cluster, link: LinkModel) -> tuple[str, ...]:
+    def _working_majority(self, cluster: Cluster, link: LinkModel) -> tuple[str, ...]:
         """Find a majority with good links, clocks and disks, and no link to other running nodes.
 
         Return () if there is none.
         """
         running = [name for name, node in cluster.nodes.items() if node.status is UP]
 
-        def joined(a: str, b: str) -> bool:
+        def is_linked(a: str, b: str) -> bool:
             return not cluster.is_cut(a, b) or not cluster.is_cut(b, a)
 
-        def whole(a: str, b: str) -> bool:
+        def is_good(a: str, b: str) -> bool:
             return a == b or (cluster.link(a, b).model == link and not cluster.is_cut(a, b))
 
         for name in running:
-            group = tuple(other for other in running if other == name or joined(name, other))
+            group = tuple(other for other in running if other == name or is_linked(name, other))
             if not all(is_quorum(cluster.nodes[member].config, group) for member in group):
                 continue
-            apart = not any(joined(a, b) for a in group for b in running if b not in group)
-            sound = all(self._is_sound(cluster.nodes[member]) for member in group)
-            return group if apart and sound and all(whole(a, b) for a in group for b in group) else ()
+            apart = not any(is_linked(a, b) for a in group for b in running if b not in group)
+            usual_speed = all(self._has_usual_speed(cluster.nodes[member]) for member in group)
+            return group if apart and usual_speed and all(is_good(a, b) for a in group for b in group) else ()
         return ()
 
-    def _is_sound(self, node: Node) -> bool:
+    def _has_usual_speed(self, node: Node) -> bool:
         """Return whether a node's clock and disk speed are normal, or as in the original scenario."""
         usual = self._parameters
         disks = (
             None,
             DiskModel(usual.disk_write_us, usual.disk_fsync_us, usual.disk_fsync_jitter_us),
-            *self._origin.disks.values(),
+            *self._original.disks.values(),
         )
-        return node.clock_rate_ppm in (1_000_000, *self._origin.clocks.values()) and node.disk_model in disks
+        return node.clock_rate_ppm in (1_000_000, *self._original.clocks.values()) and node.disk_model in disks
 
 
-def _in_the_end(scenario: Scenario) -> Parameters:
+def _final_parameters(scenario: Scenario) -> Parameters:
     """Return the parameters at the end of the script."""
     changes: dict[str, Any] = {}
     for it in scenario.script:
@@ -182,10 +182,10 @@ def _in_the_end(scenario: Scenario) -> Parameters:
     return replace(scenario.parameters, **changes)
 
 
-def _is_no_worse(link: LinkModel, origin: LinkModel) -> bool:
-    """Return whether `link` has only settings from `origin` or PLAIN_LINK, and no higher latency than `origin`."""
-    if link.latency_us > origin.latency_us:
+def _is_no_worse(link: LinkModel, original: LinkModel) -> bool:
+    """Return whether `link` has only settings from `original` or PLAIN_LINK, and no higher latency than `original`."""
+    if link.latency_us > original.latency_us:
         return False
     return all(
-        getattr(link, name) in (getattr(origin, name), getattr(PLAIN_LINK, name)) for name in link.__struct_fields__
+        getattr(link, name) in (getattr(original, name), getattr(PLAIN_LINK, name)) for name in link.__struct_fields__
     )

@@ -8,9 +8,10 @@ replace some methods of `RandomCampaign`.
 
 from __future__ import annotations
 
-from typing import Any
+from itertools import permutations
 
-from raftlab.core.chance import Chance
+from msgspec.structs import asdict
+
 from raftlab.core.commands import (
     AnyCommand,
     ChangeMembers,
@@ -31,42 +32,35 @@ from raftlab.core.commands import (
 from raftlab.core.model import LinkModel, Parameters, Scheduled, Workload
 from raftlab.core.scenario import Scenario
 from raftlab.sim.campaign import CALM_TIMEOUTS, Calm, Campaign
+from raftlab.sim.dice import Dice
 
+_FAULTS = (
+    "crash", "crash", "restart", "restart", "partition", "partition", "heal", "pause", "resume", "timer", "timer",
+    "cut_link", "slow_link", "transfer", "snapshot", "stall_disk", "slow_disk", "clock", "members", "members_or_crash",
+)  # fmt: skip
+"""The more frequent faults appear twice."""
+_TIMEOUTS_BETWEEN_PERIODS = 6
 _DISTRIBUTIONS = ("uniform", "uniform", "exponential", "normal", "pareto")
 
 
-class Dice:
-    """A source of random values that depend only on the seed."""
-
-    def __init__(self, seed: int) -> None:
-        self._chance = Chance(seed)
-        self._count = 0
-
-    def between(self, low: int, high: int) -> int:
-        self._count += 1
-        return self._chance.between(low, high, "campaign", "", self._count)
-
-    def one_in(self, n: int) -> bool:
-        return self.between(1, n) == 1
-
-    def pick(self, names: list[str] | tuple[str, ...]) -> str:
-        return names[self.between(0, len(names) - 1)]
-
-
 class RandomCampaign:
-    """A builder of one random campaign."""
+    """A builder of one random campaign.
+
+    Don't change the order in which the methods use `dice`. Otherwise each seed would give another campaign.
+    """
 
     def __init__(self, seed: int) -> None:
         self.seed = seed
         self.dice = dice = Dice(seed)
         self.nodes = [f"n{number}" for number in range(1, self.size() + 1)]
-        self.shortest = dice.between(100, 300) * 1000  # This is the shortest election timeout, in microseconds.
+        self.timeout_us = dice.between(100, 300) * 1000  # This is the shortest election timeout.
         self.changes_members = self.is_about_members()
         # A membership change can add the spare nodes.
         self.spares = ["n8", "n9"][: dice.between(0, 2)] if self.changes_members else []
         self.parameters = self.draw_parameters()
         self.link = self.draw_link()
         self.script: list[Scheduled] = []
+        self.now_us = 0  # The next commands of the script get this time.
         self.torn: list[str] = []  # The disks of these nodes lose saved entries.
 
     def size(self) -> int:
@@ -79,19 +73,30 @@ class RandomCampaign:
 
     def campaign(self) -> Campaign:
         """Return a campaign with one or two periods of faults. After them, the cluster gets time to work again."""
-        dice, now_us = self.dice, 0
-        for last in [False, True] if dice.one_in(3) else [True]:
-            now_us = self.chaos(now_us, dice.between(8, 40))
-            majority = self._settle(now_us, whole=self.changes_members or dice.one_in(2))
-            if not last:
-                now_us += 6 * self.parameters.election_timeout_max_us
-        end_us = now_us + CALM_TIMEOUTS * self.parameters.election_timeout_max_us
-        clocks, workloads = self.clocks(), self.workloads()
+        longest_timeout_us = self.parameters.election_timeout_max_us
+        if self.dice.one_in(3):
+            self._faults_and_repair()
+            self.now_us += _TIMEOUTS_BETWEEN_PERIODS * longest_timeout_us
+        majority = self._faults_and_repair()
+        calm = Calm(self.now_us, self.now_us + CALM_TIMEOUTS * longest_timeout_us, majority)
         scenario = Scenario(  # not translated
-            f"campaign-{self.seed}", f"Campaign {self.seed}", "", tuple(self.nodes), self.seed, self.parameters,
-            self.link, {}, tuple(self.script), workloads, end_us, clocks=clocks,
-        )  # fmt: skip
-        return Campaign(scenario, (Calm(now_us, end_us, majority),))
+            name=f"campaign-{self.seed}",
+            title=f"Campaign {self.seed}",
+            nodes=tuple(self.nodes),
+            seed=self.seed,
+            parameters=self.parameters,
+            link=self.link,
+            script=tuple(self.script),
+            clocks=self.clocks(),
+            workloads=self.workloads(),
+            end_us=calm.to_us,
+        )
+        return Campaign(scenario, (calm,))
+
+    def _faults_and_repair(self) -> tuple[str, ...]:
+        """Add one period of faults, and then repair at least a majority. Return the names of the repaired nodes."""
+        self.add_faults(self.dice.between(8, 40))
+        return self._repair(all_nodes=self.changes_members or self.dice.one_in(2))
 
     # -- settings ---------------------------------------------------------------------------------------
 
@@ -102,13 +107,13 @@ class RandomCampaign:
 
     def draw_parameters(self) -> Parameters:
         """Return parameters with which the cluster can work."""
-        dice, shortest = self.dice, self.shortest
+        dice, timeout_us = self.dice, self.timeout_us
         snapshots = dice.one_in(2)
         disk = dice.one_in(3)
         return Parameters(
-            election_timeout_min_us=shortest,
-            election_timeout_max_us=shortest * 2,
-            heartbeat_interval_us=shortest // dice.between(3, 5),
+            election_timeout_min_us=timeout_us,
+            election_timeout_max_us=timeout_us * 2,
+            heartbeat_interval_us=timeout_us // dice.between(3, 5),
             noop_on_election=dice.one_in(2),
             back_off="by_term" if dice.one_in(2) else "by_one",
             max_entries_per_message=dice.between(1, 16),
@@ -116,7 +121,7 @@ class RandomCampaign:
             pre_vote_heeds_leader=dice.one_in(2),
             check_quorum=self.changes_members or dice.one_in(2),
             max_inflight=dice.between(1, 8) if dice.one_in(2) else 0,
-            batch_delay_us=dice.between(1, shortest // 20) if dice.one_in(4) else 0,
+            batch_delay_us=dice.between(1, timeout_us // 20) if dice.one_in(4) else 0,
             separate_heartbeats=dice.one_in(3),
             membership="single" if dice.one_in(2) else "joint",
             auto_leave=True,
@@ -128,17 +133,17 @@ class RandomCampaign:
             snapshot_chunk=dice.between(20, 200) if dice.one_in(3) else 0,
             forward_proposals=dice.one_in(4),
             disk_write_us=dice.between(0, 50) if disk else 0,
-            disk_fsync_us=dice.between(1, shortest // 20) if disk else 0,
-            disk_fsync_jitter_us=dice.between(0, shortest // 20) if disk else 0,
+            disk_fsync_us=dice.between(1, timeout_us // 20) if disk else 0,
+            disk_fsync_jitter_us=dice.between(0, timeout_us // 20) if disk else 0,
         )
 
     def draw_link(self) -> LinkModel:
         """Return the settings that all links have at the start."""
         # The shortest timeout must be several round trips long, or no node can lead (§5.6).
-        dice, shortest = self.dice, self.shortest
+        dice, timeout_us = self.dice, self.timeout_us
         return LinkModel(
-            latency_us=shortest // dice.between(20, 60),
-            jitter_us=shortest // dice.between(20, 60),
+            latency_us=timeout_us // dice.between(20, 60),
+            jitter_us=timeout_us // dice.between(20, 60),
             loss_ppm=dice.between(0, 20_000),
             duplicate_ppm=dice.between(0, 100_000),
             reorder=dice.one_in(2),
@@ -166,122 +171,116 @@ class RandomCampaign:
         With some parameters, a follower needs one round trip for each missing entry. Commits may have to wait for this
         follower. So the clients must ask rarely, or the follower won't catch up before the run ends.
         """
-        dice, shortest = self.dice, self.shortest
+        dice, timeout_us = self.dice, self.timeout_us
         if self.parameters.back_off == "by_one" or self.parameters.max_entries_per_message < 8:
-            return dice.between(2 * shortest, 4 * shortest)
-        return dice.between(shortest // 4, shortest)
+            return dice.between(2 * timeout_us, 4 * timeout_us)
+        return dice.between(timeout_us // 4, timeout_us)
 
     # -- faults ----------------------------------------------------------------------------------
 
-    def give(self, now_us: int, *commands: AnyCommand) -> None:
-        """Add commands to the script. `now_us` must not be earlier than the script's last command."""
-        self.script += [Scheduled(now_us, command) for command in commands]
+    def give(self, *commands: AnyCommand) -> None:
+        """Add commands to the script, for the time `now_us`."""
+        self.script += [Scheduled(self.now_us, command) for command in commands]
 
-    def chaos(self, now_us: int, faults: int) -> int:
-        """Add `faults` random faults to the script, after `now_us`. Return a time shortly after the last fault."""
-        for _ in range(faults):
-            now_us += self.dice.between(0, 2 * self.shortest)
-            self.give(now_us, self.fault())
-        return now_us + self.dice.between(1, self.shortest)
+    def add_faults(self, count: int) -> None:
+        """Add random faults to the script, with a random wait before each fault and after the last one."""
+        for _ in range(count):
+            self.now_us += self.dice.between(0, 2 * self.timeout_us)
+            self.give(self.fault())
+        self.now_us += self.dice.between(1, self.timeout_us)
 
     def fault(self) -> AnyCommand:
-        """Return a random fault. We roll a number from 1 to 20, and the more frequent faults have two numbers."""
-        dice, nodes, shortest = self.dice, self.nodes, self.shortest
-        whom = "leader" if dice.one_in(2) else dice.pick(nodes)
+        """Return a random fault. A fault that doesn't fit this campaign becomes a membership change or a restart."""
+        dice, nodes, timeout_us, parameters = self.dice, self.nodes, self.timeout_us, self.parameters
+        victim = "leader" if dice.one_in(2) else dice.pick(nodes)
         other = dice.pick(nodes)
-        kind = dice.between(1, 20)
-        if kind <= 2:
-            return Crash(whom)
-        if kind <= 4:
-            return Restart(dice.pick(nodes))
-        if kind <= 6:
-            # Often put the leader in the minority, where it stores entries that it can't commit.
-            side = tuple(dict.fromkeys((whom, *(name for name in nodes if dice.one_in(3)))))
-            return Partition((side,)) if dice.one_in(3) else Partition((side, tuple(n for n in nodes if n not in side)))
-        if kind == 7:
-            return Heal()
-        if kind == 8:
-            return Pause(whom)
-        if kind == 9:
-            return Resume(dice.pick(nodes))
-        if kind <= 11:
-            return SetTimer(dice.pick(nodes), dice.between(0, shortest // 4))
-        if kind == 12 and whom != other:
-            return SetLink(whom, other, cut=True)
-        if kind == 13 and whom != other:
-            # With a long delay, a message can arrive after two elections.
-            return SetLink(
-                whom, other, latency_us=dice.between(1, 3 * shortest), loss_ppm=dice.between(0, 600_000), reorder=True
-            )
-        return self._manoeuvre(kind, whom, other)
+        match dice.pick(_FAULTS):
+            case "crash":
+                return Crash(victim)
+            case "restart":
+                return Restart(dice.pick(nodes))
+            case "partition":
+                # Often put the leader in the minority, where it stores entries that it can't commit.
+                side = tuple(dict.fromkeys((victim, *(name for name in nodes if dice.one_in(3)))))
+                rest = tuple(name for name in nodes if name not in side)
+                return Partition((side,) if dice.one_in(3) else (side, rest))
+            case "heal":
+                return Heal()
+            case "pause":
+                return Pause(victim)
+            case "resume":
+                return Resume(dice.pick(nodes))
+            case "timer":
+                return SetTimer(dice.pick(nodes), dice.between(0, timeout_us // 4))
+            case "cut_link" if victim != other:
+                return SetLink(victim, other, cut=True)
+            case "slow_link" if victim != other:
+                latency_us = dice.between(
+                    1, 3 * timeout_us
+                )  # With a long delay, a message can arrive after two elections.
+                return SetLink(victim, other, latency_us=latency_us, loss_ppm=dice.between(0, 600_000), reorder=True)
+            case "transfer":
+                return TransferLeadership(other)
+            case "snapshot":
+                return TakeSnapshot(other)
+            case "stall_disk" if parameters.disk_fsync_us:
+                return StallDisk(victim, dice.between(1, 3 * timeout_us))
+            case "slow_disk" if parameters.disk_fsync_us:
+                return SetDisk(other, 0, dice.between(0, timeout_us // 4), dice.between(0, timeout_us // 10))
+            case "clock" if parameters.read_mode != "lease":
+                return SetClock(other, 1_000_000 + dice.between(-200_000, 200_000))
+            case "members_or_crash" if not self.changes_members:
+                return Crash(victim)
+        return self._membership_change(other) if self.changes_members else Restart(other)
 
-    def _manoeuvre(self, kind: int, whom: str, other: str) -> AnyCommand:
-        """Return a random disk fault, clock fault, or operator's command such as a leadership transfer."""
-        dice, parameters = self.dice, self.parameters
-        if kind == 14:
-            return TransferLeadership(other)
-        if kind == 15:
-            return TakeSnapshot(other)
-        if kind == 16 and parameters.disk_fsync_us:
-            return StallDisk(whom, dice.between(1, 3 * self.shortest))
-        if kind == 17 and parameters.disk_fsync_us:
-            return SetDisk(other, 0, dice.between(0, self.shortest // 4), dice.between(0, self.shortest // 10))
-        if kind == 18 and parameters.read_mode != "lease":
-            return SetClock(other, 1_000_000 + dice.between(-200_000, 200_000))
-        if self.changes_members:
-            everybody = [*self.nodes, *self.spares]
-            voters = [name for name in everybody if not dice.one_in(3)] or [other]
-            learners = tuple(name for name in everybody if name not in voters and dice.one_in(3))
-            mode = dice.pick(("joint", "single"))
-            if mode == "single":
-                # The mode "single" allows only one voter to change. A random set would often change several voters.
-                voters = [name for name in self.nodes if name != other] or [other]
-                voters = [*self.nodes, *self.spares[:1]] if dice.one_in(2) else voters
-                learners = tuple(name for name in learners if name not in voters)
-            return ChangeMembers(tuple(voters), learners, mode)
-        return Crash(whom) if kind == 20 else Restart(other)
+    def _membership_change(self, node: str) -> ChangeMembers:
+        """Return a random membership change. In the mode "single", the change removes `node` or adds a spare node."""
+        dice, everybody = self.dice, [*self.nodes, *self.spares]
+        voters = [name for name in everybody if not dice.one_in(3)] or [node]
+        learners = tuple(name for name in everybody if name not in voters and dice.one_in(3))
+        mode = dice.pick(("joint", "single"))
+        if mode == "single":
+            # The mode "single" allows only one voter to change. A random set would often change several voters.
+            smaller = [name for name in self.nodes if name != node] or [node]
+            voters = [*self.nodes, *self.spares[:1]] if dice.one_in(2) else smaller
+            learners = tuple(name for name in learners if name not in voters)
+        return ChangeMembers(tuple(voters), learners, mode)
 
-    def _settle(self, now_us: int, *, whole: bool) -> tuple[str, ...]:
-        """Restart and connect a majority, or all nodes if `whole` is true. Return the names of these nodes.
+    def _repair(self, *, all_nodes: bool) -> tuple[str, ...]:
+        """Restart and connect a majority, or all nodes that can start. Return the names of these nodes.
 
         The other nodes crash or are cut off.
         """
         dice = self.dice
-        named = {name for it in self.script for name in getattr(it.command, "voters", ())}
-        named |= {name for it in self.script for name in getattr(it.command, "learners", ())}
-        everybody = [*self.nodes, *(name for name in self.spares if name in named)]
-        away = 0 if whole else dice.between(0, (len(everybody) - 1) // 2)
+        changes = [it.command for it in self.script if isinstance(it.command, ChangeMembers)]
+        added = {name for change in changes for name in (*change.voters, *change.learners)}
+        everybody = [*self.nodes, *(name for name in self.spares if name in added)]
+        away = 0 if all_nodes else dice.between(0, (len(everybody) - 1) // 2)
         # A node whose disk has lost saved entries refuses to start, so it can't be in the majority.
         away = max(away, len(self.torn))
         rest = list(everybody)
         for _ in range(len(everybody) - away):
             rest.remove(dice.pick([name for name in rest if name not in self.torn]))
         majority = tuple(name for name in everybody if name not in rest)
-        commands: list[AnyCommand] = [Heal()]
-        fields: dict[str, Any] = {name: getattr(self.link, name) for name in self.link.__struct_fields__}
-        for source in everybody:
-            for target in everybody:
-                if source != target:
-                    commands.append(SetLink(source, target, **fields))
+
+        self.give(Heal())
+        self.give(*[SetLink(source, target, **asdict(self.link)) for source, target in permutations(everybody, 2)])
         for name in majority:
-            commands += [Restart(name), Resume(name)]
-        commands += self._mend_machines()
-        if rest:
-            commands.append(Partition((majority, tuple(rest))) if dice.one_in(2) else Crash(rest[0]))
-            commands += [Crash(name) for name in rest[1:]] if isinstance(commands[-1], Crash) else []
-        self.give(now_us, *commands)
+            self.give(Restart(name), Resume(name))
+        self._repair_disks_and_clocks()
+        if rest and dice.one_in(2):
+            self.give(Partition((majority, tuple(rest))))
+        else:
+            self.give(*[Crash(name) for name in rest])
         return majority
 
-    def _mend_machines(self) -> list[AnyCommand]:
-        """Return commands that repair the disks and clocks that the faults have changed."""
-        commands: list[AnyCommand] = []
-        touched = {(type(it.command), getattr(it.command, "node", "")) for it in self.script}
-        it = self.parameters
-        for kind, name in sorted(touched, key=lambda pair: (pair[0].__name__, str(pair[1]))):
-            if kind is SetDisk:
-                commands.append(SetDisk(name, it.disk_write_us, it.disk_fsync_us, it.disk_fsync_jitter_us))
-            elif kind is StallDisk and name != "leader":
-                commands.append(StallDisk(name, 0))
-            elif kind is SetClock:
-                commands.append(SetClock(name, 1_000_000))
-        return commands
+    def _repair_disks_and_clocks(self) -> None:
+        """Undo what the faults have done to disks and clocks."""
+        faults, usual = [it.command for it in self.script], self.parameters
+        for name in sorted({it.node for it in faults if isinstance(it, SetClock)}):
+            self.give(SetClock(name, 1_000_000))
+        for name in sorted({it.node for it in faults if isinstance(it, SetDisk)}):
+            self.give(SetDisk(name, usual.disk_write_us, usual.disk_fsync_us, usual.disk_fsync_jitter_us))
+        # The alias `leader` can mean another node by now. Such a stall ends by itself.
+        for name in sorted({it.node for it in faults if isinstance(it, StallDisk)} - {"leader"}):
+            self.give(StallDisk(name, 0))

@@ -13,16 +13,18 @@ The search removes large chunks of commands first, and then smaller chunks. This
 
 from __future__ import annotations
 
-from collections.abc import Callable
-from typing import Any, Final
+from collections.abc import Callable, Mapping
+from typing import Final, TypeVar
 
 import msgspec
 from msgspec import NODEFAULT, Struct
 from msgspec.structs import fields, replace
 
-from raftlab.core.commands import AnyCommand, ChangeMembers
+from raftlab.core.commands import AnyCommand, ChangeMembers, Partition
 from raftlab.core.model import LinkModel, Parameters, Scheduled, Workload
-from raftlab.core.scenario import Scenario, is_alias, names_in
+from raftlab.core.scenario import Scenario, is_alias
+
+_Value = TypeVar("_Value")
 
 
 class Failure(Struct, frozen=True):
@@ -70,7 +72,7 @@ def shrink(scenario: Scenario, fails: Fails, *, budget: int) -> Shrunk:
             return Shrunk(before, search.tried, search.failure.what, search.failure.text)
 
 
-def without_strangers(scenario: Scenario) -> Scenario:
+def without_unknown_nodes(scenario: Scenario) -> Scenario:
     """Return the scenario without the commands for nodes that don't exist yet. Such commands do nothing.
 
     A scenario file can't contain such commands. A new node exists only after a membership change adds it. The returned
@@ -79,7 +81,7 @@ def without_strangers(scenario: Scenario) -> Scenario:
     known = set(scenario.nodes)
     script: list[Scheduled] = []
     for scheduled in sorted(scenario.script, key=lambda scheduled: scheduled.at_us):
-        if all(name in known or is_alias(name) for name in names_in(Scenario(nodes=(), script=(scheduled,)))):
+        if all(name in known or is_alias(name) for name in scheduled.command.needed_nodes()):
             script.append(scheduled)
             if isinstance(scheduled.command, ChangeMembers):
                 known.update(scheduled.command.voters, scheduled.command.learners)
@@ -94,7 +96,7 @@ class _Search:
         self._fails = fails
         self._budget = budget
         self._seen: set[bytes] = set()
-        scenario = without_strangers(scenario)
+        scenario = without_unknown_nodes(scenario)
         failure = fails(scenario)
         assert failure is not None, f"scenario {scenario.name!r} doesn't fail: there is nothing to shrink"
         self.failure = failure
@@ -102,7 +104,7 @@ class _Search:
 
     def keep(self, candidate: Scenario, *, sooner: bool = False) -> bool:
         """Make `candidate` the best scenario if it fails in the same way. With `sooner`, it must also fail earlier."""
-        candidate = without_strangers(candidate)
+        candidate = without_unknown_nodes(candidate)
         key = msgspec.msgpack.encode(candidate)
         if self.tried >= self._budget or candidate == self.best or key in self._seen:
             return False
@@ -149,54 +151,44 @@ def _fewer_nodes(search: _Search) -> None:
 def _without(scenario: Scenario, gone: str) -> Scenario:
     """Return the scenario without the node `gone` and its commands. Renumber names such as n1, n2, n3."""
     left = tuple(name for name in scenario.nodes if name != gone)
-    new = dict(zip(left, left, strict=True))
-    if scenario.nodes == _numbered(len(scenario.nodes)):
-        new = dict(zip(left, _numbered(len(left)), strict=True))
-    script = (Scheduled(it.at_us, command) for it in scenario.script if (command := _renamed(it.command, gone, new)))
-    workloads = (load for it in scenario.workloads if (load := _renamed(it, gone, new)))
-    changed: dict[str, Any] = {"script": tuple(script), "workloads": tuple(workloads)}
-    for name in scenario.__struct_fields__:
-        # A setting with one value for each node, such as `histories`, is a dictionary with node names as keys.
-        value = getattr(scenario, name)
-        if isinstance(value, dict):
-            changed[name] = _renamed_table(value, new)
-    smaller: Scenario = _renamed(replace(scenario, nodes=tuple(new.values()), **changed), gone, new)
-    return smaller
+    nodes = _numbered(len(left)) if scenario.nodes == _numbered(len(scenario.nodes)) else left
+    new_names = dict(zip(left, nodes, strict=True))
+
+    def renamed(table: Mapping[str, _Value]) -> dict[str, _Value]:
+        return {new_names[name]: value for name, value in table.items() if name in new_names}
+
+    commands = ((it.at_us, _command_without(it.command, gone)) for it in scenario.script)
+    workloads = (load for load in scenario.workloads if load.node != gone)
+    return replace(
+        scenario,
+        nodes=nodes,
+        learners=tuple(new_names.get(name, name) for name in scenario.learners if name != gone),
+        script=tuple(Scheduled(at_us, command.renamed(new_names)) for at_us, command in commands if command),
+        workloads=tuple(replace(load, node=load.node and new_names.get(load.node, load.node)) for load in workloads),
+        histories=renamed(scenario.histories),
+        clocks=renamed(scenario.clocks),
+        disks=renamed(scenario.disks),
+        links={name: renamed(ways) for name, ways in renamed(scenario.links).items()},
+    )
 
 
-def _renamed_table(table: dict[str, Any], new: dict[str, str]) -> dict[str, Any]:
-    """Rename the nodes in the keys of a dictionary, and of nested dictionaries. Drop keys that `new` lacks."""
-    return {
-        new[name]: _renamed_table(value, new) if isinstance(value, dict) else value
-        for name, value in table.items()
-        if name in new
-    }
+def _command_without(command: AnyCommand, gone: str) -> AnyCommand | None:
+    """Return the command without the node `gone`, or None if the command makes no sense without this node."""
+
+    def others(names: tuple[str, ...]) -> tuple[str, ...]:
+        return tuple(name for name in names if name != gone)
+
+    if isinstance(command, Partition):
+        groups = tuple(filter(None, map(others, command.groups)))
+        return Partition(groups) if groups else None
+    if isinstance(command, ChangeMembers):
+        voters = others(command.voters)
+        return replace(command, voters=voters, learners=others(command.learners)) if voters else None
+    return None if gone in command.needed_nodes() else command
 
 
 def _numbered(count: int) -> tuple[str, ...]:
     return tuple(f"n{number}" for number in range(1, count + 1))
-
-
-def _renamed(command: Any, gone: str, new: dict[str, str]) -> Any:
-    """Rename the nodes in a command, workload or scenario. Return None if the result would need the node `gone`."""
-    changed: dict[str, Any] = {}
-    for field in ("node", "source", "target"):
-        name = getattr(command, field, None)
-        if name == gone:
-            return None
-        if name in new:
-            changed[field] = new[name]
-    for field in ("voters", "learners"):
-        if hasattr(command, field):
-            changed[field] = tuple(new.get(name, name) for name in getattr(command, field) if name != gone)
-    if changed.get("voters") == ():
-        return None
-    if hasattr(command, "groups"):
-        groups = [tuple(new.get(name, name) for name in group if name != gone) for group in command.groups]
-        changed["groups"] = tuple(group for group in groups if group)
-        if not changed["groups"]:
-            return None
-    return replace(command, **changed)
 
 
 def _fewer_commands(search: _Search) -> None:
@@ -218,11 +210,11 @@ def _fewer_requests(search: _Search) -> None:
         search.keep(replace(search.best, workloads=loads[:place] + loads[place + 1 :]))
     for place in range(len(search.best.workloads)):
         for factor in (8, 2):
-            while search.keep(_with_load(search.best, place, search.best.workloads[place].every_us * factor)):
+            while search.keep(_with_pace(search.best, place, search.best.workloads[place].every_us * factor)):
                 pass
 
 
-def _with_load(scenario: Scenario, place: int, every_us: int) -> Scenario:
+def _with_pace(scenario: Scenario, place: int, every_us: int) -> Scenario:
     """Return the scenario with a new time between the requests of one client.
 
     This time doesn't grow beyond the length of the run. Otherwise the shrinker could make it longer for ever.
@@ -233,7 +225,7 @@ def _with_load(scenario: Scenario, place: int, every_us: int) -> Scenario:
     return replace(scenario, workloads=(*loads[:place], load, *loads[place + 1 :]))
 
 
-def _fewer_exceptions(search: _Search) -> None:
+def _fewer_special_settings(search: _Search) -> None:
     """Try to remove the special settings of single nodes and clients, such as a node's first log."""
     for field in fields(Scenario):
         table = getattr(search.best, field.name)
@@ -279,18 +271,19 @@ def _plainer_commands(search: _Search) -> None:
             command = search.best.script[place].command
             if field.default is not NODEFAULT and getattr(command, field.name) != field.default:
                 search.keep_command(place, replace(command, **{field.name: field.default}))
-        if place < len(search.best.script) and hasattr(search.best.script[place].command, "groups"):
+        if place < len(search.best.script) and isinstance(search.best.script[place].command, Partition):
             _smaller_groups(search, place)
         place += 1
 
 
 def _smaller_groups(search: _Search, place: int) -> None:
     """Try to remove whole groups from a partition, and then single nodes. A node without a group is cut off."""
-    for smaller in (_without_a_group, _without_a_member):
+    for smaller in (_without_a_group, _without_a_node):
         number = 0
         while place < len(search.best.script):
             command = search.best.script[place].command
-            groups = smaller(command.groups, number)  # type: ignore[attr-defined]
+            assert isinstance(command, Partition)
+            groups = smaller(command.groups, number)
             if groups is None:
                 break
             if not search.keep_command(place, replace(command, groups=groups)):
@@ -304,7 +297,7 @@ def _without_a_group(groups: Groups, number: int) -> Groups | None:
     return groups[:number] + groups[number + 1 :] if number < len(groups) and len(groups) > 1 else None
 
 
-def _without_a_member(groups: Groups, number: int) -> Groups | None:
+def _without_a_node(groups: Groups, number: int) -> Groups | None:
     """Return the groups without one node, counted across all groups. Return None if no such node can be left out."""
     members = [(at, name) for at, group in enumerate(groups) for name in group]
     if number >= len(members) or len(members) == 1:
@@ -358,7 +351,7 @@ def _rounded(scenario: Scenario, unit: int) -> Scenario:
 
 
 _PASSES: tuple[Callable[[_Search], None], ...] = (
-    _fewer_nodes, _fewer_commands, _fewer_requests, _fewer_exceptions, _plainer_settings, _fewer_nodes,
+    _fewer_nodes, _fewer_commands, _fewer_requests, _fewer_special_settings, _plainer_settings, _fewer_nodes,
     _plainer_commands, _less_waiting, _rounder_times,
 )  # fmt: skip
 """The simplifications run in this order. The first ones remove the most, so the later ones run faster."""

@@ -26,7 +26,7 @@ from raftlab.tui.debug import DebugScreen
 @pytest.fixture(autouse=True)
 def small_world(tmp_path, monkeypatch):
     monkeypatch.chdir(tmp_path)
-    monkeypatch.setattr("raftlab.sim.simulation.MOST_LIVE_EVENTS", 100, raising=False)
+    monkeypatch.setattr("raftlab.sim.event_limit.MOST_LIVE_EVENTS", 100)
 
 
 @pytest.mark.parametrize(

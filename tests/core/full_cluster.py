@@ -33,6 +33,7 @@ from raftlab.core.model import (
     Watch,
     Workload,
 )
+from raftlab.core.node_parts import Traffic
 
 NOW_US, POSITION = 5_000, 70
 OLD, NEW = Config(("n1", "n2")), Config(("n1", "n2", "n3"))
@@ -70,7 +71,10 @@ def full() -> Cluster:
     n1.clock_rate_ppm, n1.clock_set_us, n1.clock_us = 2_000_000, 1_000, 500
     n1.disk, n1.disk_model, n1.stalled_us = Disk(3, "n1", 4, Fsync(5_500, 65, 5, 3, "n1")), DiskModel(1, 2, 3), 100
     n1.fsyncs, n1.crashes, n1.started_us, n1.heard_us = 2, 1, 10, 20
-    n1.held, n1.sent = (Held("n2", REPLY, "grant_vote", False), Held("n3", REPLY, "vote", True)), {"n2": (4, 5_000, 30)}
+    n1.held, n1.sent = (
+        (Held("n2", REPLY, "grant_vote", False), Held("n3", REPLY, "vote", True)),
+        {"n2": Traffic(4, 5_000, 30)},
+    )
     cluster.nodes["n1"], cluster.nodes["n2"] = n1, n2
     return cluster
 

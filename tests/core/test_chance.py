@@ -14,12 +14,10 @@ def test_both_ends_of_a_range_are_drawn() -> None:
 def test_a_draw_depends_on_its_key_only() -> None:
     """A simulation that continues from the middle of a trace asks for draws in another order."""
     numbers = (0, 7, 8, 9, 1_000, 3)
-    chance = Chance(1)
+    stream = Chance(1).stream("timeout", "n1")
 
-    assert [chance.word("timeout", "n1", it) for it in numbers] == [
-        Chance(1).word("timeout", "n1", it) for it in numbers
-    ]
-    assert len({chance.word("timeout", "n1", it) for it in range(64)}) == 64
+    assert [stream.draw(it) for it in numbers] == [Chance(1).stream("timeout", "n1").draw(it) for it in numbers]
+    assert len({stream.draw(it) for it in range(64)}) == 64
 
 
 def test_draws_stay_the_same_for_ever() -> None:

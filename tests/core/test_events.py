@@ -41,6 +41,7 @@ from raftlab.core.model import (
     Watch,
     Workload,
 )
+from raftlab.core.node_parts import Traffic
 from tests.core.full_cluster import ASKED, LIMPS, LOAD, NEW, NOW_US, OLD, ONCE, POSITION, REPLY, SENT, full, parts
 from tests.view.samples import bare
 
@@ -232,11 +233,11 @@ CLIENTS = [
 TRANSPORT = [
     (
         event := at_n1(e.MessageSent, "n2", REPLY, 7_000, "deliver", 6_500),
-        {"flights": {7: SENT, POSITION: event}, "n1.sent": {"n2": (5, 7_000, 6_500)}},
+        {"flights": {7: SENT, POSITION: event}, "n1.sent": {"n2": Traffic(5, 7_000, 6_500)}},
     ),
     (
         event := at_n1(e.MessageSent, "n3", REPLY, 7_000),
-        {"flights": {7: SENT, POSITION: event}, "n1.sent": {"n2": (4, 5_000, 30), "n3": (1, 7_000, 0)}},
+        {"flights": {7: SENT, POSITION: event}, "n1.sent": {"n2": Traffic(4, 5_000, 30), "n3": Traffic(1, 7_000, 0)}},
     ),
     (event := at_n1(e.MessageSent, "n2", REPLY), {"flights": {7: SENT, POSITION: event}}),
     (event := e.MessageSent(NOW_US, "n9", None, None, "n2", REPLY, 7_000), {"flights": {7: SENT, POSITION: event}}),

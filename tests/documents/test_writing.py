@@ -48,7 +48,7 @@ from raftlab.documents.writing import write_scenario
 from raftlab.session import open_scenario
 from raftlab.session.opening import scenario_names
 from raftlab.sim.chaos import campaign
-from raftlab.sim.shrink import without_strangers
+from raftlab.sim.shrink import without_unknown_nodes
 
 
 def back(scenario: Scenario) -> Scenario:
@@ -58,7 +58,7 @@ def back(scenario: Scenario) -> Scenario:
 @settings(max_examples=40)
 @given(st.integers(0, 10**9))
 def test_a_random_campaign_comes_back(seed: int) -> None:
-    scenario = without_strangers(campaign(seed).scenario)
+    scenario = without_unknown_nodes(campaign(seed).scenario)
 
     assert back(scenario) == scenario
 

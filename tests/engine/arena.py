@@ -65,15 +65,19 @@ class Arena:
         self.cluster.fold([event])
         return self.cluster.position - 1
 
-    def send(self, step: Step, to: str, message: Message, rule: str) -> None:
-        self.sent.append(Sent(step.node.name, to, message))
+    def send(self, to: str, message: Message, rule: str) -> None:
+        self.sent.append(Sent(self.step.node.name, to, message))
 
-    def set_timer(self, step: Step, timer: str, after_us: int, rule: str, drawn: bool) -> None:
-        self.emit(TimerSet(step.now_us, step.node.name, step.cause, rule, timer, step.now_us + after_us, drawn))
+    def set_timer(self, timer: str, after_us: int, rule: str, drawn: bool = False) -> None:
+        self.emit(
+            TimerSet(
+                self.step.now_us, self.step.node.name, self.step.cause, rule, timer, self.step.now_us + after_us, drawn
+            )
+        )
 
-    def start_fsync(self, step: Step) -> None:
-        node = step.node
-        self.emit(FsyncStarted(*step.stamp, "persist", 0, node.log.last_index, node.current_term, node.voted_for))
+    def start_fsync(self) -> None:
+        node = self.step.node
+        self.emit(FsyncStarted(*self.step.stamp, "persist", 0, node.log.last_index, node.current_term, node.voted_for))
 
     # -- what tests do ---------------------------------------------------------------------------------------
 
@@ -131,7 +135,7 @@ class Arena:
 
     def crash(self, name: str) -> None:
         """A node's process ends; its disk keeps what is durable, and perhaps some of what isn't."""
-        self.emit(disk.crash(self.cluster, self[name], self.now_us, 0, self.step.chance, 0))
+        self.emit(disk.crash(self[name], self.now_us, 0, self.step.chance, 0))
 
     def restart(self, name: str) -> None:
         """A crashed node starts again from its disk."""

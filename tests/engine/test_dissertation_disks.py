@@ -106,7 +106,7 @@ def test_5_2_a_server_that_restarts_waits_for_a_leader_first(rules: Rules) -> No
 
 def _one_by_one(step: Any) -> None:
     if step.node.disk is not None and step.node.disk.index < step.node.log.last_index:
-        step.fsync(step)
+        step.start_fsync()
 
 
 @guards("persist", _one_by_one)

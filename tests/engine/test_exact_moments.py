@@ -9,7 +9,7 @@ from raftlab.core.messages import AppendEntriesReply, ReadIndex, RequestVote, Re
 from raftlab.core.model import FOLLOWER, Cluster, Parameters
 from raftlab.core.scenario import Scenario
 from raftlab.engine import Rules
-from raftlab.engine.leadership import promised_us
+from raftlab.engine.leadership import wait_before_vote_us
 from tests.engine.arena import Arena, append
 
 TIMEOUT_US = Parameters().election_timeout_min_us
@@ -104,4 +104,4 @@ def test_with_read_leases_a_heartbeat_after_a_restart_begins_a_new_wait() -> Non
     node = cluster.nodes["n1"]
     node.started_us, node.heard_us = 1000, 5000
 
-    assert promised_us(cluster, node, 5000) == cluster.parameters.election_timeout_min_us
+    assert wait_before_vote_us(cluster, node, 5000) == cluster.parameters.election_timeout_min_us

@@ -32,7 +32,8 @@ from raftlab.core.model import Cluster
 from raftlab.core.scenario import Scenario
 from raftlab.documents.scenario import read_scenario
 from raftlab.sim import Simulation
-from raftlab.sim.commands import _HANDLERS, refusal, resolve
+from raftlab.sim.command_checks import resolve, why_impossible
+from raftlab.sim.commands import _HANDLERS
 from raftlab.view.describe import describe
 from tests.scenarios.run import Run
 
@@ -237,8 +238,13 @@ def test_which_command_is_possible_in_which_status(
 ) -> None:
     it = cluster()
 
-    assert [not refusal(it, command(name)) for name in ("n2", "n3", "n4", "n6")] == [running, paused, crashed, removed]
-    assert refusal(it, command("n9"))
+    assert [not why_impossible(it, command(name)) for name in ("n2", "n3", "n4", "n6")] == [
+        running,
+        paused,
+        crashed,
+        removed,
+    ]
+    assert why_impossible(it, command("n9"))
 
 
 @pytest.mark.parametrize(
@@ -263,16 +269,19 @@ def test_which_command_is_possible_in_which_status(
 def test_how_far_a_command_can_go(possible: AnyCommand, impossible: AnyCommand) -> None:
     it = cluster()
 
-    assert not refusal(it, possible)
-    assert refusal(it, impossible)
+    assert not why_impossible(it, possible)
+    assert why_impossible(it, impossible)
 
 
 def test_only_a_message_on_its_way_can_be_dropped_or_doubled() -> None:
     it = cluster()
     flight = next(iter(it.flights))
 
-    assert [not refusal(it, DropMessage(flight)), not refusal(it, DuplicateMessage(flight))] == [True, True]
-    assert [not refusal(it, DropMessage(0)), not refusal(it, DuplicateMessage(0))] == [False, False]
+    assert [not why_impossible(it, DropMessage(flight)), not why_impossible(it, DuplicateMessage(flight))] == [
+        True,
+        True,
+    ]
+    assert [not why_impossible(it, DropMessage(0)), not why_impossible(it, DuplicateMessage(0))] == [False, False]
 
 
 @pytest.mark.parametrize(
@@ -298,7 +307,7 @@ def test_without_a_leader_every_running_node_is_a_follower() -> None:
     it = play("nodes: 3\nuntil: 1ms").cluster
 
     assert resolve(it, Crash("follower-3")) == Crash("n3")
-    assert refusal(it, resolve(it, Crash("leader")))
+    assert why_impossible(it, resolve(it, Crash("leader")))
 
 
 def test_a_persons_command_comes_after_all_that_is_due_before_it() -> None:
@@ -464,8 +473,8 @@ def test_a_role_that_no_node_has_is_not_called_an_unknown_node(command: str, rea
 def test_a_read_needs_a_key_that_a_command_can_write(key: str) -> None:
     cluster = Simulation.begin(Scenario("read", nodes=("n1",)), lambda event: None).cluster
 
-    assert "is not a valid key" in refusal(cluster, Read(key))
-    assert not refusal(cluster, Read("/shop/a-1"))
+    assert "is not a valid key" in why_impossible(cluster, Read(key))
+    assert not why_impossible(cluster, Read("/shop/a-1"))
 
 
 def test_an_alias_does_not_allow_a_link_from_a_node_to_itself() -> None:

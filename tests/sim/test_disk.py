@@ -22,7 +22,7 @@ def test_no_crash_takes_back_what_a_snapshot_holds(seed: int) -> None:
     node.commit_index = node.last_applied = 10
     SnapshotTaken(1, "n1", None, None, 10, 2, node.config, 8, 2).evolve(cluster)
 
-    crash(cluster, node, 2, 0, Chance(seed), 0).evolve(cluster)
+    crash(node, 2, 0, Chance(seed), 0).evolve(cluster)
 
     assert node.log.last_index >= 10
     assert node.current_term == 2
@@ -47,7 +47,7 @@ def test_a_crash_leaves_no_entry_from_a_term_that_is_not_on_disk(seed: int) -> N
     node.log.extend(tuple(Entry(index, 1 if index < 4 else 2) for index in range(1, 9)))
     node.disk = Disk(1, None, 3)
 
-    crash(cluster, node, 2, 0, Chance(seed), 0).evolve(cluster)
+    crash(node, 2, 0, Chance(seed), 0).evolve(cluster)
 
     assert (node.current_term, node.log.last_index) == (1, 3)
 
@@ -60,7 +60,7 @@ def test_a_crash_can_leave_entries_that_no_fsync_has_reached() -> None:
         node.current_term = 1
         node.log.extend(tuple(Entry(index, 1) for index in range(1, 6)))
         node.disk = Disk(1, None, 3)
-        crash(cluster, node, 2, 0, Chance(seed), 0).evolve(cluster)
+        crash(node, 2, 0, Chance(seed), 0).evolve(cluster)
         left.add(node.log.last_index)
 
     assert left == {3, 4, 5}
@@ -80,7 +80,7 @@ def test_a_vote_is_left_only_in_the_term_that_the_snapshot_has_saved(
     SnapshotTaken(1, "n1", None, None, 1, 2, node.config, 1, 2).evolve(cluster)
     node.current_term, node.voted_for, node.disk = term, "n2", Disk(saved_term, "n3", 0)
 
-    crash(cluster, node, 2, 0, Chance(1), 0).evolve(cluster)
+    crash(node, 2, 0, Chance(1), 0).evolve(cluster)
 
     assert (node.current_term, node.voted_for) == left
 
@@ -98,7 +98,7 @@ def test_a_torn_disk_loses_entries_from_the_last_saved_one(saved: int, snapshot:
         SnapshotTaken(1, "n1", None, None, snapshot, 1, node.config, snapshot, 1).evolve(cluster)
     node.current_term, node.disk = 1, Disk(1, None, saved)
 
-    crash(cluster, node, 2, 0, Chance(1), lose).evolve(cluster)
+    crash(node, 2, 0, Chance(1), lose).evolve(cluster)
 
     assert node.log.last_index == left
 
@@ -110,6 +110,6 @@ def test_a_node_forgets_a_configuration_only_with_its_entry(lose: int, voters: t
     node.log.extend((Entry(1, 1), Entry(2, 1, "config", "n1,n2"), Entry(3, 1)))
     node.current_term, node.config, node.config_index = 1, Config(("n1", "n2")), 2
 
-    crash(cluster, node, 2, 0, Chance(1), lose).evolve(cluster)
+    crash(node, 2, 0, Chance(1), lose).evolve(cluster)
 
     assert (node.config.voters, node.config_index) == (voters, index)

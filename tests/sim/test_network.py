@@ -2,45 +2,52 @@
 
 from __future__ import annotations
 
+from unittest.mock import Mock
+
 import pytest
 
 from raftlab.core.chance import Chance
-from raftlab.core.messages import AppendEntries, Heartbeat, InstallSnapshot
+from raftlab.core.events import MessageSent
+from raftlab.core.messages import AppendEntries, Heartbeat, InstallSnapshot, Message
 from raftlab.core.model import Cluster, Entry, LinkModel
-from raftlab.sim.network import HEADER_BYTES, Drawer, Network
+from raftlab.core.node_parts import NO_TRAFFIC, Traffic
+from raftlab.sim.network import HEADER_BYTES, Network
 
 MESSAGE = Heartbeat(1)
 
 
-def link(model: LinkModel) -> Drawer:
+def deliver(model: LinkModel, message: Message = MESSAGE, before: Traffic = NO_TRAFFIC) -> MessageSent:
     cluster = Cluster()
     cluster.link_model = model
-    return Network(cluster, Chance(1)).drawer("n1", "n2")
+    cluster.nodes["n1"].sent["n2"] = before
+    step = Mock(node=cluster.nodes["n1"], now_us=0)
+    sent, _ = Network(cluster, Chance(1)).send(step, "n2", message, "replicate")
+    return sent
 
 
 @pytest.mark.parametrize("loss_ppm", [0, 1])
 def test_a_message_waits_until_the_one_before_it_is_sent(loss_ppm: int) -> None:
-    draw = link(LinkModel(latency_us=10, jitter_us=0, loss_ppm=loss_ppm, bandwidth=1_000))
+    model = LinkModel(latency_us=10, jitter_us=0, loss_ppm=loss_ppm, bandwidth=1_000)
     send_us = HEADER_BYTES * 1_000
 
-    first = draw(None, 0, MESSAGE)
-    second = draw((1, first[0], first[3]), 0, MESSAGE)
+    first = deliver(model, MESSAGE)
+    second = deliver(model, MESSAGE, Traffic(1, first.due_us, first.free_us))
 
-    assert (first[0], second[0]) == (send_us + 10, 2 * send_us + 10)
+    assert (first.due_us, second.due_us) == (send_us + 10, 2 * send_us + 10)
 
 
 def test_a_message_takes_as_long_as_what_it_carries() -> None:
-    draw = link(LinkModel(latency_us=0, jitter_us=0, bandwidth=1_000_000))
+    model = LinkModel(latency_us=0, jitter_us=0, bandwidth=1_000_000)
 
-    chunk = draw(None, 0, InstallSnapshot(1, 5, 1, 0, "x" * 500))
-    entries = draw(None, 0, AppendEntries(1, 0, 0, (Entry(1, 1, text="x=1"), Entry(2, 1, text="x=22"))))
+    chunk = deliver(model, InstallSnapshot(1, 5, 1, 0, "x" * 500))
+    entries = deliver(model, AppendEntries(1, 0, 0, (Entry(1, 1, text="x=1"), Entry(2, 1, text="x=22"))))
 
-    assert (chunk[0], entries[0]) == (HEADER_BYTES + 500, HEADER_BYTES + 16 + 3 + 16 + 4)
+    assert (chunk.due_us, entries.due_us) == (HEADER_BYTES + 500, HEADER_BYTES + 16 + 3 + 16 + 4)
 
 
 @pytest.mark.parametrize("jitter_us", [0, 5])
 def test_a_message_overtakes_another_only_where_the_link_reorders(jitter_us: int) -> None:
-    late = (1, 1_000, 0)
+    late = Traffic(1, 1_000, 0)
 
-    assert link(LinkModel(latency_us=10, jitter_us=jitter_us))(late, 0, MESSAGE)[0] == 1_000
-    assert link(LinkModel(latency_us=10, jitter_us=jitter_us, reorder=True))(late, 0, MESSAGE)[0] <= 15
+    assert deliver(LinkModel(latency_us=10, jitter_us=jitter_us), MESSAGE, late).due_us == 1_000
+    assert deliver(LinkModel(latency_us=10, jitter_us=jitter_us, reorder=True), MESSAGE, late).due_us <= 15

@@ -31,7 +31,7 @@ from raftlab.engine import Rules
 from raftlab.sim.campaign import NO_COMMIT, NO_LEADER, play
 from raftlab.sim.chaos import campaign
 from raftlab.sim.failing import ASSERTION, Life, Safety, shrink_campaign
-from raftlab.sim.shrink import PLAIN_LINK, Failure, Shrunk, shrink, without_strangers
+from raftlab.sim.shrink import PLAIN_LINK, Failure, Shrunk, shrink, without_unknown_nodes
 
 
 def always(*args: Any) -> bool:
@@ -116,7 +116,7 @@ def test_what_names_a_node_that_is_not_there_goes() -> None:
     script = (Crash("n4"), Crash("leader"), change, Crash("n4"), Crash("n3"), Partition((("n1",), ("n9",))))
     scenario = Scenario(nodes=("n1", "n2"), script=tuple(Scheduled(at_us, it) for at_us, it in enumerate(script)))
 
-    left = [scheduled.command for scheduled in without_strangers(scenario).script]
+    left = [scheduled.command for scheduled in without_unknown_nodes(scenario).script]
 
     assert left == [Crash("leader"), change, Crash("n4")]
 
@@ -136,7 +136,7 @@ def test_no_candidate_names_a_node_that_is_not_there() -> None:
 
     assert [it.command for it in small.script] in ([ChangeMembers(("n1", "n4")), Crash("n4")],
                                                    [ChangeMembers(("n4",)), Crash("n4")])  # fmt: skip
-    assert all(without_strangers(one) == one for one in asked)
+    assert all(without_unknown_nodes(one) == one for one in asked)
     assert all(it.command.voters for one in asked for it in one.script if isinstance(it.command, ChangeMembers))
 
 

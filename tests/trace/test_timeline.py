@@ -484,8 +484,8 @@ def test_an_event_that_lacks_its_node_is_refused() -> None:
 
 
 def test_a_trace_whose_timer_takes_no_time_stops_when_it_continues(path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr("raftlab.sim.simulation._CHECK_EVERY", 2000)
-    monkeypatch.setattr("raftlab.sim.simulation.MOST_LIVE_EVENTS", 20_000)
+    monkeypatch.setattr("raftlab.sim.event_limit._CHECK_EVERY", 2000)
+    monkeypatch.setattr("raftlab.sim.event_limit.MOST_LIVE_EVENTS", 20_000)
     path.write_text(re.sub(r'"heartbeat_interval_us":\d+', '"heartbeat_interval_us":0', path.read_text()))
     lane = Lane.forked(opened(path), 0, "")
 

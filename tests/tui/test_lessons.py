@@ -11,7 +11,7 @@ from raftlab.core.commands import AnyCommand, Crash, Heal, Partition, Propose, R
 from raftlab.session.actions import present
 from raftlab.session.changes import link_changes
 from raftlab.session.lesson_play import LessonPlay
-from raftlab.sim.commands import resolve
+from raftlab.sim.command_checks import resolve
 from raftlab.tui.learn import LearnScreen
 from raftlab.tui.scene_view import SceneView
 from raftlab.tui.starting import learn_screen

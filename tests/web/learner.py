@@ -9,7 +9,7 @@ from msgspec.structs import replace
 
 from raftlab.core import commands as c
 from raftlab.session.changes import link_changes, parameter_text
-from raftlab.sim.commands import resolve
+from raftlab.sim.command_checks import resolve
 from raftlab.tutor.goals import WatchedGoal
 from raftlab.tutor.lesson import Answer, Give, Move, Until
 from raftlab.tutor.library import lesson_names

@@ -7,6 +7,7 @@ from typing import Literal
 from raftlab.core.events.base import NOISE, STEP, Event, name_of
 from raftlab.core.log import UNKNOWN
 from raftlab.core.model import Client, Cluster, PendingRead, Request, Watch
+from raftlab.core.node_parts import CONFIRMED
 
 
 class ClientAsked(Event, frozen=True, gc=False):
@@ -240,7 +241,7 @@ class ReadConfirmed(Event, frozen=True, gc=False):
         node = cluster.nodes[self.node]
         read = node.reads.get(self.context)
         if read is not None:
-            confirmed = PendingRead(read.key, read.client, read.sequence, self.read_index, -1, read.origin)
+            confirmed = PendingRead(read.key, read.client, read.sequence, self.read_index, CONFIRMED, read.origin)
             node.reads = {**node.reads, self.context: confirmed}
 
 

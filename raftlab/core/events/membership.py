@@ -7,6 +7,7 @@ from msgspec import field
 from raftlab.core.events.base import STEP, TURN, Event
 from raftlab.core.log import UNKNOWN
 from raftlab.core.model import CatchUp, Cluster, Config
+from raftlab.core.node_parts import Round
 
 
 class ConfigChanged(Event, frozen=True, gc=False):
@@ -80,7 +81,7 @@ class CatchUpStarted(Event, frozen=True, gc=False):
 
     def evolve(self, cluster: Cluster) -> None:
         node = cluster.nodes[self.node]
-        node.catch_up = CatchUp(self.target, dict.fromkeys(self.new_nodes, (1, self.up_to, self.at_us)))
+        node.catch_up = CatchUp(self.target, dict.fromkeys(self.new_nodes, Round(1, self.up_to, self.at_us)))
 
 
 class CatchUpRound(Event, frozen=True, gc=False):
@@ -100,7 +101,7 @@ class CatchUpRound(Event, frozen=True, gc=False):
     def evolve(self, cluster: Cluster) -> None:
         node = cluster.nodes[self.node]
         assert node.catch_up is not None
-        rounds = {**node.catch_up.rounds, self.new_node: (self.round, self.up_to, self.at_us)}
+        rounds = {**node.catch_up.rounds, self.new_node: Round(self.round, self.up_to, self.at_us)}
         node.catch_up = CatchUp(node.catch_up.target, rounds)
 
 

@@ -5,6 +5,7 @@ from __future__ import annotations
 from raftlab.core.events.base import DETAIL, NOISE, Event
 from raftlab.core.messages import AnyMessage
 from raftlab.core.model import Cluster, Timer
+from raftlab.core.node_parts import NO_TRAFFIC, Traffic
 
 
 class MessageSent(Event, frozen=True, gc=False):
@@ -27,8 +28,8 @@ class MessageSent(Event, frozen=True, gc=False):
         cluster.flights[cluster.position] = self
         sender = cluster.nodes.get(self.node)  # type: ignore[arg-type]
         if sender is not None and self.due_us is not None:
-            carried = sender.sent.get(self.to)
-            sender.sent[self.to] = (1 if carried is None else carried[0] + 1, self.due_us, self.free_us)
+            before = sender.sent.get(self.to, NO_TRAFFIC)
+            sender.sent[self.to] = Traffic(before.messages + 1, self.due_us, self.free_us)
 
 
 class MessageDuplicated(Event, frozen=True, gc=False):

@@ -55,7 +55,7 @@ def refuse_as_no_voter(step: Step, candidate: str, request: RequestVote) -> None
         election.grant_vote(step, candidate, request)
         return
     step.emit(VoteRefused(*step.stamp, "grant_vote", candidate, "learner", node.current_term))
-    step.promise(candidate, RequestVoteReply(node.current_term, granted=False), "grant_vote")
+    step.send_when_saved(candidate, RequestVoteReply(node.current_term, granted=False), "grant_vote")
 
 
 LIVENESS: Variants = {

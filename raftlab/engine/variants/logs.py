@@ -4,7 +4,8 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from raftlab.core.events import CommitAdvanced
+from msgspec.structs import replace
+
 from raftlab.engine import progress, replication
 from raftlab.engine.rules import Variants
 
@@ -38,12 +39,9 @@ def replace_tail(step: Step, entries: tuple[Entry, ...]) -> None:
     replication.store_entries(step, entries)
 
 
-def follow_commit_to_the_end(step: Step, message: AppendEntries, equal_up_to: int) -> None:
+def follow_commit_to_the_end(step: Step, message: AppendEntries, last_new_index: int) -> None:
     """Wrong: a follower also commits entries after the message's last entry. The leader might lack those entries."""
-    index = min(message.leader_commit, step.node.log.last_index)
-    if index > step.node.commit_index:
-        step.because(step.emit(CommitAdvanced(*step.stamp, "follow_commit", index)))
-        step.rules.apply_committed(step)
+    replication.commit_up_to(step, min(message.leader_commit, step.node.log.last_index))
 
 
 def beat_before_entries(step: Step, peer: str, rule: str) -> None:
@@ -64,7 +62,7 @@ def refuse_and_commit(step: Step, leader: str, message: AppendEntries) -> None:
     replication.refuse_entries(step, leader, message)
 
 
-def acknowledge_all(step: Step, leader: str, message: AppendEntries, equal_up_to: int) -> None:
+def acknowledge_all(step: Step, leader: str, message: AppendEntries, last_new_index: int) -> None:
     """Wrong: a follower confirms its whole log, even the entries after the message's last entry."""
     replication.acknowledge(step, leader, message, step.node.log.last_index)
 
@@ -90,9 +88,8 @@ def _believe_hint(step: Step, peer: str, reply: AppendEntriesReply) -> bool:
     old = node.progress[peer]
     match = min(reply.conflict_index - 1, node.log.last_index)
     if match > old.match_index and old.state != "snapshot":
-        following = max(old.next_index, match + 1)
-        it = (match, following, old.sent_index, old.state, old.inflight)
-        step.because(progress.set_progress(step, "record_progress", peer, *it))
+        new = replace(old, match_index=match, next_index=max(old.next_index, match + 1))
+        step.because(progress.set_progress(step, "record_progress", peer, new))
         step.rules.advance_commit(step)
     return peer in node.progress
 

@@ -58,7 +58,7 @@ def _why_waiting(nodes: dict[str, Node], name: str, context: str, events: list[e
     node, read = nodes[name], nodes[name].reads[context]
     if node.role is LEADER:
         return _why_leader_waits(node)
-    if read.since_us == -1:  # The leader has confirmed the read.
+    if read.is_confirmed:
         return tr(
             "{name} doesn't know yet that entry {index} is committed. Send a command to the leader.",
             name=name,
