@@ -25,7 +25,7 @@ def command(traces: tuple[str, ...], position: int, kind: str | None, form: str)
     """
     from raftlab.cli.events import document, line
     from raftlab.session.time_of_day import known_events
-    from raftlab.trace.why import MOST, explain
+    from raftlab.trace.why import explain, has_more_reasons
     from raftlab.view.describe import section
 
     timeline = open_to_read(traces, kind, form).timeline
@@ -35,12 +35,12 @@ def command(traces: tuple[str, ...], position: int, kind: str | None, form: str)
     if form == "json":
         print_json([document(timeline, reason.position) for reason in chain])
         return
-    if len(chain) == MOST:
+    if has_more_reasons(timeline, position):
         say(
             tr(
-                "(You see the last {most} events of the chain. For earlier events, use --event {position}.)",
-                most=MOST,
-                position=chain[0].position,
+                "(The chain has more than {most} events, so you see only the most direct causes. "
+                "To see the causes of one of these events, use --event with its number.)",
+                most=len(chain),
             )
         )
     for reason in chain:

@@ -2,17 +2,20 @@
 
 The checker writes a sentence such as "n1 and n2 have both been the leader of term 3". This module finds the
 earlier events that the sentence is about.
+
+This could be better, because it reads the term and the index from the English sentence. A trace stores nothing else.
 """
 
 from __future__ import annotations
 
 import re
+from itertools import islice
 from typing import TYPE_CHECKING, Final
 
 from raftlab.core import events as e
 from raftlab.language import tr
+from raftlab.trace.looking_back import Reason
 from raftlab.trace.silence_reasons import mentions
-from raftlab.trace.why import Reason
 
 if TYPE_CHECKING:
     from raftlab.trace.looking_back import Past
@@ -23,6 +26,7 @@ _KINDS: Final[dict[str, tuple[type[e.Event], ...]]] = {
     "Candidate Term": (e.BecameCandidate,),
     "Election Quorum": (e.VoteCounted,),
 }
+_MOST_FOR_A_NODE: Final = 4
 _STORING: Final = (e.EntryAppended, e.EntriesAppended, e.CommitAdvanced, e.EntryApplied, e.LogTruncated)
 
 
@@ -32,7 +36,9 @@ def broken(past: Past, event: e.InvariantBroken) -> list[Reason]:
     Use the checker's proof. Without a proof, use the nodes that the checker's sentence names.
     """
     if event.proofs:
-        return [Reason(at, tr("at this point: {text}", text=text.rstrip(".。")), True) for at, text in event.proofs]
+        return [
+            Reason(at, tr("at this point: {text}", text=text.rstrip(".。")), ends=True) for at, text in event.proofs
+        ]
     named = [name for name in past.timeline.header.nodes if mentions(event.text, name)]
     terms = [int(number) for number in re.findall(r"\bterm (\d+)", event.text)]
     indices = [int(number) for number in re.findall(r"\bentry (\d+)", event.text)]
@@ -47,12 +53,10 @@ def broken(past: Past, event: e.InvariantBroken) -> list[Reason]:
 
 
 def _of_terms(past: Past, name: str, kinds: tuple[type[e.Event], ...], terms: list[int]) -> list[Reason]:
-    """Find the last four events of the node `name` that have one of these `kinds` and one of these `terms`."""
+    """Find the last events of the node `name` that have one of these `kinds` and one of these `terms`."""
     meant = (position for position, it in past.back(*kinds, node=name) if getattr(it, "term", None) in terms)
-    return [
-        Reason(position, tr("this event is part of the problem"), True)
-        for position, _ in zip(meant, range(4), strict=False)
-    ]
+    words = tr("this event is part of the problem")
+    return [Reason(position, words, ends=True) for position in islice(meant, _MOST_FOR_A_NODE)]
 
 
 def _of_entry(past: Past, name: str, index: int) -> list[Reason]:
@@ -66,7 +70,7 @@ def _of_entry(past: Past, name: str, index: int) -> list[Reason]:
                 words = tr("{name} treats entry {index} as committed, too", index=index, name=name)
             else:
                 words = tr("this event is about entry {index} on {name}", index=index, name=name)
-            found.append(Reason(position, words, True))
+            found.append(Reason(position, words, ends=True))
     return found
 
 

@@ -1,4 +1,4 @@
-"""Find the latest events of some kinds before a position in a trace.
+"""Find the latest events of some kinds before a position in a trace, as reasons for the event at this position.
 
 A search checks at most 3,000 events of these kinds, because an older event rarely explains anything.
 """
@@ -9,6 +9,8 @@ from bisect import bisect_left
 from heapq import merge
 from typing import TYPE_CHECKING, Any, Final
 
+from msgspec import Struct
+
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterator
 
@@ -16,6 +18,23 @@ if TYPE_CHECKING:
     from raftlab.trace.timeline import Timeline
 
 _CANDIDATES: Final = 3000
+
+
+class Reason(Struct, frozen=True, gc=False):
+    """A reason is an event that led to another event.
+
+    `words` says how the two events are related. `words` is empty if this event is simply the `cause` of the other. If
+    `ends` is True, the search doesn't look for earlier reasons.
+    """
+
+    position: int
+    words: str = ""
+    ends: bool = False
+
+
+def if_found(position: int | None, words: str, *, ends: bool = True) -> list[Reason]:
+    """Return a list with one reason, or [] if the search for its event has given None."""
+    return [] if position is None else [Reason(position, words, ends)]
 
 
 class Past:

@@ -1,7 +1,7 @@
 """Find the direct reasons for an event: its cause, and the earlier events that shaped its node's state.
 
-Some events depend not only on their cause, but also on the node's state. `_MORE` has a function for each such kind of
-event. These functions give only reasons that the trace shows.
+Some events depend not only on their cause, but also on the node's state. `_STATE_REASONS` has a function for each such
+kind of event. These functions give only reasons that the trace shows.
 """
 
 from __future__ import annotations
@@ -15,9 +15,8 @@ from raftlab.core.log import UNKNOWN
 from raftlab.core.model import LEADER
 from raftlab.language import tr
 from raftlab.trace.broken_reasons import broken
-from raftlab.trace.looking_back import Past
+from raftlab.trace.looking_back import Past, Reason, if_found
 from raftlab.trace.silence_reasons import from_leader, heard_nobody, quorum_lost, stopped_message
-from raftlab.trace.why import Reason, if_found
 
 if TYPE_CHECKING:
     from collections.abc import Callable
@@ -27,7 +26,7 @@ if TYPE_CHECKING:
 
 _REPEATING_TIMERS = ("heartbeat", "quorum", "batch", "lease")
 """A leader sets each of these timers again whenever the timer runs out."""
-_STEPS = 8
+_MOST_CAUSES = 8
 """`_tried_again` follows at most this many causes, from the start of a timer back to the previous timeout."""
 
 
@@ -38,10 +37,10 @@ def reasons(timeline: Timeline, position: int) -> list[Reason]:
     if isinstance(event, e.TimerFired) and event.timer in _REPEATING_TIMERS:
         return [*_leads(past, event), *(quorum_lost(past, event) if event.timer == "quorum" else ())]
     if isinstance(event, e.InvariantBroken) and event.proofs:  # The proof is complete, so other causes would distract.
-        return _MORE[e.InvariantBroken](past, event)
+        return _STATE_REASONS[e.InvariantBroken](past, event)
     cause = _cause(timeline, event)
     found = [] if cause is None else [Reason(cause, ends=_tried_again(timeline, event))]
-    more = _MORE.get(type(event))
+    more = _STATE_REASONS.get(type(event))
     return found if more is None else [*found, *more(past, event)]
 
 
@@ -64,7 +63,7 @@ def _tried_again(timeline: Timeline, event: e.Event) -> bool:
     if not isinstance(event, e.TimerFired) or event.timer != "election" or event.cause is None:
         return False
     at_us, cause = timeline.event(event.cause).at_us, event.cause
-    for _ in range(_STEPS):
+    for _ in range(_MOST_CAUSES):
         earlier = timeline.event(cause)
         if earlier.at_us != at_us or earlier.cause is None:
             return False
@@ -111,8 +110,12 @@ def _follower(past: Past, event: e.BecameFollower) -> list[Reason]:
     found = quorum_lost(past, event) if "quorum" in event.reason else []
     cause = None if event.cause is None else past.timeline.event(event.cause)
     if cause is None:
-        found += if_found(_near(past, event, e.TermAdvanced, e.NodeRestarted), tr("at the same time"), ends=False)
-        return found + if_found(_near(past, event, e.SourceNoted), tr("the trace has this note at the same time"))
+        found += if_found(
+            _at_same_time(past, event, e.TermAdvanced, e.NodeRestarted), tr("at the same time"), ends=False
+        )
+        return found + if_found(
+            _at_same_time(past, event, e.SourceNoted), tr("the trace has this note at the same time")
+        )
     raised = past.last(e.TermAdvanced, node=event.node, since=(event.cause or 0) + 1)
     if isinstance(cause, e.MessageReceived) and raised is not None:
         found += _term_begun(past, event.term, str(event.node), cause.sender)
@@ -135,7 +138,7 @@ def _received(past: Past, event: e.MessageReceived) -> list[Reason]:
     return if_found(elected, tr("as a result, {sender} sent messages as the leader", sender=event.sender))
 
 
-def _near(past: Past, event: e.Event, *kinds: type[e.Event]) -> int | None:
+def _at_same_time(past: Past, event: e.Event, *kinds: type[e.Event]) -> int | None:
     """Find the last event of these kinds that has the same node and the same time as `event`."""
     return past.last(*kinds, node=event.node, where=lambda it: it.at_us == event.at_us)
 
@@ -234,14 +237,14 @@ def _answers(past: Past, leader: Node, index: int, cause: int | None) -> list[Re
     found: list[Reason] = []
     asked = set() if cause is None else {getattr(past.timeline.event(cause), "peer", None)}
     elected = past.last(e.BecameLeader, node=name) or 0
-    for position, belief in past.back(e.ProgressChanged, node=name, since=elected):
-        if belief.peer not in asked:
-            asked.add(belief.peer)
-            if belief.match_index is not UNKNOWN and belief.match_index >= index:
+    for position, progress in past.back(e.ProgressChanged, node=name, since=elected):
+        if progress.peer not in asked:
+            asked.add(progress.peer)
+            if progress.match_index is not UNKNOWN and progress.match_index >= index:
                 found.append(
                     Reason(
                         position,
-                        tr("now {name} knows that {peer} has the entry", name=name, peer=belief.peer),
+                        tr("now {name} knows that {peer} has the entry", name=name, peer=progress.peer),
                         ends=True,
                     )
                 )
@@ -252,11 +255,11 @@ def _answers(past: Past, leader: Node, index: int, cause: int | None) -> list[Re
 
 def _stored(past: Past, name: str, index: int) -> list[Reason]:
     """Find the event in which a node stored the entry at an index."""
-    stored = past.last(e.EntryAppended, e.EntriesAppended, node=name, where=lambda it: holds(it, index))
+    stored = past.last(e.EntryAppended, e.EntriesAppended, node=name, where=lambda it: _stores(it, index))
     return if_found(stored, tr("later, {name} commits entry {index}", name=name, index=index), ends=False)
 
 
-def holds(event: Any, index: int) -> bool:
+def _stores(event: Any, index: int) -> bool:
     """Return whether an event stores the entry at this index."""
     entries = event.entries if isinstance(event, e.EntriesAppended) else (event.entry,)
     return any(entry.index == index for entry in entries)
@@ -264,14 +267,14 @@ def holds(event: Any, index: int) -> bool:
 
 def _truncated(past: Past, event: e.LogTruncated) -> list[Reason]:
     stored = past.last(
-        e.EntryAppended, e.EntriesAppended, node=event.node, where=lambda it: holds(it, event.from_index)
+        e.EntryAppended, e.EntriesAppended, node=event.node, where=lambda it: _stores(it, event.from_index)
     )
     return if_found(
         stored, tr("later, {node} deletes entry {from_index}", node=event.node, from_index=event.from_index)
     )
 
 
-_MORE: dict[type[e.Event], Callable[[Past, Any], list[Reason]]] = {
+_STATE_REASONS: dict[type[e.Event], Callable[[Past, Any], list[Reason]]] = {
     e.TimerFired: _timer,
     e.BecameCandidate: _election,
     e.BecamePreCandidate: _election,

@@ -14,10 +14,9 @@ from raftlab.core import events as e
 from raftlab.core import messages as m
 from raftlab.core.origin import OWN_RAFT
 from raftlab.language import listed, tr
-from raftlab.trace.looking_back import Past
-from raftlab.trace.why import Reason, if_found
+from raftlab.trace.looking_back import Past, Reason, if_found
 
-_NOTES: Final = 3
+_MOST_NOTES: Final = 3
 _RECENT_US: Final = 5_000_000
 """An older log line rarely explains a timeout."""
 _SIGNAL: Final = "received signal"  # not translated
@@ -39,8 +38,8 @@ def heard_nobody(past: Past, name: str | None) -> list[Reason]:
     words = tr("after this, {name} heard from no leader for some time", name=name)
     if began == since and past.timeline.origin(since):  # Log files don't show each heartbeat.
         words = tr("at some later time, {name} stopped hearing from this leader", name=name)
-    last = [Reason(began, words, True)] if last_heard else []
-    away = [] if leader is None else _kept_away(past, leader, name, learned or 0, since)
+    last = [Reason(began, words, ends=True)] if last_heard else []
+    away = [] if leader is None else _why_leader_silent(past, leader, name, learned or 0, since)
     return [*last, *away, *_failed_election(past, name, began)]
 
 
@@ -64,11 +63,11 @@ def _failed_election(past: Past, name: str | None, since: int) -> list[Reason]:
     return if_found(tried, tr("{name} did not get a majority", name=name))
 
 
-def _kept_away(past: Past, leader: str, name: str | None, learned: int, heard: int) -> list[Reason]:
+def _why_leader_silent(past: Past, leader: str, name: str | None, learned: int, heard: int) -> list[Reason]:
     """Find out why a leader's messages stopped: a crash, a pause, a step down, a cut link or a lost message."""
     found = _down(past, leader, learned, heard)
     found += _stopped_leading(past, leader, learned) or _asks_again(past, leader, name, learned)
-    found += _between(past, leader, name, heard)
+    found += _lost_on_link(past, leader, name, heard)
     return found or _notes(past, name, leader, heard)
 
 
@@ -79,11 +78,11 @@ def _stopped_leading(past: Past, leader: str, since: int) -> list[Reason]:
         return []
     before = Past(past.timeline, gone)
     if before.last(e.NodeRestarted, node=leader, since=since) is not None:
-        return [Reason(gone, tr("after its restart, {leader} was not the leader", leader=leader), True)]
+        return [Reason(gone, tr("after its restart, {leader} was not the leader", leader=leader), ends=True)]
     role = before.last(e.BecameLeader, e.BecameFollower, node=leader)
     if role is not None and isinstance(past.timeline.event(role), e.BecameFollower):
         return []
-    return [Reason(gone, tr("as a result, {leader} was no longer the leader", leader=leader), True)]
+    return [Reason(gone, tr("as a result, {leader} was no longer the leader", leader=leader), ends=True)]
 
 
 def _asks_again(past: Past, leader: str, name: str | None, learned: int) -> list[Reason]:
@@ -91,7 +90,9 @@ def _asks_again(past: Past, leader: str, name: str | None, learned: int) -> list
     for at in sorted(it.cause for _, it in past.back(e.TermAdvanced, node=name, since=learned) if it.cause):
         got = past.timeline.event(at)
         if isinstance(got, e.MessageReceived) and got.sender == leader and isinstance(got.message, m.RequestVote):
-            return [Reason(at, tr("this request shows that {leader} was no longer the leader", leader=leader), True)]
+            return [
+                Reason(at, tr("this request shows that {leader} was no longer the leader", leader=leader), ends=True)
+            ]
     return []
 
 
@@ -105,7 +106,7 @@ def _down(past: Past, name: str, since: int, heard: int) -> list[Reason]:
     back = past.last(e.NodeRestarted, e.NodeResumed, node=name, since=down or 0)
     if down is None or (back is not None and down < heard):
         return []
-    return [Reason(down, tr("as a result, {name} sent no messages", name=name), True)]
+    return [Reason(down, tr("as a result, {name} sent no messages", name=name), ends=True)]
 
 
 def _notes(past: Past, name: str | None, other: str, since: int) -> list[Reason]:
@@ -118,8 +119,8 @@ def _notes(past: Past, name: str | None, other: str, since: int) -> list[Reason]
     lines = (it for it in past.back(e.SourceNoted, node=name, since=since) if not it[1].text.startswith(_CONNECTED))
     notes = (at for at, note in lines if note.at_us >= start_us and mentions(note.text, other))
     return [
-        Reason(at, tr("this line mentions {other}, and perhaps shows the cause", other=other), True)
-        for at in islice(notes, _NOTES)
+        Reason(at, tr("this line mentions {other}, and perhaps shows the cause", other=other), ends=True)
+        for at in islice(notes, _MOST_NOTES)
     ]
 
 
@@ -128,9 +129,9 @@ def mentions(text: str, name: str) -> bool:
     return re.search(rf"(?<!\w){re.escape(name)}(?!\w)", text) is not None
 
 
-def _between(past: Past, source: str, target: str | None, since: int) -> list[Reason]:
+def _lost_on_link(past: Past, source: str, target: str | None, since: int) -> list[Reason]:
     """Find why messages didn't reach a node: a cut link, or a lost message."""
-    dropped = past.last(e.MessageDropped, node=target, since=since, where=lambda it: _died(it, source))
+    dropped = past.last(e.MessageDropped, node=target, since=since, where=lambda it: _was_lost(it, source))
     cut = _cut(past, source, target)
     if cut is None and dropped is not None:
         # The link may have been repaired later, so check it at the time when the message was lost.
@@ -140,7 +141,7 @@ def _between(past: Past, source: str, target: str | None, since: int) -> list[Re
     return if_found(cut, stopped) + if_found(dropped, lost)
 
 
-def _died(event: e.MessageDropped, source: str) -> bool:
+def _was_lost(event: e.MessageDropped, source: str) -> bool:
     """Return whether the trace proves that a message from `source` was lost. An "unseen" message may have arrived."""
     return event.sender == source and event.reason != "unseen"
 
@@ -167,7 +168,7 @@ def quorum_lost(past: Past, event: e.Event) -> list[Reason]:
             "raftlab found no sign that {nodes} had started, but each voter counts for the majority",
             nodes=listed(unseen),
         )
-        found.append(Reason(changed, words, True))
+        found.append(Reason(changed, words, ends=True))
     return found
 
 
@@ -175,7 +176,7 @@ def _silent_peer(past: Past, name: str, other: str, elected: int) -> list[Reason
     """Find one reason in the trace why a leader doesn't hear a node."""
     heard = past.last(e.MessageReceived, node=name, since=elected, where=lambda it: it.sender == other) or elected
     found = _down(past, other, elected, heard)
-    found = found or _between(past, other, name, heard)[:1] or _between(past, name, other, heard)[:1]
+    found = found or _lost_on_link(past, other, name, heard)[:1] or _lost_on_link(past, name, other, heard)[:1]
     if found:
         return found
     turned = past.last(

@@ -4,40 +4,27 @@ The search follows each event's `cause`. There are two exceptions:
 
 - Each heartbeat timer of a leader starts the next one. The search skips this long chain, and jumps to the election.
 - Some events, such as a refused vote or a commit, depend on a node's state. `reasons` finds the events that led to this
-state.
+  state.
 
-A chain has at most 60 events, because nobody reads a longer one. Positions count from 0.
+Positions count from 0.
 """
 
 from __future__ import annotations
 
 from collections import deque
+from collections.abc import Iterator
+from itertools import islice
 from typing import TYPE_CHECKING, Final
 
-from msgspec import Struct
+from raftlab.core.events import CommandGiven
+from raftlab.trace.looking_back import Reason
+from raftlab.trace.reasons import reasons
 
 if TYPE_CHECKING:
     from raftlab.trace.timeline import Timeline
 
 MOST: Final = 60
-"""An explanation has at most this many events. If there are more, it keeps the most direct reasons."""
-
-
-class Reason(Struct, frozen=True, gc=False):
-    """A reason is an event that led to another event.
-
-    `words` says how the two events are related. `words` is empty if this event is simply the `cause` of the other. If
-    `ends` is True, the search doesn't look for earlier reasons.
-    """
-
-    position: int
-    words: str = ""
-    ends: bool = False
-
-
-def if_found(position: int | None, words: str, *, ends: bool = True) -> list[Reason]:
-    """Return a list with one reason, or [] if the search for its event has given None."""
-    return [] if position is None else [Reason(position, words, ends)]
+"""An explanation has at most this many events, because nobody reads more. It keeps the most direct reasons."""
 
 
 def explain(timeline: Timeline, position: int) -> list[Reason]:
@@ -45,23 +32,31 @@ def explain(timeline: Timeline, position: int) -> list[Reason]:
 
     The event itself comes last. Raise IndexError if there is no such event.
     """
-    from raftlab.trace.reasons import reasons
+    return sorted(islice(_most_direct_first(timeline, position), MOST), key=lambda reason: reason.position)
 
-    timeline.event(position)
-    found = {position: Reason(position)}
-    waiting = deque([found[position]])
-    while waiting and len(found) < MOST:
-        it = waiting.popleft()
-        for reason in reasons(timeline, it.position) if not it.ends else _command(timeline, it.position):
-            if 0 <= reason.position < it.position and reason.position not in found and len(found) < MOST:
-                found[reason.position] = reason
+
+def has_more_reasons(timeline: Timeline, position: int) -> bool:
+    """Return whether `explain` leaves out events, because the chain is too long."""
+    return len(list(islice(_most_direct_first(timeline, position), MOST + 1))) > MOST
+
+
+def _most_direct_first(timeline: Timeline, position: int) -> Iterator[Reason]:
+    """Yield the event itself, then its reasons, then their reasons, and so on. Yield each event only once."""
+    seen = {position}
+    waiting = deque([Reason(position)])
+    yield waiting[0]
+    while waiting:
+        effect = waiting.popleft()
+        for reason in _command(timeline, effect.position) if effect.ends else reasons(timeline, effect.position):
+            if 0 <= reason.position < effect.position and reason.position not in seen:
+                seen.add(reason.position)
                 waiting.append(reason)
-    return sorted(found.values(), key=lambda reason: reason.position)
+                yield reason
 
 
 def _command(timeline: Timeline, position: int) -> list[Reason]:
     """Return the command that caused an event, or []. The search adds this command even if a reason has `ends`."""
     cause = timeline.event(position).cause
-    if cause is None or type(timeline.event(cause)).__name__ != "CommandGiven":
+    if cause is None or not isinstance(timeline.event(cause), CommandGiven):
         return []
     return [Reason(cause, ends=True)]

@@ -54,14 +54,17 @@ def test_imported_logs_show_where_each_event_stands() -> None:
     assert all(Path(it["origin"]["file"]).name in ("n1.log", "n3.log") for it in found)
 
 
-def test_a_chain_that_goes_on_says_where(trace: str, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr("raftlab.trace.why.MOST", 5)
-    lines = raftlab("why", trace, "--event", _number(trace, "BecameLeader")).stdout.splitlines()
+@pytest.mark.parametrize("left_out", [0, 1, 5])
+def test_a_note_appears_only_if_causes_are_left_out(trace: str, monkeypatch: pytest.MonkeyPatch, left_out: int) -> None:
+    number = _number(trace, "BecameLeader")
+    most = len(document("why", trace, "--event", number)) - left_out
+    monkeypatch.setattr("raftlab.trace.why.MOST", most)
 
-    assert len(lines) == 6
-    assert (
-        lines[0] == f"(You see the last 5 events of the chain. For earlier events, use --event {lines[1].split()[0]}.)"
-    )
+    lines = raftlab("why", trace, "--event", number).stdout.splitlines()
+
+    notes = [line.partition(". ")[0] for line in lines[:-most]]
+    note = f"(The chain has more than {most} events, so you see only the most direct causes"
+    assert notes == ([note] if left_out else [])
 
 
 @pytest.mark.parametrize("number", ["-1", "99999999"])
