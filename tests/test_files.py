@@ -1,4 +1,4 @@
-"""raftlab/files.py: a file that is written is there whole or not at all, and no input is ever written over."""
+"""raftlab.files: a file that is written is there whole or not at all, and no input is ever written over."""
 
 from __future__ import annotations
 
@@ -190,7 +190,7 @@ def test_two_processes_that_change_a_file_at_once_wait_for_each_other(tmp_path: 
 
 def test_a_process_that_is_stopped_stops_nobody_else(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     fcntl = pytest.importorskip("fcntl")
-    monkeypatch.setattr("raftlab.files.sleep", lambda _: None)
+    monkeypatch.setattr("raftlab.files.sharing.sleep", lambda _: None)
     descriptor = os.open(tmp_path, os.O_RDONLY)
     fcntl.flock(descriptor, fcntl.LOCK_EX)
 

@@ -108,7 +108,7 @@ def test_an_archive_that_could_fill_the_disk_is_refused(tmp_path: Path) -> None:
 
 
 def test_empty_files_count_for_the_size_of_an_archive(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr("raftlab.files._MANY_UNPACKED", 500_000)  # The tar file alone is smaller.
+    monkeypatch.setattr("raftlab.files.reading._MANY_UNPACKED", 500_000)  # The tar file alone is smaller.
     archive = tar_with(tmp_path / "a.tgz", {f"{number}.log": b"" for number in range(500)})
 
     with pytest.raises(TraceError, match="times larger"):

@@ -1,0 +1,24 @@
+"""Read and write the user's files safely. Always write a file with `whole_file`."""
+
+from __future__ import annotations
+
+from raftlab.files.problems import JSON_ERRORS, problem_text
+from raftlab.files.reading import MOST_TEXT_BYTES, check_readable, check_unpacked, read_saved_file, read_text_file
+from raftlab.files.refusing import EXPORTED_PAGE, is_notes, refuse_input, refuse_other_kind, refuse_unmarked
+from raftlab.files.sharing import change_file, locked, state_directory, temporary_folder
+from raftlab.files.writing import (
+    STANDARD_OUTPUT,
+    check_writable,
+    free_name,
+    is_stream,
+    output_target,
+    set_aside,
+    whole_file,
+)
+
+__all__ = [
+    "EXPORTED_PAGE", "JSON_ERRORS", "MOST_TEXT_BYTES", "STANDARD_OUTPUT", "change_file", "check_readable",
+    "check_unpacked", "check_writable", "free_name", "is_notes", "is_stream", "locked", "output_target", "problem_text",
+    "read_saved_file", "read_text_file", "refuse_input", "refuse_other_kind", "refuse_unmarked", "set_aside",
+    "state_directory", "temporary_folder", "whole_file",
+]  # fmt: skip
