@@ -41,14 +41,14 @@ def partitions(operations: Iterable[Operation]) -> list[tuple[tuple[str, ...], l
 
     Leave out a transaction without keys.
     """
-    leader: dict[str, str] = {}
+    parent: dict[str, str] = {}  # The keys of a group form a tree. A root is its own parent (union-find).
 
     def find(key: str) -> str:
         root = key
-        while leader.setdefault(root, root) != root:
-            root = leader[root]
-        while leader[key] != root:
-            leader[key], key = root, leader[key]
+        while parent.setdefault(root, root) != root:
+            root = parent[root]
+        while parent[key] != root:
+            parent[key], key = root, parent[key]
         return root
 
     by_key: dict[str, list[Operation]] = {}
@@ -57,29 +57,29 @@ def partitions(operations: Iterable[Operation]) -> list[tuple[tuple[str, ...], l
         if keys:
             by_key.setdefault(keys[0], []).append(operation)
         for key in keys:
-            leader[find(key)] = find(keys[0])
+            parent[find(key)] = find(keys[0])
     groups: dict[str, list[str]] = {}
-    for key in sorted(leader):
+    for key in sorted(parent):
         groups.setdefault(find(key), []).append(key)
     return [(tuple(keys), [it for key in keys for it in by_key.get(key, ())]) for keys in groups.values()]
 
 
 def _check(keys: tuple[str, ...], members: list[Operation], steps: int, when: When) -> Verdict:
     relevant = _relevant(members)
-    if len(keys) == 1 and unique_values.names_its_writers(relevant):
+    if len(keys) == 1 and unique_values.applies_to(relevant):
         return _check_unique(keys, members, relevant, when)
-    places = {key: place for place, key in enumerate(keys)}
-    transitions = [transition_of(it, places) for it in relevant]
+    slots = {key: slot for slot, key in enumerate(keys)}
+    transitions = [transition_of(it, slots) for it in relevant]
     asked, answered = [it.invoke for it in relevant], [it.complete for it in relevant]
-    search = Search(asked, answered, transitions, places, [initial_state(keys)])
+    search = Search(asked, answered, transitions, slots, [initial_state(keys)])
     patience = PATIENCE
     found = search.run(steps, patience)
     while found.place is not None and not found.proved and found.steps < steps:
-        patience *= 8
+        patience *= nearby.GROWTH
         found = nearby.prove(search, relevant, keys, steps, patience) or search.run(steps, patience)
     if found.place is None:
         return _linearizable(keys, members)
-    offender = relevant[search.moments[found.place] >> 1]
+    offender = relevant[search.points[found.place].number]
     if not found.proved:
         assert offender.complete is not None
         explained = sum(it.complete is not None and it.complete < offender.complete for it in members)
@@ -88,9 +88,9 @@ def _check(keys: tuple[str, ...], members: list[Operation], steps: int, when: Wh
     values: tuple[Value, ...] = ()
     if len(offender.keys) == 1:
         key = offender.keys[0]
-        held = [value_in(state, places, key) for state in found.states]
-        held += [it.value for it in members if it.kind == WRITE and it.key == key and _was_lost(it, offender)]
-        values = tuple(dict.fromkeys(held))
+        possible = [value_in(state, slots, key) for state in found.states]
+        possible += [it.value for it in members if it.kind == WRITE and it.key == key and _may_precede(it, offender)]
+        values = tuple(dict.fromkeys(possible))
     reason = explanations.explain(offender, members, values, when)
     return Verdict(keys, CheckOutcome.VIOLATED, len(members), reason, offender)
 
@@ -113,18 +113,18 @@ def _relevant(members: list[Operation]) -> list[Operation]:
         elif operation.kind != WRITE:
             # We don't know which value this operation saw, so every write matters.
             return [it for it in members if not _is_unanswered_read(it)]
-    return [it for it in members if not _is_unanswered_read(it) and not _is_lost_write(it, wanted)]
+    return [it for it in members if not _is_unanswered_read(it) and not _is_unseen_write(it, wanted)]
 
 
 def _is_unanswered_read(operation: Operation) -> bool:
     return operation.kind == READ and (operation.complete is None or operation.output is UNSET)
 
 
-def _is_lost_write(operation: Operation, wanted: set[Value | UnsetType]) -> bool:
+def _is_unseen_write(operation: Operation, wanted: set[Value | UnsetType]) -> bool:
     return operation.kind == WRITE and operation.complete is None and operation.value not in wanted
 
 
-def _was_lost(operation: Operation, offender: Operation) -> bool:
+def _may_precede(operation: Operation, offender: Operation) -> bool:
     """Return whether an operation has no answer, and began before `offender` got its wrong answer."""
     return operation.complete is None and operation.invoke < (offender.complete or 0)
 

@@ -29,7 +29,8 @@ def overwritten(read: Operation, operations: Iterable[Operation]) -> Overwritten
     sources = [
         it
         for it in members
-        if it.invoke <= answered_at(read) and any(value in (UNSET, read.output) for value in left(it, read.key))
+        if it.invoke <= answered_at(read)
+        and any(value in (UNSET, read.output) for value in values_written(it, read.key))
     ]
     if any(it.complete is None for it in sources) or (not sources and read.output is not None):
         return None
@@ -43,10 +44,10 @@ def _contradicts(operation: Operation, read: Operation) -> bool:
     """Return whether an operation ended before the read began, and shows that the key had another value."""
     if operation.complete is None or operation.complete >= read.invoke:
         return False
-    return held(operation, read.key) not in (UNSET, read.output)
+    return value_after(operation, read.key) not in (UNSET, read.output)
 
 
-def left(operation: Operation, key: str) -> list[Value | UnsetType]:
+def values_written(operation: Operation, key: str) -> list[Value | UnsetType]:
     """Return the values that an operation may have written to a key. UNSET stands for an unknown value."""
     if operation.kind == TRANSACTION:
         asked = parse(operation.text)
@@ -58,7 +59,7 @@ def left(operation: Operation, key: str) -> list[Value | UnsetType]:
     return [operation.output if operation.kind == ADD else operation.value]
 
 
-def held(operation: Operation, key: str) -> Value | UnsetType:
+def value_after(operation: Operation, key: str) -> Value | UnsetType:
     """Return the value of a key right after an answered operation, or UNSET if this is unknown."""
     if operation.key != key or operation.kind == TRANSACTION or operation.complete is None:
         return UNSET

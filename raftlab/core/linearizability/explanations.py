@@ -14,7 +14,7 @@ from collections.abc import Callable, Sequence
 
 from msgspec import UNSET
 
-from raftlab.core.linearizability.evidence import Overwritten, answered_at, held, left, overwritten
+from raftlab.core.linearizability.evidence import Overwritten, answered_at, overwritten, value_after, values_written
 from raftlab.core.linearizability.operation import ADD, DELETE, READ, TRANSACTION, WRITE, Operation, Value
 from raftlab.core.linearizability.unique_values import Contradiction
 from raftlab.language import sentences, tr, tr_as, tr_count
@@ -43,7 +43,7 @@ def explain(
         if old is not None:
             return _too_old(old, when)
         if contradiction is not None:
-            return _gave_way(contradiction, when)
+            return _two_orders(contradiction, when)
     fact, key = _timed(offender, when), offender.keys[0]
     if values:
         return _joined(fact, tr("But {key} could only be {values} at that time", key=key, values=_either(values)))
@@ -105,7 +105,7 @@ def gave_up(keys: Sequence[str], steps: int, explained: int, place: Operation, w
 
 
 def _never_written(read: Operation, members: Sequence[Operation], when: When) -> str | None:
-    sources = [it for it in members if {read.output, UNSET} & set(left(it, read.key))]
+    sources = [it for it in members if {read.output, UNSET} & set(values_written(it, read.key))]
     if read.output is None or any(it.invoke <= answered_at(read) for it in sources):
         return None
     fact = _timed(read, when)
@@ -123,13 +123,13 @@ def _too_old(found: Overwritten, when: When) -> str:
     return _joined(_old_value(found.read, found.source, when), _after(newer, when), _after(found.read, when))
 
 
-def _gave_way(found: Contradiction, when: When) -> str:
+def _two_orders(found: Contradiction, when: When) -> str:
     read, before, first, last = found.offender, found.before, found.other_first, found.other_last
     assert first is not None
     assert last is not None
     if first is last or before is None:
         return _joined(_old_value(read, before, when), _after(first, when), _after(read, when))
-    new, old = _equation(read.key, held(first, read.key)), _equation(read.key, read.output)
+    new, old = _equation(read.key, value_after(first, read.key)), _equation(read.key, read.output)
     return _joined(
         _old_value(read, before, when),
         _after(last, when),

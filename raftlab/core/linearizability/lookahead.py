@@ -12,74 +12,62 @@ from collections.abc import Iterable, Mapping, Sequence
 
 from msgspec import UNSET
 
-from raftlab.core.linearizability.transitions import ANY, Transition
-
-What = tuple[str, object]
-"""A key and a value."""
+from raftlab.core.linearizability.points import Point
+from raftlab.core.linearizability.transitions import ANY, Pair, Transition
 
 
-class Demand:
-    """A lookup table. For each key and value, it lists where in the history the value is read and written."""
+class Lookahead:
+    """For each key and value, this table says at which places of the history the value is read and written."""
 
-    def __init__(self, moments: Sequence[int], transitions: Sequence[Transition]) -> None:
-        self.transitions = transitions
-        self.answers = {moment >> 1: place for place, moment in enumerate(moments) if moment & 1}
-        self.looks: dict[What, tuple[list[int], list[int]]] = {}
-        self.brought: dict[What, list[int]] = {}
-        for place, moment in enumerate(moments):
-            if moment & 1:
+    def __init__(self, points: Sequence[Point], transitions: Sequence[Transition]) -> None:
+        self._transitions = transitions
+        self._answer_places = {point.number: place for place, point in enumerate(points) if point.is_answer}
+        # These tables have sorted lists of requests. `_read_answers` has the answer to each of `_read_requests`.
+        self._read_requests: dict[Pair, list[int]] = {}
+        self._read_answers: dict[Pair, list[int]] = {}
+        self._write_requests: dict[Pair, list[int]] = {}
+        for place, point in enumerate(points):
+            if point.is_answer:
                 continue
-            number = moment >> 1
-            for what in transitions[number].uses:
-                if what[1] is not ANY and number in self.answers:
-                    asked, answered = self.looks.setdefault(what, ([], []))
-                    asked.append(place)
-                    answered.append(self.answers[number])
-            for what in transitions[number].leaves:
-                self.brought.setdefault(what, []).append(place)
+            for pair in transitions[point.number].reads:
+                if pair.value is not ANY and point.number in self._answer_places:
+                    self._read_requests.setdefault(pair, []).append(place)
+                    self._read_answers.setdefault(pair, []).append(self._answer_places[point.number])
+            for pair in transitions[point.number].writes:
+                self._write_requests.setdefault(pair, []).append(place)
 
-    def of(self, waiting: Iterable[int], lost: Iterable[int]) -> tuple[dict[What, int], dict[What, int]]:
-        """Return two tables about the open operations. In both tables, the keys are pairs (key, value).
+    def writers(self, numbers: Iterable[int]) -> dict[Pair, int]:
+        """Count for each key and value how many of these operations can write it."""
+        counts: dict[Pair, int] = {}
+        for number in numbers:
+            for pair in self._transitions[number].writes:
+                counts[pair] = counts.get(pair, 0) + 1
+        return counts
 
-        The first table has the place of the earliest answer that reads the value. The second table counts the
-        operations that can write the value.
+    def is_missed(self, pair: Pair, place: int, writers: Mapping[Pair, int], waiting: Iterable[int] = ()) -> bool:
+        """Return whether a client still reads this value, but no operation can write the value in time.
 
-        `waiting` has the open operations that get an answer, sorted by answer time. `lost` has those that get none.
+        The read begins after `place`, or is among the open operations `waiting`, which are sorted by answer time.
+        `writers` counts the open operations that can write each value.
         """
-        due: dict[What, int] = {}
-        supply: dict[What, int] = {}
-        for number in waiting:
-            for what in self.transitions[number].uses:
-                if what[1] is not ANY:
-                    due.setdefault(what, self.answers[number])
-            for what in self.transitions[number].leaves:
-                supply[what] = supply.get(what, 0) + 1
-        for number in lost:
-            for what in self.transitions[number].leaves:
-                supply[what] = supply.get(what, 0) + 1
-        return due, supply
-
-    def is_missed(self, what: What, place: int, until: int | None, supply: Mapping[What, int]) -> bool:
-        """Return whether a client reads a value after `place`, but no operation can write this value in time.
-
-        `until` is the place of the first answer to an open operation that reads the value. Without such an operation,
-        `until` is None.
-        """
-        # If the result of an `add` is unknown, every value is possible after it.
-        bringing = (what, (what[0], UNSET))
-        if any(supply.get(each) for each in bringing):
+        sources = (pair, Pair(pair.key, UNSET))  # If the result of an `add` is unknown, any value is possible after it.
+        if any(writers.get(source) for source in sources):
             return False
-        if until is None:
-            looks = self.looks.get(what)
-            if looks is None:
-                return False
-            following = bisect_right(looks[0], place)
-            if following == len(looks[0]):
-                return False
-            until = looks[1][following]
-        for each in bringing:
-            brought = self.brought.get(each, ())
-            following = bisect_right(brought, place)
-            if following < len(brought) and brought[following] < until:
+        deadline = self._next_answer(pair, place, waiting)
+        if deadline is None:
+            return False
+        for source in sources:
+            requests = self._write_requests.get(source, ())
+            following = bisect_right(requests, place)
+            if following < len(requests) and requests[following] < deadline:
                 return False
         return True
+
+    def _next_answer(self, pair: Pair, place: int, waiting: Iterable[int]) -> int | None:
+        """Return the place at which the next read of this value gets its answer, or None if there is no such read."""
+        for number in waiting:
+            if pair in self._transitions[number].reads:
+                return self._answer_places[number]
+        requests = self._read_requests.get(pair, ())
+        following = bisect_right(requests, place)
+        return self._read_answers[pair][following] if following < len(requests) else None

@@ -15,7 +15,7 @@ from math import prod
 
 from msgspec import UNSET
 
-from raftlab.core.linearizability.evidence import held, left
+from raftlab.core.linearizability.evidence import value_after, values_written
 from raftlab.core.linearizability.operation import ADD, Operation, Value
 from raftlab.core.linearizability.search import Found, Search
 from raftlab.core.linearizability.transitions import State
@@ -24,6 +24,8 @@ from raftlab.core.operations import as_integer
 WINDOW = 8
 """The first try goes back by this many requests and answers, from the place where the main search is stuck."""
 
+GROWTH = 8
+"""Each further try goes back this many times as far. The main search also becomes this many times as patient."""
 MOST_STATES = 4096
 """The new search starts from at most this many states. If more states are possible, this try fails."""
 
@@ -40,36 +42,38 @@ def prove(
     window = WINDOW
     while window < search.farthest and search.steps < steps:
         budget = min(patience, steps - search.steps)
-        found = _from(search, search.farthest - window, operations, keys, budget)
+        found = _prove_from(search, search.farthest - window, operations, keys, budget)
         if found is not None:
             return found
-        window *= 8
+        window *= GROWTH
     return None
 
 
-def _from(search: Search, begin: int, operations: Sequence[Operation], keys: Sequence[str], steps: int) -> Found | None:
-    asked = {moment >> 1: place for place, moment in enumerate(search.moments[: search.farthest + 1]) if not moment & 1}
-    answered = {moment >> 1: place for place, moment in enumerate(search.moments[: search.farthest + 1]) if moment & 1}
+def _prove_from(
+    search: Search, begin: int, operations: Sequence[Operation], keys: Sequence[str], steps: int
+) -> Found | None:
+    """Search only from the place `begin` to the place where `search` is stuck. Return None if that proves nothing."""
+    points, transitions = search.points[: search.farthest + 1], search.transitions
+    asked = {point.number: place for place, point in enumerate(points) if not point.is_answer}
+    answered = {point.number: place for place, point in enumerate(points) if point.is_answer}
     before = [number for number, place in asked.items() if place < begin]
     states = _states(before, asked, answered, begin, operations, keys)
-    flying = [it for it in before if answered.get(it, begin) >= begin and not search.transitions[it].observer]
-    recent = [
-        it for it, place in asked.items() if place >= begin and (it in answered or not search.transitions[it].observer)
-    ]
-    numbers = flying + recent
+    # A read without an answer in the window has no effect, and proves nothing.
+    open_writes = [it for it in before if answered.get(it, begin) >= begin and not transitions[it].is_read_only]
+    recent = [it for it in asked if asked[it] >= begin and (it in answered or not transitions[it].is_read_only)]
     nearby = Search(
-        [begin] * len(flying) + [asked[it] for it in recent],
-        [None] * len(flying) + [answered.get(it) for it in recent],
-        [search.transitions[it] for it in numbers],
-        search.places,
-        states,
+        asked=[begin] * len(open_writes) + [asked[it] for it in recent],
+        answered=[None] * len(open_writes) + [answered.get(it) for it in recent],
+        transitions=[transitions[it] for it in open_writes + recent],
+        slots=search.slots,
+        initial=states,
         # There can be hundreds of open operations, and it is slow to track which ones took effect.
         # So let each operation take effect again and again. An `add` is the exception: its sum would keep growing.
-        [place for place, it in enumerate(flying) if operations[it].kind != ADD],
+        endless=[number for number, it in enumerate(open_writes) if operations[it].kind != ADD],
     )
     found = nearby.run(steps, steps)
     search.steps += found.steps
-    return Found(search.farthest, found.states, True, search.steps) if states and found.proved else None
+    return Found(search.farthest, found.states, proved=True, steps=search.steps) if states and found.proved else None
 
 
 def _states(
@@ -84,12 +88,14 @@ def _states(
     choices: list[list[Value]] = []
     for key in keys:
         # Each operation in `sure` shows the key's value. So the state before the newest of them doesn't matter.
-        sure = [it for it in before if answered.get(it, begin) < begin and held(operations[it], key) is not UNSET]
+        sure = [
+            it for it in before if answered.get(it, begin) < begin and value_after(operations[it], key) is not UNSET
+        ]
         since = max((asked[it] for it in sure), default=-1)
         values: dict[Value, None] = {} if sure else {None: None}
         later = [operations[it] for it in before if answered.get(it, begin) >= since]
         for operation in later:
-            shown = (held(operation, key), *left(operation, key))
+            shown = (value_after(operation, key), *values_written(operation, key))
             values.update({value: None for value in shown if value is not UNSET})
         choices.append(_with_sums(values, [int(it.value or "0") for it in later if _is_unknown_sum(it, key)]))
     if prod(map(len, choices)) > MOST_STATES:

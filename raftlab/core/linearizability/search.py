@@ -4,9 +4,7 @@ The backtracking comes from Wing and Gong ("Testing and verifying concurrent obj
 ("Testing for linearizability", 2017). First, the search remembers the choices that have failed. Second, the search
 delays each operation until an answer depends on it.
 
-The search goes through the sorted list of all requests and answers. A *place* is an index in this list. An operation is
-*open* between its request and its answer. A *configuration* is a place, the state of the store, and the open operations
-that have already taken effect.
+The search goes through the sorted list of all requests and answers (see points.py).
 
 An operation must take effect before the search passes its answer. At each answer, the search must choose which other
 open operations take effect first. Four shortcuts reduce the choices without missing a valid order:
@@ -18,7 +16,7 @@ open operations take effect first. Four shortcuts reduce the choices without mis
 - If two open operations have the same effect and answer, the operation with the earlier answer goes first.
 
 Some choices overwrite a value that a client reads later. The search tries these choices last (see lookahead.py).
-An operation without an answer stays open to the end. There is no recursion, so a history can be very long.
+There is no recursion, so a history can be very long.
 """
 
 from __future__ import annotations
@@ -27,11 +25,33 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 
 from msgspec import Struct
 
-from raftlab.core.linearizability.lookahead import Demand, What
-from raftlab.core.linearizability.transitions import ANY, IMPOSSIBLE, State, Transition, value_in
+from raftlab.core.linearizability.lookahead import Lookahead
+from raftlab.core.linearizability.points import bit_masks, open_at, sorted_points
+from raftlab.core.linearizability.transitions import ANY, IMPOSSIBLE, Pair, State, Transition, value_in
 
-_Configuration = tuple[int, State, int, int]
-"""A tuple of the place, the state, the operations that took effect (as bits) and the covered writes (as bits)."""
+
+class _Choice(Struct, frozen=True, gc=False):
+    """One way to explain the history up to a place. Lowe calls this a configuration.
+
+    `state` is the state of the store. `done` has a bit for each open operation that has already taken effect, and
+    `covered` has a bit for each covered write.
+    """
+
+    place: int
+    state: State
+    done: int = 0
+    covered: int = 0
+
+
+class _Open(Struct, frozen=True, gc=False):
+    """The open operations at one place. They are the same for all choices at this place.
+
+    The operations in `answered_later` are sorted by answer time. The first `unanswered_count` of all operations
+    without an answer have begun.
+    """
+
+    answered_later: list[int]
+    unanswered_count: int
 
 
 class Found(Struct, frozen=True):
@@ -49,11 +69,15 @@ class Found(Struct, frozen=True):
 
 
 class Search:
-    """A search that can stop and continue.
+    """A search that can stop and continue. An operation's number is its index in the first three arguments.
 
-    `asked`, `answered` and `transitions` have one item for each operation. `asked` and `answered` are moments.
-    None means no answer. `places` has the position of each key in a state.
-    The search starts from each of the `initial` states. The operations in `endless` can take effect several times.
+    Args:
+        asked: These are the moments of the requests.
+        answered: These are the moments of the answers. None means no answer.
+        transitions: These say what each operation does.
+        slots: This table has the position of each key in a state.
+        initial: The search starts from each of these states.
+        endless: The operations with these numbers can take effect several times.
     """
 
     def __init__(
@@ -61,35 +85,29 @@ class Search:
         asked: Sequence[int],
         answered: Sequence[int | None],
         transitions: Sequence[Transition],
-        places: Mapping[str, int],
+        slots: Mapping[str, int],
         initial: Iterable[State],
         endless: Iterable[int] = (),
     ) -> None:
         self.transitions = transitions
-        self.answers = answered
-        # An item of `moments` has an operation's number (`moment >> 1`), and 1 for an answer (`moment & 1`).
-        self.moments = _moments(asked, answered)
-        self.bits = _bits(self.moments, answered)
-        for number in endless:
-            # An endless operation gets no bit. So it never counts as done, and can take effect again.
-            self.bits[number] = 0
-        self.demand = Demand(self.moments, transitions)
-        self.places = places
-        self.lost = [moment >> 1 for moment in self.moments if not moment & 1 and answered[moment >> 1] is None]
-        # Every path to a place has the same open operations, so a configuration doesn't store them.
-        # `flying` has the open operations that get an answer later. `lost` has the operations without an answer,
-        # and `lost_count` says how many have begun. At each choice, `noted` saves `flying` and `lost_count`.
-        self.flying: dict[int, None] = {}
-        self.lost_count = 0
-        self.noted: dict[int, tuple[list[int], int]] = {0: ([], 0)}
-        self.stack: list[_Configuration] = [(0, state, 0, 0) for state in initial]
-        self.hopeless: list[_Configuration] = []  # These choices lose a value that a client reads later.
-        self.seen: set[_Configuration] = set()
-        self.place = 0
-        self.farthest = self.settled = -1  # The search never goes back before the place `settled`.
-        # `tried` has the configurations at the farthest place, without this place.
-        self.tried: dict[tuple[State, int, int], None] = {}
+        self.slots = slots
+        self.points = sorted_points(asked, answered)
         self.steps = 0
+        self.farthest = -1  # This is the farthest place that a choice has reached.
+
+        self._answer_moments = {number: moment for number, moment in enumerate(answered) if moment is not None}
+        self._unanswered = [point.number for point in self.points if answered[point.number] is None]
+        self._lookahead = Lookahead(self.points, transitions)
+        self._bits = bit_masks(self.points, len(transitions))
+        for number in endless:
+            self._bits[number] = 0  # Without a bit, the operation never counts as done.
+
+        self._stack = [_Choice(0, state) for state in initial]
+        self._postponed: list[_Choice] = []  # These choices lose a value that a client reads later.
+        self._seen: set[_Choice] = set()
+        self._at_farthest: dict[_Choice, None] = {}  # This dict is a set that keeps its order.
+        self._open = {0: _Open([], 0)}  # The keys are the places to which the search can come back.
+        self._earliest = -1  # The search never goes back before this place.
 
     def run(self, steps: int, patience: int) -> Found:
         """Search for a valid order. Stop early if no choice is left, or if the search reaches a limit.
@@ -98,193 +116,149 @@ class Search:
         which the search must choose.
         """
         waited = 0
-        while self.stack or self.hopeless:
-            if waited >= patience and self.take_hopeless():
+        while self._stack or self._postponed:
+            if waited >= patience and self._take_postponed():
                 waited = 0
             if self.steps >= steps or waited >= patience:
-                return self.found(proved=False)
-            configuration = (self.stack or self.hopeless).pop()
-            if configuration[0] != self.place:
-                flying, self.lost_count = self.noted[configuration[0]]
-                self.flying = dict.fromkeys(flying)
-            configuration = self.walk(*configuration)
-            self.place = configuration[0]
-            if self.place == len(self.moments):
+                return self._result(proved=False)
+            choice = self._walk((self._stack or self._postponed).pop())
+            if choice.place == len(self.points):
                 return Found(None, steps=self.steps)
             self.steps += 1
             waited += 1
-            if self.place > self.farthest:
-                self.farthest = self.place
-                self.tried.clear()
+            if choice.place > self.farthest:
+                self.farthest = choice.place
+                self._at_farthest.clear()
                 waited = 0
-            if self.place == self.farthest:
-                self.tried[configuration[1:]] = None
-            if not self.stack and not self.hopeless and self.place > self.settled:
+            if choice.place == self.farthest:
+                self._at_farthest[choice] = None
+            if not self._stack and not self._postponed and choice.place > self._earliest:
                 # No other choice is left, so the search can't come back to an earlier place.
-                self.settled = self.place
-                self.seen.clear()
-                self.noted.clear()
-            if configuration not in self.seen:
-                self.seen.add(configuration)
-                self.choose(*configuration)
-        return self.found(proved=True)
+                self._earliest = choice.place
+                self._seen.clear()
+                self._open = {choice.place: self._open[choice.place]}
+            if choice not in self._seen:
+                self._seen.add(choice)
+                self._add_choices(choice)
+        return self._result(proved=True)
 
-    def take_hopeless(self) -> bool:
+    def _take_postponed(self) -> bool:
         """Move the postponed choices for the farthest place onto the stack. Return False if there were none."""
-        urgent = [configuration for configuration in self.hopeless if configuration[0] == self.farthest]
+        urgent = [choice for choice in self._postponed if choice.place == self.farthest]
         if urgent:
-            self.hopeless = [configuration for configuration in self.hopeless if configuration[0] != self.farthest]
-            self.stack += urgent
+            self._postponed = [choice for choice in self._postponed if choice.place != self.farthest]
+            self._stack += urgent
         return bool(urgent)
 
-    def walk(self, place: int, state: State, done: int, covered: int) -> _Configuration:
+    def _walk(self, choice: _Choice) -> _Choice:
         """Move forward to the next answer whose operation has not taken effect yet, or to the end of the history."""
-        transitions, bits, moments, answers, flying = (
-            self.transitions,
-            self.bits,
-            self.moments,
-            self.answers,
-            self.flying,
-        )
-        end = len(moments)
-        while place < end:
-            moment = moments[place]
-            number = moment >> 1
-            if moment & 1:
-                bit = bits[number]
-                if not done & bit:
+        points, bits = self.points, self._bits
+        place, done = choice.place, choice.done
+        while place < len(points):
+            point = points[place]
+            if point.is_answer:
+                if not done & bits[point.number]:
                     break
-                done ^= bit
-                del flying[number]
-            elif answers[number] is None:
-                self.lost_count += 1
-            else:
-                flying[number] = None
-                transition = transitions[number]
-                if transition.observer and transition.apply(state) is not IMPOSSIBLE:
-                    done |= bits[number]
+                done ^= bits[point.number]  # A later operation can reuse this bit.
+            elif point.number in self._answer_moments:
+                transition = self.transitions[point.number]
+                if transition.is_read_only and transition.apply(choice.state) is not IMPOSSIBLE:
+                    done |= bits[point.number]
             place += 1
-        return place, state, done, covered
+        if place not in self._open:
+            self._open[place] = self._open_after(choice.place, place)
+        return _Choice(place, choice.state, done, choice.covered)
 
-    def choose(self, place: int, state: State, done: int, covered: int) -> None:
-        """Push the possible next configurations onto the stack. The best choice goes on top, so it comes first."""
-        transitions, bits, demand = self.transitions, self.bits, self.demand
-        asked = self.moments[place] >> 1
-        bit = bits[asked]
-        if place not in self.noted:
-            self.noted[place] = (sorted(self.flying, key=self.answers.__getitem__), self.lost_count)  # type: ignore[arg-type]
-        flying, lost_count = self.noted[place]
-        waiting = [number for number in flying if not done & bits[number]]
-        lost = [number for number in self.lost[:lost_count] if not done & bits[number]]
-        due, supply = demand.of(waiting, lost)
-        good: list[_Configuration] = []
-        for number in self.candidates(asked, waiting, lost):
-            after = transitions[number].apply(state)
-            if after is IMPOSSIBLE:
-                continue
-            configuration = self.after(number, waiting, (place, after, done, covered))
-            if self.loses(number, state, after, place, supply):
-                self.hopeless.append(configuration)
-            elif configuration[2] & bit:  # With this choice, the operation `asked` has taken effect.
-                good.append(configuration)
+    def _open_after(self, start: int, stop: int) -> _Open:
+        """Return the open operations at the place `stop`. Those at the earlier place `start` must be known."""
+        answered_later = dict.fromkeys(self._open[start].answered_later)
+        unanswered_count = self._open[start].unanswered_count
+        for point in self.points[start:stop]:
+            if point.is_answer:
+                del answered_later[point.number]
+            elif point.number in self._answer_moments:
+                answered_later[point.number] = None
             else:
-                self.stack.append(configuration)
-        self.stack.extend(good)
-        if covered & bit:  # One more choice: another write has overwritten this write, and no client saw its value.
-            what = transitions[asked].leaves[0]
-            supply[what] -= 1
-            missed = demand.is_missed(what, place, due.get(what), supply)
-            passed_over = (place, state, done | bit, covered & ~bit)
-            (self.hopeless if missed else self.stack).append(passed_over)
+                unanswered_count += 1
+        return _Open(sorted(answered_later, key=self._answer_moments.__getitem__), unanswered_count)
 
-    def after(self, number: int, waiting: list[int], configuration: _Configuration) -> _Configuration:
-        """Mark operation `number` as done. Also mark each open read-only operation that matches the new state."""
-        place, state, done, covered = configuration
-        transitions, bits = self.transitions, self.bits
-        done |= bits[number]
-        blind = transitions[number].blind
-        for other in waiting:
-            transition = transitions[other]
-            if transition.observer:
-                if transition.apply(state) is not IMPOSSIBLE:
-                    done |= bits[other]
-            elif blind is not None and transition.blind is not None and transition.blind[0] == blind[0]:
-                covered |= bits[other]
-        return place, state, done, covered & ~done
-
-    def loses(self, number: int, before: State, after: State, place: int, supply: Mapping[What, int]) -> bool:
-        """Return whether an operation overwrites a value that a later read needs and that no operation writes again."""
-        if before == after:
-            return False
-        for key, _ in self.transitions[number].leaves:
-            what = (key, value_in(before, self.places, key))
-            if value_in(after, self.places, key) != what[1]:
-                return self.demand.is_missed(what, place, None, supply)
-        return False
-
-    def candidates(self, asked: int, waiting: list[int], lost: list[int]) -> Iterator[int]:
-        """Yield the operations that could take effect next, without duplicates. The operation `asked` comes last."""
-        transitions = self.transitions
-        used: set[What] = set()
-        for number in (*waiting, *lost):
-            used.update(transitions[number].uses)
-        signatures = {transitions[asked].signature}
-        for number in (*waiting, *lost):
-            transition = transitions[number]
-            if transition.observer or transition.signature in signatures:
+    def _add_choices(self, choice: _Choice) -> None:
+        """Push each way to continue onto the stack. The best choice goes on top, so it comes first."""
+        bits, place, now_open = self._bits, choice.place, self._open[choice.place]
+        due = self.points[place].number  # This operation gets its answer here, but hasn't taken effect yet.
+        waiting = [number for number in now_open.answered_later if not choice.done & bits[number]]
+        unanswered = [it for it in self._unanswered[: now_open.unanswered_count] if not choice.done & bits[it]]
+        writers = self._lookahead.writers(waiting + unanswered)
+        best: list[_Choice] = []
+        for number in self._candidates(due, waiting + unanswered):
+            state = self.transitions[number].apply(choice.state)
+            if state is IMPOSSIBLE:
                 continue
-            blind = transition.blind
-            if blind is None or blind in used or (blind[0], ANY) in used:
+            following = self._with_effect(choice, number, state, waiting)
+            if self._loses_value(choice, number, state, writers):
+                self._postponed.append(following)
+            elif following.done & bits[due]:
+                best.append(following)
+            else:
+                self._stack.append(following)
+        self._stack += best
+        if choice.covered & bits[due]:  # Perhaps another write has overwritten this one, and no client saw its value.
+            (pair,) = self.transitions[due].writes
+            writers[pair] -= 1
+            is_missed = self._lookahead.is_missed(pair, place, writers, waiting)
+            skipped = _Choice(place, choice.state, choice.done | bits[due], choice.covered & ~bits[due])
+            (self._postponed if is_missed else self._stack).append(skipped)
+
+    def _candidates(self, due: int, not_done: list[int]) -> Iterator[int]:
+        """Yield the operations that could take effect next, without duplicates. The operation `due` comes last."""
+        transitions = self.transitions
+        read = {pair for number in not_done for pair in transitions[number].reads}
+        signatures = {transitions[due].signature}
+        for number in not_done:
+            transition = transitions[number]
+            if transition.is_read_only or transition.signature in signatures:
+                continue
+            written = transition.blind_write
+            if written is None or written in read or Pair(written.key, ANY) in read:
                 signatures.add(transition.signature)
                 yield number
-        if not transitions[asked].observer:
-            yield asked
+        if not transitions[due].is_read_only:
+            yield due
 
-    def found(self, *, proved: bool) -> Found:
+    def _with_effect(self, choice: _Choice, number: int, state: State, waiting: list[int]) -> _Choice:
+        """Return the choice in which an operation has taken effect, and has changed the store to `state`.
+
+        The `waiting` read-only operations that match this state take effect too. Writes to the same key become covered.
+        """
+        done, covered = choice.done | self._bits[number], choice.covered
+        written = self.transitions[number].blind_write
+        for other in waiting:
+            transition = self.transitions[other]
+            if transition.is_read_only:
+                if transition.apply(state) is not IMPOSSIBLE:
+                    done |= self._bits[other]
+            elif written and transition.blind_write and transition.blind_write.key == written.key:
+                covered |= self._bits[other]
+        return _Choice(choice.place, state, done, covered & ~done)
+
+    def _loses_value(self, choice: _Choice, number: int, after: State, writers: Mapping[Pair, int]) -> bool:
+        """Return whether an operation overwrites a value that a later read needs and that no operation writes again.
+
+        If the operation changes several keys, look only at the first one.
+        """
+        for written in self.transitions[number].writes:
+            old = value_in(choice.state, self.slots, written.key)
+            if value_in(after, self.slots, written.key) != old:
+                return self._lookahead.is_missed(Pair(written.key, old), choice.place, writers)
+        return False
+
+    def _result(self, *, proved: bool) -> Found:
         """Return the result of a search that found no order."""
+        writes = [number for number in open_at(self.points, self.farthest) if self.transitions[number].blind_write]
         states: dict[State, None] = {}
-        blind = [number for number in self.begun(self.farthest) if self.transitions[number].blind is not None]
-        for state, done, _ in self.tried:
-            states[state] = None
-            for number in blind:
-                if not done & self.bits[number]:
-                    states[self.transitions[number].apply(state)] = None
+        for choice in self._at_farthest:
+            states[choice.state] = None
+            for number in writes:  # The search has skipped the writes that no client reads, but they are possible too.
+                if not choice.done & self._bits[number]:
+                    states[self.transitions[number].apply(choice.state)] = None
         return Found(self.farthest, tuple(states), proved, self.steps)
-
-    def begun(self, place: int) -> list[int]:
-        """Return the operations that are open at a place, including those that never get an answer."""
-        begun: dict[int, None] = {}
-        for moment in self.moments[:place]:
-            if moment & 1:
-                del begun[moment >> 1]
-            else:
-                begun[moment >> 1] = None
-        return list(begun)
-
-
-def _moments(asked: Sequence[int], answered: Sequence[int | None]) -> list[int]:
-    """Sort the requests and answers by time. In the result, 2n is operation n's request and 2n + 1 is its answer.
-
-    If a request and an answer have the same moment, the request comes first. So their operations are concurrent.
-    """
-    order = [(moment, 0, 2 * number) for number, moment in enumerate(asked)]
-    order += [(moment, 1, 2 * number + 1) for number, moment in enumerate(answered) if moment is not None]
-    order.sort()
-    return [moment for _, _, moment in order]
-
-
-def _bits(moments: Sequence[int], answers: Sequence[int | None]) -> list[int]:
-    """Return a bit mask for each operation. After an operation's answer, a later operation can reuse its bit."""
-    bits = [0] * len(answers)
-    free: list[int] = []
-    fresh = 1
-    for moment in moments:
-        number = moment >> 1
-        if moment & 1:
-            free.append(bits[number])
-        elif free:
-            bits[number] = free.pop()
-        else:
-            bits[number] = fresh
-            fresh <<= 1
-    return bits

@@ -39,7 +39,11 @@ class Contradiction(Struct, frozen=True):
 
 
 class _Family(Struct, eq=False, gc=False):
-    """The write of one value, and the reads of this value that the check has seen so far."""
+    """The write of one value, and the reads of this value that the check has seen so far.
+
+    `first` has the family's first answer. `last` has its latest request, which came at the moment `began`. The initial
+    value has no write, so its family starts with None in both fields. `place` is the index in the list of families.
+    """
 
     place: int
     first: Operation | None
@@ -47,7 +51,7 @@ class _Family(Struct, eq=False, gc=False):
     began: int
 
 
-def names_its_writers(operations: Sequence[Operation]) -> bool:
+def applies_to(operations: Sequence[Operation]) -> bool:
     """Return whether all operations are reads or writes, and no read returned a value that was written twice."""
     if any(operation.kind not in (READ, WRITE) for operation in operations):
         return False
@@ -64,17 +68,17 @@ def names_its_writers(operations: Sequence[Operation]) -> bool:
 def first_contradiction(operations: Sequence[Operation]) -> Contradiction | None:
     """Return the first read that no order can explain, or None if the history is linearizable.
 
-    `names_its_writers` must be true for `operations`. Each read in `operations` must have a known answer.
+    `applies_to` must be true for `operations`. Each read in `operations` must have a known answer.
     """
     answered = [it for it in operations if it.complete is not None]
     answered.sort(key=answered_at)
     seen = {operation.output for operation in answered if operation.kind == READ}
     sources = {it.value: it for it in operations if it.kind == WRITE and it.value in seen}
-    return _Pass(sources).run(answered)
+    return _Families(sources).run(answered)
 
 
-class _Pass:
-    """One pass over the answers. The pass collects the families in the order of their first answers.
+class _Families:
+    """The families in the order of their first answers. `answers` has the moments of these answers.
 
     `latest[i]` is the moment of the latest request in the families 0 to i.
     """
@@ -107,7 +111,7 @@ class _Pass:
             elif operation.invoke > family.began:
                 family.last, family.began = operation, operation.invoke
                 self.raise_latest(family)
-                other = self.against(family)
+                other = self.contradicting(family)
                 if other is not None:
                     return Contradiction(operation, family.first, other.first, other.last)
         return None
@@ -128,7 +132,7 @@ class _Pass:
             latest[place] = began
             place += 1
 
-    def against(self, family: _Family) -> _Family | None:
+    def contradicting(self, family: _Family) -> _Family | None:
         """Return another family that contradicts `family`, or None.
 
         Two families contradict each other if each has an answer before the last request of the other.
