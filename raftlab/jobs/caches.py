@@ -22,6 +22,8 @@ if TYPE_CHECKING:
     """The index of a cache, and rows for this cache."""
 
 _NO_KEY: Final = -1
+_ROWS_FOR_A_KEY: Final = 8
+"""A table has at least this many rows for each key. In an almost empty table, most keys are in their first row."""
 
 
 class Caches:
@@ -99,9 +101,9 @@ class Cache:
     def store(self, new: Integers) -> None:
         """Add rows with new keys."""
         self._count += len(new)
-        if 8 * self._count > len(self._rows):  # In an almost empty table, most keys are in their first row.
+        if _ROWS_FOR_A_KEY * self._count > len(self._rows):
             new = np.vstack([self._rows.compress(self._rows[:, 0] != _NO_KEY, axis=0), new])
-            self._rows = np.full((8 << self._count.bit_length(), new.shape[1]), _NO_KEY)
+            self._rows = np.full((_ROWS_FOR_A_KEY << self._count.bit_length(), new.shape[1]), _NO_KEY)
         while len(new):
             slots = self._find(new[:, 0])
             self._rows[slots] = new  # If several rows want a slot, the last row wins.

@@ -5,7 +5,7 @@ If all workers have enough to do, the main process expands the next batch itself
 The main process adds the results batch by batch, so the order of the states is always the same.
 If the main process has nothing else to do, it doesn't wait for a worker. It expands the oldest batch itself.
 
-Only the main process runs the rules. A worker has a copy of the caches (see `batches`). If this copy lacks some keys,
+Only the main process runs the rules. A worker has a copy of the caches (see `caches`). If this copy lacks some keys,
 the worker skips the states that need them, and the main process expands these states.
 Each task brings the new rows of the caches. So a worker gets only a few tasks in advance.
 
@@ -126,7 +126,7 @@ class SharedSearch(Search):
         return len(self._begun.popleft())
 
     def _expand_here(self, batch: range) -> Reached | None:
-        return self._stepper.at_once(self._rows(batch)) if self._stepper.takes(len(batch)) else None
+        return self._stepper.at_once(self._rows(batch)) if self._stepper.can_expand_at_once(len(batch)) else None
 
     def _add(self, batch: range, reached: Reached | None, size: int) -> None:
         known, table = self.distinct, self.table
@@ -175,7 +175,7 @@ class SharedSearch(Search):
     def _start_tasks(self, worker: _Worker, size: int) -> None:
         """Give a worker new batches, until it has enough to do."""
         while worker.memory_bytes and len(worker.running) < _TASKS_FOR_A_WORKER:
-            if not self._stepper.takes(len(self._next_batch(size))):
+            if not self._stepper.can_expand_at_once(len(self._next_batch(size))):
                 return
             batch, news = self._take_batch(size), self._stepper.caches.news[worker.told :]
             worker.told += len(news)

@@ -26,8 +26,11 @@ if TYPE_CHECKING:
 MIX: Final = 0x5851F42D4C957F2D
 """If you multiply a number by this constant, the highest bits of the product are a good hash."""
 _FREE: Final = 2**32 - 1
+"""A slot with this value has no state."""
 _AT_ONCE: Final = 30_000
+"""Long work takes this many states at a time, so that it needs little memory and can pause."""
 _SOON: Final = 1_000_000
+"""The table makes room for at most this many states in advance."""
 _LITTLE: repeat[Literal["little"]] = repeat("little")
 
 
@@ -42,7 +45,7 @@ class Layout:
     def rows(self, states: Sequence[int]) -> Rows:
         """Return one row for each state."""
         data = b"".join([*map(int.to_bytes, states, repeat(self.size), _LITTLE), bytes(8)])
-        return np.column_stack([self._words(data, it) >> it % 8 & FIELD for it in self.shifts]).astype(np.int32)
+        return np.column_stack([(self._words(data, it) >> (it % 8)) & FIELD for it in self.shifts]).astype(np.int32)
 
     def states(self, rows: Rows) -> list[int]:
         """Return each row as one integer."""
@@ -109,12 +112,13 @@ class StateTable(Mapping[int, int | None]):
         row_bytes = self.rows[:1].nbytes + self.origins.itemsize
         return 3 * self._slots.nbytes * is_nearly_full + min(len(self.rows) // 8, _SOON) * row_bytes
 
-    def add(self, rows: Rows, origins: Integers, meanwhile: Callable[[], None] = lambda: None) -> None:
+    def add(self, rows: Rows, origins: Integers, serve_workers: Callable[[], None] = lambda: None) -> None:
         """Add each row that is new, in the given order. `origins` has the index of each row's parent.
 
-        The hash table can need seconds to grow. During this time, we often call `meanwhile`, which may read `rows`.
+        The hash table can need seconds to grow.
+        During this time, we often call `serve_workers`, which can read `rows`.
         """
-        self._make_room(len(rows), meanwhile)
+        self._make_room(len(rows), serve_workers)
         first = self._count
         self.rows[first : first + len(rows)] = rows
         slots = self._take_slots(first, first + len(rows))
@@ -128,7 +132,7 @@ class StateTable(Mapping[int, int | None]):
         self._slots[self._slots >= count] = _FREE
         self._count = count
 
-    def _make_room(self, more: int, meanwhile: Callable[[], None]) -> None:
+    def _make_room(self, more: int, serve_workers: Callable[[], None]) -> None:
         needed = self._count + more
         if needed > len(self.rows):
             # The arrays grow in small steps, because the workers get no new tasks during a step.
@@ -140,10 +144,10 @@ class StateTable(Mapping[int, int | None]):
             self._slots = np.empty(1 << self._bits, np.uint32)
             for first in range(0, len(self._slots), _SOON):
                 self._slots[first : first + _SOON] = _FREE
-                meanwhile()
+                serve_workers()
             for first in range(0, self._count, _AT_ONCE):
                 self._take_slots(first, min(first + _AT_ONCE, self._count), all_differ=True)
-                meanwhile()
+                serve_workers()
 
     def _take_slots(self, first: int, end: int, *, all_differ: bool = False) -> Integers:
         """Give a slot to each of `rows[first:end]`, and return these slots. A row that is already known gets -1."""
@@ -157,14 +161,14 @@ class StateTable(Mapping[int, int | None]):
             taken[indices[won] - first] = slots[won]
             left = lost if all_differ else lost[whole.take(owners[lost]) != whole.take(indices[lost])]
             tries += 1
-            indices, slots = indices[left], slots[left] + tries & len(self._slots) - 1
+            indices, slots = indices[left], (slots[left] + tries) & (len(self._slots) - 1)
         return taken
 
 
 def hashes(rows: Rows, bits: int) -> Integers:
     """Return a hash with this many bits for each row."""
     mixed: Integers = rows @ MIX ** np.arange(1, 1 + rows.shape[1])
-    return mixed >> 64 - bits & (1 << bits) - 1
+    return (mixed >> (64 - bits)) & ((1 << bits) - 1)
 
 
 def as_bytes(rows: Rows) -> NDArray[np.bytes_]:
