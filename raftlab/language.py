@@ -14,6 +14,7 @@ import sys
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from contextlib import suppress
 from functools import cache, lru_cache
+from itertools import takewhile, zip_longest
 from keyword import iskeyword
 from pathlib import Path
 from string import Formatter
@@ -25,14 +26,22 @@ LANGUAGES: Final = {"en": "English", "zh": "中文"}
 STORED: Final = "in a trace"
 """In the catalog, the texts of `stored` have this gettext context."""
 _FULL_WIDTH: Final = {0x3000: " ", 0x3002: ".", **{code + 0xFEE0: chr(code) for code in range(0x21, 0x7F)}}
+"""This table turns the wide space, full stop, letters, digits and signs of a Chinese keyboard into ASCII."""
+_CHINESE: Final = range(0x4E00, 0xA000)
+_LONGEST_STORED: Final = 500
+"""`shown` tries no patterns on a text of this length, because that could take very long."""
 
 
 def choose(arguments: Sequence[str], environment: Mapping[str, str]) -> str:
     """Return the language to use. `--lang` comes first, then `RAFTLAB_LANG`, and then the system's language."""
-    ours = "\0".join(("", *arguments)).partition("\0--\0")[0]
-    wishes = re.findall(r"\0--lang[=\0]([^\0]+)", ours)[::-1]
-    wishes += [environment.get(name) for name in ("RAFTLAB_LANG", "LANGUAGE", "LC_ALL", "LC_MESSAGES", "LANG")]
-    wish = str(next(filter(None, wishes), "en"))[:2].lower()
+    ours = list(takewhile(lambda it: it != "--", arguments))  # The arguments after `--` belong to another program.
+    wishes = []
+    for argument, following in zip_longest(ours, ours[1:], fillvalue=""):
+        name, equals, value = argument.partition("=")
+        if name == "--lang":
+            wishes.insert(0, value if equals else following)  # The last `--lang` wins.
+    wishes += [environment.get(name, "") for name in ("RAFTLAB_LANG", "LANGUAGE", "LC_ALL", "LC_MESSAGES", "LANG")]
+    wish = next(filter(None, wishes), "en")[:2].lower()
     return wish if wish in LANGUAGES else "en"
 
 
@@ -69,11 +78,13 @@ def tr_count(one: str, many: str, count: int, /, **values: object) -> str:
 
 def _filled(text: str, values: Mapping[str, object]) -> str:
     """Fill in the values. In a Chinese sentence, remove the spaces between Chinese values and Chinese words."""
-    for name, value in values.items() if text.endswith(("。", "？")) else ():
+    if not text.endswith(("。", "？")):
+        return text.format_map(values)
+    for name, value in values.items():
         if isinstance(value, str) and not value.isascii():
-            if "\u4e00" <= value[0] <= "\u9fff":
+            if ord(value[0]) in _CHINESE:
                 text = re.sub(rf"(?<=[^ -~]) (?=\{{{name}\}})", "", text)
-            if "\u4e00" <= value[-1] <= "\u9fff":
+            if ord(value[-1]) in _CHINESE:
                 text = re.sub(rf"(?<=\{{{name}\}}) (?=[^ -~])", "", text)
     return text.format_map(values)
 
@@ -121,7 +132,7 @@ def stored(text: str, /, **values: object) -> str:
 @lru_cache(maxsize=4096)
 def shown(text: str) -> str:
     """Translate a text that `stored` has made. Return other texts, such as log lines, unchanged."""
-    for pattern, translation in _stored_patterns() if len(text) < 500 else ():
+    for pattern, translation in _stored_patterns() if len(text) < _LONGEST_STORED else ():
         if found := pattern.fullmatch(text):
             parts = Formatter().parse(translation)
             return "".join(words + (_shown_value(found[name]) if name else "") for words, name, _, _ in parts)

@@ -8,9 +8,9 @@ Positions in `results` count from 0. An empty store has revision 1. Each result 
 revision.
 
 One thread can write while other threads read. This is safe because the writer appends to `results` as its last step.
-The list `pen` works as a lock: it contains one token, and a thread must take this token before it writes. A thread that
-finds no token continues with its own copy of the history. If Ctrl+C interrupts a writer, the token never comes back. So
-no thread can add to a history whose last result is incomplete.
+A thread must lock the history before it writes. A thread never waits for the lock: it continues with its own copy of
+the history. If Ctrl+C interrupts a writer, the history stays locked. So no thread can add to a history whose last
+result is incomplete.
 """
 
 from __future__ import annotations
@@ -99,15 +99,15 @@ class MachineHistory:
     """The results of a state machine, and all versions of its keys. Only a Machine adds to a history."""
 
     __slots__ = (
-        "attached", "base", "born_empty", "compactions", "entries", "leases", "pen", "results", "sessions", "sizes",
-        "snapshots", "versions",
+        "_token", "attached", "base", "compactions", "entries", "from_snapshot", "leases", "results", "sessions",
+        "sizes", "snapshots", "versions",
     )  # fmt: skip
 
     def __init__(self, base: int = 1, versions: dict[str, list[KeyValue]] | None = None) -> None:
         """Start at revision `base`. `versions` has one version of each key that exists at this revision."""
-        self.pen = [True]
+        self._token = [True]  # This list works as a lock, because `core` can't import `threading`.
         self.base = base
-        self.born_empty = True  # A history that begins with a snapshot sets this to False.
+        self.from_snapshot = False
         self.results: list[Result] = []
         # `entries[i]` is the entry that gave `results[i]`, or None if it is unknown.
         # The next node that applies the same entry reuses the result.
@@ -115,6 +115,7 @@ class MachineHistory:
         self.versions = versions if versions is not None else {}
         # This list has the number of keys at each revision, from `base` on.
         self.sizes = [len(self.versions)]
+        # The next three fields list positions in `results`: for each client, for each lease, and of all compactions.
         self.sessions: dict[str, list[int]] = {}
         self.leases: dict[str, list[int]] = {}
         self.compactions: list[int] = []
@@ -122,6 +123,17 @@ class MachineHistory:
         # `versions` tells whether a key is still attached.
         self.attached: dict[str, dict[str, None]] = {}
         self.snapshots: dict[str, Machine] = {}
+
+    def try_lock(self) -> bool:
+        """Lock the history for writing, and return True. Return False if the history is already locked."""
+        try:
+            return self._token.pop()
+        except IndexError:
+            return False
+
+    def unlock(self) -> None:
+        """Allow other threads to write again."""
+        self._token.append(True)
 
     def key_value(self, key: str, revision: int) -> KeyValue | None:
         """Return the version of a key at a revision, or None if the key didn't exist then."""
@@ -149,7 +161,7 @@ class MachineHistory:
         return self.results[place]
 
     def write(self, result: Result) -> None:
-        """Add a result at the end. The caller must have the token from `pen`."""
+        """Add a result at the end. The caller must have the lock."""
         if result.changes:
             self._write_changes(result)
         assert not result.revision or 0 <= result.revision - self.base < len(self.sizes), "a revision is missing"
@@ -165,7 +177,7 @@ class MachineHistory:
         self.results.append(result)
 
     def put(self, key: str, value: str, revision: int) -> None:
-        """Add the result of a simple write such as `x=3`. The caller must have the token from `pen`."""
+        """Add the result of a simple write such as `x=3`. The caller must have the lock."""
         result = Result("ok", None, (Change(key, value),), revision)
         versions = self.versions.get(key)
         if versions is None:
@@ -182,7 +194,7 @@ class MachineHistory:
         self.results.append(result)
 
     def remember(self, start: int, entries: Sequence[Entry]) -> None:
-        """Remember which entries gave the results from position `start` on. The caller needs the token from `pen`."""
+        """Remember which entries gave the results from position `start` on. The caller must have the lock."""
         missing = start - len(self.entries)
         if missing > 0:
             self.entries.extend([None] * missing)
@@ -191,7 +203,7 @@ class MachineHistory:
     def fork(self, length: int, revision: int) -> MachineHistory:
         """Return a new history with only the first `length` results. `revision` is the revision after these results."""
         twin = MachineHistory(self.base)
-        twin.born_empty = self.born_empty
+        twin.from_snapshot = self.from_snapshot
         twin.results = self.results[:length]
         twin.entries = self.entries[:length]
         twin.sizes = self.sizes[: revision - self.base + 1]

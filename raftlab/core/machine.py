@@ -70,7 +70,7 @@ class Machine:
         results.
         """
         twin = Machine()
-        if self._history.born_empty:
+        if not self._history.from_snapshot:
             twin._history = self._history
         return twin
 
@@ -113,18 +113,18 @@ class Machine:
         stop = start + len(entries)
         if history.entries[start:stop] == [*entries]:
             return tuple(history.results[start:stop])
-        walker = self.copy()
-        if _take(history.pen):
-            results = walker._continue(entries) if start == len(history.results) else None
-            history.pen.append(True)
+        scratch = self.copy()
+        if history.try_lock():
+            results = scratch._continue(entries) if start == len(history.results) else None
+            history.unlock()
             if results is not None:
                 return results
         for entry in entries:
-            walker.record((execute(walker, entry),))
-        history = self._history = walker._history
-        if _take(history.pen):
+            scratch.record((execute(scratch, entry),))
+        history = self._history = scratch._history
+        if history.try_lock():
             history.remember(start, entries)
-            history.pen.append(True)
+            history.unlock()
         return tuple(history.results[start:stop])
 
     def plan_without_sessions(self, entries: Sequence[Entry]) -> tuple[Result, ...]:
@@ -148,8 +148,8 @@ class Machine:
 
     def record_one(self, result: Result) -> None:
         """Update the machine with one result. This does the same as `record`, but is usually faster."""
-        start, standing = self._length, self._history.results
-        if start < len(standing) and standing[start] is result:
+        start, existing = self._length, self._history.results
+        if start < len(existing) and existing[start] is result:
             self._length = start + 1
             self._text = None
             if result.revision:
@@ -158,7 +158,7 @@ class Machine:
             self.record((result,))
 
     def _continue(self, entries: Sequence[Entry]) -> tuple[Result, ...]:
-        """Apply entries at the end of the history. The caller must have the token from `MachineHistory.pen`."""
+        """Apply entries at the end of the history. The caller must have the history's lock."""
         history, start = self._history, self._length
         for entry in entries:
             if entry.client is None and entry.kind == "normal":
@@ -180,13 +180,13 @@ class Machine:
     def _write(self, start: int, results: Sequence[Result]) -> None:
         """Add results to the history, from position `start` on. If it has different results there, first copy it."""
         history = self._history
-        if _take(history.pen):
-            standing = history.results[start : start + len(results)]
-            fits = standing == [*results[: len(standing)]]
+        if history.try_lock():
+            existing = history.results[start : start + len(results)]
+            fits = existing == [*results[: len(existing)]]
             if fits:
-                for result in results[len(standing) :]:
+                for result in results[len(existing) :]:
                     history.write(result)
-            history.pen.append(True)
+            history.unlock()
             if fits:
                 return
         self._history = history.fork(start, self.revision)
@@ -256,7 +256,7 @@ class Machine:
         """
         if self._text is None:
             self._text = _encoder.encode(self._content()).decode()
-            _keep(self._history, self._text, self)
+            _cache_snapshot(self._history, self._text, self)
         return self._text
 
     @classmethod
@@ -273,18 +273,18 @@ class Machine:
             if found.lease is not None:
                 history.attached.setdefault(found.lease, {})[key] = None
         # A history finds leases, sessions and compactions in its results. So create such results for the snapshot.
-        told = [Result("nothing", lease=LeaseChange(lease, ttl_us)) for lease, ttl_us in content.leases]
-        told += [Result(it.outcome, it.answer, (), 0, it.client, it.sequence) for it in content.sessions]
+        results = [Result("nothing", lease=LeaseChange(lease, ttl_us)) for lease, ttl_us in content.leases]
+        results += [Result(it.outcome, it.answer, (), 0, it.client, it.sequence) for it in content.sessions]
         if content.compacted:
-            told.append(Result("nothing", compacted=content.compacted))
-        history.born_empty = False
-        for result in told:
+            results.append(Result("nothing", compacted=content.compacted))
+        history.from_snapshot = True
+        for result in results:
             history.write(result)
         machine._history = history
-        machine._length = len(told)
+        machine._length = len(results)
         machine.revision = content.revision
         machine._text = text
-        _keep(history, text, machine)
+        _cache_snapshot(history, text, machine)
         return machine
 
     def install(self, text: str) -> None:
@@ -299,7 +299,7 @@ class Machine:
         known = self._history.snapshots.get(text)
         if known is None:
             known = Machine.load(text)
-            _keep(self._history, text, known)
+            _cache_snapshot(self._history, text, known)
         self._history = known._history
         self._length = known._length
         self._text = text
@@ -339,16 +339,7 @@ _encoder = msgspec.json.Encoder()
 _decoder = msgspec.json.Decoder(_Content)
 
 
-def _take(pen: list[bool]) -> bool:
-    """Take the token that allows writing to a history. Return False if the token is already taken."""
-    try:
-        pen.pop()
-    except IndexError:
-        return False
-    return True
-
-
-def _keep(history: MachineHistory, text: str, machine: Machine) -> None:
+def _cache_snapshot(history: MachineHistory, text: str, machine: Machine) -> None:
     """Cache the machine of a snapshot, so that `install` doesn't have to parse the text. The cache is small."""
     if len(history.snapshots) >= _SNAPSHOTS_KEPT:
         history.snapshots.clear()

@@ -315,9 +315,9 @@ class Cluster:
         it = self.parameters
         if not (it.disk_write_us or it.disk_fsync_us or it.disk_fsync_jitter_us):
             return None
-        return DiskModel(it.disk_write_us, it.disk_fsync_us, it.disk_fsync_jitter_us)
+        return it.disk_model
 
-    def spin_up(self, node: Node) -> None:
+    def add_disk_if_slow(self, node: Node) -> None:
         """Create a missing `node.disk` if the node's disk has delays. The node's current state counts as saved."""
         if node.disk is None and (node.stalled_us or self.disk_model(node) is not None):
             node.disk = Disk(node.current_term, node.voted_for, node.log.last_index)

@@ -130,7 +130,7 @@ class Scenario(Struct, frozen=True):
             raise ScenarioError(
                 tr("a cluster can have 1 to {most_nodes} nodes, not {count}", most_nodes=MOST_NODES, count=count)
             )
-        nodes = tuple(f"n{number}" for number in range(1, count + 1))
+        nodes = numbered_nodes(count)
         missing = sorted(name for name in names_in(self) - set(nodes) if not is_alias(name))
         if missing:
             raise ScenarioError(
@@ -143,6 +143,11 @@ class Scenario(Struct, frozen=True):
                 )
             )
         return replace(self, nodes=nodes)
+
+
+def numbered_nodes(count: int) -> tuple[str, ...]:
+    """Return the names n1, n2 and so on."""
+    return tuple(f"n{number}" for number in range(1, count + 1))
 
 
 def is_alias(name: str) -> bool:

@@ -93,6 +93,11 @@ class Parameters(Struct, frozen=True):
     disk_fsync_jitter_us: int = 0
 
     @property
+    def disk_model(self) -> DiskModel:
+        """The speed of each disk that has no settings of its own."""
+        return DiskModel(self.disk_write_us, self.disk_fsync_us, self.disk_fsync_jitter_us)
+
+    @property
     def read_lease_us(self) -> int:
         """How long a read lease lasts: the shortest election timeout, minus clock drift (dissertation 6.4.1)."""
         drift = self.clock_drift_ppm

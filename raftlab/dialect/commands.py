@@ -20,6 +20,7 @@ from raftlab.dialect.member import Envelope
 from raftlab.dialect.ready import next_ready, process_append, process_apply, process_ready
 from raftlab.dialect.script import Block
 from raftlab.dialect.world import World
+from raftlab.engine.election import is_voter
 from raftlab.engine.progress import set_progress
 from raftlab.language import stored, tr
 
@@ -135,13 +136,13 @@ def _tick(world: World, block: Block) -> None:
 
     `tick-heartbeat` and `tick-election` give it the ticks of one heartbeat interval or one election timeout.
     """
-    options = {"tick-heartbeat": "heartbeat_ticks", "tick-election": "election_ticks"}
-    if block.command in options:
-        (name,) = named_nodes(world, block, exactly=1)
-        count = getattr(world.members[name].options, options[block.command])
-    else:
+    if block.command == "tick":
         (name,) = named_nodes(world, block, most=1)
         count = number_at(block, 1, tr("write the number of ticks here, such as 3"))
+    else:
+        (name,) = named_nodes(world, block, exactly=1)
+        options = world.members[name].options
+        count = options.heartbeat_ticks if block.command == "tick-heartbeat" else options.election_ticks
     if count > _MOST_ROUNDS:
         raise Unsupported(
             tr(
@@ -220,7 +221,7 @@ def _stabilize(world: World, block: Block) -> None:
     before = world.facts.level
     level = block.value("log-level", before).lower()
     world.facts.level = level if level in facts.LEVELS else before
-    if all(_settle(world, names) for _ in range(_MOST_ROUNDS)):  # `all` stops at the first round without work.
+    if all(_do_waiting_work(world, names) for _ in range(_MOST_ROUNDS)):  # `all` stops at the first round without work.
         raise Unsupported(
             tr(
                 "the nodes are still busy after {most_rounds} rounds, so raftlab stops. "
@@ -231,7 +232,7 @@ def _stabilize(world: World, block: Block) -> None:
     world.facts.level = before
 
 
-def _settle(world: World, names: tuple[str, ...]) -> bool:
+def _do_waiting_work(world: World, names: tuple[str, ...]) -> bool:
     """Run one round in which the nodes handle Readys, messages and thread work. Return whether there was any work."""
     busy = False
     for name in names:
@@ -258,7 +259,7 @@ def _settle(world: World, names: tuple[str, ...]) -> bool:
 
 def _raft_state(world: World, block: Block) -> None:
     for node in world.cluster.nodes.values():
-        voter = node.name in (*node.config.voters, *node.config.outgoing)
+        voter = is_voter(node.config, node.name)
         world.facts.add(facts.state(node.name, node.role, voter, node.current_term, node.leader))
 
 

@@ -13,14 +13,13 @@ from raftlab.core import messages as m
 from raftlab.core.model import CANDIDATE, FOLLOWER, LEADER, PRE_CANDIDATE, Config, Role
 from raftlab.dialect.member import member_of
 from raftlab.engine import Step
-from raftlab.engine.election import voting_peers
+from raftlab.engine.election import is_voter, voting_peers
 from raftlab.language import stored
 
 
 def is_promotable(step: Step) -> bool:
     """Return whether a node can start an election. It must be a voter, and all its snapshots must be on disk."""
-    name, config = step.node.name, step.node.config
-    return name in (*config.voters, *config.outgoing) and member_of(step).restored is None
+    return is_voter(step.node.config, step.node.name) and member_of(step).restored is None
 
 
 def begin_election(step: Step, *, transfer: bool = False) -> None:

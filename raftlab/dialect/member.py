@@ -7,7 +7,7 @@ Our engine does such work immediately and keeps no list. So this module records 
 
 from __future__ import annotations
 
-from typing import Final
+from typing import Final, NamedTuple
 
 from msgspec import Struct, field
 
@@ -35,10 +35,10 @@ KINDS: Final[dict[type, str]] = {
 }
 """This table gives etcd's name for each of our message classes."""
 
-PROMISES: Final = frozenset({"MsgAppResp", "MsgVoteResp", "MsgPreVoteResp"})
+WAIT_FOR_DISK: Final = frozenset({"MsgAppResp", "MsgVoteResp", "MsgPreVoteResp"})
 """etcd sends these answers, even refusals, only after the node's earlier writes are on disk."""
 
-ANSWERS: Final = PROMISES | {"MsgHeartbeatResp", "MsgReadIndexResp"}
+ANSWERS: Final = WAIT_FOR_DISK | {"MsgHeartbeatResp", "MsgReadIndexResp"}
 """etcd accepts these answers only from nodes in the receiver's configuration."""
 
 UNBOUNDED: Final = 2**31 - 1
@@ -129,10 +129,33 @@ class Peer(Struct):
     sent_commit: int = 0
 
 
-class AppendWork(Struct, frozen=True):
-    """A job for the disk: write `hard` (term, vote, commit index), entries or a snapshot. Then send `responses`."""
+class SoftState(NamedTuple):
+    """The state that a Ready reports, but that the disk doesn't store."""
 
-    hard: tuple[int, str | None, int] | None
+    leader: str | None = None
+    role: Role = FOLLOWER
+
+
+class HardState(NamedTuple):
+    """The state that the disk stores together with the log."""
+
+    term: int = 0
+    vote: str | None = None
+    commit: int = 0
+
+
+class ReceivedSnapshot(NamedTuple):
+    """A snapshot from the leader. Its last entry has the index `last_index` and the term `last_term`."""
+
+    last_index: int
+    last_term: int
+    config: Config
+
+
+class AppendWork(Struct, frozen=True):
+    """A job for the disk: write `hard`, entries or a snapshot. Then send `responses`."""
+
+    hard: HardState | None
     entries: tuple[Entry, ...]
     snapshot: int
     responses: tuple[Envelope, ...]
@@ -182,11 +205,12 @@ class Storage:
 class Member(Struct):
     """The state that etcd's library keeps for one node, in addition to our engine's Node.
 
-    - `soft` is (leader, role), and `hard` is (term, vote, commit index), as the Readys last reported these values.
-    - `sends` are the messages for the next Ready. `promises` are messages that must also wait for the disk.
+    - `soft` and `hard` have the values that the Readys last reported.
+    - `sends` are the messages for the next Ready. The messages in `after_write` also wait for the disk.
     - Readys have asked the program to write all entries up to `handed`. Entries up to `stable` are on disk.
     - Readys have asked the program to apply all entries up to `applying`. Entries up to `applied` are applied.
-    - `restored` is a received snapshot (index, term, configuration) that is not written yet.
+    - `applying_bytes` is the size of the entries in between. With `applying_paused`, the next Ready applies nothing.
+    - `restored` is a received snapshot that is not written yet.
     - `restored_handed` says whether a Ready has asked the program to write that snapshot.
     - For commits, a leader counts its own log up to `own_match`.
     - A candidate counts its own vote if `own_vote` is true.
@@ -196,10 +220,10 @@ class Member(Struct):
     name: str
     options: Options
     storage: Storage = field(default_factory=Storage)
-    soft: tuple[str | None, Role] = (None, FOLLOWER)
-    hard: tuple[int, str | None, int] = (0, None, 0)
+    soft: SoftState = SoftState()
+    hard: HardState = HardState()
     sends: list[Envelope] = []
-    promises: list[Envelope] = []
+    after_write: list[Envelope] = []
     append_work: list[AppendWork] = []
     apply_work: list[ApplyWork] = []
     handed: int = 0
@@ -208,7 +232,7 @@ class Member(Struct):
     applied: int = 0
     applying_bytes: int = 0
     applying_paused: bool = False
-    restored: tuple[int, int, Config] | None = None
+    restored: ReceivedSnapshot | None = None
     restored_handed: bool = False
     election_elapsed: int = 0
     heartbeat_elapsed: int = 0

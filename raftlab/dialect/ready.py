@@ -10,40 +10,53 @@ from msgspec import Struct
 
 from raftlab.core.events import ClientAnswered, EntryApplied
 from raftlab.core.log import Entry
-from raftlab.core.model import Config, Node, Role
+from raftlab.core.model import Node
 from raftlab.dialect import facts
-from raftlab.dialect.member import AppendWork, Applied, ApplyWork, Envelope, Member, Stored
+from raftlab.dialect.member import (
+    AppendWork,
+    Applied,
+    ApplyWork,
+    Envelope,
+    HardState,
+    Member,
+    ReceivedSnapshot,
+    SoftState,
+    Stored,
+)
 from raftlab.dialect.world import World
+
+_ENTRY_BYTES = 5
+"""In etcd's encoding, an entry needs about this many bytes in addition to its term, its index and its text."""
 
 
 class Ready(Struct, frozen=True):
-    """A node's waiting work. `soft` (leader, role) and `hard` (term, vote, commit index) are None if unchanged."""
+    """A node's waiting work. `soft` and `hard` are None if unchanged."""
 
-    soft: tuple[str | None, Role] | None
-    hard: tuple[int, str | None, int] | None
+    soft: SoftState | None
+    hard: HardState | None
     entries: tuple[Entry, ...]
-    snapshot: tuple[int, int, Config] | None
+    snapshot: ReceivedSnapshot | None
     committed: tuple[Entry, ...]
     sends: tuple[Envelope, ...]
-    promises: tuple[Envelope, ...]
+    after_write: tuple[Envelope, ...]
 
     def __bool__(self) -> bool:
-        parts = (self.soft, self.hard, self.entries, self.snapshot, self.committed, self.sends, self.promises)
+        parts = (self.soft, self.hard, self.entries, self.snapshot, self.committed, self.sends, self.after_write)
         return any(parts)
 
 
 def next_ready(world: World, name: str) -> Ready:
     """Return a node's next Ready, without changing the node."""
     node, member = world.cluster.nodes[name], world.members[name]
-    soft, hard = (node.leader, node.role), (node.current_term, node.voted_for, node.commit_index)
+    soft, hard = SoftState(node.leader, node.role), HardState(node.current_term, node.voted_for, node.commit_index)
     return Ready(
         soft if soft != member.soft else None,
         hard if hard != member.hard else None,
         node.log.between(member.handed + 1, node.log.last_index),
-        member.restored if member.restored is not None and not member.restored_handed else None,
+        None if member.restored_handed else member.restored,
         _committed(node, member),
         tuple(member.sends),
-        tuple(member.promises),
+        tuple(member.after_write),
     )
 
 
@@ -51,32 +64,44 @@ def process_ready(world: World, name: str) -> None:
     """Do the work of a node's next Ready. With `async-storage-writes`, leave storing and applying to the threads."""
     node, member = world.cluster.nodes[name], world.members[name]
     ready = next_ready(world, name)
-    unstable = node.log.last_index > member.stable
-    _show(world, name, ready)
+    _add_facts(world, name, ready)
     _accept(node, member, ready)
-    snapshot = 0 if ready.snapshot is None else ready.snapshot[0]
-    own = []
-    if unstable or ready.snapshot is not None:
-        index, term = (node.log.last_index, node.log.last_term) if unstable else (0, 0)
-        own.append(Envelope(name, name, Stored(node.current_term, index, term, snapshot)))
-    work = AppendWork(ready.hard, ready.entries, snapshot, (*ready.promises, *own))
-    applied = (
-        Envelope(name, name, Applied(ready.committed[-1].index, _size(ready.committed))) if ready.committed else None
-    )
+    append_work, apply_work = _append_work(node, member, ready), _apply_work(name, ready)
     if member.options.asynchronous:
         for envelope in ready.sends:
             world.release(envelope)
-        if ready.hard or ready.entries or snapshot or ready.promises:
-            member.append_work.append(work)
-        if applied is not None:
-            member.apply_work.append(ApplyWork(ready.committed, applied))
+        if ready.hard or ready.entries or ready.snapshot or ready.after_write:
+            member.append_work.append(append_work)
+        if apply_work is not None:
+            member.apply_work.append(apply_work)
         return
-    _write(member, work)
+    _write(member, append_work)
     apply_entries(world, name, ready.committed)
-    for envelope in (*ready.sends, *(it for it in ready.promises if it.to != name)):
+    for envelope in (*ready.sends, *(it for it in append_work.responses if it.to != name)):
         world.release(envelope)
-    for envelope in (*(it for it in ready.promises if it.to == name), *own, *([applied] if applied else [])):
+    for envelope in (it for it in append_work.responses if it.to == name):
         world.deliver_own(envelope)
+    if apply_work is not None:
+        world.deliver_own(apply_work.response)
+
+
+def _append_work(node: Node, member: Member, ready: Ready) -> AppendWork:
+    """Return the disk's part of a Ready. If entries or a snapshot are unsaved, the disk also answers the node."""
+    snapshot_index = 0 if ready.snapshot is None else ready.snapshot.last_index
+    has_unsaved_entries = node.log.last_index > member.stable
+    responses = ready.after_write
+    if has_unsaved_entries or ready.snapshot is not None:
+        index, term = (node.log.last_index, node.log.last_term) if has_unsaved_entries else (0, 0)
+        responses += (Envelope(node.name, node.name, Stored(node.current_term, index, term, snapshot_index)),)
+    return AppendWork(ready.hard, ready.entries, snapshot_index, responses)
+
+
+def _apply_work(name: str, ready: Ready) -> ApplyWork | None:
+    """Return the state machine's part of a Ready, or None if there is nothing to apply."""
+    if not ready.committed:
+        return None
+    applied = Applied(ready.committed[-1].index, _size(ready.committed))
+    return ApplyWork(ready.committed, Envelope(name, name, applied))
 
 
 def process_append(world: World, name: str) -> None:
@@ -115,7 +140,7 @@ def apply_entries(world: World, name: str, entries: tuple[Entry, ...]) -> None:
             rules.use_config(step, entry)
 
 
-def _show(world: World, name: str, ready: Ready) -> None:
+def _add_facts(world: World, name: str, ready: Ready) -> None:
     if ready.soft is not None:
         world.facts.add(facts.soft(name, *ready.soft))
     if ready.hard is not None:
@@ -132,7 +157,7 @@ def _accept(node: Node, member: Member, ready: Ready) -> None:
     """Record that the work of this Ready has started, so that the next Ready doesn't repeat it."""
     member.soft = ready.soft or member.soft
     member.hard = ready.hard or member.hard
-    member.sends, member.promises = [], []
+    member.sends, member.after_write = [], []
     member.handed = node.log.last_index
     if ready.snapshot is not None:
         member.restored_handed = True
@@ -140,16 +165,20 @@ def _accept(node: Node, member: Member, ready: Ready) -> None:
         limit = member.options.committed_bytes
         member.applying = ready.committed[-1].index
         member.applying_bytes += _size(ready.committed)
-        most = node.commit_index if not member.options.asynchronous else min(node.commit_index, member.stable)
-        member.applying_paused = limit > 0 and (member.applying_bytes >= limit or member.applying < most)
+        is_full = member.applying_bytes >= limit or member.applying < _last_to_apply(node, member)
+        member.applying_paused = limit > 0 and is_full
+
+
+def _last_to_apply(node: Node, member: Member) -> int:
+    """Return the index of the last entry that the node can apply. With storage threads, it must be on disk."""
+    return min(node.commit_index, member.stable) if member.options.asynchronous else node.commit_index
 
 
 def _committed(node: Node, member: Member) -> tuple[Entry, ...]:
-    """Return the committed entries to apply next. With storage threads, they must be on disk."""
+    """Return the committed entries to apply next. With a limit in bytes, return at least one waiting entry."""
     if member.applying_paused or member.restored is not None:
         return ()
-    last = min(node.commit_index, member.stable) if member.options.asynchronous else node.commit_index
-    entries = node.log.between(member.applying + 1, last)
+    entries = node.log.between(member.applying + 1, _last_to_apply(node, member))
     limit = member.options.committed_bytes
     if not limit:
         return entries
@@ -161,17 +190,20 @@ def _committed(node: Node, member: Member) -> tuple[Entry, ...]:
 
 def _size(entries: tuple[Entry, ...]) -> int:
     """Return the approximate size of the entries in etcd's encoding, in bytes."""
-    return sum(2 + _varint(it.term) + _varint(it.index) + 3 + len(it.text.encode()) for it in entries)
+    return sum(
+        _ENTRY_BYTES + _number_bytes(it.term) + _number_bytes(it.index) + len(it.text.encode()) for it in entries
+    )
 
 
-def _varint(number: int) -> int:
+def _number_bytes(number: int) -> int:
+    """Return the size of a number in etcd's encoding: one byte for the field's tag, and one for every 7 bits."""
     return 1 + max(1, (number.bit_length() + 6) // 7)
 
 
 def _write(member: Member, work: AppendWork) -> None:
     storage = member.storage
     if work.hard is not None:
-        storage.term, storage.vote, _ = work.hard
+        storage.term, storage.vote = work.hard.term, work.hard.vote
     if work.snapshot:
         storage.install(work.snapshot)
     storage.append(work.entries)

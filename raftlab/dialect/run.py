@@ -15,6 +15,7 @@ from raftlab.core.settings import ETCD
 from raftlab.dialect.arguments import Unsupported, options_of
 from raftlab.dialect.commands import COMMANDS
 from raftlab.dialect.facts import Fact
+from raftlab.dialect.member import UNBOUNDED
 from raftlab.dialect.printed import printed_facts
 from raftlab.dialect.script import Block, parse_script
 from raftlab.dialect.world import World
@@ -42,6 +43,14 @@ class ScriptOutcome(Struct, frozen=True):
     lines: tuple[int, ...]
 
 
+class _Problem(Struct, frozen=True):
+    """The reason why a script doesn't agree. `ScriptOutcome` explains the fields."""
+
+    verdict: str
+    line: int
+    text: str
+
+
 def run_script(text: str, file: str, *, only_agreeing: bool = False) -> ScriptOutcome:
     """Run a script. `file` is its name for error messages.
 
@@ -54,26 +63,27 @@ def run_script(text: str, file: str, *, only_agreeing: bool = False) -> ScriptOu
     if not blocks:
         raise TraceError(tr("this file has no command. A script needs at least one command"), file=file)
     world = World(_parameters(blocks))
-    found: tuple[str, int | None, str] | None = None
-    compared = 0
-    agreeing = 0
+    found: _Problem | None = None
+    compared = agreeing_events = 0
     for block in blocks:
         try:
-            handlers = _carry_out(world, block)
+            ready_nodes = _carry_out(world, block)
         except Unsupported as error:
-            found = found or (UNSUPPORTED, world.line, str(error))
+            found = found or _Problem(UNSUPPORTED, world.line, str(error))
             break
-        count, difference = compare(world.facts.take(), list(printed_facts(block, handlers)), block)
+        count, difference = _compare(world.facts.take(), list(printed_facts(block, ready_nodes)), block)
         if found is None:
             compared += count
             found = difference
         if found is None:
-            agreeing = len(world.events)
+            agreeing_events = len(world.events)
         elif only_agreeing:
             break
     if only_agreeing:
-        del world.events[agreeing:], world.lines[agreeing:]
-    verdict, line, words = found or (AGREES, None, tr("all {compared} states agree", compared=compared))
+        del world.events[agreeing_events:], world.lines[agreeing_events:]
+    verdict, line, words = AGREES, None, tr("all {compared} states agree", compared=compared)
+    if found is not None:
+        verdict, line, words = found.verdict, found.line, found.text
     return ScriptOutcome(
         file, verdict, line, words, compared, tuple(world.members), tuple(world.events), tuple(world.lines)
     )
@@ -89,11 +99,11 @@ def _carry_out(world: World, block: Block) -> list[str]:
 
     etcd prints some Readys without a node name, so return these names.
     """
-    handlers = []
+    ready_nodes = []
     for command in _commands(block):
         world.line = command.line
         if command.command == "process-ready" and len(command.words) == 1 and world.facts.level != "none":
-            handlers.append(command.words[0])
+            ready_nodes.append(command.words[0])
         action = COMMANDS.get(command.command)
         if action is None:
             if "unknown command" not in block.expected:  # not translated
@@ -114,18 +124,16 @@ def _carry_out(world: World, block: Block) -> list[str]:
                         error=error,
                     )
                 ) from None
-    return handlers
+    return ready_nodes
 
 
-def compare(
-    ours: Sequence[Fact], printed: Sequence[Fact], block: Block
-) -> tuple[int, tuple[str, int | None, str] | None]:  # fmt: skip
-    """Return how many facts agree, and the first difference as (verdict, line, text), or None.
+def _compare(ours: Sequence[Fact], printed: Sequence[Fact], block: Block) -> tuple[int, _Problem | None]:
+    """Return how many facts agree, and the first difference or None.
 
     The order matters only among facts about the same node.
     """
     count = 0
-    first: tuple[int, str] | None = None
+    first: _Problem | None = None
     for about in dict.fromkeys(fact.about for fact in (*printed, *ours)):
         mine = [fact for fact in ours if fact.about == about]
         theirs = [fact for fact in printed if fact.about == about]
@@ -134,22 +142,22 @@ def compare(
                 count += 1
                 continue
             line = block.end_line if want is None else want.line
-            if first is None or line < first[0]:
+            if first is None or line < first.line:
                 text = tr(
                     "raftlab has: {ours}; etcd printed: {printed}",
                     ours=tr("nothing here") if have is None else have.text,
                     printed=tr("nothing more") if want is None else want.text,
                 )
-                first = line, text
+                first = _Problem(DIFFERS, line, text)
             break
-    return count, None if first is None else (DIFFERS, *first)
+    return count, first
 
 
 def _parameters(blocks: Sequence[Block]) -> Parameters:
     """Return etcd's parameters, changed by the first `add-nodes` command. Member.options has each node's options."""
     parameters = replace(
         ETCD, heartbeat_interval_us=1, election_timeout_min_us=3, election_timeout_max_us=5, snapshot_count=0,
-        catch_up_rounds=0, catch_up_entries=0, max_entries_per_message=2**31 - 1, max_request_bytes=2**31 - 1,
+        catch_up_rounds=0, catch_up_entries=0, max_entries_per_message=UNBOUNDED, max_request_bytes=UNBOUNDED,
     )  # fmt: skip
     for block in blocks:
         for command in _commands(block):

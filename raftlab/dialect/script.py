@@ -160,14 +160,15 @@ def _blocks(lines: list[str], file: str) -> Iterator[Block]:
                 line=first + 1,
             )
         begin, end = _trimmed(lines, at, separator)
-        doubled = lines[separator + 1 : separator + 2] == [SEPARATOR]
-        expected = separator + 1 + doubled
-        after = _end_of_doubled(lines, expected) if doubled else _end_of_output(lines, expected)
-        at = min(after + 2 * doubled, len(lines))
-        yield Block(
-            file, first + 1, command, arguments, tuple(lines[begin:end]), tuple(lines[expected:after]), begin + 1,
-            expected + 1, at,
-        )  # fmt: skip
+        if lines[separator + 1 : separator + 2] == [SEPARATOR]:  # The output is between two pairs of separators.
+            output_begin = separator + 2
+            output_end = _end_of_doubled(lines, output_begin)
+            at = min(output_end + 2, len(lines))
+        else:
+            output_begin = separator + 1
+            at = output_end = _end_of_output(lines, output_begin)
+        body, expected = tuple(lines[begin:end]), tuple(lines[output_begin:output_end])
+        yield Block(file, first + 1, command, arguments, body, expected, begin + 1, output_begin + 1, end_line=at)
 
 
 def _trimmed(lines: list[str], begin: int, end: int) -> tuple[int, int]:

@@ -15,9 +15,22 @@ from raftlab.core.chance import Chance
 from raftlab.core.model import FOLLOWER, LEADER, Cluster, Config, Parameters
 from raftlab.dialect import facts, membership
 from raftlab.dialect.facts import Facts
-from raftlab.dialect.member import ANSWERS, PROMISES, Applied, Envelope, Member, Options, OwnAck, OwnVote, Stored
+from raftlab.dialect.member import (
+    ANSWERS,
+    WAIT_FOR_DISK,
+    Applied,
+    Envelope,
+    HardState,
+    Member,
+    Options,
+    OwnAck,
+    OwnVote,
+    ReceivedSnapshot,
+    Stored,
+)
 from raftlab.dialect.rules import EtcdRules
 from raftlab.engine import Step, receive
+from raftlab.engine.election import is_voter
 
 TRANSFER = "MsgTransferLeader"
 
@@ -58,7 +71,7 @@ class World:
         """Keep a message until the next Ready sends it. A vote or a confirmation also waits for the disk."""
         member = self.members[self.step.node.name]
         envelope = Envelope(member.name, to, message, rule, self.step.cause)  # type: ignore[arg-type]
-        (member.promises if envelope.kind in PROMISES else member.sends).append(envelope)
+        (member.after_write if envelope.kind in WAIT_FOR_DISK else member.sends).append(envelope)
         if isinstance(message, m.AppendEntries | m.Heartbeat):
             member.peer(to).sent_commit = message.leader_commit
 
@@ -81,7 +94,7 @@ class World:
             member.storage.install(index)
             member.restored = None
             member.applying = member.applied = index
-            member.hard = (0, None, index)
+            member.hard = HardState(commit=index)
         else:
             self.facts.add(facts.configuration(name, config), logged=True)
         member.reset()
@@ -117,6 +130,7 @@ class World:
         self.emit(e.MessageDropped(0, envelope.to, envelope.position, None, envelope.sender, "command"))
 
     def deliver(self, envelope: Envelope) -> None:
+        """Let a message arrive, and let its receiver handle it."""
         message, sender = envelope.message, envelope.sender
         if not isinstance(message, m.Message):
             self.deliver_own(envelope)
@@ -143,46 +157,39 @@ class World:
         node = self.cluster.nodes[name]
         step = self.enter(name, cause)
         if node.role is LEADER:
-            if target in (*node.config.voters, *node.config.outgoing) and target != name:
+            if is_voter(node.config, target) and target != name:
                 self.members[name].election_elapsed = 0
                 self.rules.transfer_leadership(step, target)
         elif node.leader is not None:
-            wish = Envelope(target, node.leader, m.OtherMessage(0, TRANSFER), None, cause, carried_by=name)
-            self.members[name].sends.append(wish)
+            request = Envelope(target, node.leader, m.OtherMessage(0, TRANSFER), None, cause, carried_by=name)
+            self.members[name].sends.append(request)
 
     # -- messages from a node's own disk and state machine ----------------------------------------------------------
 
     def deliver_own(self, envelope: Envelope) -> None:
-        """Tell a node that its disk or its state machine has finished some work."""
-        name, message = envelope.to, envelope.message
-        node, member = self.cluster.nodes[name], self.members[name]
-        step = self.enter(name, envelope.cause)
-        if isinstance(message, OwnAck):
-            if message.term == node.current_term and node.role is LEADER and message.index > member.own_match:
-                member.own_match = message.index
-                if name in node.config.members():
-                    storage = member.storage
-                    step.because(
-                        self.emit(e.FsyncDone(*step.stamp, "persist", message.index, storage.term, storage.vote))
-                    )
+        """Tell a node that its disk or its state machine has finished some work. The node ignores outdated news."""
+        step, member = self.enter(envelope.to, envelope.cause), self.members[envelope.to]
+        node = step.node
+        match envelope.message:
+            case OwnAck(term, index) if term == node.current_term and node.role is LEADER and index > member.own_match:
+                member.own_match = index
+                if node.name in node.config.members():
+                    done = e.FsyncDone(*step.stamp, "persist", index, member.storage.term, member.storage.vote)
+                    step.because(self.emit(done))
                     self.rules.advance_commit(step)
-        elif isinstance(message, OwnVote):
-            if message.term == node.current_term and node.votes and node.role is not LEADER:
+            case OwnVote(term) if term == node.current_term and node.votes and node.role is not LEADER:
                 member.own_vote = True
                 self.rules.count_votes(step)
-        elif isinstance(message, Stored):
-            if (
-                message.term == node.current_term
-                and message.index
-                and node.log.term_at(message.index) == message.log_term
-            ):
-                member.stable = max(member.stable, message.index)
-            if message.snapshot:
-                if member.restored is not None and member.restored[0] == message.snapshot:
-                    member.restored = None
-                self._applied_to(step, message.snapshot, 0)
-        elif isinstance(message, Applied):
-            self._applied_to(step, message.index, message.size)
+            case Stored(term, index, log_term, snapshot):
+                is_still_in_log = index > 0 and node.log.term_at(index) == log_term  # A new leader can replace entries.
+                if term == node.current_term and is_still_in_log:
+                    member.stable = max(member.stable, index)
+                if snapshot:
+                    if member.restored is not None and member.restored.last_index == snapshot:
+                        member.restored = None
+                    self._applied_to(step, snapshot, 0)
+            case Applied(index, size):
+                self._applied_to(step, index, size)
 
     def _applied_to(self, step: Step, index: int, size: int) -> None:
         member = self.members[step.node.name]
@@ -214,12 +221,12 @@ class World:
                 self.facts.add(facts.became(member.name, node.role, node.current_term), logged=True)
             case e.EntryAppended() | e.EntriesAppended() if node.role is LEADER:
                 ack = OwnAck(node.current_term, node.log.last_index)
-                member.promises.append(Envelope(member.name, member.name, ack))
+                member.after_write.append(Envelope(member.name, member.name, ack))
             case e.LogTruncated():
                 member.drop_from(event.from_index)
             case e.SnapshotInstalled():
                 member.handed = member.stable = event.index
-                member.restored, member.restored_handed = (event.index, event.term, event.config), False
+                member.restored, member.restored_handed = ReceivedSnapshot(event.index, event.term, event.config), False
                 self.facts.add(facts.configuration(member.name, event.config), logged=True)
             case e.ConfigChanged():
                 self.facts.add(facts.configuration(member.name, event.config), logged=True)
@@ -231,4 +238,4 @@ class World:
                 member.peers.pop(event.peer, None)
         if isinstance(event, e.BecameCandidate | e.BecamePreCandidate):
             member.own_vote = False
-            member.promises.append(Envelope(member.name, member.name, OwnVote(node.current_term)))
+            member.after_write.append(Envelope(member.name, member.name, OwnVote(node.current_term)))

@@ -32,7 +32,7 @@ from raftlab.core.events import InitialState
 from raftlab.core.model import DiskModel, Entry, LinkModel, Parameters, Scheduled, Workload
 from raftlab.core.operations import wrong_key
 from raftlab.core.rulebook import VARIANT_IDS
-from raftlab.core.scenario import MOST_NODES, TOPICS, Scenario, is_alias, names_in
+from raftlab.core.scenario import MOST_NODES, TOPICS, Scenario, is_alias, numbered_nodes
 from raftlab.documents import settings
 from raftlab.documents.commands import COMMANDS, CONSISTENCY, read_commands
 from raftlab.documents.kinds import CLOCK_RATE, SOME_TIME, TEXT, TIME
@@ -107,7 +107,7 @@ def read_fields(reader: Reader, name: str) -> Scenario:
         learners=learners,
         links=read_links(fields, nodes, link),
         clocks=_clocks(fields["clocks"], nodes) if "clocks" in fields else {},
-        disks=_disks(fields["disks"], nodes, parameters) if "disks" in fields else {},
+        disks=_disks(fields["disks"], nodes, parameters.disk_model) if "disks" in fields else {},
         topic=fields["topic"].choice(TOPICS) if "topic" in fields else "",
         beats=read_story(fields["beats"]) if "beats" in fields else (),
         without=fields["without"].choice(VARIANT_IDS) if "without" in fields else "",
@@ -122,7 +122,7 @@ def _nodes(reader: Reader) -> tuple[str, ...]:
     if not reader.is_list:
         count = reader.integer(1, MOST_NODES)
         reader.stop_if_wrong()  # Without the nodes, every node name in the file would look like a mistake.
-        return tuple(f"n{number}" for number in range(1, count + 1))
+        return numbered_nodes(count)
     names = reader.texts()
     for item in reader.items():
         if not _NAME.fullmatch(item.text()) or is_alias(item.text()):
@@ -157,8 +157,7 @@ def _clocks(reader: Reader, nodes: tuple[str, ...]) -> dict[str, int]:
     return {name: CLOCK_RATE.read(value) for name, value in _by_node(reader, nodes).items()}
 
 
-def _disks(reader: Reader, nodes: tuple[str, ...], it: Parameters) -> dict[str, DiskModel]:
-    base = DiskModel(it.disk_write_us, it.disk_fsync_us, it.disk_fsync_jitter_us)
+def _disks(reader: Reader, nodes: tuple[str, ...], base: DiskModel) -> dict[str, DiskModel]:
     return {name: settings.read_model(value, settings.DISK, base) for name, value in _by_node(reader, nodes).items()}
 
 
@@ -181,7 +180,8 @@ def _workload(reader: Reader, number: int, nodes: tuple[str, ...]) -> Workload:
     if "node" in fields:
         # `node: leader` is not allowed. A client without a `node` already asks the current leader each time.
         known_node(fields["node"], nodes)
-    if "every" in fields and (every := fields["every"].text()).isdecimal() and len(every) < 4 and int(every):
+    every = fields["every"].text() if "every" in fields else ""
+    if every.isdecimal() and len(every) < 4 and int(every):  # With `every: 5`, the author hardly means 5 microseconds.
         fields["every"].wrong(
             tr("a number without a unit means microseconds. Write {every}s, {every}ms or {every}us", every=every)
         )
@@ -202,7 +202,7 @@ def _script(reader: Reader, nodes: tuple[str, ...], parameters: Parameters) -> t
     # A command can depend on nodes or parameters from earlier commands.
     # So check the commands in the order of their times.
     known = nodes
-    for item, scheduled in sorted(script, key=lambda it: it[1].at_us):
+    for item, scheduled in sorted(script, key=lambda pair: pair[1].at_us):
         check_names(item, scheduled, known)
         command = scheduled.command
         if isinstance(command, ChangeMembers):
@@ -224,7 +224,7 @@ def _script(reader: Reader, nodes: tuple[str, ...], parameters: Parameters) -> t
 
 def check_names(at: Reader, scheduled: Scheduled, nodes: tuple[str, ...]) -> None:
     """Record a mistake for each unknown node in a command. Only a membership change can name new nodes."""
-    for name in sorted(names_in(Scenario(nodes=nodes, script=(scheduled,)))):
+    for name in sorted(set(scheduled.command.needed_nodes())):
         if name not in nodes and not is_alias(name):
             at.wrong(
                 tr(

@@ -15,7 +15,7 @@ from msgspec.structs import replace
 from raftlab.core import rulebook
 from raftlab.core.errors import ScenarioError
 from raftlab.core.model import DiskModel, LinkModel, Parameters
-from raftlab.core.scenario import Scenario
+from raftlab.core.scenario import MOST_NODES, Scenario
 from raftlab.core.settings import PRESETS
 from raftlab.documents import kinds
 from raftlab.documents.yaml_reader import Document, Reader
@@ -192,7 +192,7 @@ def _changed(scenario: Scenario, document: Document) -> Scenario:
     fields = document.reader().fields((), ("nodes", "seed", PRESET, *PARAMETERS, *LINK))
     for name, reader in fields.items():
         if name == "nodes":
-            nodes = reader.integer(1, 9)
+            nodes = reader.integer(1, MOST_NODES)
             document.finish()
             scenario = scenario.with_nodes(nodes)
         elif name == "seed":

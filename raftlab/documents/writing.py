@@ -17,8 +17,8 @@ from msgspec.structs import astuple, fields
 from raftlab.core.commands import AnyCommand, SetParameters
 from raftlab.core.errors import ScenarioError
 from raftlab.core.events import InitialState
-from raftlab.core.model import DiskModel, Entry, LinkModel, Parameters, Scheduled, Workload
-from raftlab.core.scenario import Scenario
+from raftlab.core.model import Entry, LinkModel, Parameters, Scheduled, Workload
+from raftlab.core.scenario import Scenario, numbered_nodes
 from raftlab.core.settings import PRESETS
 from raftlab.documents.commands import COMMANDS, word_of
 from raftlab.documents.kinds import CLOCK_RATE, write_duration, write_list, write_mapping, write_text
@@ -50,7 +50,7 @@ def _lines(scenario: Scenario) -> Iterator[str]:
         yield f"topic: {write_text(scenario.topic)}"
     if scenario.teaches:
         yield f"teaches: {write_text(scenario.teaches)}"
-    numbered = tuple(f"n{number}" for number in range(1, len(scenario.nodes) + 1))
+    numbered = numbered_nodes(len(scenario.nodes))
     yield f"nodes: {len(numbered) if scenario.nodes == numbered else write_list(scenario.nodes)}"
     if scenario.learners:
         yield f"learners: {write_list(scenario.learners)}"
@@ -60,7 +60,7 @@ def _lines(scenario: Scenario) -> Iterator[str]:
         yield f"off: {write_list(scenario.off)}"
     if scenario.end_us is not None:
         yield f"until: {write_duration(scenario.end_us)}"
-    loads = [_load(load, number) for number, load in enumerate(scenario.workloads, 1)]
+    loads = [_workload(load, number) for number, load in enumerate(scenario.workloads, 1)]
     if len(loads) == 1:
         yield f"workload: {loads[0]}"
     elif loads:
@@ -85,11 +85,10 @@ def _lines(scenario: Scenario) -> Iterator[str]:
 
 def _surroundings(scenario: Scenario) -> Iterator[str]:
     """Yield the lines about parameters, links, clocks and disks."""
-    it = scenario.parameters
-    changed = _parameters(it)
+    changed = _parameters(scenario.parameters)
     if changed:
         yield f"parameters: {write_mapping(changed)}"
-    disk = DiskModel(it.disk_write_us, it.disk_fsync_us, it.disk_fsync_jitter_us)
+    disk = scenario.parameters.disk_model
     link = _changed(LINK, scenario.link, LinkModel())
     if link:
         yield f"link: {write_mapping(link)}"
@@ -142,7 +141,7 @@ def _links(links: Links, base: LinkModel) -> Iterator[str]:
 # -- Clients and histories ------------------------------------------------------------------------------------------
 
 
-def _load(load: Workload, number: int) -> str:
+def _workload(load: Workload, number: int) -> str:
     # Write `text` even if it has the default value, because it says what the client does.
     usual = {it.name: it.default for it in fields(load)} | {"text": NODEFAULT, "client": f"c{number}"}
     return write_mapping(

@@ -9,6 +9,7 @@ from __future__ import annotations
 from collections.abc import Collection, Mapping
 from difflib import get_close_matches
 from itertools import chain
+from typing import NamedTuple
 
 import yaml
 
@@ -34,6 +35,14 @@ def _repeats_too_much(root: yaml.Node) -> bool:
     return repeated > _MOST_REPEATED
 
 
+class Problem(NamedTuple):
+    """One mistake in a file. Lines and columns count from 1."""
+
+    line: int
+    column: int
+    message: str
+
+
 class Document:
     """One YAML file, and the mistakes that were found in it so far.
 
@@ -45,10 +54,10 @@ class Document:
 
     def __init__(self, text: str, file: str, error: type[Located]) -> None:
         self.file = file
-        self.problems: list[tuple[int, int, str]] = []
+        self.problems: list[Problem] = []
         self._error = error
         try:
-            self.root: yaml.Node | None = yaml.compose(text, Loader=_LOADER)
+            root: yaml.Node | None = yaml.compose(text, Loader=_LOADER)
         except yaml.MarkedYAMLError as problem:
             mark = problem.problem_mark or problem.context_mark
             line, column = (mark.line + 1, mark.column + 1) if mark else (1, 1)
@@ -60,16 +69,16 @@ class Document:
             ) from None
         except (yaml.YAMLError, RecursionError) as problem:
             raise error(tr("this isn't valid YAML: {problem}", problem=problem), file=file, line=1, column=1) from None
-        if self.root is None:
+        if root is None:
             raise error(tr("the file is empty"), file=file, line=1, column=1)
-        if "&" in text and _repeats_too_much(self.root):
+        if "&" in text and _repeats_too_much(root):
             raise error(
                 tr("the aliases (`*name`) make this file too large. Use fewer aliases"), file=file, line=1, column=1
             )
+        self.root = root
 
     def reader(self) -> Reader:
         """Return a Reader for the whole document."""
-        assert self.root is not None
         return Reader(self, self.root, "")
 
     def finish(self) -> None:
@@ -106,11 +115,11 @@ class Reader:
 
     def wrong(self, message: str) -> None:
         """Record a mistake at this value's line and column. `Document.finish` reports it later."""
-        self._document.problems.append((self.line, self.column, message))
+        self._document.problems.append(Problem(self.line, self.column, message))
 
     def stop_if_wrong(self) -> None:
         """If this value has a mistake, stop reading: raise the error with all mistakes found so far."""
-        if any(problem[:2] == (self.line, self.column) for problem in self._document.problems):
+        if any((it.line, it.column) == (self.line, self.column) for it in self._document.problems):
             self._document.finish()
 
     @property
@@ -190,7 +199,7 @@ class Reader:
         own = self.pairs(("off",)) if self.is_mapping else {}
         if key not in own:
             return self
-        pairs = [pair for pair in self._node.value if pair[0].value != key]
+        pairs = [(name, value) for name, value in self._node.value if name.value != key]
         other = others.get(own[key].text())
         if other is None or not other.is_mapping:
             own[key].wrong(
@@ -200,7 +209,7 @@ class Reader:
                 )
             )
         else:
-            pairs += [pair for pair in other._node.value if str(pair[0].value) not in own]
+            pairs += [(name, value) for name, value in other._node.value if str(name.value) not in own]
         return Reader(
             self._document, yaml.MappingNode(self._node.tag, pairs, self._node.start_mark), self.path, self.key
         )

@@ -26,6 +26,8 @@ if TYPE_CHECKING:
 
 SESSION: Final = "alice"
 """This is the name of the only client that can repeat its command."""
+_REPEATED: Final = "add x 1"
+"""This client sends this command, because applying it twice gives another result."""
 
 
 class Action(Struct, frozen=True, gc=False):
@@ -182,20 +184,30 @@ def possible(step: Step, limits: Limits, used: Mapping[str, int]) -> list[Action
     return [it for it in actions if not it.limit or used.get(it.limit, 0) < getattr(limits, it.limit)]
 
 
+def _changes(step: Step) -> Iterator[Change]:
+    """Yield a membership change for each possible set of voters. Larger sets come first."""
+    names = step.cluster.nodes
+    for size in range(len(names), 0, -1):
+        for voters in combinations(names, size):
+            learners = tuple(it for it in step.node.config.learners if it not in voters)
+            yield Change(step.node.name, commands.ChangeMembers(voters, learners))
+
+
 def _actions(step: Step, limits: Limits, used: Mapping[str, int]) -> Iterator[Action]:
     node, name, sent = step.node, step.node.name, used.get("commands", 0)
     if node.disk is not None:
         yield Save(name)
     if node.role is LEADER:
-        yield Propose(name, "add x 1", True) if limits.retries and not sent else Propose(name, f"x={sent + 1}", False)
+        if limits.retries and not sent:
+            yield Propose(name, _REPEATED, session=True)
+        else:
+            yield Propose(name, f"x={sent + 1}", session=False)
         if sent:
-            yield Retry(name, "add x 1", True)
+            yield Retry(name, _REPEATED, session=True)
         yield Read(name, used.get("reads", 0) + 1)
         yield TimeOut(name, "heartbeat")
-        for size in range(len(step.cluster.nodes) if used.get("changes", 0) < limits.changes else 0, 0, -1):
-            for voters in combinations(step.cluster.nodes, size):
-                learners = tuple(it for it in node.config.learners if it not in voters)
-                yield Change(name, commands.ChangeMembers(voters, learners))
+        if used.get("changes", 0) < limits.changes:  # `possible` checks this too, but there are many changes.
+            yield from _changes(step)
     elif node.current_term < limits.terms or "stand-without-raising-term" in step.cluster.off:
         yield TimeOut(name, "election")  # With this variant, an election never leads to a term above the limit.
     yield Compact(name)

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import re
-from itertools import filterfalse, islice
+from itertools import islice
 from typing import TYPE_CHECKING, Final
 
 from raftlab.core.model import LEADER
@@ -16,7 +16,7 @@ from raftlab.explore.defaults import (
     needs_clocks,
 )
 from raftlab.explore.guarantees import Used
-from raftlab.explore.limits import STEPS, Limits
+from raftlab.explore.limits import STEPS, USUAL_RANGE, Limits
 from raftlab.language import listed, sentences, shown, tr
 
 if TYPE_CHECKING:
@@ -83,16 +83,8 @@ def pasteable(runs: AllRuns, limits: Limits) -> str:
 def not_found(runs: AllRuns) -> Iterator[str]:
     """Yield sentences for a search that has found nothing. They say what this proves, and what it doesn't prove."""
     can_miss = runs.guarantee == "Linearizable Read" and runs.off and runs.limits.reads
-    if not runs.done:
-        yield tr("The answer is partial: the search stopped early. It has found nothing so far.")
-        count = len(runs.search.levels) - 1
-        yield tr("Within the limits, the search has checked all runs up to step {count}.", count=count)
-        yield from _skipped(runs)
-        yield from _needed_limits(runs, runs.reach) if runs.reach else ()
-    elif runs.model.nodes.stuck:
-        yield tr("The answer is partial: the search skipped some steps. It has found nothing in the other steps.")
-        yield from _skipped(runs)
-        yield from _needed_limits(runs, runs.reach) if runs.reach else ()
+    if not runs.done or runs.model.nodes.stuck:
+        yield from _partial(runs)
     elif runs.reach:
         yield from _not_reached(runs, runs.reach)
     elif can_miss:
@@ -103,8 +95,8 @@ def not_found(runs: AllRuns) -> Iterator[str]:
         yield tr("No run within the limits breaks a guarantee.")
     if can_miss:
         yield tr("If two nodes have applied different commands at the same index, this check can miss an old answer.")
-    for variant in () if runs.reach else filterfalse(needs_clocks, runs.off):
-        yield _still_unsafe(runs, variant)
+    if runs.reach is None:
+        yield from (_still_unsafe(runs, variant) for variant in runs.off if not needs_clocks(variant))
     if runs.limits.commands < 2:
         yield from (note for variant, note in WHY_TWO_COMMANDS.items() if variant in runs.off)
     if runs.done:
@@ -114,11 +106,25 @@ def not_found(runs: AllRuns) -> Iterator[str]:
         yield tr("With larger limits, the result can be different.")
 
 
+def _partial(runs: AllRuns) -> Iterator[str]:
+    """Yield sentences for a search that has stopped early, or has skipped some steps."""
+    if runs.done:
+        yield tr("The answer is partial: the search skipped some steps. It has found nothing in the other steps.")
+    else:
+        yield tr("The answer is partial: the search stopped early. It has found nothing so far.")
+        count = len(runs.search.levels) - 1
+        yield tr("Within the limits, the search has checked all runs up to step {count}.", count=count)
+    yield from _skipped(runs)
+    if runs.reach:
+        yield from _needed_limits(runs, runs.reach)
+
+
 def _not_reached(runs: AllRuns, reach: Query) -> Iterator[str]:
     """Yield sentences for a finished search in which no run meets the condition of `--reach`."""
     yield tr("No run within the limits reaches `{text}` at the end of a step.", text=reach.text)
     yield from _doubts(runs, reach)
-    yield from (advice := list(_needed_limits(runs, reach)))
+    advice = list(_needed_limits(runs, reach))
+    yield from advice
     if "applied" in reach.fields:
         yield tr("In a search, a node applies an entry as soon as it knows that the entry is committed.")
     if runs.limits.elections == "won":
@@ -185,9 +191,11 @@ def _needed_limits(runs: AllRuns, reach: Query) -> Iterator[str]:
     if last_command > runs.limits.commands:
         yield advice.format(field=f"x={last_command}", limit=f"commands={last_command}")
     index, comparison = _highest_need("commit|applied|last_index", reach)
-    if max(runs.limits.commands, *(node.log.last_index for node in runs.model.nodes.nodes)) < index < 100:
+    longest_log = max(runs.limits.commands, *(node.log.last_index for node in runs.model.nodes.nodes))
+    if index > longest_log and index in USUAL_RANGE:
         yield advice.format(field=comparison, limit=f"commands={index}")
-    if _highest_need("term", reach)[0] > runs.limits.terms:
+    term, _ = _highest_need("term", reach)
+    if term > runs.limits.terms:
         yield tr("The limit `terms={terms}` allows no higher term than {terms}.", terms=runs.limits.terms)
 
 

@@ -19,8 +19,8 @@ from raftlab.explore.replay import replay
 from raftlab.explore.result import Exploration, Result, SearchedRuns
 from raftlab.explore.search import Search
 from raftlab.language import shown, tr
+from raftlab.trace.node_view import NodeView, field_hint
 from raftlab.trace.query import Query
-from raftlab.trace.scope import NodeView, field_hint
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
@@ -52,7 +52,9 @@ def explore(
     if off and all(map(needs_clocks, off)) and limits is None and reach is None:
         for setting in (SETTINGS[variant] for variant in off):
             if guarantee is None or _typed(guarantee) == _typed(setting.property):
-                if {*off} > {"timeout-below-round-trip"}:  # This variant exists only in its own cluster.
+                if (
+                    "timeout-below-round-trip" in off and len(set(off)) > 1
+                ):  # This variant exists only in its own cluster.
                     raise RaftlabError(
                         tr("`timeout-below-round-trip` needs its own timing. Search with this variant alone")
                     )
@@ -87,8 +89,9 @@ class AllRuns(SearchedRuns):
         path = self.search.path()
         name = self.model.broken(path[-1]) if path else None
         timeline, sentences = self._found(path, name) if name else (None, list(caveats.not_found(self)))
-        for it in () if self.reach else filter(needs_clocks, self.off):
-            sentences.append(tr("This search has no clocks, so it can't show what `{variant}` breaks.", variant=it))
+        if self.reach is None:
+            text = tr("This search has no clocks, so it can't show what `{variant}` breaks.")
+            sentences += [text.format(variant=variant) for variant in self.off if needs_clocks(variant)]
         if self.guarantee:
             sentences.append(tr("This search checks only {guarantee}.", guarantee=shown(self.guarantee)))
         if not (path and caveats.is_standard(self)):
@@ -108,27 +111,14 @@ class AllRuns(SearchedRuns):
         return [action for step in pairwise(path) for action in self.model.actions(*step)]
 
     def _found(self, path: list[int], name: str) -> tuple[Timeline, list[str]]:
+        """Replay the run that breaks the guarantee `name`, or meets the condition. Return its trace and sentences."""
         timeline, broken = replay(self.model, self.actions(path), name)
-        steps = len(path) - 1
-        shortest = tr(
-            "The run has {steps} steps. One line above can tell several steps, or only a part of a step. No run "
-            "within the limits needs fewer steps.",
-            steps=steps,
-        )
-        if caveats.is_standard(self):
-            shortest = tr(
-                "No shorter run exists within the limits `{limits}`. docs/explore.md explains these limits.",
-                limits=caveats.pasteable(self, self.limits),
-            )
-        elif steps < 2:
-            shortest = tr("The run has only one step.") if steps else tr("The condition is already true at the start.")
+        length = self._about_length(len(path) - 1)
         if self.reach is not None:
-            assert self.reach.holds(timeline.state(len(timeline) - 1)), "the simulation doesn't reach the condition"
-            sentences = [tr("A run reaches `{name}`.", name=name), shortest]
-            sentences[1:1] = _last_values(self.reach, timeline.state(len(timeline) - 1))
-            nodes = timeline.state(len(timeline) - 1).nodes.values()
-            terms = [node.current_term for node in nodes if node.role is LEADER]
-            if len(set(terms)) == len(terms) > 1 and not self.off:
+            end = timeline.state(len(timeline) - 1)
+            assert self.reach.holds(end), "the simulation doesn't reach the condition"
+            sentences = [tr("A run reaches `{name}`.", name=name), *_last_values(self.reach, end), length]
+            if not self.off and _has_leaders_of_different_terms(end):
                 sentences.append(
                     tr("Several nodes now lead, in different terms. This is safe: Raft allows one leader in each term.")
                 )
@@ -137,11 +127,29 @@ class AllRuns(SearchedRuns):
         is_confirmed = any(it.invariant in (name, "State Machine Safety") for it in broken)
         assert is_confirmed, f"the checker doesn't confirm that the run breaks {name}"
         if name == "Linearizable Read":
-            return timeline, [
-                tr("A run breaks {name}: a node answers a read with old data.", name=shown(name)),
-                shortest,
-            ]
-        return timeline, [tr("A run breaks {name}.", name=shown(name)), shortest]  # The story's end says how.
+            return timeline, [tr("A run breaks {name}: a node answers a read with old data.", name=shown(name)), length]
+        return timeline, [tr("A run breaks {name}.", name=shown(name)), length]  # The story's end says how.
+
+    def _about_length(self, steps: int) -> str:
+        """Return the sentence that says that the found run is a shortest one."""
+        if caveats.is_standard(self):
+            return tr(
+                "No shorter run exists within the limits `{limits}`. docs/explore.md explains these limits.",
+                limits=caveats.pasteable(self, self.limits),
+            )
+        if steps < 2:
+            return tr("The run has only one step.") if steps else tr("The condition is already true at the start.")
+        return tr(
+            "The run has {steps} steps. One line above can tell several steps, or only a part of a step. No run "
+            "within the limits needs fewer steps.",
+            steps=steps,
+        )
+
+
+def _has_leaders_of_different_terms(cluster: Cluster) -> bool:
+    """Return whether several nodes lead, and no two of them lead the same term."""
+    terms = [node.current_term for node in cluster.nodes.values() if node.role is LEADER]
+    return len(terms) > 1 and len(set(terms)) == len(terms)
 
 
 def _last_values(reach: Query, cluster: Cluster) -> Iterator[str]:

@@ -9,7 +9,7 @@ from msgspec.structs import asdict, replace
 
 from raftlab.core.errors import RaftlabError
 from raftlab.core.origin import FOUND_RUN
-from raftlab.core.scenario import Scenario
+from raftlab.core.scenario import Scenario, numbered_nodes
 from raftlab.core.settings import LinkModel, Parameters
 from raftlab.language import tr
 
@@ -32,6 +32,8 @@ _WORDS: Final = {
     "elections": ("any", "won"),
 }
 _RANGES: Final = {"nodes": range(1, 8), "learners": range(3), "messages": range(9)}
+USUAL_RANGE: Final = range(100)
+"""A limit can have these values, unless it is in `_WORDS` or `_RANGES`."""
 
 
 class Limits(Struct, frozen=True, kw_only=True):
@@ -60,36 +62,7 @@ class Limits(Struct, frozen=True, kw_only=True):
 
     def changed(self, settings: Iterable[str]) -> Limits:
         """Return a copy with settings such as "terms=3" applied. Raise RaftlabError if a setting is wrong."""
-        values: dict[str, Any] = {}
-        names = self.__struct_fields__
-        for setting in settings:
-            name, _, value = setting.partition("=")
-            numbers = _RANGES.get(name, range(100))
-            if name not in names:
-                raise RaftlabError(
-                    tr("there is no limit {name!r}. The limits are {names}", name=name, names=", ".join(names))
-                )
-            if name in _WORDS and value not in _WORDS[name]:
-                raise RaftlabError(
-                    tr(
-                        "`{name}` must be `{one}` or `{other}`, not {value!r}",
-                        name=name,
-                        one=_WORDS[name][0],
-                        other=_WORDS[name][1],
-                        value=value,
-                    )
-                )
-            if name not in _WORDS and value not in map(str, numbers):
-                raise RaftlabError(
-                    tr(
-                        "`{name}` must be a number from {min} to {max}, not {value!r}",
-                        name=name,
-                        min=numbers[0],
-                        max=numbers[-1],
-                        value=value,
-                    )
-                )
-            values[name] = value if name in _WORDS else int(value)
+        values: dict[str, Any] = dict(map(_read_limit, settings))
         if values.get("step", self.step) != self.step:
             # With `step=message`, the network needs room for one more message than with `step=round`.
             values = {"messages": self.messages + 1, "depth": 0, **values}
@@ -120,7 +93,7 @@ class Limits(Struct, frozen=True, kw_only=True):
 
     def scenario(self, off: tuple[str, ...]) -> Scenario:
         """Return the scenario that describes the cluster at the start of each run."""
-        names = tuple(f"n{number + 1}" for number in range(self.nodes + self.learners))
+        names = numbered_nodes(self.nodes + self.learners)
         parameters = Parameters(
             membership=self.membership,
             catch_up_rounds=0,
@@ -129,3 +102,22 @@ class Limits(Struct, frozen=True, kw_only=True):
         )
         link = LinkModel(reorder=True)
         return Scenario(FOUND_RUN, nodes=names, learners=names[self.nodes :], parameters=parameters, link=link, off=off)
+
+
+def _read_limit(setting: str) -> tuple[str, int | str]:
+    """Return the name and the value in a setting such as "terms=3". Raise RaftlabError if one of them is wrong."""
+    name, _, value = setting.partition("=")
+    names = Limits.__struct_fields__
+    if name not in names:
+        raise RaftlabError(tr("there is no limit {name!r}. The limits are {names}", name=name, names=", ".join(names)))
+    if name in _WORDS:
+        if value not in _WORDS[name]:
+            one, other = _WORDS[name]
+            text = tr("`{name}` must be `{one}` or `{other}`, not {value!r}")
+            raise RaftlabError(text.format(name=name, one=one, other=other, value=value))
+        return name, value
+    numbers = _RANGES.get(name, USUAL_RANGE)
+    if value not in map(str, numbers):
+        text = tr("`{name}` must be a number from {min} to {max}, not {value!r}")
+        raise RaftlabError(text.format(name=name, min=numbers[0], max=numbers[-1], value=value))
+    return name, int(value)

@@ -35,6 +35,11 @@ if TYPE_CHECKING:
 MOST_RUNS: Final = 1000
 MOST_FAULTS: Final = 4
 SEEDS: Final = 3
+_FIRST_FAULT_US: Final = 500_000
+"""By this time, a correct cluster has a leader."""
+_BETWEEN_FAULTS_US: Final = 200_000
+_CHECK_EVERY_US: Final = 10_000
+"""A run continues for at most this long after it has broken the guarantee."""
 STATES_A_RUN: Final = 1000
 """In the time of one random run, a search explores about this many states."""
 
@@ -55,7 +60,7 @@ class Setting(Struct, frozen=True):
 
 _THREE, _FOUR = ("n1", "n2", "n3"), ("n1", "n2", "n3", "n4")
 _PLAIN: Final = Scenario(RANDOM_RUN, nodes=_THREE, workloads=(Workload(50_000, start_us=3_000_000),), end_us=4_490_000)
-_LED: Final = replace(_PLAIN, script=(Scheduled(0, SetTimer("n1", 20_000)),))
+_N1_LEADS: Final = replace(_PLAIN, script=(Scheduled(0, SetTimer("n1", 20_000)),))
 _CRASHES: Final = tuple(Crash(name) for name in _THREE)
 
 
@@ -80,25 +85,25 @@ SETTINGS: Final = {
         mistake=("elect.lost", tr("All timeouts should be longer.")),
     ),
     "no-pre-vote": Setting(
-        replace(_LED, parameters=Parameters(pre_vote=True)),
+        replace(_N1_LEADS, parameters=Parameters(pre_vote=True)),
         tuple(SetLink(one, other, cut=True) for one, other in permutations(_THREE, 2)),
         (tr("raftlab compares each run with a correct cluster that has `pre-vote: true`."),),
         mistake=("elect.start", tr("It should use PreVote first.")),
     ),
     "no-check-quorum": Setting(
-        replace(_LED, nodes=_FOUR, parameters=Parameters(pre_vote=True, check_quorum=True)),
+        replace(_N1_LEADS, nodes=_FOUR, parameters=Parameters(pre_vote=True, check_quorum=True)),
         _cuts(_FOUR),
         (tr("raftlab compares each run with a correct cluster that has `pre-vote: true` and `check-quorum: true`."),),
         mistake=("entry.wait", tr("It should have stepped down.")),
     ),
     "listen-to-anybody": Setting(
-        replace(_LED, nodes=_FOUR, parameters=Parameters(vote_heeds_leader=True)),
+        replace(_N1_LEADS, nodes=_FOUR, parameters=Parameters(vote_heeds_leader=True)),
         (*_CRASHES, *(ChangeMembers(voters) for voters in combinations(_FOUR, 3))),
         (tr("raftlab compares each run with a correct cluster that has `vote-heeds-leader: true`."),),
         mistake=("down.term", tr("It should ignore this vote request.")),
     ),
     "learner-refuses-vote": Setting(
-        replace(_LED, learners=("n3",), parameters=Parameters(catch_up_rounds=0)),
+        replace(_N1_LEADS, learners=("n3",), parameters=Parameters(catch_up_rounds=0)),
         (Crash("n1"), *_cuts(_THREE), ChangeMembers(_THREE)),
         (
             tr(
@@ -110,7 +115,7 @@ SETTINGS: Final = {
     ),
     "lease-without-drift": Setting(
         replace(
-            _LED,
+            _N1_LEADS,
             parameters=Parameters(read_mode="lease", clock_drift_ppm=500_000),
             link=LinkModel(2_000, 0),
             workloads=(
@@ -148,14 +153,14 @@ class RandomRuns:
     def __init__(self, off: tuple[str, ...], setting: Setting) -> None:
         self.off, self.setting = off, setting
         self.done = False
-        self._runs = self._credit = 0
+        self._runs = self._allowed_states = 0
         self.found: Scenario | None = None
         self._work = self._search()
 
     def advance(self, count: int) -> None:
         """Try some runs. This takes about as long as a search through `count` states."""
-        self._credit += count
-        while not self.done and self._runs * STATES_A_RUN < self._credit:
+        self._allowed_states += count
+        while not self.done and self._runs * STATES_A_RUN < self._allowed_states:
             self.done = next(self._work, True)
 
     def progress(self) -> Progress:
@@ -217,7 +222,7 @@ class RandomRuns:
     def _draw(self, seed: int) -> Scenario:
         dice, left, plain = Dice(seed), list(self.setting.faults), self.setting.scenario
         faults = [
-            Scheduled(500_000 + 200_000 * number, left.pop(dice.between(0, len(left) - 1)))
+            Scheduled(_FIRST_FAULT_US + _BETWEEN_FAULTS_US * number, left.pop(dice.between(0, len(left) - 1)))
             for number in range(dice.between(1, min(len(left), MOST_FAULTS)))
         ]
         return replace(plain, seed=seed, off=self.off, script=(*plain.script, *faults))
@@ -247,7 +252,7 @@ class RandomRuns:
             writes.observe(event)
 
         simulation = Simulation.begin(scenario, take, checker=checker)
-        for until_us in range(0, end_us + 1, 10_000):
+        for until_us in range(0, end_us + 1, _CHECK_EVERY_US):
             simulation.run(until_us)
             for broken in checker.broken:
                 if broken.invariant == name:

@@ -60,11 +60,11 @@ class ReferenceModel:
 
     def successors(self, state: int) -> list[int]:
         """Return the state after each possible step. Leave out steps that change nothing or exceed the limits."""
-        return [
-            self._lowest(state + difference)
-            for shift, table in self.steps[state & FIELD]
-            for difference, _ in table[state >> shift & FIELD][1]
-        ]
+        reached = []
+        for shift, table in self.steps[state & FIELD]:
+            _count, differences = table[state >> shift & FIELD]
+            reached += [self._lowest(state + difference) for difference, _ in differences]
+        return reached
 
     def expand(self, states: list[int], parents: Parents) -> tuple[int, int | None]:
         """Add the successors of `states` to `parents`. Check the guarantees only after steps that can affect them."""
@@ -105,9 +105,9 @@ class ReferenceModel:
         within = [
             (own + more, check)
             for own, check, changes in outcomes
-            if own is not None and (more := changes[network]) is not None
+            if own is not None and (more := changes[network]) is not None and own + more != 0
         ]
-        found: Steps = self._originals[len(outcomes), tuple([self._originals[it] for it in within if it[0]])]
+        found: Steps = self._originals[len(outcomes), tuple([self._originals[it] for it in within])]
         return found
 
     def _messages_to(self, key: tuple[int, int]) -> tuple[Message, ...]:
@@ -120,8 +120,9 @@ class ReferenceModel:
         The tuple has the difference for the node's field, whether to check the guarantees, and a table. The table gives
         the difference for each value of the network's field. A difference is None if the step exceeds the limits.
         """
-        old, outcomes = self._nodes.key[key[0]], []
-        for new, sent, removed in steps(old, key[1]):
+        number, arriving = key
+        old, outcomes = self._nodes.key[number], []
+        for new, sent, removed in steps(old, arriving):
             within = new.term <= self.limits.terms and len(new.log) <= self.limits.commands
             difference = self._field(new) - self._field(old) if within else None
             outcomes.append(

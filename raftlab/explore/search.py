@@ -12,6 +12,11 @@ Item = TypeVar("Item")
 Parents = dict[int, int | None]
 
 
+# `Search.estimate` gives no estimate outside these limits. A growth of 3 means that a level has 3 times as many states
+# as the previous level. A slowing of 0.99 means that the growth falls by 1% with each level.
+_FEWEST_LEVELS, _MOST_GROWTH, _LEAST_SLOWING, _MOST_STATES = 6, 3, 0.99, 10**12
+
+
 class Model(Protocol):
     """States, and the steps between them. A state is an integer that only its model understands."""
 
@@ -110,23 +115,23 @@ class Search:
 
         The estimate assumes that the growth from level to level continues to slow down at its recent rate.
         """
-        if len(self.levels) < 6:
+        if len(self.levels) < _FEWEST_LEVELS:
             return None
         first, second, third, last = self.levels[-4:]
         growth = last / third
         slowing = (growth * first / second) ** 0.5
-        if growth > 3 or (slowing > 0.99 and growth >= 1):
-            # While the levels grow in this way, an estimate can be 400 times too high.
-            return None
+        grows_steadily = growth >= 1 and slowing > _LEAST_SLOWING
+        if growth > _MOST_GROWTH or grows_steadily:
+            return None  # While the levels grow in this way, an estimate can be 400 times too high.
         total, size, depth = float(sum(self.levels)), float(last), len(self.levels) - 1
         while size >= 1 and depth != self.most_steps:
-            growth *= min(slowing, 0.99)
+            growth *= min(slowing, _LEAST_SLOWING)
             size *= growth
             total += size
             depth += 1
-            if total > 1e12:
+            if total > _MOST_STATES:
                 return None
-        return max(self.distinct, int(float(f"{total:.2g}")))
+        return max(self.distinct, int(float(f"{total:.2g}")))  # Keep only two digits.
 
 
 def newest(items: Reversible[Item], count: int) -> list[Item]:

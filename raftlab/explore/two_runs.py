@@ -60,7 +60,7 @@ def _with_rules_on(bad: _Run) -> _Run:
     """
     good = _Run(ClusterModel((), bad.model.limits, rules=without_mistake(bad.model.scenario.off)))
     counterparts: dict[Receive, Receive | None] = {}
-    extra: list[Receive] = []
+    extra: list[Receive] = []  # Only the good run has sent these messages, since the last action that was no message.
     winner = bad.actions[-1].node
     for action, bad_sent in zip(bad.actions, bad.sent, strict=True):
         if isinstance(action, Change) and action.node != winner:
@@ -68,7 +68,8 @@ def _with_rules_on(bad: _Run) -> _Run:
             good.deliver(it for it in good.take(Propose(action.node, "x=1", session=False)) if it.node != winner)
         sent = _by_route(good.take(counterparts[action] if isinstance(action, Receive) else action))
         counterparts |= {it: sent.get(route) for route, it in _by_route(bad_sent).items()}
-        extra = extra if isinstance(action, Receive) else []
+        if not isinstance(action, Receive):
+            extra.clear()
         extra += [it for route, it in sent.items() if route not in _by_route(bad_sent)]
     # A rule can send extra messages at the end, as before a read. Only their replies show what the rule does.
     for reply in [reply for it in extra for reply in good.take(it)]:
@@ -78,6 +79,7 @@ def _with_rules_on(bad: _Run) -> _Run:
 
 
 def _by_route(sent: tuple[Receive, ...]) -> dict[tuple[str, type, int], Receive]:
+    """Return the messages by their receiver, their kind, and the number of such messages before them."""
     routes = [(it.node, type(it.message)) for it in sent]
     return {(*route, routes[:place].count(route)): sent[place] for place, route in enumerate(routes)}
 

@@ -17,8 +17,8 @@ from raftlab.core.errors import QueryError
 from raftlab.language import tr
 from raftlab.session.criteria import WORDS, is_criteria, parse_criteria
 from raftlab.session.hit_search import HitSearch, Tracks
+from raftlab.trace.node_view import field_hint
 from raftlab.trace.query import Query
-from raftlab.trace.scope import field_hint
 from raftlab.view.describe import describe
 
 if TYPE_CHECKING:

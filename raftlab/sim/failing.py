@@ -17,7 +17,7 @@ from msgspec.structs import replace
 
 from raftlab.core.commands import SetParameters
 from raftlab.core.invariants import Checker
-from raftlab.core.model import UP, DiskModel
+from raftlab.core.model import UP
 from raftlab.language import tr
 from raftlab.sim import campaign
 from raftlab.sim.campaign import NO_COMMIT, NO_LEADER, RAN_AWAY, Calm, leaders_in, run_calm, run_until
@@ -164,12 +164,7 @@ class Life:
 
     def _has_usual_speed(self, node: Node) -> bool:
         """Return whether a node's clock and disk speed are normal, or as in the original scenario."""
-        usual = self._parameters
-        disks = (
-            None,
-            DiskModel(usual.disk_write_us, usual.disk_fsync_us, usual.disk_fsync_jitter_us),
-            *self._original.disks.values(),
-        )
+        disks = (None, self._parameters.disk_model, *self._original.disks.values())
         return node.clock_rate_ppm in (1_000_000, *self._original.clocks.values()) and node.disk_model in disks
 
 

@@ -30,7 +30,7 @@ from raftlab.core.commands import (
     TransferLeadership,
 )
 from raftlab.core.model import LinkModel, Parameters, Scheduled, Workload
-from raftlab.core.scenario import Scenario
+from raftlab.core.scenario import Scenario, numbered_nodes
 from raftlab.sim.campaign import CALM_TIMEOUTS, Calm, Campaign
 from raftlab.sim.dice import Dice
 
@@ -52,7 +52,7 @@ class RandomCampaign:
     def __init__(self, seed: int) -> None:
         self.seed = seed
         self.dice = dice = Dice(seed)
-        self.nodes = [f"n{number}" for number in range(1, self.size() + 1)]
+        self.nodes = list(numbered_nodes(self.size()))
         self.timeout_us = dice.between(100, 300) * 1000  # This is the shortest election timeout.
         self.changes_members = self.is_about_members()
         # A membership change can add the spare nodes.

@@ -22,7 +22,7 @@ from msgspec.structs import fields, replace
 
 from raftlab.core.commands import AnyCommand, ChangeMembers, Partition
 from raftlab.core.model import LinkModel, Parameters, Scheduled, Workload
-from raftlab.core.scenario import Scenario, is_alias
+from raftlab.core.scenario import Scenario, is_alias, numbered_nodes
 
 _Value = TypeVar("_Value")
 
@@ -151,7 +151,7 @@ def _fewer_nodes(search: _Search) -> None:
 def _without(scenario: Scenario, gone: str) -> Scenario:
     """Return the scenario without the node `gone` and its commands. Renumber names such as n1, n2, n3."""
     left = tuple(name for name in scenario.nodes if name != gone)
-    nodes = _numbered(len(left)) if scenario.nodes == _numbered(len(scenario.nodes)) else left
+    nodes = numbered_nodes(len(left)) if scenario.nodes == numbered_nodes(len(scenario.nodes)) else left
     new_names = dict(zip(left, nodes, strict=True))
 
     def renamed(table: Mapping[str, _Value]) -> dict[str, _Value]:
@@ -185,10 +185,6 @@ def _command_without(command: AnyCommand, gone: str) -> AnyCommand | None:
         voters = others(command.voters)
         return replace(command, voters=voters, learners=others(command.learners)) if voters else None
     return None if gone in command.needed_nodes() else command
-
-
-def _numbered(count: int) -> tuple[str, ...]:
-    return tuple(f"n{number}" for number in range(1, count + 1))
 
 
 def _fewer_commands(search: _Search) -> None:

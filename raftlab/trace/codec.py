@@ -45,8 +45,7 @@ class TraceHeader(Struct, frozen=True, omit_defaults=True):
     node's clock was ahead. raftlab has corrected the times by this much.
 
     `events` is the number of events in the trace, so that a reader can notice a missing end. `events` is None for a
-    gzip file and for a pipe. If this trace comes from an incomplete file, `cut_short` says what is missing. If a search
-    for bugs made this trace, `found` names the invariant that the run breaks.
+    gzip file and for a pipe. If this trace comes from an incomplete file, `cut_short` says what is missing.
     """
 
     raftlab_trace: int

@@ -15,8 +15,9 @@ from typing import TYPE_CHECKING, Any
 from raftlab.core.log import UNKNOWN
 from raftlab.core.screen_text import screen_text
 from raftlab.language import tr, tr_as
+from raftlab.trace.node_view import NodeView
 from raftlab.trace.query import FAILURES, Query
-from raftlab.trace.scope import NodeView, Scope
+from raftlab.trace.scope import Scope
 
 if TYPE_CHECKING:
     from raftlab.core.events import Event
@@ -39,19 +40,19 @@ class Expression(Query):
         scope = Scope(self._describe)
         scope.event, scope.cluster = event, cluster
         try:
-            return _settled(eval(self._code, scope))
+            return _frozen(eval(self._code, scope))
         except (TypeError, AttributeError, NameError):
             return UNKNOWN
         except FAILURES as error:
             raise self._failed(error) from None
 
 
-def _settled(value: Any) -> Any:
+def _frozen(value: Any) -> Any:
     """Return a value that can't change later. A node becomes its name, and a list or a generator becomes a tuple."""
     if isinstance(value, NodeView):
         return value.name
     if isinstance(value, (list, tuple, GeneratorType)):
-        return tuple(_settled(part) for part in value)
+        return tuple(_frozen(part) for part in value)
     return value
 
 

@@ -12,11 +12,17 @@ from raftlab.core.events import ClusterCreated
 from raftlab.core.model import Cluster
 from raftlab.trace.checks import check_order, checked_fold
 from raftlab.trace.codec import BLOCK
-from raftlab.trace.store import FileStore
+from raftlab.trace.file_store import FileStore
 from raftlab.trace.timeline import Timeline
 
 if TYPE_CHECKING:
     from collections.abc import Callable
+
+
+_FIRST_BLOCKS = 2
+"""These blocks are enough for the first screen."""
+_BLOCKS_AT_ONCE = 16
+"""After this many blocks, `load` reports its progress."""
 
 
 class TraceLoader:
@@ -34,7 +40,7 @@ class TraceLoader:
         self._names_its_nodes = False  # In real logs, a node can appear at any time.
         self._last_us = -(1 << 62)
         try:
-            self.load_some(2)
+            self.load_some(_FIRST_BLOCKS)
         except TraceError:
             if not len(self.timeline):
                 raise
@@ -44,7 +50,7 @@ class TraceLoader:
 
         Call `progress` with the loaded fraction (0 to 1), and stop if it returns False.
         """
-        while self.load_some(16):
+        while self.load_some(_BLOCKS_AT_ONCE):
             if progress is not None and progress(self.timeline.progress) is False:
                 break
         if self.timeline.failure is not None:
@@ -91,7 +97,7 @@ class TraceLoader:
         before = len(self.timeline)
         more = self.timeline.complete and (self._store.grow() or len(self._store) != before)
         while more:
-            more = self._take(16)
+            more = self._take(_BLOCKS_AT_ONCE)
         return len(self.timeline) - before
 
     def _take(self, blocks: int) -> bool:

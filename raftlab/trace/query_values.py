@@ -5,7 +5,7 @@ from __future__ import annotations
 import ast
 from difflib import get_close_matches
 from itertools import pairwise
-from typing import TYPE_CHECKING, Final
+from typing import TYPE_CHECKING, Final, NamedTuple
 
 from raftlab.core.errors import QueryError
 from raftlab.core.events import KINDS
@@ -39,6 +39,15 @@ _NAMES: Final = frozenset(
     {"term", "commit", "quorum", "leader", "leaders", "nodes", "node", "seconds", "cut", "logs_equal", *_CLASSES}
 )
 """A query can use these names alone, without a prefix such as `n1.`."""
+
+
+class _Comparison(NamedTuple):
+    """For `n1.term == 3`, the field is "term", the part is "n1.term", and the value is 3."""
+
+    field: str
+    part: str
+    value: object
+    must_equal: bool  # This is True for `==` and `in`.
 
 
 def check_values(tree: ast.AST) -> None:
@@ -88,15 +97,15 @@ def _unknown_class(field: str, name: str) -> str:
 
 def quoted_nodes(tree: ast.AST) -> list[str]:
     """Return the texts that a query uses as names of nodes, such as "n2" in `leader == "n2"`."""
-    values = [value for field, _, value, _ in _comparisons(tree) if field in _NODES | _NODE_LISTS]
+    values = [it.value for it in _comparisons(tree) if it.field in _NODES | _NODE_LISTS]
     for call in ast.walk(tree):
         if isinstance(call, ast.Call) and _field(call) in ("match_index", "next_index", "progress"):
             values += [it.value for it in call.args if isinstance(it, ast.Constant)]
     return [it for it in values if isinstance(it, str)]
 
 
-def _comparisons(tree: ast.AST) -> Iterator[tuple[str, str, object, bool]]:
-    """Yield (field, its source text, constant, is `==` or `in`) for each comparison of a field with a constant."""
+def _comparisons(tree: ast.AST) -> Iterator[_Comparison]:
+    """Yield each comparison of a field with a constant."""
     loop_variables = _loop_variables(tree)
     for found in [it for it in ast.walk(tree) if isinstance(it, ast.Compare)]:
         for sign, (left, right) in zip(found.ops, pairwise([found.left, *found.comparators]), strict=True):
@@ -109,7 +118,7 @@ def _comparisons(tree: ast.AST) -> Iterator[tuple[str, str, object, bool]]:
                     continue
                 for it in other.elts if isinstance(other, ast.Tuple | ast.List) else [other]:
                     if (value := _constant(it)) is not None:
-                        yield _field(part), ast.unparse(part), value, isinstance(sign, ast.Eq | ast.In)
+                        yield _Comparison(_field(part), ast.unparse(part), value, isinstance(sign, ast.Eq | ast.In))
 
 
 def _loop_variables(tree: ast.AST) -> set[str]:

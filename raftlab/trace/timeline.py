@@ -20,10 +20,11 @@ from typing import TYPE_CHECKING
 
 from raftlab.core.model import Cluster
 from raftlab.trace.codec import BLOCK, VERSION, TraceHeader
+from raftlab.trace.file_store import FileStore
 from raftlab.trace.postings import Postings
 from raftlab.trace.search import KeyMatcher, nearest
 from raftlab.trace.sentences import Sentences
-from raftlab.trace.store import FileStore, ForkStore, MemoryStore, Store
+from raftlab.trace.store import ForkStore, MemoryStore, Store
 
 if TYPE_CHECKING:
     from array import array

@@ -18,8 +18,8 @@ from raftlab.core.errors import TraceError
 from raftlab.files import check_unpacked
 from raftlab.language import stored, tr
 
-_PACKED = b"\x1f\x8b"
-_SEAL = 64
+_GZIP_START = b"\x1f\x8b"
+_COMPARED_BYTES = 64
 """The reader remembers this many bytes from the file's end. If they change, somebody has overwritten the file."""
 
 
@@ -38,9 +38,9 @@ class TraceFile:
         self.damage = ""
         self._raw = _open(path)
         self._lock = threading.Lock()
-        self.packed = self._raw.read(2) == _PACKED
+        self.packed = self._raw.read(2) == _GZIP_START
         self._raw.seek(0)
-        self._whole = os.fstat(self._raw.fileno()).st_size
+        self._size_on_disk = os.fstat(self._raw.fileno()).st_size
         self._packed_read = 0  # The reader has read this many bytes of the gzip file.
         self._stream: IO[bytes] | None = None
         if self.packed:
@@ -51,7 +51,7 @@ class TraceFile:
             self.size = 0
         else:
             self._plain = self._raw
-            self.size = self._whole
+            self.size = self._size_on_disk
 
     def read(self, start: int, stop: int) -> bytes:
         """Return the bytes from `start` to `stop - 1`, or fewer bytes if the file ends earlier."""
@@ -102,25 +102,25 @@ class TraceFile:
                 ) from None
         self._packed_read = self._raw.tell()
         self.size += len(piece)
-        check_unpacked(self.size, self._whole, str(self.path))
+        check_unpacked(self.size, self._size_on_disk, str(self.path))
         return True
 
     def part(self, offset: int) -> float:
         """Return the fraction of the file that lies before an offset, from 0 to 1. For gzip, this is an estimate."""
         if self._stream is not None:
-            return min(0.99, self._packed_read / max(1, self._whole))
+            return min(0.99, self._packed_read / max(1, self._size_on_disk))
         return min(1.0, offset / max(1, self.size))
 
-    def seal(self, end: int) -> bytes:
+    def bytes_before(self, end: int) -> bytes:
         """Return the last 64 bytes before an offset. `grow` compares these bytes to notice a changed file."""
-        return self.read(max(0, end - _SEAL), end)
+        return self.read(max(0, end - _COMPARED_BYTES), end)
 
-    def grow(self, end: int, seal: bytes) -> bool:
+    def grow(self, end: int, last_bytes: bytes) -> bool:
         """Check the file again, and return whether it has grown.
 
         Args:
             end: The file is loaded up to this offset.
-            seal: `seal(end)` returned these bytes when the file was loaded.
+            last_bytes: `bytes_before(end)` returned these bytes when the file was loaded.
 
         Raises:
             TraceError: The file is gone, was replaced, got shorter, or is packed with gzip.
@@ -140,7 +140,7 @@ class TraceFile:
             raise TraceError(
                 tr("another file has replaced this file. Open the file again to see the new data"), file=str(self.path)
             )
-        if ours.st_size < end or (ours.st_size != self.size and self.seal(end) != seal):
+        if ours.st_size < end or (ours.st_size != self.size and self.bytes_before(end) != last_bytes):
             raise TraceError(tr("the file has changed. Open it again"), file=str(self.path))
         more = ours.st_size > self.size
         self.size = ours.st_size

@@ -17,8 +17,8 @@ from raftlab.documents.scenario import check_names
 from raftlab.language import tr
 from raftlab.scene.tables import KINDS as TABLES
 from raftlab.scene.tables import Table
+from raftlab.trace.node_view import NODE_NAMES
 from raftlab.trace.query import Query
-from raftlab.trace.scope import NODE_NAMES
 from raftlab.tutor.lesson import LATE, NOT_YET, Fail, Give, Goal, Move, Until, Wait, WrongPath
 
 if TYPE_CHECKING:

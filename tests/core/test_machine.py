@@ -412,13 +412,13 @@ def test_a_plan_that_parts_ways_is_found_again_as_well() -> None:
 def test_a_history_that_another_thread_is_writing_is_left_to_it() -> None:
     machine = after("x=1")
     other = machine.copy()
-    pen = other._history.pen.pop()
+    assert other._history.try_lock()
 
     apply(machine, "x=2")
 
     assert machine._history is not other._history
     assert (machine.value("x"), other.value("x")) == ("2", "1")
-    other._history.pen.append(pen)
+    other._history.unlock()
     apply(other, "x=3")
     assert (machine.value("x"), other.value("x")) == ("2", "3")
 

@@ -82,7 +82,7 @@ def test_a_disk_is_like_the_others_unless_it_has_its_own_speed(
     cluster.parameters, node.disk_model = parameters, own
     node.current_term, node.voted_for, node.log = 3, "n2", Log([Entry(1, 3), Entry(2, 3)])
 
-    cluster.spin_up(node)
+    cluster.add_disk_if_slow(node)
 
     assert cluster.disk_model(node) == model
     assert node.disk == (None if model is None else Disk(3, "n2", 2))

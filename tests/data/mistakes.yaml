@@ -55,12 +55,12 @@
   new: step.set_timer("batch", parameters.batch_delay_us, "send_out")
   why: Each command starts the batch timer again. If commands come faster than batch-delay, the leader sends no batch; the entries wait for the next heartbeat.
 - file: raftlab/engine/applying.py
-  old: 'if parameters.snapshot_count or parameters.config_on == "apply" or node.reads or node.role is LEADER:'
-  new: 'if parameters.snapshot_count or parameters.config_on == "apply" or node.role is LEADER:'
+  old: "if node.reads:\n        if node.role is LEADER:"
+  new: "if node.reads and node.role is LEADER:\n        if node.role is LEADER:"
   why: A client reads at a follower that still has to apply entries up to the read index. After it has applied them, it doesn't answer.
 - file: raftlab/engine/progress.py
-  old: "grown = match > old.match_index\n    match = max(match, old.match_index)"
-  new: grown = match > old.match_index
+  old: match_index = max(match_index, old.match_index)
+  new: match_index = max(match_index, 0)
   why: 'After a refusal (state probe) a late confirmation of an older message arrives: the leader lowers matchIndex (Monotonic Match).'
 - file: raftlab/engine/variants/elections.py
   old: return request.last_log_index >= step.node.commit_index
@@ -113,8 +113,8 @@
   new: free_us += size_of(message) * _MILLION // model.bandwidth
   why: 'A link with a bandwidth and without jitter, after a quiet time: the message is due in the past and arrives at once, without latency.'
 - file: raftlab/sim/simulation.py
-  old: after_us * _MILLION // rate or
-  new: after_us * rate // _MILLION or
+  old: after_us * _MILLION // node.clock_rate_ppm
+  new: after_us * node.clock_rate_ppm // _MILLION
   why: A node with a fast clock gets longer timers instead of shorter ones (and the other way round).
 - file: raftlab/sim/campaign.py
   old: 'if all(cluster.nodes[name].commit_index <= commit_before for name in leaders):'
@@ -129,8 +129,8 @@
   new: return now_us + took_us
   why: An fsync that starts while the disk hangs ends at the very end of the stall; the time that it takes is left out.
 - file: raftlab/trace/query.py
-  old: not self._names & (EVENT_NAMES | {"seconds", "at"})
-  new: not self._names & (EVENT_NAMES | {"at"})
+  old: not names & {"seconds", "at"}
+  new: not names & {"at"}
   why: A search for `seconds >= 3` isn't asked again at messages and timers, so it finds a later event than the first one.
 - file: raftlab/trace/sentences.py
   old: 'if len(lines) == BLOCK and self._bytes < _MOST_BYTES:'
@@ -140,9 +140,9 @@
   old: if vote.granted and not vote.pre and position != event.cause
   new: if not vote.pre and position != event.cause
   why: '`why` for a new leader also lists a refusal as ''one of the votes for n1''.'
-- file: raftlab/trace/store.py
-  old: first = 1 + sum(self._file.read(
-  new: first = sum(self._file.read(
+- file: raftlab/trace/lines.py
+  old: return 1 + sum(piece
+  new: return sum(piece
   why: The message about a damaged line in a trace names the line before it.
 - file: raftlab/trace/timeline.py
   old: "del recent[next(iter(recent))]\n            return cluster.copy()"

@@ -16,7 +16,7 @@ from raftlab.core.events import SourceNoted
 from raftlab.session.lane import header_of
 from raftlab.trace import Timeline, TraceLoader
 from raftlab.trace.codec import encode_block, encode_header
-from raftlab.trace.store import FileStore
+from raftlab.trace.file_store import FileStore
 from raftlab.trace.trace_file import TraceFile
 from tests.runs import faulted, record
 
@@ -284,7 +284,7 @@ def test_a_damaged_packed_trace_opens_as_far_as_it_goes_and_says_so(tmp_path: Pa
 def test_lines_are_found_whatever_the_size_of_the_pieces_that_are_read(
     chunk: int, path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr("raftlab.trace.store._CHUNK", chunk)
+    monkeypatch.setattr("raftlab.trace.lines._FIRST_READ", chunk)
     loader = TraceLoader(path)
     timeline = loader.load()
     assert list(timeline) == EVENTS[:700]

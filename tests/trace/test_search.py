@@ -12,8 +12,9 @@ from raftlab.session.event_index import EventIndex
 from raftlab.session.text_search import TextSearch
 from raftlab.trace import Timeline
 from raftlab.trace.codec import BLOCK
+from raftlab.trace.node_view import NodeView
 from raftlab.trace.query import Query
-from raftlab.trace.scope import UNASKED_KINDS, NodeView
+from raftlab.trace.scope import UNASKED_KINDS
 from raftlab.trace.search import KeyMatcher, QueryMatcher, TextMatcher, nearest, sweep
 from raftlab.trace.sentences import Sentences
 from raftlab.view.describe import describe

@@ -398,7 +398,7 @@ def test_loading_tells_how_far_it_is_and_can_be_stopped(path: Path, monkeypatch:
 
 
 def test_the_blocks_that_were_read_last_are_kept(path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr("raftlab.trace.store._KEPT_BLOCKS", 2)
+    monkeypatch.setattr("raftlab.trace.file_store._KEPT_BLOCKS", 2)
     store = opened(path).store
 
     blocks = [store.block(number) for number in (0, 1, 2)]

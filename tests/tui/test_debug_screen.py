@@ -62,7 +62,7 @@ async def test_jumps_go_to_elections_commits_and_faults() -> None:
 async def test_a_trace_that_is_cut_while_it_is_open_closes_nothing(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr("raftlab.trace.store._KEPT_BLOCKS", 1)
+    monkeypatch.setattr("raftlab.trace.file_store._KEPT_BLOCKS", 1)
     path = tmp_path / "a.trace"
     with TraceWriter(path, recorded().header) as writer:
         for event in recorded():

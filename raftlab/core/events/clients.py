@@ -4,10 +4,15 @@ from __future__ import annotations
 
 from typing import Literal
 
+from msgspec.structs import replace
+
 from raftlab.core.events.base import NOISE, STEP, Event, name_of
 from raftlab.core.log import UNKNOWN
 from raftlab.core.model import Client, Cluster, PendingRead, Request, Watch
 from raftlab.core.node_parts import CONFIRMED
+
+_MOST_OUTSTANDING = 64
+"""The state keeps at most this many unanswered requests of a client, to limit its size."""
 
 
 class ClientAsked(Event, frozen=True, gc=False):
@@ -35,7 +40,7 @@ class ClientAsked(Event, frozen=True, gc=False):
         client = cluster.clients.get(self.client) or Client()
         request = Request(self.sequence, self.text, self.reads, self.retry_us, self.sent_by or self.node)
         others = tuple(it for it in client.outstanding if it.sequence != self.sequence)
-        if len(others) >= 64:  # Forget the oldest request, to limit the memory. But a retry still needs its request.
+        if len(others) >= _MOST_OUTSTANDING:  # Forget the oldest request that no retry needs.
             oldest = next((it for it in others if it.retry_us is None), others[0])
             others = tuple(it for it in others if it is not oldest)
         cluster.clients[self.client] = Client(
@@ -126,7 +131,8 @@ class ClientAnswered(Event, frozen=True, gc=False):
         return "done" if self.answer is None else "value"
 
     def evolve(self, cluster: Cluster) -> None:
-        _settle(cluster, self.client, self.sequence, self.outcome in ("ok", "too large"))  # not translated
+        is_final = self.outcome in ("ok", "too large")  # not translated
+        _forget_request(cluster, self.client, self.sequence, is_final=is_final)
         if self.index and self.node is not None:
             cluster.node(self.node).waiting.pop(self.index, None)
 
@@ -143,9 +149,7 @@ class RetryScheduled(Event, frozen=True, gc=False):
 
     def evolve(self, cluster: Cluster) -> None:
         client = cluster.clients.get(self.client) or Client()
-        cluster.clients[self.client] = Client(
-            client.sequence, client.outstanding, self.due_us, client.workload, client.next_due_us
-        )
+        cluster.clients[self.client] = replace(client, retry_due_us=self.due_us)
 
 
 class RetryDue(Event, frozen=True, gc=False):
@@ -159,9 +163,7 @@ class RetryDue(Event, frozen=True, gc=False):
 
     def evolve(self, cluster: Cluster) -> None:
         client = cluster.clients[self.client]
-        cluster.clients[self.client] = Client(
-            client.sequence, client.outstanding, None, client.workload, client.next_due_us
-        )
+        cluster.clients[self.client] = replace(client, retry_due_us=None)
 
     @property
     def starts_step(self) -> bool:
@@ -183,9 +185,7 @@ class TurnSkipped(Event, frozen=True, gc=False):
 
     def evolve(self, cluster: Cluster) -> None:
         client = cluster.clients[self.client]
-        cluster.clients[self.client] = Client(
-            client.sequence, client.outstanding, client.retry_due_us, client.workload, self.next_due_us
-        )
+        cluster.clients[self.client] = replace(client, next_due_us=self.next_due_us)
 
     @property
     def starts_step(self) -> bool:
@@ -222,7 +222,7 @@ class ReadStarted(Event, frozen=True, gc=False):
         node = cluster.nodes[self.node]
         read = PendingRead(
             self.key, self.client, self.sequence, self.read_index, self.since_us, self.origin, self.at_us
-        )  # fmt: skip
+        )
         node.reads = {**node.reads, self.context: read}
 
 
@@ -284,7 +284,7 @@ class ReadAnswered(Event, frozen=True, gc=False):
 
     def evolve(self, cluster: Cluster) -> None:
         _forget_read(cluster, name_of(self), self.context)
-        _settle(cluster, self.client, self.sequence, True)
+        _forget_request(cluster, self.client, self.sequence, is_final=True)
 
 
 class WatchStarted(Event, frozen=True, gc=False):
@@ -350,12 +350,17 @@ def _forget_read(cluster: Cluster, name: str, context: str) -> None:
         node.reads = {it: read for it, read in node.reads.items() if it != context}
 
 
-def _settle(cluster: Cluster, name: str, sequence: int, final: bool) -> None:
-    """Remove an answered request from the client's list, unless the client will ask again."""
+def _forget_request(cluster: Cluster, name: str, sequence: int, *, is_final: bool) -> None:
+    """Remove an answered request from the client's list, unless the client will ask again.
+
+    A client with a session asks again until an answer `is_final`.
+    """
     client = cluster.clients.get(name)
     if client is None:
         return
-    left = tuple(it for it in client.outstanding if it.sequence != sequence or (it.retry_us is not None and not final))
+    left = tuple(
+        it for it in client.outstanding if it.sequence != sequence or (it.retry_us is not None and not is_final)
+    )
     if len(left) != len(client.outstanding):
         due_us = client.retry_due_us if any(it.retry_us is not None for it in left) else None
-        cluster.clients[name] = Client(client.sequence, left, due_us, client.workload, client.next_due_us)
+        cluster.clients[name] = replace(client, outstanding=left, retry_due_us=due_us)

@@ -1,8 +1,6 @@
-"""The events of the whole cluster: its creation, commands, crashes, pauses, and changes to links and clocks."""
+"""The events of the usual cluster: its creation, commands, crashes, pauses, and changes to links and clocks."""
 
 from __future__ import annotations
-
-from typing import Any
 
 from msgspec import Struct
 from msgspec.structs import replace
@@ -68,13 +66,13 @@ class ClusterCreated(Event, frozen=True, gc=False):
         cluster.seed, cluster.off, cluster.parameters = self.seed, self.off, self.parameters
         cluster.script, cluster.script_done, cluster.end_us = self.script, 0, self.end_us
         config = Config(tuple(it for it in self.nodes if it not in self.learners), (), self.learners)
-        whole = Link(self.link)
+        usual = Link(self.link)
         cluster.link_model = self.link
         cluster.nodes = Nodes({name: Node.blank(name, config) for name in self.nodes})
         shared = Machine()  # All nodes apply the same entries, so their state machines can share the results.
         for node in cluster.nodes.values():
             node.machine = shared.copy()
-        cluster.links = {a: {b: whole for b in self.nodes if b != a} for a in self.nodes}
+        cluster.links = {a: {b: usual for b in self.nodes if b != a} for a in self.nodes}
         for source, ways in self.links.items():
             cluster.links[source].update({target: Link(model) for target, model in ways.items()})
         for name, rate_ppm in self.clocks.items():
@@ -89,7 +87,7 @@ class ClusterCreated(Event, frozen=True, gc=False):
                 if entry.kind == "config" and self.parameters.config_on == "append":
                     node.config, node.config_index = Config.parse(entry.text), entry.index
         for node in cluster.nodes.values():
-            cluster.spin_up(node)
+            cluster.add_disk_if_slow(node)
         cluster.clients = {
             load.client: Client(workload=load, next_due_us=self.at_us + load.start_us) for load in self.workloads
         }
@@ -111,15 +109,15 @@ class NodeJoined(Event, frozen=True, gc=False):
         name = name_of(self)
         cluster.nodes[name] = Node.blank(name, self.config)
         cluster.nodes[name].id = self.id
-        cluster.spin_up(cluster.nodes[name])
+        cluster.add_disk_if_slow(cluster.nodes[name])
         for other in cluster.nodes.values():
             if other.name != name:
                 cluster.nodes[name].machine = other.machine.restarted()
                 break
         if cluster.links:
-            whole = Link(cluster.link_model)
-            links = {source: {**ways, name: whole} for source, ways in cluster.links.items() if source != name}
-            cluster.links = {**links, name: {target: whole for target in cluster.nodes if target != name}}
+            usual = Link(cluster.link_model)
+            links = {source: {**ways, name: usual} for source, ways in cluster.links.items() if source != name}
+            cluster.links = {**links, name: {target: usual for target in cluster.nodes if target != name}}
 
 
 class CommandGiven(Event, frozen=True, gc=False):
@@ -170,15 +168,14 @@ class ParameterSet(Event, frozen=True, gc=False):
     value: int | bool | str
 
     def evolve(self, cluster: Cluster) -> None:
-        values: dict[str, Any] = {field: getattr(cluster.parameters, field) for field in Parameters.__struct_fields__}
-        cluster.parameters = Parameters(**{**values, self.name: self.value})
+        cluster.parameters = replace(cluster.parameters, **{self.name: self.value})
         for node in cluster.nodes.values():
             if node.leader == node.name and self.name in ("election_timeout_min_us", "read_mode"):
                 # A follower that has answered refuses candidates for some time. This time came from the old setting.
                 # With the new setting, a read lease could last longer than that time.
                 # So only messages sent after this change can start a read lease.
                 node.lease_after_us = node.clock(self.at_us)
-            cluster.spin_up(node)
+            cluster.add_disk_if_slow(node)
 
 
 class NodeCrashed(Event, frozen=True, gc=False):
@@ -231,7 +228,7 @@ class NodeRestarted(Event, frozen=True, gc=False):
         node.status = UP
         node.started_us = self.at_us
         _forget_volatile(node, cluster)
-        cluster.spin_up(node)
+        cluster.add_disk_if_slow(node)
 
 
 class NodePaused(Event, frozen=True, gc=False):
@@ -308,7 +305,7 @@ def _forget_volatile(node: Node, cluster: Cluster) -> None:
     known = node.commit_index is not UNKNOWN and node.id is None
     snapshot = node.snapshot
     node.role, node.leader = FOLLOWER, None
-    start = node.log.snapshot_index if snapshot is None else snapshot.index
+    start = node.newest_snapshot_index
     committed = max(start, node.config_index) if cluster.parameters.config_on == "apply" else start
     node.commit_index, node.last_applied = (committed, start) if known else (UNKNOWN, UNKNOWN)
     node.votes, node.progress, node.acked, node.timers, node.waiting = {}, {}, {}, {}, {}

@@ -111,4 +111,4 @@ class DiskChanged(Event, frozen=True, gc=False):
             due_us = min(disk.pending.due_us, max(self.at_us, self.stalled_us) + longest_us)
             node.disk = replace(disk, pending=replace(disk.pending, due_us=due_us))
         node.stalled_us = self.stalled_us
-        cluster.spin_up(node)
+        cluster.add_disk_if_slow(node)

@@ -127,7 +127,7 @@ class Checker:
     def _check_everything(self, event: ClusterCreated) -> None:
         """Turn on the checks that need a complete trace."""
         reads = Reads(self._machines, self._report)
-        self._elections.whole = self._commits.whole = self._machines.whole = True
+        self._elections.is_complete = self._commits.is_complete = self._machines.is_complete = True
         self._disks.created(event)
         self.handlers.update(
             {
@@ -148,7 +148,7 @@ class Checker:
         assert event.node is not None
         mirror = self._nodes[event.node] = Mirror(event.node, self._forest.root)
         mirror.use(event.config)
-        self._disks.spin_up(mirror)
+        self._disks.add_disk_if_slow(mirror)
 
     def _configured(self, event: ConfigChanged) -> None:
         self._nodes[event.node].use(event.config)
@@ -170,7 +170,7 @@ class Checker:
     def _restarted(self, event: NodeRestarted) -> None:
         mirror = self._nodes[event.node]
         self._forget(mirror)
-        self._disks.spin_up(mirror)
+        self._disks.add_disk_if_slow(mirror)
 
     def _follows(self, event: Event) -> None:
         self._nodes[event.node].leads = False

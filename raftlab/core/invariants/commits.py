@@ -25,6 +25,7 @@ if TYPE_CHECKING:
     from raftlab.core.invariants.broken import Report
     from raftlab.core.invariants.mirror import Mirror, Mirrors
 
+# These sentences are for no node, for one node, and for several nodes.
 _SAVED = (
     stored("None of these voters has saved the entry on disk"),
     stored("Of these voters, only {nodes} has saved the entry on disk"),
@@ -45,11 +46,16 @@ class _Commit(Struct, gc=False):
     branch: Branch
 
 
+def _same_entries(commit: _Commit, branch: Branch, index: int) -> bool:
+    """Return whether an earlier commit and a new commit up to `index` agree on the entries that both contain."""
+    return commit.branch is branch or agree(branch, index, min(index, commit.index), commit.branch)
+
+
 class Commits:
     """Remembers the commits of each term, and the log that each leader started with."""
 
     def __init__(self, nodes: Mirrors, report: Report) -> None:
-        self.whole = False
+        self.is_complete = False
         self._nodes = nodes
         self._report = report
         self._commits: list[_Commit] = []
@@ -65,26 +71,26 @@ class Commits:
         self._latest_led = max(self._latest_led, term)
         for commit in self._commits:
             if commit.term < term and not agree(mirror.branch, mirror.last, commit.index, commit.branch):
-                self._incomplete(mirror.name, term, commit.index, commit.term)
+                self._report_missing_entry(mirror.name, term, commit.index, commit.term)
                 return
 
     def advanced(self, event: CommitAdvanced) -> None:
         """Check a node's new commit index. If the node is a leader, remember the entries that it commits."""
         mirror = self._nodes[event.node]
         index = event.index
-        if index < mirror.commit and self.whole:
-            self._falls(mirror, index)
+        if index < mirror.commit and self.is_complete:
+            self._report_lower_commit(mirror, index)
         mirror.commit = index
         if mirror.leads and mirror.branch.base < index <= mirror.last:
-            if self.whole:
-                self._own_term(mirror, index)
-                self._quorum(mirror, index)
-            self._committed(mirror, index)
+            if self.is_complete:
+                self._check_own_term(mirror, index)
+                self._check_majority(mirror, index)
+            self._remember_commit(mirror, index)
 
     def installed(self, mirror: Mirror, index: int) -> None:
         """Check that an installed snapshot doesn't lower the node's commit index."""
-        if index < mirror.commit and self.whole:
-            self._falls(mirror, index)
+        if index < mirror.commit and self.is_complete:
+            self._report_lower_commit(mirror, index)
         mirror.commit = index
 
     def up_to(self, index: int) -> Branch | None:
@@ -92,7 +98,7 @@ class Commits:
         furthest = self._furthest
         return None if furthest is None or furthest.index < index else furthest.branch
 
-    def _falls(self, mirror: Mirror, index: int) -> None:
+    def _report_lower_commit(self, mirror: Mirror, index: int) -> None:
         self._report(
             "Monotonic Commit",
             stored(
@@ -103,30 +109,26 @@ class Commits:
             ),
         )
 
-    def _committed(self, mirror: Mirror, index: int) -> None:
+    def _remember_commit(self, mirror: Mirror, index: int) -> None:
+        """Remember a leader's commit. Check that the leaders of higher terms had these entries when they won."""
         term, branch = mirror.term, mirror.branch
         last = self._commits[-1] if self._commits else None
-        if (
-            last is not None
-            and last.branch is not branch
-            and not agree(branch, index, min(index, last.index), last.branch)
-        ):
+        if last is not None and not _same_entries(last, branch, index):
             last = None  # With a broken rule, two leaders can commit different entries. Remember both commits.
-        if last is not None and last.term == term and index > last.index:
+        if last is not None and last.term <= term and index <= last.index:
+            return  # These entries were already committed, in this term or earlier.
+        if last is not None and last.term == term:
             last.index, last.branch = index, branch
-        elif last is not None and last.term <= term and index <= last.index:
-            return
         else:
-            last = _Commit(term, index, branch)
-            self._commits.append(last)
+            self._commits.append(_Commit(term, index, branch))
         if self._furthest is None or index > self._furthest.index:
             self._furthest = _Commit(term, index, branch)
         if self._latest_led > term:
-            for (later, name), (held, log) in self._led_with.items():
-                if later > term and not agree(log, held, index, branch):
-                    self._incomplete(name, later, index, term)
+            for (leader_term, name), (last_index, log) in self._led_with.items():
+                if leader_term > term and not agree(log, last_index, index, branch):
+                    self._report_missing_entry(name, leader_term, index, term)
 
-    def _incomplete(self, name: str, term: int, index: int, commit_term: int) -> None:
+    def _report_missing_entry(self, name: str, term: int, index: int, commit_term: int) -> None:
         self._report(
             "Leader Completeness",
             stored(
@@ -139,7 +141,7 @@ class Commits:
             ),
         )
 
-    def _own_term(self, mirror: Mirror, index: int) -> None:
+    def _check_own_term(self, mirror: Mirror, index: int) -> None:
         term = mirror.branch.entries[index - mirror.branch.base].term
         if term != mirror.term:
             self._report(
@@ -154,27 +156,27 @@ class Commits:
                 ),
             )
 
-    def _quorum(self, mirror: Mirror, index: int) -> None:
+    def _check_majority(self, mirror: Mirror, index: int) -> None:
         """Check that a majority has the entry at `index` on disk, and has confirmed it to the leader.
 
         A joint configuration needs two majorities. If the trace shows no confirmations, check only the disks.
         """
-        branch, match, halves = mirror.branch, mirror.match, mirror.halves
-        if halves is None:
+        branch, match, voter_groups = mirror.branch, mirror.match, mirror.voter_groups
+        if voter_groups is None:
             return
-        name = "Quorum Commit" if len(halves) == 1 else "Joint Quorum"
-        for half in halves:
-            durable = [voter for voter in half if self._nodes[voter].has_on_disk(index, branch)]
-            if not is_majority(durable, half):
-                texts, whom = _SAVED, durable
+        name = "Quorum Commit" if len(voter_groups) == 1 else "Joint Quorum"
+        for group in voter_groups:
+            durable = [voter for voter in group if self._nodes[voter].has_on_disk(index, branch)]
+            if not is_majority(durable, group):
+                texts, nodes = _SAVED, durable
             else:
-                whom = [voter for voter in half if match.get(voter, 0) >= index]
+                nodes = [voter for voter in group if match.get(voter, 0) >= index]
                 if mirror.name in durable:
-                    whom.append(mirror.name)
-                if not match or is_majority(whom, half):
+                    nodes.append(mirror.name)
+                if not match or is_majority(nodes, group):
                     continue
                 texts = _CONFIRMED
-            finding = texts[min(len(whom), 2)].format(nodes=listed_in_english(whom))
+            finding = texts[min(len(nodes), 2)].format(nodes=listed_in_english(nodes))
             self._report(
                 name,
                 stored(
@@ -183,7 +185,7 @@ class Commits:
                     name=mirror.name,
                     index=index,
                     term=mirror.term,
-                    voters=listed_in_english(half),
+                    voters=listed_in_english(group),
                     finding=finding,
                 ),
             )

@@ -24,7 +24,7 @@ class Disks:
         for name, model in event.disks.items():
             self._nodes[name].disk_model = model
         for name in event.nodes:
-            self.spin_up(self._nodes[name])
+            self.add_disk_if_slow(self._nodes[name])
 
     def parameter_set(self, event: ParameterSet) -> None:
         """Update the disks if a parameter changes their delays."""
@@ -42,7 +42,7 @@ class Disks:
             self._stalled.add(mirror.name)
         self._turn(mirror)
 
-    def spin_up(self, mirror: Mirror) -> None:
+    def add_disk_if_slow(self, mirror: Mirror) -> None:
         """Record that the term, the vote and the whole log of a starting node are on disk."""
         mirror.durable = mirror.last if self._takes_time(mirror) else None
         mirror.syncing = 0

@@ -27,7 +27,7 @@ class Elections:
     """Remembers terms, votes and leaders. Some checks run only if the trace is complete (`whole`)."""
 
     def __init__(self, nodes: Mirrors, forest: Forest, report: Report) -> None:
-        self.whole = False
+        self.is_complete = False
         self._nodes = nodes
         self._forest = forest
         self._report = report
@@ -47,7 +47,7 @@ class Elections:
     def term_advanced(self, event: TermAdvanced) -> None:
         """Check that a node's term doesn't fall. A node that returns to an older term could vote twice in that term."""
         mirror = self._nodes[event.node]
-        if event.term < mirror.term and self.whole:
+        if event.term < mirror.term and self.is_complete:
             self._report(
                 "Monotonic Term",
                 stored(
@@ -68,7 +68,7 @@ class Elections:
         term = mirror.term if event.term is UNKNOWN else event.term
         mirror.leads = False
         mirror.granted = set()
-        if self.whole and mirror.last > mirror.branch.base:
+        if self.is_complete and mirror.last > mirror.branch.base:
             held = mirror.branch.entries[mirror.last - mirror.branch.base]
             if held.term >= term:
                 self._report(
@@ -86,7 +86,7 @@ class Elections:
     def became_leader(self, event: BecameLeader) -> bool:
         """Check a new leader. Return False if the term is unknown, or if the cluster has two leaders in this term."""
         mirror = self._nodes[event.node]
-        if event.term is UNKNOWN and not self.whole:
+        if event.term is UNKNOWN and not self.is_complete:
             return False  # The trace doesn't give the term.
         term = mirror.term if event.term is UNKNOWN else event.term
         mirror.leads = True
@@ -108,7 +108,7 @@ class Elections:
                 return False
             return True
         leaders.append(mirror.name)
-        if self.whole:
+        if self.is_complete:
             if self._forest.has_term(term):
                 self._report(
                     "Candidate Term",
@@ -118,11 +118,11 @@ class Elections:
                         term=term,
                     ),
                 )
-            if self._shows_counted_votes and mirror.halves is not None:
-                self._elected(mirror, term, mirror.halves)
+            if self._shows_counted_votes and mirror.voter_groups is not None:
+                self._elected(mirror, term, mirror.voter_groups)
         return True
 
-    def _elected(self, mirror: Mirror, term: int, halves: tuple[tuple[str, ...], ...]) -> None:
+    def _elected(self, mirror: Mirror, term: int, voter_groups: tuple[tuple[str, ...], ...]) -> None:
         """Check that a majority has really voted for the leader. A joint configuration needs two majorities."""
         name = mirror.name
         backed = [voter for voter in mirror.granted if self._has_voted(voter, term, name)]
@@ -133,10 +133,10 @@ class Elections:
             )
         else:
             text = stored("{name} leads term {term}, but it has no votes. It needs votes from a majority of {voters}")
-        for half in halves:
+        for half in voter_groups:
             if not is_majority(backed, half):
                 self._report(
-                    "Election Quorum" if len(halves) == 1 else "Joint Quorum",
+                    "Election Quorum" if len(voter_groups) == 1 else "Joint Quorum",
                     text.format(name=name, term=term, backed=listed_in_english(backed), voters=listed_in_english(half)),
                 )
                 return
@@ -151,7 +151,7 @@ class Elections:
 
     def vote_granted(self, event: VoteGranted) -> None:
         """Check that a node votes only once in a term."""
-        if event.pre or (event.term is UNKNOWN and not self.whole):
+        if event.pre or (event.term is UNKNOWN and not self.is_complete):
             return
         mirror = self._nodes[event.node]
         term = mirror.term if event.term is UNKNOWN else event.term
@@ -161,7 +161,7 @@ class Elections:
 
     def vote_counted(self, event: VoteCounted) -> None:
         """Record a vote that a candidate has counted. The vote stays valid, even if the voter's disk has lost it."""
-        if event.pre or not event.granted or (event.term is UNKNOWN and not self.whole):
+        if event.pre or not event.granted or (event.term is UNKNOWN and not self.is_complete):
             return
         self._shows_counted_votes = True
         mirror = self._nodes[event.node]
@@ -182,7 +182,7 @@ class Elections:
         again. `_survives` decides which votes the checker keeps.
         """
         mirror = self._nodes[event.node]
-        if self.whole and (event.term is UNKNOWN or mirror.durable is None):
+        if self.is_complete and (event.term is UNKNOWN or mirror.durable is None):
             lost = []  # This crash loses no unsaved data, so all votes must survive it.
         else:
             lost = [(term, vote) for term, vote in mirror.votes.items() if not self._survives(mirror, term, vote)]

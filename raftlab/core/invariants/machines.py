@@ -30,10 +30,10 @@ MOST_REQUESTS: Final = 4096
 
 
 class Machines:
-    """Remembers the applied entry at each index. Some checks run only if the trace is complete (`whole`)."""
+    """Remembers the applied entry at each index. Some checks run only if the trace `is_complete`."""
 
     def __init__(self, nodes: Mirrors, forest: Forest, report: Report) -> None:
-        self.whole = False
+        self.is_complete = False
         self._nodes = nodes
         self._report = report
         # At least one node has applied the entries of `_branch` up to index `_last`.
@@ -51,11 +51,11 @@ class Machines:
         """Check that a node applies the same entry as the other nodes, and gets the same result."""
         mirror = self._nodes[event.node]
         index = event.index
-        if index <= mirror.applied and self.whole:
-            self._again(mirror, index)
+        if index <= mirror.applied and self.is_complete:
+            self._report_applied_again(mirror, index)
         mirror.applied = index
         # This shortcut is for the usual case: another node with the same log has already applied this entry.
-        if index <= self._last and mirror.branch is self._branch and index <= mirror.last and not self._loose:
+        if index <= self._last and index <= mirror.last and mirror.branch is self._branch and not self._loose:
             first = self._results[index]
             result = event.result
             if first is not result and first != result:
@@ -68,16 +68,12 @@ class Machines:
         mirror = self._nodes[event.node]
         first, results = event.first, event.results
         last = first + len(results) - 1
-        if first <= mirror.applied and self.whole:
-            self._again(mirror, first)
+        if first <= mirror.applied and self.is_complete:
+            self._report_applied_again(mirror, first)
         mirror.applied = last
-        if (
-            last > self._last
-            or mirror.branch is not self._branch
-            or last > mirror.last
-            or self._loose
-            or self._results[first : last + 1] != list(results)
-        ):
+        has_same_log = mirror.branch is self._branch and not self._loose
+        were_applied_before = has_same_log and last <= self._last and last <= mirror.last
+        if not were_applied_before or self._results[first : last + 1] != list(results):
             self._apply(mirror, first, results)
 
     def revision_at(self, index: int) -> int:
@@ -109,18 +105,18 @@ class Machines:
 
     def _apply(self, mirror: Mirror, first: int, results: Sequence[Result]) -> None:
         """Compare applied entries with those of other nodes. Remember the entries that no node has applied before."""
-        if first > self._last and not self._loose and self._goes_on(mirror, first + len(results) - 1):
+        if first > self._last and not self._loose and self._continues_applied(mirror, first + len(results) - 1):
             self._first_applied(mirror, first, results)
             return
         for index, result in enumerate(results, first):
             if index <= self._last and agree(mirror.branch, mirror.last, index, self._branch):
                 self._compare(mirror, index, result)
-            elif index > self._last and self._goes_on(mirror, index):
+            elif index > self._last and self._continues_applied(mirror, index):
                 self._first_applied(mirror, index, (result,))
             else:
                 self._apply_loose(mirror, index)
 
-    def _goes_on(self, mirror: Mirror, index: int) -> bool:
+    def _continues_applied(self, mirror: Mirror, index: int) -> bool:
         """Return whether a node's log is known up to `index`, and contains every entry that was applied so far."""
         if mirror.branch.base or index > mirror.last:
             return False
@@ -133,7 +129,7 @@ class Machines:
         self._branch, self._last = mirror.branch, first + len(results) - 1
         for entry, result in zip(mirror.branch.entries[first : self._last + 1], results, strict=True):
             if entry.client is not None and entry.sequence > 0 and result is not UNKNOWN:
-                self._once(mirror, entry, result)
+                self._check_once(mirror, entry, result)
             if entry.index in self._loose:
                 self._apply_loose(mirror, entry.index)
 
@@ -144,7 +140,7 @@ class Machines:
         if self._results[index] is UNKNOWN:
             self._results[index] = result
         elif result != self._results[index]:
-            self._differs(mirror, index, result)
+            self._report_other_result(mirror, index, result)
 
     def _apply_loose(self, mirror: Mirror, index: int) -> None:
         """Check that other nodes applied the same entry at `index`. Don't compare the entries before this index."""
@@ -170,7 +166,7 @@ class Machines:
                 ),
             )
 
-    def _differs(self, mirror: Mirror, index: int, result: Result) -> None:
+    def _report_other_result(self, mirror: Mirror, index: int, result: Result) -> None:
         first = self._results[index]
         if first is UNKNOWN or result is UNKNOWN:
             return
@@ -187,7 +183,7 @@ class Machines:
 
     # -- At Most Once ----------------------------------------------------------------------------------------
 
-    def _again(self, mirror: Mirror, index: int) -> None:
+    def _report_applied_again(self, mirror: Mirror, index: int) -> None:
         self._report(
             "At Most Once",
             stored(
@@ -198,7 +194,7 @@ class Machines:
             ),
         )
 
-    def _once(self, mirror: Mirror, entry: Entry, result: Result) -> None:
+    def _check_once(self, mirror: Mirror, entry: Entry, result: Result) -> None:
         """Check that a client's request takes effect only once.
 
         A request that had no effect is allowed to run again.

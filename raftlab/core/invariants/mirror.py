@@ -27,13 +27,13 @@ class Mirror:
     term, `counted_by` names the candidate that counted this node's vote. If this node is a candidate, `granted` has the
     voters whose votes it has counted.
 
-    `halves` has one group of voters, or two groups in a joint configuration. It is None if the voters are unknown. If
-    this node is a leader, `match` has the matchIndex of each follower.
+    `voter_groups` has one group of voters, or two groups in a joint configuration. It is None if they are unknown.
+    If this node is a leader, `match` has the matchIndex of each follower.
     """
 
     __slots__ = (
-        "applied", "branch", "commit", "counted_by", "disk_model", "durable", "granted", "halves", "last", "leads",
-        "lost", "match", "name", "saved", "snapshot", "syncing", "term", "torn", "votes",
+        "applied", "branch", "commit", "counted_by", "disk_model", "durable", "granted", "last", "leads", "lost",
+        "match", "name", "saved", "snapshot", "syncing", "term", "torn", "voter_groups", "votes",
     )  # fmt: skip
 
     def __init__(self, name: str, branch: Branch) -> None:
@@ -52,15 +52,15 @@ class Mirror:
         self.lost: dict[int, str] = {}
         self.counted_by: dict[int, str] = {}
         self.granted: set[str] = set()
-        self.halves: tuple[tuple[str, ...], ...] | None = None
+        self.voter_groups: tuple[tuple[str, ...], ...] | None = None
         self.match: dict[str, int] = {}
 
     def use(self, config: Config) -> None:
-        """Set `halves` to the voters of a new configuration."""
+        """Set `voter_groups` to the voters of a new configuration."""
         if config is UNKNOWN:
-            self.halves = None
+            self.voter_groups = None
         else:
-            self.halves = (config.voters, config.outgoing) if config.outgoing else (config.voters,)
+            self.voter_groups = (config.voters, config.outgoing) if config.outgoing else (config.voters,)
 
     def has_on_disk(self, index: int, branch: Branch) -> bool:
         """Return whether this node's disk has the same entries as `branch`, up to `index`.
@@ -95,9 +95,9 @@ def agree(branch: Branch, last: int, index: int, other: Branch) -> bool:
     return index <= last and (branch is other or branch.numbers[index] == other.numbers[index])
 
 
-def is_majority(votes: Collection[str], half: tuple[str, ...]) -> bool:
-    """Return whether `votes` contains more than half of the voters in the group `half`."""
-    return 2 * sum(voter in votes for voter in half) > len(half)
+def is_majority(votes: Collection[str], group: tuple[str, ...]) -> bool:
+    """Return whether `votes` contains more than half of the voters in `group`."""
+    return 2 * sum(voter in votes for voter in group) > len(group)
 
 
 def listed_in_english(names: Collection[str]) -> str:
