@@ -35,7 +35,7 @@ _LONGEST_STORED: Final = 500
 def choose(arguments: Sequence[str], environment: Mapping[str, str]) -> str:
     """Return the language to use. `--lang` comes first, then `RAFTLAB_LANG`, and then the system's language."""
     ours = list(takewhile(lambda it: it != "--", arguments))  # The arguments after `--` belong to another program.
-    wishes = []
+    wishes: list[str] = []
     for argument, following in zip_longest(ours, ours[1:], fillvalue=""):
         name, equals, value = argument.partition("=")
         if name == "--lang":

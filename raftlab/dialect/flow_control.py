@@ -89,13 +89,13 @@ def install_snapshot(step: Step, message: InstallSnapshot, text: str) -> None:
 # -- the leader --------------------------------------------------------------------------------------------------------
 
 
-def record_progress(step: Step, peer: str, match: int) -> None:
+def record_progress(step: Step, peer: str, match_index: int) -> None:
     """Record what a follower has confirmed (§5.3). If the follower lacks the newest commit index, send it."""
     node, old = step.node, step.node.progress[peer]
-    if match < old.match_index or (match == old.match_index and old.state != "probe"):
+    if match_index < old.match_index or (match_index == old.match_index and old.state != "probe"):
         return
     committed = node.commit_index
-    progress.record_progress(step, peer, match)
+    progress.record_progress(step, peer, match_index)
     if node.role is LEADER and peer in node.progress and node.commit_index == committed:
         remembered, now = member_of(step).peer(peer), node.progress[peer]
         if committed > remembered.sent_commit and remembered.sent_commit < now.next_index - 1:

@@ -26,4 +26,6 @@ def test_draws_stay_the_same_for_ever() -> None:
 
 
 def test_every_digit_of_a_seed_counts() -> None:
-    assert len({Chance(seed).word("link", "n1 n2", 0) for seed in (7, 70, 71, 7_000_001, 7_000_002, 10**80)}) == 6
+    assert (
+        len({Chance(seed).stream("link", "n1 n2").draw(0) for seed in (7, 70, 71, 7_000_001, 7_000_002, 10**80)}) == 6
+    )

@@ -367,7 +367,7 @@ def test_the_pass_over_unique_values_and_the_search_agree(seed: int) -> None:
 
     by_pass = only(*history)
     with pytest.MonkeyPatch.context() as patch:
-        patch.setattr(unique_values, "names_its_writers", lambda *_: False)
+        patch.setattr(unique_values, "applies_to", lambda *_: False)
         by_search = only(*history)
 
     assert (by_pass.outcome, by_pass.offender) == (by_search.outcome, by_search.offender)

@@ -304,7 +304,7 @@ def test_how_much_of_a_file_lies_before_a_place(packed: bool, parts: list[float]
     assert [file.part(offset) for offset in (0, 500, 1_000, 2_000)] == parts
     assert file.unpack_more() is packed
     assert 0 < file.part(1_000) <= 1
-    assert (file.size, file.read(998, 1_005), file.seal(1_000)) == (1_000, bytes(2), bytes(64))
+    assert (file.size, file.read(998, 1_005), file.bytes_before(1_000)) == (1_000, bytes(2), bytes(64))
     assert not file.unpack_more()
     assert file.part(1_000) == 1
 
@@ -336,7 +336,7 @@ def test_only_the_loaded_bytes_of_a_file_must_stay(tmp_path: Path, now: bytes, o
     path = tmp_path / "bytes"
     path.write_bytes(b"abcdef")
     file = TraceFile(path)
-    seal = file.seal(4)
+    seal = file.bytes_before(4)
     path.write_bytes(now)
 
     try:
