@@ -7,7 +7,7 @@ import sys
 from typing import TYPE_CHECKING, Any
 
 import click
-from msgspec.structs import asdict, replace
+from msgspec.structs import replace
 
 from raftlab.cli.errors import with_verdict
 from raftlab.cli.help import examples
@@ -128,7 +128,10 @@ def _finding(finding: Finding, opened: Opened) -> dict[str, Any]:
 
 def _json_action(action: Action) -> dict[str, Any]:
     """Return an action for JSON, where the risk is the end of `reason`."""
-    values = asdict(action)
-    del values["repair_first"], values["starts"], values["stops"], values["needs_nothing"]  # The text says all this.
-    values["reason"] = sentences(action.reason, values.pop("risk"))
-    return values
+    return {
+        "text": action.text,
+        "command": action.command,
+        "reason": sentences(action.reason, action.risk),
+        "is_fallback": action.is_fallback,
+        "note": action.note,
+    }

@@ -7,16 +7,15 @@ from typing import Final
 
 from msgspec.structs import replace
 
-from raftlab.diagnose.advice import stays_down
+from raftlab.diagnose.advice.change_check import with_change_check
 from raftlab.diagnose.case import Case
 from raftlab.diagnose.case_words import MOST_STEPS, loss_of_majority
 from raftlab.diagnose.changes import Change, changes_before, is_correction
 from raftlab.diagnose.evidence import Evidence
 from raftlab.diagnose.filling import fill, node_words
 from raftlab.diagnose.finding import Finding, ProofStep
-from raftlab.diagnose.history import MOMENT, OLD_NEWS
 from raftlab.diagnose.playbook import Action, kinds, kinds_with
-from raftlab.diagnose.signs import SECOND
+from raftlab.diagnose.windows import MOMENT, REPORT_DELAY, SLACK
 from raftlab.language import sentences, tr
 
 _OTHERS_DOWN: Final = (
@@ -32,7 +31,7 @@ def _repeats_start(step: ProofStep, changes: list[Change], kept: list[ProofStep]
     """Return whether a step only says that a node restarts, and a `kept` step for a change describes this start."""
     starts = (it.sign for it in changes if it.sign.name == "setting" and it.sign.at_us in {new.at_us for new in kept})
     return any(
-        0 <= step.at_us - it.at_us < SECOND and step.text == fill(tr("{node} restarts."), {"node": it.node})
+        0 <= step.at_us - it.at_us < SLACK and step.text == fill(tr("{node} restarts."), {"node": it.node})
         for it in starts
     )
 
@@ -45,32 +44,12 @@ def with_changes(known: Evidence, finding: Finding, last: Case) -> Finding:
     """
     main_us = known.timeline.time_of(finding.main)
     changes = changes_before(known.history, finding.from_us, main_us + MOMENT) if known.history.is_etcd else []
-    changes = [it for it in changes if not is_correction(known.history, it) and not _is_foreign(known, it, finding)]
-    # These findings have steps that already name the cause.
-    if finding.kind in ("short-timeout", "rare-heartbeats") or last.has("long_timeout"):
-        changes = []
-    if finding.kind == "already-running" and not last.has("stop"):  # A second process is no restart.
-        changes = [it for it in changes if it.node != last.node]
-    if finding.kind in ("overloaded", "heartbeat-late", "killed", "all-ended", "stopped"):
-        # Only the node's own changes matter.
-        changes = [it for it in changes if it.values.get("node") in finding.nodes]
-    if finding.kind in ("updated-address", "unused-address", "other-address"):
-        changes = [it for it in changes if it.node in ("", *finding.nodes)]
-    if finding.kind == "killed" and finding.can_be_earlier:
-        # After the node's last line, a membership change can be the repair. But a step looks like a cause.
-        alive = known.history.last("line", finding.nodes[0], end_us=finding.from_us - MOMENT)
-        changes = [it for it in changes if it.sign.name != "voters" or (alive and it.sign.at_us <= alive.at_us)]
-    if last.has("ends") and finding.kind not in ("wrong-flags", "no-memory", "disk-error"):
-        changes = [it for it in changes if it.values.get("flag") not in _CLEANUP_FLAGS]
-    if finding.kind == "wrong-flags" or last.first.name == "down":
-        changes = [it for it in changes if not it.is_new_flag or it.sign.node in finding.nodes]
-    if earlier := last.marks.get("earlier"):  # The finding for the earlier certificate error shows these changes.
-        changes = [it for it in changes if it.node != last.node or it.sign.at_us > earlier.at_us]
+    changes = _that_can_matter(known, changes, finding, last)
     changes.sort(key=lambda it: it.node not in finding.nodes)
     steps = [_change_step(known, it, finding) for it in changes[:MOST_STEPS]]
     # If the case has found the wrong address, its own advice says how to undo this change.
-    if not known.outcomes[last].works_again and not (last.values.get("new_address") or last.has("other_refusal")):
-        finding = known.adviser.with_change_check(finding, changes, main_us, known.time)
+    if not known.outcomes[last].works_again and not (last.details.new_address or last.has("other_refusal")):
+        finding = with_change_check(known, finding, changes, main_us)
     # Every node logs a membership change, so the finding can already have this step from another file.
     events = {it.event for it in finding.steps}
     shown_us = [it.at_us for name in _COMMAND_SIGNS for it in known.history.all(name) if it.position in events]
@@ -79,6 +58,31 @@ def with_changes(known: Evidence, finding: Finding, last: Case) -> Finding:
     kept = sorted(kept, key=lambda it: it.event in known.repeats)[:MOST_STEPS]
     kept = [it for it in kept if it.event == finding.main or not _repeats_start(it, changes, new[:1])]
     return replace(finding, steps=tuple(sorted(kept, key=lambda it: (it.at_us, it.event))))
+
+
+def _that_can_matter(known: Evidence, changes: list[Change], finding: Finding, last: Case) -> list[Change]:
+    """Leave out the changes that can't have caused the trouble of this finding. `last` is its last case."""
+    if finding.kind in ("short-timeout", "rare-heartbeats") or last.has("long_timeout"):
+        return []  # These findings have steps that already name the cause.
+    changes = [it for it in changes if not is_correction(known.history, it) and not _is_foreign(known, it, finding)]
+    if finding.kind == "already-running" and not last.has("stop"):  # A second process is no restart.
+        changes = [it for it in changes if it.node != last.node]
+    if finding.kind in ("overloaded", "heartbeat-late", "killed", "all-ended", "stopped"):
+        # Only the node's own settings and membership matter.
+        changes = [it for it in changes if it.node in finding.nodes and (it.flag or it.is_membership)]
+    if finding.kind in ("updated-address", "unused-address", "other-address"):
+        changes = [it for it in changes if it.node in ("", *finding.nodes)]
+    if finding.kind == "killed" and finding.can_be_earlier:
+        # After the node's last line, a membership change can be the repair. But a step looks like a cause.
+        alive = known.history.last("line", finding.nodes[0], end_us=finding.from_us - MOMENT)
+        changes = [it for it in changes if not it.is_membership or (alive and it.sign.at_us <= alive.at_us)]
+    if last.has("ends") and finding.kind not in ("wrong-flags", "no-memory", "disk-error"):
+        changes = [it for it in changes if it.flag not in _CLEANUP_FLAGS]
+    if finding.kind == "wrong-flags" or last.first.name == "down":  # The flag of another node can't stop this one.
+        changes = [it for it in changes if not it.is_new_flag or it.node in finding.nodes]
+    if earlier := last.marks.get("earlier"):  # The finding for the earlier certificate error shows these changes.
+        changes = [it for it in changes if it.node != last.node or it.sign.at_us > earlier.at_us]
+    return changes
 
 
 def _change_step(known: Evidence, change: Change, finding: Finding) -> ProofStep:
@@ -90,6 +94,7 @@ def _change_step(known: Evidence, change: Change, finding: Finding) -> ProofStep
 
 
 def _is_about_another_node(known: Evidence, change: Change, finding: Finding) -> bool:
+    """Return whether the change is about a node with a log file that neither the finding nor its headline names."""
     named = {*finding.nodes, *re.findall(r"(?a)[\w.+-]*[\w+]", finding.headline)}
     named |= {it for it in known.history.files if it.endswith("+") and node_words(it) in finding.headline}
     # A node without a log file can be the node with the trouble, under a new ID.
@@ -115,9 +120,9 @@ def with_lost_majority(known: Evidence, finding: Finding) -> Finding:
     steps = [it for it in finding.steps if it.event == finding.main]
     steps.append(known.step(fill(words["gave_up"], {"node": sign.node}), sign, sign.at_us))
     for down in reversed(known.history.all("down", end_us=sign.at_us)):
-        if (back := down.marks.get("back")) and finding.from_us - OLD_NEWS <= back.at_us <= finding.to_us:
+        if (back := down.marks.get("back")) and finding.from_us - REPORT_DELAY <= back.at_us <= finding.to_us:
             steps.append(known.step(fill(words["restarted"], {"restarted": back.node}), back, back.at_us))
-        elif down.values["is_signal"] and down.end_us >= sign.at_us:
+        elif down.is_signal and down.end_us >= sign.at_us:
             steps.append(known.step(fill(words["stopped"], {"stopped": down.node}), down, down.at_us))
     steps += (it for it in finding.steps if all(it.event != new.event for new in steps))
     kept = sorted(steps[:MOST_STEPS], key=lambda it: (it.at_us, it.event))
@@ -132,7 +137,7 @@ def with_other_stop(known: Evidence, main: Finding) -> Finding:
     kept = [it for it in main.steps if len(main.steps) < MOST_STEPS or it.event not in known.repeats]
     if not (stop and known.ending.cannot_commit) or len(kept) >= MOST_STEPS:
         return main
-    values = {"stop": stop.node, **{f"stop.{key}": value for key, value in stop.values.items()}}
+    values = {"stop": stop.node, **{f"stop.{key}": value for key, value in stop.placeholders().items()}}
     step = known.step(fill(kinds()["majority-lost"].steps["stop"], values), stop, stop.at_us)
     if any(it.event == step.event for it in main.steps):
         return main
@@ -140,18 +145,18 @@ def with_other_stop(known: Evidence, main: Finding) -> Finding:
 
 
 def with_other_failed_starts(known: Evidence, main: Finding) -> Finding:
-    """If nobody can write, also name the other voters that fail to start in the headline."""
+    """If nobody can write, also name the other voters that fail to start: in the headline, and in the advice."""
     cases = (it for it in known.outcomes if it.node in known.voters and it.node in known.ending.down)
-    failed = [it for it in cases if stays_down(it) and (it.has("attempt") or it.kind in kinds_with("only-at-a-start"))]
+    failed = [it for it in cases if it.stays_down and (it.has("attempt") or it.kind in kinds_with("only-at-a-start"))]
     also_fails = any(it.kind == main.kind and it.node in main.nodes for it in failed)
     if not (known.ending.too_many_down and (also_fails or {*main.nodes} & {*known.ending.down})):
         return main
     text = tr("{nodes} also failed to start.") if also_fails else tr("{nodes} failed to start.")
-    others = {"nodes": sorted({it.node for it in failed} - {*main.nodes})}
-    unnamed = [node for node in others["nodes"] if all(node not in it.text for it in main.do_first)]
+    others = sorted({it.node for it in failed} - {*main.nodes})
+    unnamed = [node for node in others if all(node not in it.mentions for it in main.do_first)]
     if advice := fill(tr("Also repair {nodes}. That advice is under “Also found”."), {"nodes": unnamed}):
         main = replace(main, do_first=(*main.do_first, Action(advice)))
-    return replace(main, headline=sentences(main.headline, fill(text, others)))
+    return replace(main, headline=sentences(main.headline, fill(text, {"nodes": others})))
 
 
 def with_nodes_to_start(known: Evidence, main: Finding) -> Finding:
@@ -163,9 +168,3 @@ def with_nodes_to_start(known: Evidence, main: Finding) -> Finding:
     down = [node for it in main.do_first[:1] for node in it.starts + it.repair_first if node in known.ending.down]
     values = {"down": sorted({*down} - named), "has_node": bool(in_headline & known.voters)}
     return replace(main, headline=sentences(main.headline, fill(_OTHERS_DOWN, values)))
-
-
-def with_third_voter(known: Evidence, main: Finding) -> Finding:
-    """If the ending warns that only 2 voters remain, add the advice to add a voter."""
-    is_needed = known.has_ending(main) and known.shows_majority() and known.two_remain()
-    return known.adviser.with_third_voter(main) if is_needed else main

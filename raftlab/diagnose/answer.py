@@ -14,9 +14,9 @@ from raftlab.diagnose.additions import (
     with_nodes_to_start,
     with_other_failed_starts,
     with_other_stop,
-    with_third_voter,
 )
-from raftlab.diagnose.advice import filled
+from raftlab.diagnose.advice.commands import filled
+from raftlab.diagnose.advice.completion import completed
 from raftlab.diagnose.case import Case
 from raftlab.diagnose.case_words import MOST_STEPS, joined_finding
 from raftlab.diagnose.cases import find_cases
@@ -35,16 +35,17 @@ from raftlab.diagnose.ending_words import (
 from raftlab.diagnose.evidence import Evidence
 from raftlab.diagnose.filling import PICTURE_NAMES, fill
 from raftlab.diagnose.finding import Diagnosis, Finding, ProofStep
+from raftlab.diagnose.gap_words import time_without_leader
 from raftlab.diagnose.history import UNNAMED, ClusterHistory
+from raftlab.diagnose.inference import infer_history
 from raftlab.diagnose.no_findings import without_findings
-from raftlab.diagnose.outcome import State, outcome_of
+from raftlab.diagnose.outcome import CaseOutcome, State, outcome_of
 from raftlab.diagnose.playbook import Action, kinds, kinds_with, system_of
 from raftlab.diagnose.remarks import (
     address_remarks,
     file_remarks,
     owner_remarks,
     side_facts,
-    time_without_leader,
     unused_voter_warning,
     zone_remark,
 )
@@ -71,7 +72,7 @@ def history_of(timeline: Timeline, broken: Sequence[Broken] = ()) -> ClusterHist
     """Pick the events that matter from a whole trace, and return them as a `ClusterHistory`."""
     simulated = len(timeline) > 1 and timeline.header.unit == "us" and timeline.origin(1) is None
     system = system_of("simulator" if simulated else timeline.header.source)
-    return ClusterHistory(timeline, read_signs(timeline, system, broken), simulated=simulated)
+    return infer_history(timeline, read_signs(timeline, system, broken), simulated=simulated)
 
 
 def diagnose(
@@ -108,51 +109,77 @@ def _diagnosis(timeline: Timeline, name: str, history: ClusterHistory) -> Diagno
     system = system_of("simulator" if history.simulated else timeline.header.source)
     outcomes = {case: outcome_of(case, system) for case in find_cases(history)}
     known = Evidence(timeline, name, history, system, outcomes)
-    repeated: dict[tuple[object, ...], list[Case]] = {}
+    findings = tuple(
+        with_lost_majority(known, with_changes(known, joined_finding(known, groups), groups[0][-1]))
+        for groups in _cases_of_each_finding(outcomes)
+    )
+    if timeline.header.has_unreliable_times:
+        return _with_time_warning(findings, known)
+    if findings:
+        return _with_findings(known, _with_name_notes(findings, known))
+    found = without_findings(known)
+    return replace(found, headline=sentences(found.headline, _group_note(timeline.header.group, ())))
+
+
+def _cases_of_each_finding(outcomes: dict[Case, CaseOutcome]) -> list[list[list[Case]]]:
+    """Return the groups of cases for each finding. A group has the repeats of one trouble on the same nodes.
+
+    Groups share a finding if they have the same headline for several nodes, and have ended alike.
+    """
+    repeated: dict[object, list[Case]] = {}
     for case in outcomes:
-        repeated.setdefault((case.kind, *case.nodes, case.values.get(kinds()[case.kind].each)), []).append(case)
+        repeated.setdefault((case.subkind, *case.nodes), []).append(case)
     alike: dict[object, list[list[Case]]] = {}
     for key, cases in repeated.items():
         cases.sort(key=lambda it: it.first.position)  # `find_cases` can put a finished case after a later one.
-        headline = fill(kinds()[cases[-1].kind].together, {**cases[-1].values, "nodes": "…"})
-        outcome = outcomes[cases[-1]]
-        ends = cases[-1].is_back, outcome.works_again, outcome.state is State.NO_SIGN_OF_AN_END
-        is_alone = not headline or cases[-1].has("other_error") or cases[-1].has("other_refusal")
+        last, outcome = cases[-1], outcomes[cases[-1]]
+        headline = fill(kinds()[last.kind].together, {**last.placeholders(), "nodes": "…"})
+        ends = last.is_back, outcome.works_again, outcome.state is State.NO_SIGN_OF_AN_END
+        is_alone = not headline or last.has("other_error") or last.has("other_refusal")
         alike.setdefault(key if is_alone else (headline, *ends), []).append(cases)
-    findings = tuple(with_changes(known, joined_finding(known, groups), groups[0][-1]) for groups in alike.values())
-    findings = tuple(with_lost_majority(known, it) for it in findings)
-    if timeline.header.has_unreliable_times:
-        return _with_time_warning(findings, known)
-    findings = _with_name_notes(findings, known)
-    group = _group_note(timeline.header.group, findings)
-    if findings:
-        # The advice must be complete first: later headlines and steps name the nodes that its first action starts.
-        findings = with_third_voter(known, findings[0]), *findings[1:]
-        findings = known.adviser.completed(findings, known.missing, known.unused_voters(), known.unreached())
-        main = with_other_failed_starts(known, with_other_stop(known, findings[0]))
-        findings = with_nodes_to_start(known, main), *findings[1:]
-        facts = unused_voter_warning(known), time_without_leader(known, findings), side_facts(known, findings)
-        zone = zone_remark(known, [step.event for it in findings for step in it.steps])
-        remarks = group, *facts, file_remarks(known), address_remarks(known), owner_remarks(known), zone
-        cut = tr("The files are incomplete or damaged.") if timeline.cut_short else ""
-        state, writes = last_state(known, findings)
-        endangers_data = known.ending.is_split or known.lacks_old_data() or known.lacks_old_majority(findings)
-        can_test = writes == WRITES_UNKNOWN and not endangers_data and can_test_writes(known)
-        ending = sentences(state, other_trouble(known, findings))
-        is_verdict = known.has_alarm() or known.lacks_old_data() or writes == SEEMS_OVER
-        urls = ClientUrls(timeline.header.client_urls, known.members(), known.nodes_to_ask(findings[0]), findings)
-        write_test = urls.in_text(write_test_words(known, findings[0])) if can_test else ""
-        findings = tuple(map(urls.in_finding, findings))
-        return Diagnosis(
-            False, findings[0].headline, findings, sentences(*remarks, cut), known.surely_missing(),
-            ending=sentences(writes, ending) if is_verdict else sentences(ending, writes),
-            cannot_write=bool(known.ending.cannot_commit or known.ending.unreplaced) or known.has_alarm(),
-            endangers_data=endangers_data,
-            write_test=write_test, write_command=urls.in_text(WRITE_COMMAND), lacks_leader=known.lacks_leader(),
-            is_over=is_over(known) and not (endangers_data or may_be_planned(findings)),
-        )  # fmt: skip
-    found = without_findings(known)
-    return replace(found, headline=sentences(found.headline, group))
+    return list(alike.values())
+
+
+def _with_findings(known: Evidence, findings: tuple[Finding, ...]) -> Diagnosis:
+    """Return the whole diagnosis: these findings with their final advice, the ending, and the remarks."""
+    # The advice must be complete first: later headlines and steps name the nodes that its first action starts.
+    main, *others = completed(known, findings)
+    main = with_nodes_to_start(known, with_other_failed_starts(known, with_other_stop(known, main)))
+    findings = main, *others
+    state, writes = last_state(known, findings)
+    endangers_data = known.ending.is_split or known.lacks_old_data() or known.lacks_old_majority(findings)
+    can_test = writes == WRITES_UNKNOWN and not endangers_data and can_test_writes(known)
+    ending = sentences(state, other_trouble(known, findings))
+    is_verdict = known.has_alarm() or known.lacks_old_data() or writes == SEEMS_OVER
+    urls = ClientUrls(known.timeline.header.client_urls, known.members(), known.nodes_to_ask(main), findings)
+    return Diagnosis(
+        healthy=False,
+        headline=main.headline,
+        findings=tuple(map(urls.in_finding, findings)),
+        remarks=_remarks(known, findings),
+        missing=known.surely_missing(),
+        ending=sentences(writes, ending) if is_verdict else sentences(ending, writes),
+        cannot_write=bool(known.ending.cannot_commit or known.ending.unreplaced) or known.has_alarm(),
+        endangers_data=endangers_data,
+        write_test=urls.in_text(write_test_words(known, main)) if can_test else "",
+        write_command=urls.in_text(WRITE_COMMAND),
+        lacks_leader=known.lacks_leader(),
+        is_over=is_over(known) and not (endangers_data or may_be_planned(findings)),
+    )
+
+
+def _remarks(known: Evidence, findings: Sequence[Finding]) -> str:
+    return sentences(
+        _group_note(known.timeline.header.group, findings),
+        unused_voter_warning(known),
+        time_without_leader(known, findings),
+        side_facts(known, findings),
+        file_remarks(known),
+        address_remarks(known),
+        owner_remarks(known),
+        zone_remark(known, [step.event for it in findings for step in it.steps]),
+        tr("The files are incomplete or damaged.") if known.timeline.cut_short else "",
+    )
 
 
 def _group_note(group: str, findings: Sequence[Finding]) -> str:
@@ -198,10 +225,10 @@ def diagnose_clusters(timelines: dict[str, Timeline]) -> Diagnosis:
     steps: list[ProofStep] = []
     nodes: set[str] = set()
     for cluster, timeline in timelines.items():
-        history = ClusterHistory(timeline, read_signs(timeline, system, ()), simulated=False)
+        history = infer_history(timeline, read_signs(timeline, system, ()), simulated=False)
         nodes.update(history.files)
         if sign := history.last("leads") or history.last("follows") or history.last("started"):
-            text = fill(kind.steps[sign.name], {**sign.values, "node": sign.node, "cluster": cluster})
+            text = fill(kind.steps[sign.name], {**sign.placeholders(), "node": sign.node, "cluster": cluster})
             steps.append(Evidence(timeline, cluster, history, system, {}).step(text, sign, sign.at_us))
     steps.sort(key=lambda it: it.at_us)
     actions = tuple(Action(it.text, it.command, it.reason, risk=it.risk) for it in system.advice["several-clusters"])

@@ -6,9 +6,11 @@ import re
 from math import inf
 from typing import TYPE_CHECKING, Any, Final
 
-from raftlab.diagnose.history import EVER, MOMENT
-from raftlab.diagnose.playbook import kinds
-from raftlab.diagnose.signs import SECOND
+from msgspec.structs import asdict, replace
+
+from raftlab.diagnose.details import Details
+from raftlab.diagnose.playbook import Kind, kinds
+from raftlab.diagnose.windows import ELECTION_TIME, ELECTION_TIMEOUT, EVER, JUST_BEFORE, MOMENT, SLACK
 from raftlab.view.quorum import majority
 
 if TYPE_CHECKING:
@@ -16,16 +18,25 @@ if TYPE_CHECKING:
     from raftlab.diagnose.names import Mark
     from raftlab.diagnose.signs import Sign
 
-_AFTER_A_START: Final = 10 * SECOND
 _FAILED_AT_A_PLACE: Final = re.compile(r"(fail|cannot|could not|unable).*([\s\"]/\w|\w:\d{2,5}\b)")
+_LONGEST_WARNING: Final = 500
+"""`_FAILED_AT_A_PLACE` sees only this many characters of a line, because it is slow on very long lines."""
+_NO_DETAILS: Final = asdict(Details())
 
 
 class Case:
-    """A case is one occurrence of trouble. `signs` has its events, which are of one kind and close in time.
+    """A case is one occurrence of trouble. The functions in `conditions` add their evidence to it.
 
-    `values` has the values for the sentences. `marks` gives names to related events, such as "stop" or "back" (the
-    trouble ends). The functions in `conditions` add to both. The case can also explain other trouble of the nodes in
-    `nodes`. If another error of the node has replaced this one, `later_error` is the case about that error.
+    Attributes:
+        node: This node has the trouble. It is "" if the whole cluster has the trouble.
+        nodes: The case can explain other trouble of these nodes.
+        others: These other nodes log the signs of the case, or appear in them.
+        voters: The node knows these voters at the first sign.
+        signs: These events have started the case. They have the same name, and are close in time.
+        marks: This gives names to related events, such as "stop" or "back" (the trouble ends).
+        logged: The sentences quote this log line. At first, it is the line of the first sign.
+        details: This has all other facts that the conditions find.
+        later_error: If another error of the node has replaced this one, this is the case about that error.
     """
 
     def __init__(self, kind: str, node: str, signs: list[Sign], history: ClusterHistory) -> None:
@@ -38,17 +49,15 @@ class Case:
         self.others = sorted({name for it in signs for name in (it.node, it.peer)} - {"", node})
         worst = max(signs, key=lambda it: it.at_us - it.start_us)
         self.marks: dict[Mark, Sign] = {"first": self.first, "worst": worst, **self.first.marks}
-        self.values: dict[str, Any] = {**self.first.values, "took_us": worst.at_us - worst.start_us}
-        self.mark("ends", next((it for it in signs if it.values.get("fatal")), None))
+        self.logged = self.first.logged
+        self.details = Details(took_us=worst.at_us - worst.start_us, tries=self.first.tries, unseen=self.first.unseen)
+        self.mark("ends", next((it for it in signs if it.logged.fatal), None))
         if len(signs) > 1:
             self.marks["last"] = self.last
-            # etcd 3.4 logs the reason for a panic in a line of its own, just before the panic.
-            ends_at_once = self.has("ends") and self.marks["ends"].at_us == self.first.at_us
-            if self.first.node == self.last.node and ends_at_once and self.last.values.get("fatal"):
-                between = self.last.node, self.first.at_us + 1, self.last.at_us
-                self.mark("retry", history.last("started", *between) or history.last("flags", *between))
+            self._mark_retry()
         if node:
             self._mark_restart()
+            self._mark_working_start()
             self.mark_new_leader(node)
 
     def mark(self, name: Mark, sign: Sign | None) -> bool:
@@ -72,21 +81,36 @@ class Case:
         return kinds()[self.kind].minor and not self.has("new_leader")
 
     @property
+    def stays_down(self) -> bool:
+        """Return whether the trouble ends the node's process, and the node doesn't start again."""
+        return self.has("ends") and not self.history.first("started", self.node, self.last.at_us + 1)
+
+    @property
     def majority(self) -> float:
         """Return how many nodes a majority needs. If the voters are unknown, no number is enough."""
         return majority(len(self.voters)) if self.voters else inf
+
+    @property
+    def subkind(self) -> tuple[str, object]:
+        """Return a value that is equal for two cases of the same trouble. One kind can cover many different errors."""
+        return self.kind, separating_value(kinds()[self.kind], self.first)
+
+    def placeholders(self) -> dict[str, Any]:
+        """Return the values of the first sign and the details that are set. `values_of` adds all other values."""
+        details = {name: value for name, value in asdict(self.details).items() if value != _NO_DETAILS[name]}
+        return replace(self.first, logged=self.logged).placeholders() | details
 
     def mark_new_leader(self, old: str, early_us: int = 0) -> None:
         """If another node replaced the leader `old` during this case, add the events of this change to `marks`.
 
         The trouble began `early_us` before the start of the case.
         """
-        history, start_us = self.history, self.start_us - early_us
-        leaders = history.all("new-leader", "", start_us - MOMENT, self.end_us + 3 * SECOND)
+        history, start_us, end_us = self.history, self.start_us - early_us, self.end_us + ELECTION_TIME
+        leaders = history.all("new-leader", "", start_us - MOMENT, end_us)
         new = next((it for it in leaders if it.peer == old and not is_handover(history, it)), None)
         # Slow writes can go on for hours. A slow write explains an election only if both happen at the same time.
-        slow = [it for it in self.signs if "took" in it.values]
-        near = [it for it in slow if new and it.start_us - SECOND <= new.at_us <= it.end_us + 3 * SECOND]
+        slow = [it for it in self.signs if it.logged.took]
+        near = [it for it in slow if new and it.start_us - SLACK <= new.at_us <= it.end_us + ELECTION_TIME]
         if not new or (slow and not near):
             return
         at_us = near[0].start_us if near else start_us
@@ -96,59 +120,73 @@ class Case:
         if new.node != old and not history.has_stepped_down(old, at_us):
             self.mark("new_leader", new)
             self.mark("election", _first_election(history, new, start_us))
-            self.mark("step_down", history.first("higher-term", old, new.at_us - SECOND, self.end_us + 3 * SECOND))
+            self.mark("step_down", history.first("higher-term", old, new.at_us - SLACK, end_us))
 
     def warning(self) -> Sign | None:
         """Return the warning just before a fatal error, if this warning names a path or an address that failed."""
-        if not self.first.values.get("fatal"):
+        if not self.first.logged.fatal:
             return None
         node, at_us = self.first.node, self.first.at_us
         # If the node has started after a warning, this warning didn't stop it.
-        start = self.history.last("started", node, at_us - SECOND, at_us)
-        signs = self.history.all("error", node, start.at_us if start else at_us - SECOND, at_us)
-        return next((it for it in reversed(signs) if _FAILED_AT_A_PLACE.search(it.values["text"][:500])), None)
+        start = self.history.last("started", node, at_us - SLACK, at_us)
+        signs = self.history.all("error", node, start.at_us if start else at_us - SLACK, at_us)
+        return next(
+            (it for it in reversed(signs) if _FAILED_AT_A_PLACE.search(it.logged.text[:_LONGEST_WARNING])), None
+        )
+
+    def _mark_retry(self) -> None:
+        """If the node stops at the first sign and again at the last one, mark its start in between as "retry"."""
+        # etcd 3.4 logs the reason for a panic in a line of its own, just before the panic.
+        ends_at_once = self.has("ends") and self.marks["ends"].at_us == self.first.at_us
+        if self.first.node == self.last.node and ends_at_once and self.last.logged.fatal:
+            between = self.last.node, self.first.at_us + 1, self.last.at_us
+            self.mark("retry", self.history.last("started", *between) or self.history.last("flags", *between))
 
     def _mark_restart(self) -> None:
-        """If the node restarted just before the trouble, add its stop and its start to `marks`.
-
-        After a fatal error, also add a later start that worked, as "back".
-        """
+        """If the node restarted just before the trouble, mark its "stop", its "start" and its "attempt" to start."""
         history, at_us = self.history, self.first.at_us
-        stop = history.period("down", self.node, at_us - 1, _AFTER_A_START)
-        if stop:
-            start = history.last("started", self.node, stop.at_us, at_us)
-            # If this start works but earlier starts failed, the stop belongs to those earlier starts.
-            lines = history.all("line", self.node, stop.at_us, start.at_us + _AFTER_A_START) if start else ()
-            failures_us = [it.at_us for it in lines if it.values.get("fatal")]
-            is_earlier = start and failures_us and failures_us[-1] < start.at_us
-            self.mark("stop", None if stop.values["how"] == "fatal" or is_earlier else stop)
-            self.mark("start", start)
-            # If a start fails early, the node logs only its flags.
-            self.mark("attempt", self.marks.get("start") or history.last("flags", self.node, stop.at_us, at_us))
-        for start in history.all("started", self.node, self.last.at_us + 1) if self.values.get("fatal") else ():
-            end = history.first("down", self.node, start.at_us, start.at_us + _AFTER_A_START)
-            if not end or end.values["how"] != "fatal":
+        if not (stop := history.period("down", self.node, at_us - 1, JUST_BEFORE)):
+            return
+        start = history.last("started", self.node, stop.at_us, at_us)
+        # If this start works but earlier starts failed, the stop belongs to those earlier starts.
+        lines = history.all("line", self.node, stop.at_us, start.at_us + JUST_BEFORE) if start else ()
+        failures_us = [it.at_us for it in lines if it.logged.fatal]
+        is_earlier = start and failures_us and failures_us[-1] < start.at_us
+        self.mark("stop", None if stop.how == "fatal" or is_earlier else stop)
+        self.mark("start", start)
+        # If a start fails early, the node logs only its flags.
+        self.mark("attempt", start or history.last("flags", self.node, stop.at_us, at_us))
+
+    def _mark_working_start(self) -> None:
+        """After a fatal error, mark the first later start that doesn't fail as "back"."""
+        for start in self.history.all("started", self.node, self.last.at_us + 1) if self.logged.fatal else ():
+            end = self.history.first("down", self.node, start.at_us, start.at_us + JUST_BEFORE)
+            if not end or end.how != "fatal":
                 self.marks.setdefault("back", start)
+
+
+def separating_value(kind: Kind, sign: Sign) -> object:
+    """Return the sign's value that the kind's key `each` names, such as its error. Return None if it names no value."""
+    return getattr(sign.logged, kind.each, None) or getattr(sign, kind.each, None)
 
 
 def election_before(history: ClusterHistory, new: Sign, start_us: int = -EVER) -> Sign | None:
     """Return the new leader's last election. Return None if this election has a higher term than the win."""
     election = history.last("election", new.node, start_us, new.at_us)
-    won_term = new.values.get("term")
-    return None if election and won_term and (election.values.get("term") or 0) > won_term else election
+    return None if election and new.term and (election.term or 0) > new.term else election
 
 
 def _first_election(history: ClusterHistory, new: Sign, start_us: int) -> Sign | None:
     """Return the election with which the new leader began to ask for votes, from `start_us` on."""
     last = election_before(history, new, start_us)
     search = history.period("search", new.node, last.at_us) if last else None
-    if search and search.values["tries"] > 1:
+    if search and search.tries > 1:
         return history.first("election", new.node, max(start_us, search.at_us))
     return last
 
 
 def is_handover(history: ClusterHistory, new: Sign) -> bool:
     """Return whether the old leader transferred its leadership to the new leader on purpose."""
-    asked = history.last("handover", new.peer, new.at_us - 2 * SECOND, new.at_us + SECOND)
+    asked = history.last("handover", new.peer, new.at_us - ELECTION_TIMEOUT, new.at_us + SLACK)
     election = history.last("election", new.node, end_us=new.at_us)
-    return bool((asked and asked.peer == new.node) or (election and election.values.get("planned")))
+    return bool((asked and asked.peer == new.node) or (election and election.planned))

@@ -6,11 +6,10 @@ from collections import defaultdict
 from itertools import pairwise
 from typing import TYPE_CHECKING, Any, Final, NamedTuple
 
-from msgspec.structs import replace
-
 from raftlab.core.etcd_flags import SHARED
-from raftlab.diagnose.history import OLD_NEWS, ClusterHistory
-from raftlab.diagnose.signs import SECOND, Sign
+from raftlab.diagnose.history import ClusterHistory
+from raftlab.diagnose.signs import Sign
+from raftlab.diagnose.windows import RECENT_CHANGE, SECOND, SLACK, START_TIME
 from raftlab.language import tr
 
 if TYPE_CHECKING:
@@ -18,8 +17,8 @@ if TYPE_CHECKING:
 
     from raftlab.diagnose.playbook import Sentences
 
-_SHORTLY: Final = 600 * SECOND
 _SAME_START: Final = SECOND // 10
+"""etcd logs all settings of one start within this time."""
 _TEXTS: Final[dict[str, Sentences]] = {
     "new-version": tr("{node} starts with etcd {new} instead of {old}."),
     "new-flag": (
@@ -48,18 +47,34 @@ _COMMANDS: Final = ("address-updated", "auth-enabled", "password-changed", "perm
 
 
 class Change(NamedTuple):
-    """A change has the event that shows it (`sign`), a kind, and the values for the sentence of this kind."""
+    """A change has the event that shows it (`sign`), and one of the kinds in `_TEXTS`.
+
+    `node` is "" if the change is about the whole cluster. A setting also has its `flag`, and its `new` and `old` value.
+    If the node only differs from all `others`, `old` is the value of these nodes.
+    """
 
     sign: Sign
     kind: str
-    values: dict[str, Any]
+    node: str
+    flag: str = ""
+    new: str = ""
+    old: str = ""
+    others: tuple[str, ...] = ()
 
     @property
     def text(self) -> Sentences:
         """Return the sentence that describes the change, still without its values."""
-        if self.is_new_flag and self.values["flag"] == "listen-peer-urls" and "//" not in self.values["new"]:
+        if self.is_new_flag and self.flag == "listen-peer-urls" and "//" not in self.new:
             return tr("{node} restarts, and listens for other nodes at {new} instead of {old}.")  # etcd logs no URL.
         return _TEXTS[self.kind]
+
+    @property
+    def values(self) -> dict[str, Any]:
+        """Return the values for `text`."""
+        if not self.flag:
+            return {"node": self.node} if self.is_membership else self.sign.placeholders()
+        others = {"others": list(self.others)} if self.others else {}
+        return {"new": self.new, "node": self.node, "flag": self.flag, "old": self.old, **others}
 
     @property
     def is_new_flag(self) -> bool:
@@ -67,27 +82,42 @@ class Change(NamedTuple):
         return self.kind == "new-flag"
 
     @property
-    def node(self) -> str:
-        """Return the node that the change is about, or "" for the whole cluster."""
-        return str(self.values.get("node", self.sign.peer))
+    def is_membership(self) -> bool:
+        """Return whether somebody adds, promotes or removes a node."""
+        return self.sign.name == "voters"
+
+
+class _Setting(NamedTuple):
+    """A node has this value of a flag at one of its starts."""
+
+    sign: Sign
+    value: str
+
+
+class Upgrade(NamedTuple):
+    """The nodes in `changed` get a new version of etcd. The running voters in `unchanged` keep the old one."""
+
+    version: str
+    changed: list[str]
+    unchanged: list[str]
 
 
 def changes_before(history: ClusterHistory, start_us: int, end_us: int) -> list[Change]:
-    """Return the changes from ten minutes before `start_us` until `end_us`, the newest one first.
+    """Return the changes from `RECENT_CHANGE` before `start_us` until `end_us`, the newest one first.
 
     Also return a setting in which one node differs from all others, even if this setting is older.
     """
-    since_us = start_us - _SHORTLY
+    since_us = start_us - RECENT_CHANGE
     # `--initial-corrupt-check` causes no trouble. It only finds old damage.
-    found = [it for it in _of_settings(history, since_us, end_us) if it.values["flag"] != "initial-corrupt-check"]
-    found += (it for it in _commands(history) if since_us <= it.sign.at_us <= end_us if _leads(history, it.sign))
+    found = [it for it in _of_settings(history, since_us, end_us) if it.flag != "initial-corrupt-check"]
+    found += (it for it in _commands(history) if since_us <= it.sign.at_us <= end_us)
     return sorted(found, key=lambda it: -it.sign.at_us)
 
 
 def is_added_again(history: ClusterHistory, node: str, start_us: int, end_us: int) -> bool:
     """Return whether somebody removed the node, and then added it again between these times."""
-    found = (it for it in _commands(history) if it.values.get("node") == node and it.sign.at_us <= end_us)
-    changes = sorted((it for it in found if _leads(history, it.sign)), key=lambda it: it.sign.at_us)
+    found = (it for it in _commands(history) if it.is_membership and it.node == node and it.sign.at_us <= end_us)
+    changes = sorted(found, key=lambda it: it.sign.at_us)
     return any(
         one.kind == "removal" and other.kind != "removal" and other.sign.at_us >= start_us
         for one, other in pairwise(changes)
@@ -96,118 +126,115 @@ def is_added_again(history: ClusterHistory, node: str, start_us: int, end_us: in
 
 def never_answered(history: ClusterHistory, node: str) -> bool:
     """Return whether somebody added the node as a voter, and the files show no connection to it."""
-    added = (it for it in _commands(history) if it.kind == "new-voter" and it.values["node"] == node)
-    return any(_leads(history, it.sign) for it in added) and not history.about("connected", node)
+    is_added = any(it.kind == "new-voter" and it.node == node for it in _commands(history))
+    return is_added and not history.about("connected", node)
 
 
 def has_returned(history: ClusterHistory, node: str) -> bool:
     """Return whether a removed node was added again. When such a node joins, it logs its old removal."""
     start = history.last("started", node)
-    is_new = (
-        start and start.values.get("term") == 0 and history.first("removed", node, start.at_us, start.at_us + OLD_NEWS)
+    logs_old_removal = (
+        start and start.has_no_data and history.first("removed", node, start.at_us, start.at_us + START_TIME)
     )
-    return bool(start and is_new and history.first("follows", node, start.at_us)) or is_added_again(
-        history, node, 0, history.end_us
-    )
+    has_joined = start and logs_old_removal and history.first("follows", node, start.at_us)
+    return bool(has_joined) or is_added_again(history, node, 0, history.end_us)
 
 
 def added_nodes(history: ClusterHistory) -> dict[str, int]:
     """Return when a leader adds each node. Leave out the nodes that the cluster has listed before."""
-    found = (it for it in _commands(history) if it.kind in ("new-voter", "new-learner"))
-    added = {it.values["node"]: it.sign for it in found if _leads(history, it.sign)}
+    added = {it.node: it.sign for it in _commands(history) if it.kind in ("new-voter", "new-learner")}
     return {
         node: sign.at_us
         for node, sign in added.items()
-        if not any(node in it.values["voters"] for it in history.all("voters", end_us=sign.at_us - SECOND))
+        if not any(node in it.voters for it in history.all("voters", end_us=sign.at_us - SLACK))
     }
 
 
 def is_correction(history: ClusterHistory, change: Change) -> bool:
     """Return whether the change replaces a value that etcd refused at an earlier start."""
-    errors = history.all("wrong-flags", change.sign.node, change.sign.at_us - _SHORTLY, change.sign.at_us - 1)
-    texts = (it.values["text"].replace('\\"', '"') for it in errors)  # JSON log files have a backslash before a quote.
-    return change.is_new_flag and any(f'"{change.values["old"]}"' in it for it in texts)
+    errors = history.all("wrong-flags", change.sign.node, change.sign.at_us - RECENT_CHANGE, change.sign.at_us - 1)
+    texts = (it.logged.text.replace('\\"', '"') for it in errors)  # JSON log files have a backslash before a quote.
+    return change.is_new_flag and any(f'"{change.old}"' in it for it in texts)
 
 
 def changed_flags(history: ClusterHistory, start_us: int, end_us: int) -> list[str]:
     """Return the flags that got a new value on some node in this time, such as "`--pre-vote`"."""
-    return sorted({f"`--{it.values['flag']}`" for it in _of_settings(history, start_us, end_us) if it.is_new_flag})
+    return sorted({f"`--{it.flag}`" for it in _of_settings(history, start_us, end_us) if it.is_new_flag})
 
 
-def version_change(history: ClusterHistory, start_us: int, end_us: int) -> dict[str, Any]:
-    """Return the new etcd version, the nodes that got it in this time, and the running voters with the old version.
-
-    Return {} if there isn't exactly one new version.
-    """
-    found = [it.values for it in _of_settings(history, start_us, end_us) if it.kind == "new-version"]
-    if len({it["new"] for it in found}) != 1:
-        return {}
-    changed = sorted(it["node"] for it in found)
-    last = {it.node: it.values["value"] for it in history.settings("etcd-version")}
+def upgrade(history: ClusterHistory, start_us: int, end_us: int) -> Upgrade | None:
+    """Return the change of etcd's version in this time, or None if there isn't exactly one new version."""
+    found = [it for it in _of_settings(history, start_us, end_us) if it.kind == "new-version"]
+    if len({it.new for it in found}) != 1:
+        return None
+    changed = sorted(it.node for it in found)
+    last = {it.node: it.logged.value for it in history.settings("etcd-version")}
     # A start can fail before it logs its version.
-    running = [it for it in history.voters() if not history.period("down", it, history.end_us)]
-    unchanged = [it for it in running if it not in changed and last.get(it) == found[0]["old"]]
-    return {"version": found[0]["new"], "changed": changed, "unchanged": unchanged}
+    running = history.not_down_at_the_end(history.voters())
+    return Upgrade(found[0].new, changed, [it for it in running if it not in changed and last.get(it) == found[0].old])
 
 
 def _of_settings(history: ClusterHistory, since_us: int, end_us: int) -> Iterator[Change]:
+    """Yield each node's last change of each flag in this time, or else a value in which it differs from all others."""
     for (flag, _), nodes in _settings(history, end_us).items():
         changed, odd = ("new-version", "odd-version") if flag == "etcd-version" else ("new-flag", "odd-flag")
         for node, starts in nodes.items():
-            values = {**starts[-1].values, "node": node, "flag": flag}
-            others = {name: it[-1].values["new"] for name, it in nodes.items() if name != node}
-            recent = [(old, new) for old, new in pairwise(starts) if old.values != new.values and new.at_us >= since_us]
+            last, others = starts[-1], {name: it[-1].value for name, it in nodes.items() if name != node}
+            recent = [
+                (old, new) for old, new in pairwise(starts) if old.value != new.value and new.sign.at_us >= since_us
+            ]
             usual = set(others.values())
+            others_agree = len(others) > 1 and len(usual) == 1
             if recent:
                 old, new = recent[-1]
-                yield Change(new, changed, values | {"old": old.values["new"]})
-            elif flag in SHARED and len(others) > len(usual) == 1 and values["new"] not in usual:
-                yield Change(starts[-1], odd, values | {"old": usual.pop(), "others": sorted(others)})
+                yield Change(new.sign, changed, node, flag, last.value, old.value)
+            elif flag in SHARED and others_agree and last.value not in usual:
+                yield Change(last.sign, odd, node, flag, last.value, usual.pop(), tuple(sorted(others)))
 
 
-def _settings(history: ClusterHistory, end_us: int) -> dict[tuple[str, bool], dict[str, list[Sign]]]:
-    """Return the values of each flag on each node, with one event for each start of the node.
+def _settings(history: ClusterHistory, end_us: int) -> dict[tuple[str, bool], dict[str, list[_Setting]]]:
+    """Return the values of each flag on each node, with one value for each start of the node.
 
     The key is the flag, and whether its value is a URL.
     The reason is that etcd logs the same setting as a URL in one log format, and as a host in the other.
     """
-    found: dict[tuple[str, bool], dict[str, list[Sign]]] = defaultdict(lambda: defaultdict(list))
+    found: dict[tuple[str, bool], dict[str, list[_Setting]]] = defaultdict(lambda: defaultdict(list))
     signs = history.all("setting", end_us=end_us)
     # A process with another node's data has that node's ID, but its own settings.
     names = history.settings("name", end_us=end_us)
-    mixed_up = {it.node for it in names if it.values["value"] in {*history.files} - {it.node}}
+    mixed_up = {it.node for it in names if it.logged.value in {*history.files} - {it.node}}
     wrong = history.all("wrong-id")
     known = {it.node for it in names} | {it.peer for it in wrong if it.peer != it.node}
     mixed_up |= {it.node for it in wrong if it.node in known}
     for sign in (it for it in signs if it.node not in mixed_up):
-        value = sign.values["value"]
-        starts = found[sign.values["flag"], "://" in value][sign.node]
+        value = sign.logged.value
+        starts = found[sign.logged.flag, "://" in value][sign.node]
         # A flag with several addresses can have one line for each address.
-        if starts and sign.at_us - starts[-1].at_us < _SAME_START:
-            value = ",".join(sorted({value, *starts.pop().values["new"].split(",")}))
-        starts.append(replace(sign, values={"new": value}))
+        if starts and sign.at_us - starts[-1].sign.at_us < _SAME_START:
+            value = ",".join(sorted({value, *starts.pop().value.split(",")}))
+        starts.append(_Setting(sign, value))
     return found
 
 
 def _commands(history: ClusterHistory) -> Iterator[Change]:
+    """Yield the commands that a leader logs. Other nodes also log old commands when they start or catch up."""
     for kind in _COMMANDS:
-        yield from (Change(it, kind, it.values) for it in history.all(kind))
+        yield from (Change(it, kind, it.peer) for it in history.all(kind) if _is_from_the_leader(history, it))
     for node in history.files:
-        for before, sign in pairwise(history.all("voters", node)):
-            old_voters, old_learners, voters, learners = (
-                set(it.values.get(key, ())) for it in (before, sign) for key in ("voters", "learners")
-            )
+        for old, new in pairwise(history.all("voters", node)):
+            if not _is_from_the_leader(history, new):
+                continue
             for kind, names in (
-                ("new-voter", voters - old_voters - old_learners),
-                ("new-learner", learners - old_learners),
-                ("promotion", voters & old_learners),
-                ("removal", (old_voters | old_learners) - voters - learners),
+                ("new-voter", set(new.voters) - old.members),
+                ("new-learner", set(new.learners) - set(old.learners)),
+                ("promotion", set(new.voters) & set(old.learners)),
+                ("removal", old.members - new.members),
             ):
-                yield from (Change(sign, kind, {"node": it}) for it in sorted(names))
+                yield from (Change(new, kind, it) for it in sorted(names))
 
 
-def _leads(history: ClusterHistory, sign: Sign) -> bool:
-    """Return whether the leader logged this event. Other nodes also log old commands when they start or catch up."""
+def _is_from_the_leader(history: ClusterHistory, sign: Sign) -> bool:
+    """Return whether the leader logged this event, and hasn't restarted since its win."""
     leader = history.leaders_around(sign)[0]
     if not leader or leader.node != sign.node:
         return False

@@ -8,7 +8,7 @@ from typing import Final
 
 from msgspec.structs import replace
 
-from raftlab.diagnose.advice import EACH_NODE, RUNNING_NODE
+from raftlab.diagnose.advice.commands import EACH_NODE, RUNNING_NODE
 from raftlab.diagnose.filling import fill
 from raftlab.diagnose.finding import Finding
 from raftlab.diagnose.playbook import kinds_with

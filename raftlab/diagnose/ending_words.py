@@ -5,8 +5,8 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, Final
 
 from raftlab.core.model import original_name
-from raftlab.diagnose.advice import RUNNING_NODE
-from raftlab.diagnose.ending import (
+from raftlab.diagnose.advice.commands import RUNNING_NODE
+from raftlab.diagnose.ending.sentences import (
     ALL_RESTORED,
     COPY_COUNTS,
     DOUBTFUL,
@@ -18,16 +18,14 @@ from raftlab.diagnose.ending import (
     SENTENCES,
     SPLIT,
     UNREACHED,
-    down_when_forced_out,
-    leader_changes_in_shutdown,
-    stopped_by_removal,
 )
+from raftlab.diagnose.ending.splits import down_when_forced_out, stopped_by_removal
+from raftlab.diagnose.ending.state import leader_changes_in_shutdown
 from raftlab.diagnose.evidence import Evidence
 from raftlab.diagnose.filling import fill
 from raftlab.diagnose.finding import Finding
-from raftlab.diagnose.history import OLD_NEWS
 from raftlab.diagnose.playbook import kinds_with
-from raftlab.diagnose.signs import SECOND
+from raftlab.diagnose.windows import SECOND
 from raftlab.language import sentences, tr
 
 if TYPE_CHECKING:
@@ -46,6 +44,10 @@ _WRITES_ALONE: Final = tr(
 )
 NO_SPARE_NODE: Final = tr("If one more node fails, nobody can write.")
 SEEMS_OVER: Final = tr("The trouble seems to be over.")
+_LONG_SILENCE: Final = 18 * SECOND
+"""If the leader's last line is this long before the end of the files, a reader can wonder whether it still runs."""
+_START_LOGS_VOTERS: Final = SECOND // 10
+"""A restored node can log its new voters this shortly before its start."""
 
 
 def may_be_planned(findings: Sequence[Finding]) -> bool:
@@ -77,7 +79,7 @@ def is_over(known: Evidence) -> bool:
 
 def write_test_words(known: Evidence, main: Finding) -> str:
     """Return how to test writes. Explain the placeholder only if the advice doesn't."""
-    is_explained = any(RUNNING_NODE in it.reason for it in main.do_first)
+    is_explained = any("RUNNING_NODE" in it.command for it in main.do_first)
     return sentences(known.old_etcd, _WRITE_TEST, "" if is_explained else RUNNING_NODE)
 
 
@@ -135,8 +137,7 @@ def _nodes_down(known: Evidence, findings: Sequence[Finding]) -> list[str]:
     history, down = known.history, known.ending.down
     if known.ending.enough and any(it.kind in kinds_with("forces-out") for it in findings):
         down = sorted({*down, *stopped_by_removal(history), *down_when_forced_out(history)})
-    lists = (it.values for it in history.all("voters"))
-    listed = {original_name(node) for it in lists for node in (*it["voters"], *it.get("learners", ()))}
+    listed = {original_name(node) for it in history.all("voters") for node in it.members}
     return [it for it in down if original_name(it) in listed] if known.ending.leader in listed else down
 
 
@@ -144,7 +145,7 @@ def _quiet_majority(known: Evidence) -> str:
     """Say why a leader seems to lead, although its last line is long before the end of the files."""
     last_us = known.history.last_us.get(known.ending.leader, known.history.end_us)
     text = tr("{leader} logs nothing about its role after {time}. That is normal for a leader that keeps leading.")
-    is_quiet = last_us + 3 * OLD_NEWS < known.history.end_us and not (known.has_alarm() or known.lacks_old_data())
+    is_quiet = last_us + _LONG_SILENCE < known.history.end_us and not (known.has_alarm() or known.lacks_old_data())
     return fill(text, {"leader": known.ending.leader, "time": known.time(last_us)}) if is_quiet else ""
 
 
@@ -167,6 +168,7 @@ def can_test_writes(known: Evidence) -> bool:
 
 
 def _ends_early(known: Evidence, nodes: list[str]) -> str:
+    """Return a sentence that says when the log files of these nodes end, or "" if there are no nodes."""
     last_us = max((known.history.last_us[it] for it in nodes), default=0)
     return fill(ENDS_EARLY, {"early": nodes, "time": known.time(last_us)})
 
@@ -182,9 +184,9 @@ def _restored_alone(known: Evidence) -> str:
     """Return a sentence if a restore has made the last leader a cluster of its own."""
     history, leader = known.history, known.ending.leader
     start = history.last("started", leader) if leader and not history.shutdown else None
-    if not (start and start.values.get("restored")) or history.voters(leader) != [leader]:
+    if not (start and start.restored) or history.voters(leader) != [leader]:
         return ""
-    if len(history.voters(leader, start.at_us - SECOND // 10)) < 2:
+    if len(history.voters(leader, start.at_us - _START_LOGS_VOTERS)) < 2:
         return ""
     alone = tr("{leader} started from a restored snapshot at {time}, and leads a separate cluster with one voter.")
     return fill(alone, {"leader": leader, "time": known.time(start.at_us)})
@@ -203,6 +205,6 @@ def _later_win(known: Evidence, main: Finding) -> str:
 
 def other_trouble(known: Evidence, findings: Sequence[Finding]) -> str:
     """Return a sentence with the voters whose trouble goes on, unless the main finding or the ending names them."""
-    nodes = {node for it in findings for node in known.adviser.still_troubled(it)}
+    nodes = {node for it in findings for node in known.still_troubled(it)}
     others = sorted(nodes.difference(findings[0].nodes, known.ending.down))
     return fill(tr("{nodes} <nodes:has|have> another problem, which seems to go on (see below)."), {"nodes": others})

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+from collections.abc import Iterable
 from datetime import UTC, datetime, timedelta
 from pathlib import PurePath
 from typing import TYPE_CHECKING, Final
@@ -10,15 +11,16 @@ from typing import TYPE_CHECKING, Final
 from raftlab.core.model import is_etcd_id
 from raftlab.core.origin import LIVE_ETCD
 from raftlab.core.times import format_us
-from raftlab.diagnose.advice import Adviser
 from raftlab.diagnose.case import Case
 from raftlab.diagnose.changes import never_answered
-from raftlab.diagnose.ending import state_at_the_end, stopped_by_removal
+from raftlab.diagnose.ending import state_at_the_end
+from raftlab.diagnose.ending.splits import stopped_by_removal
 from raftlab.diagnose.finding import Finding, ProofStep
 from raftlab.diagnose.history import UNNAMED, ClusterHistory, is_majority
 from raftlab.diagnose.outcome import CaseOutcome, State
 from raftlab.diagnose.playbook import System, kinds, kinds_with
-from raftlab.diagnose.signs import SECOND, Sign
+from raftlab.diagnose.signs import Sign
+from raftlab.diagnose.windows import MINUTE, SECOND
 from raftlab.language import tr
 from raftlab.view.clock_words import span
 
@@ -41,27 +43,34 @@ def has_whole_seconds(timeline: Timeline, position: int) -> bool:
 
 
 class Evidence:
-    """The facts from one trace that all parts of a diagnosis need."""
+    """The facts from one trace that all parts of a diagnosis need.
+
+    Attributes:
+        name: A step shows this file name if its event doesn't come from a log file.
+        outcomes: This has all cases, the most important one first, and says how each of them has ended.
+        voters: The last leader knows these voters. The set is empty for a simulation.
+        missing: These voters seem to have no log lines. `surely_missing` leaves out the doubtful ones.
+        region: In TiKV, the trace shows this Raft group.
+        old_etcd: This is a note for the users of an old `etcdctl`, or "".
+    """
 
     def __init__(
         self, timeline: Timeline, name: str, history: ClusterHistory, system: System, outcomes: dict[Case, CaseOutcome]
     ) -> None:
         self.timeline, self.name, self.history, self.outcomes = timeline, name, history, outcomes
+        self.system = system
         self.is_live = timeline.header.source == LIVE_ETCD
         leader = history.last("new-leader")
         voters = [] if history.simulated else history.voters(leader.node if leader else "")
         self.voters = set(voters)
         # A node that fails to join never logs the ID that the leader added. So don't report this ID as missing.
-        unused = {case.values.get("unused_id") for case in outcomes}
+        unused = {case.details.unused_id for case in outcomes}
         self.missing = [node for node in voters if node not in history.files and node not in unused]
         self.region = timeline.header.group if "raft-rs" in timeline.header.source else ""
         self.ending = state_at_the_end(history)
         self.old_etcd = _OLD_ETCD if self._is_before_3_4() else ""
-        self.adviser = Adviser(
-            history, system, self.voters, self.ending, outcomes, plain_clients=timeline.header.plain_clients,
-            group=timeline.header.group, old_etcd=self.old_etcd,
-        )  # fmt: skip
-        self.repeats: set[int] = set()  # The steps at these positions only say how often a fatal error was logged.
+        # The steps at these positions only say that a fatal error was logged again.
+        self.repeats = {it.last.position for it in outcomes if it.last is not it.first and it.last.logged.fatal}
 
     def members(self) -> set[str]:
         """Return the nodes that belong to the cluster at the end. The set is empty if the voters are unknown."""
@@ -90,7 +99,7 @@ class Evidence:
     def _is_before_3_4(self) -> bool:
         """Return whether the files come from an etcd before 3.4. Without a logged version, the time stamps decide."""
         history = self.history
-        if versions := [it.values["value"] for it in history.settings("etcd-version")]:
+        if versions := [it.logged.value for it in history.settings("etcd-version")]:
             return bool(re.match(r"3\.[0-3]\.", versions[-1]))
         sign = history.last("follower") or history.last("election") or history.last("follows")
         origin = self.timeline.origin(sign.position) if sign and history.is_etcd else None
@@ -120,23 +129,23 @@ class Evidence:
         return any(is_majority(stopped, voters) for voters in old)
 
     def has_all_ended(self) -> bool:
+        """Return whether the files show the end of each trouble. If a trouble repeats, only its last case counts."""
         lasts = {(it.kind, *it.nodes): it for it in self.outcomes}.values()
         # The cluster can have a leader again and still have such trouble.
         can_last = any(
             kinds()[it.kind].until == "unknown" or it.kind in ("many-elections", "late-answers") for it in lasts
         )
         # A node that returns disturbs the cluster only until the next election.
-        rest = (it for it in lasts if not (it.values.get("away") and it.has("new_leader")))
+        rest = (it for it in lasts if not (it.details.away and it.has("new_leader")))
         return not can_last and all(map(self.has_ended, rest))
 
     def has_ended(self, case: Case) -> bool:
+        """Return whether the files show that the trouble of this case is over."""
         if case.kind == "restored" and self.ending.all_restored and self.ending.all_follow:
             # This restore is the repair of an earlier, incomplete restore.
             return any(it.kind == "restore-mistake" and it.has("restored_too") for it in self.outcomes)
-        if (
-            case.kind in kinds_with("series")
-            and self.history.end_us - case.last.at_us < case.last.at_us - case.first.at_us
-        ):
+        series_us, quiet_us = case.last.at_us - case.first.at_us, self.history.end_us - case.last.at_us
+        if case.kind in kinds_with("series") and quiet_us < series_us:
             return False  # The files end too soon to show that the series has stopped.
         if case.kind == "unreachable" and case.node in self.history.gone():
             return True
@@ -144,16 +153,53 @@ class Evidence:
         return continues or case.is_back or self.outcomes[case].works_again
 
     def has_ending(self, main: Finding) -> bool:
-        return not self.history.simulated and main.kind != "many-groups"  # Many groups have no single leader.
+        """Return whether the diagnosis describes the end of the files. Many Raft groups have no single leader."""
+        return not self.history.simulated and main.kind != "many-groups"
 
     def shows_majority(self) -> bool:
         """Return whether the ending says that a leader seems to lead a majority."""
         return bool(self.ending.support.has_majority or self.ending.support.just_cut) and not self.ending.replaced
 
+    def working_voters(self) -> set[str]:
+        """Return the voters that show no failure at the end."""
+        return self.voters.difference(self.ending.down, self.ending.searching, self.ending.unreached)
+
+    def voters_for_repair(self, case: Case) -> list[str]:
+        """Return the voters that a working leader knows, or else those that the node of the case knows.
+
+        A node that stops while it reads its old entries knows only some voters.
+        """
+        return sorted(self.voters) if self.ending.support.has_majority else case.voters
+
+    def lacks_majority_for_repair(self, case: Case) -> bool:
+        """Return whether the cluster can't commit at the end, or too few of the `voters_for_repair` run."""
+        voters = self.voters_for_repair(case)
+        too_few_run = bool(voters) and not is_majority(self.history.not_down_at_the_end(voters), voters)
+        return self.ending.cannot_commit or too_few_run
+
+    def has_reserve(self, nodes: set[str]) -> bool:
+        """Return whether these voters are still a majority if one of them fails."""
+        return is_majority(sorted(nodes)[1:], self.voters)
+
+    def down_without_trouble(self, findings: Iterable[Finding | Case]) -> list[str]:
+        """Return the voters that are down, and that can start with their old data."""
+        troubled = {node for it in findings if it.kind not in kinds_with("needs-only-a-start") for node in it.nodes}
+        return [it for it in sorted(self.voters - troubled) if self.history.final_stop(it)]
+
+    def still_troubled(self, finding: Finding) -> set[str]:
+        """Return the voters of a finding whose trouble needs a repair, if the files show no such repair."""
+        lasts = {tuple(it.nodes): it for it in self.outcomes if it.kind == finding.kind}.values()
+        nodes = set()
+        for case in (it for it in lasts if it.first.name != "search"):  # Such a node only noticed the trouble.
+            is_down = case.stays_down and case.node in self.ending.down
+            if is_down or self.outcomes[case].state is State.NO_SIGN_OF_AN_END:
+                nodes.update([case.node] if case.node else case.nodes)
+        return nodes.intersection(finding.nodes, self.voters)
+
     def needed_voters(self) -> set[str] | None:
         """Return the voters that still work, if the cluster needs each of them. Otherwise return None."""
         up = self.voters.difference(self.ending.down, (it.node for it in self.outcomes if self.is_shut_out(it)))
-        return None if self.adviser.has_reserve(up) or self.has_learners() or self.has_alarm() else up
+        return None if self.has_reserve(up) or self.has_learners() or self.has_alarm() else up
 
     def two_remain(self) -> bool:
         """Return whether removals have left only 2 voters, and both work."""
@@ -176,17 +222,18 @@ class Evidence:
         return tuple(self.missing)
 
     def has_learners(self) -> bool:
-        return any(it.values.get("learners") for it in self.history.all("voters")[-1:])
+        """Return whether the last list of members has a learner."""
+        return any(it.learners for it in self.history.all("voters")[-1:])
 
     def step(self, text: str, sign: Sign, at_us: int) -> ProofStep:
         """Return a step with this text, and with the file and line that prove the event `sign`."""
-        proof = sign.values.get("proof", sign.position)
+        proof = sign.position if sign.proof is None else sign.proof
         origin = None if self.is_live else self.timeline.origin(proof)
         # In a trace file, line 1 is the header, so event 0 is in line 2.
         file, line = (origin.file, origin.line) if origin else (self.name, sign.position + 2)
         # The steps of a finding have their own numbers, so a second "step 8" would confuse the reader.
         when = "" if self.timeline.header.unit == "step" else self.time(at_us)
-        if UNTIMED.search(sign.values.get("error") or ""):
+        if UNTIMED.search(sign.logged.error):
             when = tr("{time} or later", time=when)
         return ProofStep(text, proof if origin else sign.position, at_us, when, file, line)
 
@@ -194,11 +241,11 @@ class Evidence:
         """Return a length of time as text, or "" if it is unknown."""
         if time_us <= 0 or self.timeline.header.unit == "step":
             return ""
-        return span(round(time_us, -5) if time_us > SECOND else time_us)
+        return span(round(time_us, -5) if time_us > SECOND else time_us)  # A long time needs only tenths of a second.
 
     def time(self, at_us: int) -> str:
         """Return a moment as text."""
-        unit, day_us = self.timeline.header.unit, 86_400 * SECOND
+        unit, day_us = self.timeline.header.unit, 24 * 60 * MINUTE
         if unit == "step":  # The files have no times, so name the log line.
             origin = self.timeline.origin(max(0, self.timeline.index_at(at_us)))
             return f"{PurePath(origin.file).name}:{origin.line}" if origin else tr("step {number}", number=at_us)

@@ -21,6 +21,10 @@ PICTURE_NAMES: Final = ContextVar[dict[str, str]]("picture_names")
 It also maps "n3+" to "n3 (restored)".
 """
 _LONGEST_VALUE: Final = 160
+_START_AND_END: Final = 150
+_SHORTEST_END: Final = 50
+_LONGEST_END: Final = 100
+"""Of a value with more than `_LONGEST_VALUE` characters, a sentence shows only the start and the end."""
 _VALUE: Final = re.compile(r"\{(\?!?|)([a-z_.]+)\}")
 _NO_PERIODS: Final = {
     tr_as("no period", "From {time} to {time}"): tr_as("no period", "At {time}"),
@@ -59,6 +63,12 @@ def fill(choices: Sentences, values: dict[str, Any]) -> str:
 def shown_keys(choices: Sentences, values: dict[str, Any]) -> set[str]:
     """Return the names of the values that `fill` shows."""
     return {key for is_hidden, key in _VALUE.findall(_first_known(choices, values)) if not is_hidden}
+
+
+def shown_values(choices: Sentences, values: dict[str, Any]) -> frozenset[str]:
+    """Return the values that `fill` shows. A list, such as a list of nodes, gives each of its items."""
+    found = (values[key] for key in shown_keys(choices, values))
+    return frozenset(item for it in found for item in (it if isinstance(it, list) else [str(it)]))
 
 
 def _first_known(choices: Sentences, values: dict[str, Any]) -> str:
@@ -109,6 +119,7 @@ def node_words(name: str) -> str:
 
 
 def _words(value: object) -> str:
+    """Return a value or a list of nodes as text. Leave out the middle of a very long text."""
     items = value if isinstance(value, list) else [str(value)]
     # Before another name, "the node with ID" could seem to have two IDs.
     text = listed(map(node_words, sorted(items, key=lambda it: bool(re.fullmatch(UUID, it)))))
@@ -116,8 +127,9 @@ def _words(value: object) -> str:
     if len(text) <= _LONGEST_VALUE:
         return text
     cause = text.rpartition(": ")[2]  # The cause of an error comes after the last colon. Keep all of it.
-    end = cause if 50 <= len(cause) <= 100 else re.sub(r"^\S{0,30} ", "", text[-50:])
-    start = re.sub(r" \S{0,30}$", "", text[: 150 - max(50, len(end))])  # Don't cut a word.
+    # The two patterns drop the rest of a word that the cut has broken, unless this word is very long.
+    end = cause if _SHORTEST_END <= len(cause) <= _LONGEST_END else re.sub(r"^\S{0,30} ", "", text[-_SHORTEST_END:])
+    start = re.sub(r" \S{0,30}$", "", text[: _START_AND_END - max(_SHORTEST_END, len(end))])
     return _without_extra_brackets(f"{start} … {end}")
 
 

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from msgspec import Struct
+from msgspec.structs import replace
 
 from raftlab.diagnose.playbook import Action
 
@@ -40,6 +41,18 @@ class Finding(Struct, frozen=True):
     """The effect names these times."""
     cases_us: tuple[tuple[int, int], ...] = ()
     """Trouble can repeat. Each pair has the start and the end of one case. `from_us` and `to_us` show only one."""
+
+    def with_action(self, place: int, action: Action) -> Finding:
+        """Return the finding with one more action, at this place in `do_first`."""
+        return replace(self, do_first=(*self.do_first[:place], action, *self.do_first[place:]))
+
+    def has_command(self, command: str) -> bool:
+        """Return whether some action already runs this command."""
+        return any(command in it.command for it in self.do_first)
+
+    def first_place_for_a_restart(self) -> int:
+        """Return how many actions must come before any restart."""
+        return max((count for count, it in enumerate(self.do_first, 1) if it.purpose == "before-restarts"), default=0)
 
     def repeats_advice(self, main: Finding) -> bool:
         """Return whether this is another finding with the same advice as the main finding."""

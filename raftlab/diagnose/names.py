@@ -8,7 +8,7 @@ SignName = Literal[
     "handover", "healed", "higher-term", "leaderless", "leads", "lost-majority", "no", "note", "pause", "refused-lease",
     "refused-log", "refused-term", "refused-voted", "removed", "restarted", "resumed", "started", "voted", "voters",
     "yes",
-    # `history` adds these signs.
+    # `inference` adds these signs.
     "down", "line", "new-leader", "search", "wiped",
     # The patterns in `playbook` find these signs in log lines. They also find signs that only kinds.yaml uses.
     "address-updated", "alarm-removed", "already-bootstrapped", "already-running", "auth-enabled", "client-expired",
@@ -26,9 +26,9 @@ Mark = Literal[
     "first", "second", "third", "last", "worst", "stop", "attempt", "start", "ends", "retry", "back",
     # These marks show how another node replaces the leader.
     "election", "new_leader", "step_down",
-    # `history` gives these marks to the periods "search" and "down".
+    # `inference` gives these marks to the periods "search" and "down".
     "first_try", "gave_up", "last_try", "work",
-    # `cases` adds these marks when it compares cases, and `case_values` adds the last two.
+    # `cases` adds these marks when it compares cases, and `values` adds the last two.
     "alone", "also_wakes", "before_also_wakes", "earlier", "other_error", "other_refusal",
     "later_restore", "works_again",
     # `conditions` adds the other marks. The steps in kinds.yaml say what each one means.

@@ -4,13 +4,13 @@ from __future__ import annotations
 
 from typing import Final
 
-from raftlab.diagnose.ending import LAST_LEADER
+from raftlab.diagnose.ending.sentences import LAST_LEADER
 from raftlab.diagnose.evidence import Evidence
 from raftlab.diagnose.filling import fill
 from raftlab.diagnose.finding import Diagnosis
-from raftlab.diagnose.history import MOMENT, OLD_NEWS
 from raftlab.diagnose.remarks import file_remarks, last_stop, lost_connections, transfer_remark, zone_remark
 from raftlab.diagnose.signs import Sign
+from raftlab.diagnose.windows import MOMENT, REPORT_DELAY
 from raftlab.language import sentences, tr
 
 _NO_TROUBLE: Final = tr("raftlab found no trouble in these files.")
@@ -26,7 +26,7 @@ def _lasting_disconnection(known: Evidence) -> Sign | None:
     history = known.history
     connected_us = {it.peer: it.at_us for it in history.all("connected")}
     peers = set(known.missing) - {it.peer for it in history.all("connection-broke")}  # Another remark names them.
-    losses = (it for it in history.all("disconnected", end_us=history.end_us - OLD_NEWS) if it.peer in peers)
+    losses = (it for it in history.all("disconnected", end_us=history.end_us - REPORT_DELAY) if it.peer in peers)
     return next((it for it in losses if it.at_us > connected_us.get(it.peer, 0)), None)
 
 
@@ -42,11 +42,11 @@ def without_findings(known: Evidence) -> Diagnosis:
     if not leader or any(not it.is_back and not history.first("removed", it.node) for it in searches):
         parts = [tr("raftlab can't tell whether the cluster is healthy: it found no leader at the end.")]
         if error := history.last("error"):
-            parts.append(fill(tr("{node} logs this message: `{text}`."), {"node": error.node, **error.values}))
+            parts.append(fill(tr("{node} logs this message: `{text}`."), {"node": error.node, **error.placeholders()}))
         if not history.simulated and not known.is_live:
             parts.append(tr("Collect the log files of all nodes. The files must begin before the last election."))
     elif error := history.last("error", start_us=leader.at_us):
-        values = {"node": error.node, **error.values}
+        values = {"node": error.node, **error.placeholders()}
         parts = [
             fill(tr("raftlab can't tell whether the cluster is healthy. {node} logs this message: `{text}`."), values)
         ]
@@ -67,11 +67,11 @@ def without_findings(known: Evidence) -> Diagnosis:
         is_lost = history.about("connection-broke", leader.node, leader.at_us)
         leads = tr("{node} leads term {term}."), tr("{node} leads.")
         words = LAST_LEADER if is_lost or history.shutdown or leader.node not in history.files else leads
-        parts.append(fill(words, {**leader.values, "node": leader.node, "leader": leader.node, "enough": True}))
+        parts.append(fill(words, {**leader.placeholders(), "node": leader.node, "leader": leader.node, "enough": True}))
     parts.insert(0 if healthy else len(parts), transfers)
     removed = sorted({it.node for it in history.all("removed") + history.all("removed-still-running")})
     parts.append(fill(tr("Somebody removed {nodes}."), {"nodes": removed}))
-    restarted = sorted({it.node for it in history.all("started") if it.values.get("term")})
+    restarted = sorted({it.node for it in history.all("started") if it.term})
     parts.append(fill(tr("raftlab can't tell why {nodes} restarted."), {"nodes": restarted}))
     if broke := history.last("connection-broke"):
         check = tr("If you didn't stop {nodes}, check whether <nodes:it still runs|they still run>.")

@@ -10,11 +10,16 @@ from msgspec import Struct
 
 from raftlab.core.model import original_name
 from raftlab.diagnose.case import Case
-from raftlab.diagnose.history import OLD_NEWS, ClusterHistory
+from raftlab.diagnose.history import ClusterHistory
+from raftlab.diagnose.names import SignName
 from raftlab.diagnose.playbook import System, kinds
 from raftlab.diagnose.signs import Sign
+from raftlab.diagnose.windows import REPORT_DELAY, START_TIME
 
 REPEATS_OLD_ERRORS: Final = re.compile("prober detected|health check for peer")
+"""Matches the lines in which etcd reports its last error for a peer, although this error can be over."""
+DATA_IS_GONE: Final = ("wiped", "already-bootstrapped", "entries-missing", "files-gone")
+DATA_IS_DAMAGED: Final = ("damaged-files", "inconsistent-data", "memory-fault", "unknown-peer-removal")
 
 
 class State(Enum):
@@ -80,7 +85,7 @@ def later_start(case: Case, outcome: CaseOutcome) -> Sign | None:
     if not (outcome.works_again or case.is_back):
         return outcome.sign
     # The start with `--force-new-cluster` is the trouble itself.
-    after_us = case.last.at_us + OLD_NEWS if case.kind == "forced-new-cluster" else case.first.at_us + 1
+    after_us = case.last.at_us + START_TIME if case.kind == "forced-new-cluster" else case.first.at_us + 1
     starts = (case.history.last("started", it, after_us) for it in outcome.nodes or case.nodes)
     return max(filter(None, starts), key=lambda it: it.at_us, default=None)
 
@@ -88,7 +93,7 @@ def later_start(case: Case, outcome: CaseOutcome) -> Sign | None:
 def later_restore(case: Case) -> Sign | None:
     """Return the last start from a restored snapshot after a majority has formed an empty cluster, or None."""
     starts = case.history.all("started", "", case.start_us) if case.kind == "empty-majority" else []
-    return next((it for it in reversed(starts) if it.values.get("restored")), None)
+    return next((it for it in reversed(starts) if it.restored), None)
 
 
 def _repair(case: Case) -> CaseOutcome | None:
@@ -99,9 +104,9 @@ def _repair(case: Case) -> CaseOutcome | None:
             return CaseOutcome(State.WORKS_AGAIN, sign, (sign.node,))
         sign = _reunion(history, case.node, case.last.at_us)
         return CaseOutcome(State.WORKS_AGAIN, sign, (case.node,)) if sign else None
-    if case.has("owner_panic") and history.period("down", history.heir(case.values["owner"]), history.end_us):
+    if case.has("owner_panic") and history.period("down", history.newest_name(case.logged.owner), history.end_us):
         return None  # The node whose ID was copied still needs the advice.
-    nodes = tuple(history.heir(it) for it in ([case.node] if case.node else case.nodes))
+    nodes = tuple(history.newest_name(it) for it in ([case.node] if case.node else case.nodes))
     after_us = max(_shown_us(case), _last_trouble_us(case))
     signs = [sign for node in nodes if (sign := comeback(history, node, after_us))]
     if not signs or len(signs) < len(nodes):
@@ -111,12 +116,12 @@ def _repair(case: Case) -> CaseOutcome | None:
 
 def _last_trouble_us(case: Case) -> int:
     """Return the last time at which the trouble was surely still there."""
-    files_go_on = case.history.end_us > case.last.at_us + OLD_NEWS
+    files_go_on = case.history.end_us > case.last.at_us + REPORT_DELAY
     times_us = []
     for sign in case.signs:
         # The other nodes can repeat an old error for a few seconds after the repair.
-        can_be_old = files_go_on and REPEATS_OLD_ERRORS.match(sign.values.get("text", ""))
-        times_us.append(sign.at_us - OLD_NEWS if can_be_old else sign.at_us)
+        can_be_old = files_go_on and REPEATS_OLD_ERRORS.match(sign.logged.text)
+        times_us.append(sign.at_us - REPORT_DELAY if can_be_old else sign.at_us)
     return max(times_us)
 
 
@@ -137,11 +142,11 @@ def _shown_us(case: Case) -> int:
 def _later_starts(case: Case) -> list[Sign]:
     """Return the last start of each node, if it can have been a repair. All nodes of the case must run at the end."""
     history = case.history
-    if any(history.final_stop(history.heir(it)) for it in case.nodes):
+    if any(history.final_stop(history.newest_name(it)) for it in case.nodes):
         return []
     others = () if case.kind == "file-limit" else (*case.voters, *case.others)  # Each process has its own limit.
     names = {original_name(it) for it in (*case.nodes, *others)}
-    after_us = max(_shown_us(case), _last_trouble_us(case) - OLD_NEWS)
+    after_us = max(_shown_us(case), _last_trouble_us(case) - REPORT_DELAY)
     lasts = {it.node: it for it in history.all("started", "", after_us + 1) if it not in case.signs}
     starts = sorted((it for it in lasts.values() if original_name(it.node) in names), key=lambda it: it.position)
     return [it for it in starts if comeback(history, it.node, it.at_us - 1)]
@@ -152,7 +157,7 @@ def _start_before_other_trouble(case: Case) -> list[Sign]:
     history, node = case.history, case.node
     # If other nodes complain about the node, then the node's own complaints are about other trouble.
     signs = [it for it in case.signs if it.peer == node or case.first.peer != node]
-    last_us = max(it.at_us - OLD_NEWS * bool(REPEATS_OLD_ERRORS.match(it.values.get("text", ""))) for it in signs)
+    last_us = max(it.at_us - REPORT_DELAY * bool(REPEATS_OLD_ERRORS.match(it.logged.text)) for it in signs)
     starts = history.all("started", node, max(case.first.at_us, last_us) + 1) if node else []
     follows = history.all("follows", node, starts[0].at_us, starts[-1].at_us) if len(starts) > 1 else []
     return starts[:1] if any(it.peer != node for it in follows) else []
@@ -164,23 +169,30 @@ def comeback(history: ClusterHistory, node: str, after_us: int) -> Sign | None:
     if not start or any(history.first(it, "", start.at_us) for it in ("other-cluster", "stranger", "wrong-id")):
         return None
     lines = history.all("line", node, start.at_us)
-    if any(it.values.get("fatal") or it.name in ("removed-still-running", "entries-missing") for it in lines):
+    if any(it.logged.fatal or it.name in ("removed-still-running", "entries-missing") for it in lines):
         return None
     signs = (it for it in history.all("follows", start_us=start.at_us) if it.node != it.peer)
     leads = history.first("leads", node, start.at_us) if len(history.voters(node)) > 1 else None
     return next((it for it in signs if node in (it.node, it.peer)), leads)
 
 
+def not_back_after(history: ClusterHistory, names: tuple[SignName, ...]) -> set[str]:
+    """Return the nodes that log one of these signs, and don't work again after that."""
+    signs = sorted((it for name in names for it in history.all(name)), key=lambda it: it.at_us)
+    last_us = {it.node: it.at_us for it in signs}
+    return {node for node, at_us in last_us.items() if not comeback(history, node, at_us)}
+
+
 def _replacement(case: Case) -> Sign | None:
     """Return the event in which a node that forced a new cluster follows an old voter, with a new ID."""
     history, after_us = case.history, case.last.at_us
-    heir = history.heir(case.node)
-    if heir == case.node or heir in history.gone() or history.first("forced-new-cluster", "", after_us + 1):
+    new_name = history.newest_name(case.node)
+    if new_name == case.node or new_name in history.gone() or history.first("forced-new-cluster", "", after_us + 1):
         return None
-    if not case.values.get("only_one") or not comeback(history, heir, after_us):
+    if not case.details.only_one or not comeback(history, new_name, after_us):
         return None
     old = set(history.voters(case.node, case.start_us - 1)) - {case.node}
-    return next((it for it in history.all("follows", heir, after_us) if it.peer in old), None)
+    return next((it for it in history.all("follows", new_name, after_us) if it.peer in old), None)
 
 
 def _reunion(history: ClusterHistory, node: str, forced_us: int) -> Sign | None:
@@ -190,14 +202,14 @@ def _reunion(history: ClusterHistory, node: str, forced_us: int) -> Sign | None:
     """
     if history.first("forced-new-cluster", node, forced_us + 1):
         return None
-    starts = history.all("started", node, forced_us + OLD_NEWS)
+    starts = history.all("started", node, forced_us + START_TIME)
     if starts and not comeback(history, node, forced_us):
         return None
-    if empty := next((it for it in starts if it.values.get("term") == 0), None):
+    if empty := next((it for it in starts if it.has_no_data), None):
         return next((it for it in history.all("follows", node, empty.at_us) if it.peer != node), None)
     leads = history.first("leads", node, forced_us)
     if not leads:
         return None
-    old = {history.heir(it) for it in history.voters(node, forced_us - 1) if it in history.files and it != node}
+    old = {history.newest_name(it) for it in history.voters(node, forced_us - 1) if it in history.files and it != node}
     joins = [it for it in history.all("follows", start_us=leads.at_us) if it.node in old and it.peer == node]
     return joins[0] if joins and old == {it.node for it in joins} else None

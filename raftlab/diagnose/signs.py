@@ -4,14 +4,16 @@ from __future__ import annotations
 
 import re
 from functools import cache, lru_cache
-from typing import TYPE_CHECKING, Any, Final, TypeVar, cast
+from typing import TYPE_CHECKING, Any, Final, Literal, TypeVar, cast
 
 from msgspec import Struct
+from msgspec.structs import asdict
 
 from raftlab.core import events as e
 from raftlab.core import messages as m
 from raftlab.core.model import LEADER, UNKNOWN
 from raftlab.core.times import logged_duration
+from raftlab.diagnose.logged import NOTHING_LOGGED, Logged
 from raftlab.diagnose.names import Mark, SignName
 from raftlab.diagnose.playbook import System, pattern_of
 from raftlab.language import shown, tr
@@ -22,79 +24,128 @@ if TYPE_CHECKING:
     from raftlab.core.invariants import Broken
     from raftlab.trace import Timeline
 
-SECOND: Final = 1_000_000
-MINUTE: Final = 60 * SECOND
 _LONGEST_NOTE: Final = 1500
+"""The patterns see only this many characters of a line, because they are slow on very long lines."""
+_MOST_EVENTS_OF_A_START: Final = 20
+"""A candidate sends its vote requests within this many events after it starts the election."""
+_NORMAL_SPEED_PPM: Final = 1_000_000
 
-Meaning = tuple[SignName | None, dict[str, Any]]
-"""This pair has the name and the values of a `Sign`. The name is None if the event doesn't matter."""
+SIGN_PLACEHOLDERS: Final = (
+    "peer", "term", "restored", "real", "rule", "observer", "seen", "unseen", "is_crash", "is_signal", "renamed",
+)  # fmt: skip
+"""A sentence can use these attributes of a sign, and all fields of `Logged`."""
+
+HowEnded = Literal["signal", "fatal", "sudden", "unknown"]
+"""A process ends after a signal, with a logged error, or without any log line. Or the files begin too late to tell."""
 E = TypeVar("E", bound=e.Event)
 
 
 class Sign(Struct, eq=False):
-    """A sign is an event that matters for a diagnosis, or a period that begins with such an event.
-
-    A node logs a slow write when the write ends, so `start_us` can be before `at_us`. `marks` has other events of a
-    period, such as "back" for its end. `values["proof"]` can be the position of an earlier event with a clearer log
-    line.
-    """
+    """A sign is an event that matters for a diagnosis, or a period that begins with such an event."""
 
     name: SignName
-    position: int
-    node: str
-    at_us: int
-    start_us: int
-    end_us: int
-    values: dict[str, Any]
-    marks: dict[Mark, Sign] = {}
+    position: int = 0  # The event's position in the trace.
+    node: str = ""
+    at_us: int = 0
+    start_us: int = 0  # A node logs a slow write when the write ends, so this time can be before `at_us`.
+    end_us: int = 0  # Only a period ends after `at_us`.
+    marks: dict[Mark, Sign] = {}  # Other events of a period, such as "back" for its end.
+    peer: str = ""  # The other node that the event names.
+    term: int | None = None
+    logged: Logged = NOTHING_LOGGED
+    renamed: Sequence[str] = ()  # In `logged`, the importer has put these names in the place of IDs.
+    proof: int | None = None  # The position of an earlier event that has a clearer log line.
 
-    @property
-    def peer(self) -> str:
-        """Return the other node that the event names, or ""."""
-        return str(self.values.get("peer", ""))
+    # Each of these fields belongs only to the signs that its comment names.
+    id: str = ""  # "started": the node's ID.
+    restored: bool = False  # "started": the data comes from a restored snapshot.
+    had_data: bool = True  # "wiped": false if only a broken connection shows that the node ran before.
+    already_leads: bool = False  # "follows": the node names itself as the leader, but its win is not in the files.
+    real: bool = False  # "election": false for a PreVote round.
+    planned: bool = False  # "election": the leader has asked for it, to transfer its leadership.
+    asked: Sequence[str] = ()  # "election": these nodes get a vote request.
+    answer: bool | None = (
+        None  # "higher-term": the term comes in an answer to a leader. None if the message is unknown.
+    )
+    voters: Sequence[str] = ()  # "voters"
+    learners: Sequence[str] = ()  # "voters"
+    source: str = ""  # "cut" and "healed": the link goes from this node to `peer`.
+    rule: str = ""  # "broken-rule": the name of the guarantee.
+    tries: int = 0  # "search": the number of elections.
+    how: HowEnded | None = None  # "down"
+    unseen: bool = False  # "down": the process has ended at an unknown time before `at_us`.
+    observer: str = ""  # "down": this other node has logged the line that shows the end.
 
     @property
     def is_back(self) -> bool:
         """Return whether the files show the end of this period: the node runs again, or has a leader again."""
         return "back" in self.marks
 
+    @property
+    def has_no_data(self) -> bool:
+        """Return whether the node of a "started" sign begins with an empty data directory."""
+        return self.term == 0
+
+    @property
+    def members(self) -> set[str]:
+        """Return the voters and the learners of a "voters" sign."""
+        return {*self.voters, *self.learners}
+
+    @property
+    def seen(self) -> bool:
+        """Return whether this is a "down" period, and the files show the moment at which it begins."""
+        return self.how is not None and not self.unseen
+
+    @property
+    def is_crash(self) -> bool:
+        return self.how == "sudden"
+
+    @property
+    def is_signal(self) -> bool:
+        return self.how == "signal"
+
     def has(self, mark: Mark) -> bool:
         """Return whether the period has this mark."""
         return mark in self.marks
 
+    def placeholders(self) -> dict[str, Any]:
+        """Return the values that a sentence about this sign can use. Leave out the empty ones."""
+        values = asdict(self.logged) | {name: getattr(self, name) for name in SIGN_PLACEHOLDERS}
+        return {name: value for name, value in values.items() if value}
 
-def _observed(event: e.NodeObserved) -> Meaning:
+
+def _observed(event: e.NodeObserved) -> Sign | None:
     if UNKNOWN not in (event.id, event.role, event.applied, event.last_term, event.term) and event.leader is None:
         # If a node has applied entries before the first election, it was restored from a snapshot.
         restored = event.term <= 1 and event.applied > 0
-        return "started", {"id": event.id, "term": event.term, "restored": restored}
+        return Sign("started", id=event.id, term=event.term, restored=restored)
     if event.role is LEADER:
-        return "follows", {"peer": event.node, "term": event.term, "already_leads": True}
+        return Sign("follows", peer=event.node or "", term=event.term, already_leads=True)
     if event.leader and event.leader is not UNKNOWN:
-        return "follows", {"peer": event.leader, "term": event.term}
-    return None, {}
+        return Sign("follows", peer=event.leader, term=event.term)
+    return None
 
 
-def _follower(event: e.BecameFollower) -> Meaning:
+def _follower(event: e.BecameFollower) -> Sign:
     if event.rule == "check_quorum":
-        return "lost-majority", {}
-    return "follows" if event.leader else "follower", {"peer": event.leader, "term": event.term}
+        return Sign("lost-majority")
+    return Sign("follows" if event.leader else "follower", peer=event.leader or "", term=event.term)
 
 
-def _config(event: e.ConfigChanged) -> Meaning:
+def _config(event: e.ConfigChanged) -> Sign:
     config = event.config
-    return "voters" if config.voters else "note", {"voters": config.voters, "learners": config.learners}
+    return Sign("voters" if config.voters else "note", voters=config.voters, learners=config.learners)
 
 
-def _link(event: e.LinkChanged) -> Meaning:
-    return "cut" if event.cut else "healed", {"source": event.source, "peer": event.target, "time": event.at_us}
+def _broken_rule(broken: e.InvariantBroken | Broken) -> Sign:
+    return Sign("broken-rule", rule=broken.invariant, logged=Logged(text=shown(broken.text).rstrip(".。")))
 
 
-def _rule_values(broken: e.InvariantBroken | Broken) -> dict[str, Any]:
-    return {"rule": broken.invariant, "text": shown(broken.text).rstrip(".。")}
+def _torn_disk(event: e.DiskFoundTorn) -> Sign:
+    return Sign("damaged-files", logged=Logged(error=tr("its disk lost data after an fsync")))
 
 
-def _on(kind: type[E], meaning: Callable[[E], Meaning]) -> tuple[type[e.Event], Callable[[Any], Meaning]]:
+def _on(kind: type[E], meaning: Callable[[E], Sign | None]) -> tuple[type[e.Event], Callable[[Any], Sign | None]]:
     """Return a row of `_MEANINGS`. This call lets the type checker compare the function with the event's fields."""
     return kind, meaning
 
@@ -102,91 +153,101 @@ def _on(kind: type[E], meaning: Callable[[E], Meaning]) -> tuple[type[e.Event], 
 _MEANINGS: Final = (
     _on(e.NodeObserved, _observed),
     _on(e.BecameFollower, _follower),
-    _on(e.LeaderLearned, lambda it: ("follows" if it.leader else "leaderless", {"peer": it.leader, "term": it.term})),
-    _on(e.BecameLeader, lambda it: ("leads", {"peer": it.node, "term": it.term})),
-    _on(e.BecameCandidate, lambda it: ("election", {"term": it.term, "real": True})),
-    _on(e.BecamePreCandidate, lambda it: ("election", {"term": it.term})),
-    _on(e.VoteCounted, lambda it: (None if it.voter == it.node else "yes" if it.granted else "no", {"peer": it.voter})),
-    _on(e.VoteRefused, lambda it: (cast(SignName, f"refused-{it.reason}"), {"peer": it.candidate, "term": it.term})),
-    _on(e.VoteGranted, lambda it: (None if it.pre else "voted", {"peer": it.candidate, "term": it.term})),
-    _on(e.TransferStarted, lambda it: ("handover" if it.target else None, {"peer": it.target})),
+    _on(e.LeaderLearned, lambda it: Sign("follows" if it.leader else "leaderless", peer=it.leader or "", term=it.term)),
+    _on(e.BecameLeader, lambda it: Sign("leads", peer=it.node or "", term=it.term)),
+    _on(e.BecameCandidate, lambda it: Sign("election", term=it.term, real=True)),
+    _on(e.BecamePreCandidate, lambda it: Sign("election", term=it.term)),
+    _on(e.VoteCounted, lambda it: None if it.voter == it.node else Sign("yes" if it.granted else "no", peer=it.voter)),
+    _on(e.VoteRefused, lambda it: Sign(cast(SignName, f"refused-{it.reason}"), peer=it.candidate, term=it.term)),
+    _on(e.VoteGranted, lambda it: None if it.pre else Sign("voted", peer=it.candidate, term=it.term)),
+    _on(e.TransferStarted, lambda it: Sign("handover", peer=it.target) if it.target else None),
     _on(e.ConfigChanged, _config),
-    _on(e.ClusterCreated, lambda it: ("voters", {"voters": [name for name in it.nodes if name not in it.learners]})),
-    _on(e.NodeCrashed, lambda it: (None if it.never_ran else "ended", {})),
-    _on(e.NodeRestarted, lambda it: ("restarted", {})),
-    _on(e.NodeRemoved, lambda it: ("removed", {})),
-    _on(e.NodePaused, lambda it: ("pause", {})),
-    _on(e.NodeResumed, lambda it: ("resumed", {})),
-    _on(e.LinkChanged, _link),
-    _on(e.DiskChanged, lambda it: ("disk-stalled" if it.stalled_us > it.at_us else None, {})),
-    _on(e.ClockChanged, lambda it: ("clock-speed" if it.rate_ppm != 1_000_000 else None, {})),
-    _on(e.DiskFoundTorn, lambda it: ("damaged-files", {"error": tr("its disk lost data after an fsync")})),
-    _on(e.InvariantBroken, lambda it: ("broken-rule", _rule_values(it))),
+    _on(e.ClusterCreated, lambda it: Sign("voters", voters=[name for name in it.nodes if name not in it.learners])),
+    _on(e.NodeCrashed, lambda it: None if it.never_ran else Sign("ended")),
+    _on(e.NodeRestarted, lambda it: Sign("restarted")),
+    _on(e.NodeRemoved, lambda it: Sign("removed")),
+    _on(e.NodePaused, lambda it: Sign("pause")),
+    _on(e.NodeResumed, lambda it: Sign("resumed")),
+    _on(e.LinkChanged, lambda it: Sign("cut" if it.cut else "healed", source=it.source, peer=it.target)),
+    _on(e.DiskChanged, lambda it: Sign("disk-stalled") if it.stalled_us > it.at_us else None),
+    _on(e.ClockChanged, lambda it: Sign("clock-speed") if it.rate_ppm != _NORMAL_SPEED_PPM else None),
+    _on(e.DiskFoundTorn, _torn_disk),
+    _on(e.InvariantBroken, _broken_rule),
 )
+"""For each kind of event, a function returns a sign that still lacks its place, or None if the event doesn't matter."""
 
 
 @cache
-def _note_reader(signs: tuple[tuple[str, str], ...]) -> Callable[[str], Meaning]:
+def _line_reader(signs: tuple[tuple[str, str], ...]) -> Callable[[str], tuple[SignName, Logged]]:
     """Return a function that finds the meaning of a log line. Its cache helps when we diagnose a file again."""
     patterns = [(cast(SignName, name), pattern_of(text)) for name, text in signs]
 
     @lru_cache(maxsize=50_000)
-    def note(text: str) -> Meaning:
-        values = {"text": re.sub("^(warning|error|fatal): ", "", text), "fatal": text.startswith("fatal: ")}
+    def read(line: str) -> tuple[SignName, Logged]:
         for name, pattern in patterns:
-            if found := pattern.search(text, 0, _LONGEST_NOTE):
-                return name, values | found.groupdict()
-        return "note", values
+            if found := pattern.search(line, 0, _LONGEST_NOTE):
+                return name, _logged(line, found.groupdict(""))
+        return "note", _logged(line, {})
 
-    return note
+    return read
+
+
+def _logged(line: str, parts: dict[str, str]) -> Logged:
+    return Logged(re.sub("^(warning|error|fatal): ", "", line), line.startswith("fatal: "), **parts)
 
 
 def read_signs(timeline: Timeline, system: System, broken: Sequence[Broken]) -> list[Sign]:
     """Return a `Sign` for each event of a trace that matters, in the order of the trace."""
-    note = _note_reader(tuple((name, text) for name, texts in system.signs.items() for text in texts))
+    read_line = _line_reader(tuple((name, text) for name, texts in system.signs.items() for text in texts))
     nodes = timeline.state(len(timeline) - 1).nodes
     renamed = [name for name, it in nodes.items() if it.id not in (name, UNKNOWN, None, "")]
 
-    def higher_term(event: e.TermAdvanced) -> Meaning:
+    def higher_term(event: e.TermAdvanced) -> Sign | None:
         cause = None if event.cause is None else timeline.event(event.cause)
         if not isinstance(cause, e.MessageReceived):
-            return None, {}
+            return None
         sent = None if cause.cause is None else timeline.event(cause.cause)
         message = cause.message or getattr(sent, "message", None)
         is_answer = isinstance(message, m.AppendEntriesReply | m.HeartbeatReply)
-        return "higher-term", {"peer": cause.sender, "term": event.term, "answer": is_answer, "proof": event.cause}
+        return Sign("higher-term", peer=cause.sender, term=event.term, answer=is_answer, proof=event.cause)
 
-    def noted(event: e.SourceNoted) -> Meaning:
+    def noted(event: e.SourceNoted) -> Sign:
         if event.rule == "check_quorum":
-            return "lost-majority", {}
-        name, values = note(event.text)
-        return name, values | {"renamed": renamed} if renamed else values
+            return Sign("lost-majority")
+        name, logged = read_line(event.text)
+        return Sign(name, peer=logged.peer, logged=logged, renamed=renamed)
 
     meanings = dict([*_MEANINGS, _on(e.SourceNoted, noted), _on(e.TermAdvanced, higher_term)])
     signs = []
     for position in sorted(at for kind in meanings for at in timeline.postings(kind.__name__)):
         event = timeline.event(position)
-        name, values = meanings[type(event)](event)
-        if name == "election":
-            values["asked"] = _asked(timeline, position)
-            values["planned"] = _is_planned(timeline, event)
-        if name:
-            signs.append(_sign(name, position, event, values))
+        if sign := meanings[type(event)](event):
+            _put_at(sign, position, event)
+            if sign.name == "election":
+                sign.asked, sign.planned = _asked(timeline, position), _is_planned(timeline, event)
+            signs.append(sign)
     if not timeline.postings("InvariantBroken"):
         for it in broken:
-            signs.append(_sign("broken-rule", it.position, timeline.event(it.position), _rule_values(it)))
+            signs.append(sign := _broken_rule(it))
+            _put_at(sign, it.position, timeline.event(it.position))
     return sorted(signs, key=lambda sign: sign.position)
 
 
-def _sign(name: SignName, position: int, event: e.Event, values: dict[str, Any]) -> Sign:
-    known = {key: value for key, value in values.items() if value is not None and value is not UNKNOWN}
-    took_us = logged_duration(known.get("took", "")) or 0
-    return Sign(name, position, event.node or "", event.at_us, event.at_us - took_us, event.at_us, known)
+def _put_at(sign: Sign, position: int, event: e.Event) -> None:
+    """Give a new sign the position, the node and the time of its event. An `UNKNOWN` term or peer becomes empty."""
+    sign.position, sign.node = position, event.node or ""
+    sign.at_us = sign.start_us = sign.end_us = event.at_us
+    if sign.logged.took:
+        sign.start_us -= logged_duration(sign.logged.took) or 0
+    if sign.term is UNKNOWN:
+        sign.term = None
+    if sign.peer is UNKNOWN:
+        sign.peer = ""
 
 
 def _asked(timeline: Timeline, position: int) -> list[str]:
     """Return the nodes that a candidate asks for votes."""
-    following = timeline.events(position, position + 20)
+    following = timeline.events(position, position + _MOST_EVENTS_OF_A_START)
     return [it.to for it in following if isinstance(it, e.MessageSent) and it.cause == position]
 
 

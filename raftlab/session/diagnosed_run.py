@@ -42,7 +42,7 @@ class DiagnosedRun:
     @classmethod
     def without_findings(cls, opened: Opened) -> DiagnosedRun:
         """Return the run with an empty diagnosis. Then the picture shows only what the events say."""
-        return cls(opened, ClusterHistory(opened.timeline, [], simulated=False), Diagnosis(None, ""))
+        return cls(opened, ClusterHistory(opened.timeline, [], None, simulated=False), Diagnosis(None, ""))
 
     @property
     def timeline(self) -> Timeline:

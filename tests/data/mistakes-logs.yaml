@@ -84,38 +84,38 @@
   old: if seen >= term)
   new: if seen > term)
 - file: raftlab/diagnose/changes.py
-  old: voters - old_voters - old_learners
-  new: voters - old_voters
+  old: set(new.voters) - old.members
+  new: set(new.voters) - set(old.voters)
 - file: raftlab/diagnose/changes.py
   old: 'key=lambda it: -it.sign.at_us'
   new: 'key=lambda it: it.sign.at_us'
-- file: raftlab/diagnose/ending.py
+- file: raftlab/diagnose/ending/state.py
   old: voters.difference(down, searching)
   new: voters.difference(down)
-- file: raftlab/diagnose/ending.py
+- file: raftlab/diagnose/ending/state.py
   old: for it in history.files} - history.gone())
   new: for it in history.files})
-- file: raftlab/diagnose/periods.py
+- file: raftlab/diagnose/periods/elections.py
   old: 'if sign.peer != sign.node and not won_pre_vote:'
   new: 'if sign.peer != sign.node:'
-- file: raftlab/diagnose/periods.py
+- file: raftlab/diagnose/periods/cuts.py
   old: '{(node, it), (it, node)}'
   new: '{(node, it)}'
 - file: raftlab/diagnose/signs.py
-  old: 'None if it.pre else "voted"'
-  new: '"voted"'
+  old: 'None if it.pre else Sign("voted"'
+  new: 'Sign("voted"'
 - file: raftlab/diagnose/signs.py
   old: event.term <= 1 and event.applied > 0
   new: event.applied > 0
-- file: raftlab/diagnose/history.py
-  old: search.values["tries"] += not won_pre_vote
-  new: search.values["tries"] += 1
+- file: raftlab/diagnose/inference/elections.py
+  old: search.tries += 0 if won_pre_vote else 1
+  new: search.tries += 1
 - file: raftlab/diagnose/history.py
   old: if it and not self.first("down", it.node, it.at_us)]
   new: if it]
-- file: raftlab/diagnose/conditions/data.py
-  old: case.values["restored"] = all(
-  new: case.values["restored"] = any(
-- file: raftlab/diagnose/conditions/data.py
-  old: 'new.node in case.nodes and len(case.nodes) >= case.majority):'
-  new: 'new.node in case.nodes):'
+- file: raftlab/diagnose/conditions/separate_clusters.py
+  old: case.details.restored = all(
+  new: case.details.restored = any(
+- file: raftlab/diagnose/conditions/lost_data.py
+  old: 'new.node in case.nodes and len(case.nodes) >= case.majority and'
+  new: 'new.node in case.nodes and'

@@ -11,7 +11,7 @@ import pytest
 from msgspec.structs import replace
 
 from raftlab.diagnose import as_markdown, as_text
-from raftlab.diagnose.advice import filled
+from raftlab.diagnose.advice.commands import filled
 from raftlab.diagnose.filling import fill
 from raftlab.diagnose.playbook import kinds, system_of
 from tests.diagnose.test_outages import OUTAGES, diagnosed

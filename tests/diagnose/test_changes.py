@@ -96,6 +96,7 @@ PLAIN = "20 a gets-error c HTTP response to HTTPS"
         ("30 ab voters 10 11; 30 b removes c; 40 b stops", "c was removed and", True),
         ("5 a voters 10 11; 7 a voters 10 11 13; 10 c fails cannot fetch cluster info", "mistake", False),
         ("10 abc forces", "Do this step for", False),
+        ("22 c is-foreign-to a; 35 a is-foreign-to c", "Do this step for", False),  # The word "a" names no node.
         (f"{MOVES}; 10 c is-taken-for b; 10 b is-taken-for c", "Before, the value", False),
         (UPGRADE, "a and b changed to etcd 3.5.1, but c did not", True),
         (f"{UPGRADE}; 30 c stops; 31 c warns etcd Version: 3.5.1; 31 c starts 2", "did not", False),

@@ -14,7 +14,7 @@ from raftlab.diagnose.answer import history_of
 from raftlab.diagnose.filling import fill
 from raftlab.diagnose.periods import periods
 from raftlab.diagnose.playbook import system_of
-from raftlab.diagnose.signs import SECOND
+from raftlab.diagnose.windows import SECOND
 from raftlab.importers.etcd.names import Names
 from raftlab.session import open_traces
 from raftlab.trace import Timeline

@@ -51,7 +51,7 @@ def test_the_error_of_a_new_process_does_not_stop_the_leader(later: list[str], i
     down = history_of(open_traces([str(leader_log(tmp_path, *later))]).timeline).first("down")
 
     assert down
-    assert ("unseen" in down.values) == is_new
+    assert down.unseen == is_new
 
 
 def test_a_restart_shows_no_applied_index_that_is_out_of_date_at_once(tmp_path: Path) -> None:

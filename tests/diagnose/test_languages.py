@@ -10,7 +10,7 @@ import sys
 from pathlib import Path
 
 from raftlab.diagnose import as_text
-from raftlab.diagnose.ending import LAST_LEADER, SAME_TERM, SENTENCES
+from raftlab.diagnose.ending.sentences import LAST_LEADER, SAME_TERM, SENTENCES
 from raftlab.diagnose.playbook import kinds
 from tests import texts
 from tests.diagnose.test_outages import diagnosed
@@ -52,7 +52,7 @@ if __name__ == "__main__":
 
 
 def test_a_translated_ending_keeps_its_conditions() -> None:
-    """`ending.py` translates its sentences before `fill` chooses one. So `fill` sees only the translated conditions."""
+    """These sentences are translated before `fill` chooses one. So `fill` sees only the translated conditions."""
     chinese = texts.read()
 
     for text in (*SENTENCES, *LAST_LEADER, *SAME_TERM):

@@ -10,8 +10,8 @@ import pytest
 from raftlab.core.events import VoteCounted
 from raftlab.diagnose import diagnose
 from raftlab.diagnose.answer import history_of
-from raftlab.diagnose.changes import changes_before
-from raftlab.diagnose.conditions.processes import _sides_or_links
+from raftlab.diagnose.changes import Change, changes_before
+from raftlab.diagnose.conditions.connections import _arrows, _two_sides
 from raftlab.diagnose.ending import state_at_the_end
 from raftlab.diagnose.periods import down_ranges, periods, shown_at
 from raftlab.session import open_traces
@@ -22,6 +22,16 @@ from tests.expected import check_table
 
 def second(at_us: int) -> str:
     return f"{at_us % 3_600_000_000 / 1_000_000:g}"
+
+
+def values(change: Change) -> dict[str, object]:
+    """Return the values of a change. A command such as `member update` also shows whether its line is fatal."""
+    line = change.sign.logged
+    return (
+        change.values
+        if change.flag or change.is_membership
+        else {"text": line.text, "fatal": line.fatal} | change.values
+    )
 
 
 def picture(timeline: Timeline) -> list[str]:
@@ -36,7 +46,7 @@ def picture(timeline: Timeline) -> list[str]:
         "periods": [f"{it.node} {it.kind}{it.term or ''} {second(it.from_us)}-{second(it.to_us)}" for it in times],
         "down": [f"{it.node} {type(it).__name__} {where}" for it, where in ranges],
         "steps": [f"{event} at {shown}" for event, shown in steps.items() if event != shown],
-        "changes": [f"{second(it.sign.at_us)} {it.values}" for it in changes],
+        "changes": [f"{second(it.sign.at_us)} {values(it)}" for it in changes],
         "end": [
             f"{key}={value}" for key, value in sorted(ending.items()) if value and key not in ("support", "has_all")
         ],
@@ -57,7 +67,11 @@ def test_each_outage_gets_the_picture_below_it(tmp_path: Path) -> None:
     [("ab ba ac ca", {"near": "a", "far": "b+c"}), ("ab ba ca", {"links": "a↔b, c→a"}), ("ab", {"links": "a→b"})],
 )
 def test_cut_links_have_two_sides_only_in_a_partition(links: str, names: dict[str, str]) -> None:
-    assert _sides_or_links({(it[0], it[1]) for it in links.split()}) == names
+    cut = {(it[0], it[1]) for it in links.split()}
+
+    near, far = _two_sides(cut)
+
+    assert ({"near": near, "far": far} if near else {"links": _arrows(cut)}) == names
 
 
 @pytest.mark.parametrize(

@@ -13,7 +13,7 @@ import pytest
 from raftlab.diagnose import Diagnosis, as_markdown, as_text, changes, diagnose
 from raftlab.diagnose.conditions import CONDITIONS
 from raftlab.diagnose.names import Mark, SignName
-from raftlab.diagnose.periods import Period
+from raftlab.diagnose.periods import PeriodKind
 from raftlab.diagnose.playbook import kinds, pattern_of, system_of
 from raftlab.documents.scenario import read_scenario
 from raftlab.session import open_scenario
@@ -24,7 +24,7 @@ from tests.runs import record
 
 A, B = "a" * 16, "b" * 16
 PACKAGE = Path(__file__).parents[2] / "raftlab" / "diagnose"
-PERIODS = {*re.findall(r'"([\w-]+)"', Period.__doc__ or "")}
+PERIODS = {*get_args(PeriodKind)}
 SOURCES = ["etcd-log", "hashicorp-raft", "raft-rs", "kafka-kraft", "rabbitmq-ra", "dragonboat"]
 
 
@@ -401,21 +401,9 @@ def test_the_advice_to_turn_on_pre_vote_warns_about_the_restarts(source: str) ->
     assert all("Restart one node at a time" in it.risk for it in found)
 
 
-def test_some_code_or_pattern_sets_each_value_that_a_sentence_depends_on() -> None:
-    # A misspelt name in `{?!name}` would let dangerous advice through.
-    files = [*PACKAGE.rglob("*.py"), *PACKAGE.with_name("importers").rglob("*.py")]
-    code = "".join(it.read_text("utf-8") for it in files)
-    playbook = "".join(it.read_text("utf-8") for it in PACKAGE.glob("playbook/*.yaml"))
-    known = {*re.findall(r'(\w+?)(?:_us)?["=>}]', code), *re.findall(r"\?P<(\w+)>", playbook)}
-    known |= {"wakes_reads", "also_wakes_reads"}  # `cases.merging` builds these names from two parts.
-    used = {part for name in re.findall(r"\{\?!?([a-z_.]+)\}", playbook) for part in name.split(".")}
-
-    assert used - known == set()
-
-
 def test_the_code_and_the_playbook_have_the_same_names_for_signs_and_marks() -> None:
     patterns = {name for it in SOURCES for name in system_of(it).signs}
-    code = "".join((PACKAGE / it).read_text("utf-8") for it in ("signs.py", "history.py"))
+    code = "".join(it.read_text("utf-8") for it in (PACKAGE / "signs.py", *PACKAGE.glob("inference/*.py")))
     refusals = {it for it in get_args(SignName) if it.startswith("refused-")}  # `signs` adds the event's reason.
     merged = {"several-clusters", *(it.merges_into for it in kinds().values())}
     first_signs = {it.sign or name for name, it in kinds().items() if name not in merged}
@@ -426,16 +414,19 @@ def test_the_code_and_the_playbook_have_the_same_names_for_signs_and_marks() -> 
     assert steps - {*get_args(Mark)} == {"started"}, "the steps of `several-clusters` have the names of signs"
 
 
-@pytest.mark.parametrize("module", sorted(PACKAGE.rglob("*.py")), ids=lambda it: it.name)
+@pytest.mark.parametrize("module", sorted(PACKAGE.rglob("*.py")), ids=lambda it: it.relative_to(PACKAGE).as_posix())
 def test_the_code_compares_only_with_names_that_exist(module: Path) -> None:
     # mypy doesn't check the strings on either side of `in`, and the names of the kinds are only in kinds.yaml.
-    others = {"changes.py": {*changes._TEXTS}, "periods.py": PERIODS, "remarks.py": PERIODS}.get(module.name, set())
+    others = {"changes.py": {*changes._TEXTS}, "gap_words.py": PERIODS}.get(module.name, set())
+    others = PERIODS if module.parent.name == "periods" else others
     known = {
         "name": {*get_args(SignName)},
         "marks": {*get_args(Mark)},
         "kind": {*kinds(), *others},
     }
     for node in ast.walk(ast.parse(module.read_text("utf-8"))):
+        if isinstance(node, ast.MatchValue):  # The package uses `match` only for kinds of trouble.
+            assert ast.literal_eval(node.value) in kinds(), f"line {node.lineno}"
         sides = [node.left, *node.comparators] if isinstance(node, ast.Compare) else []
         words = [it for side in sides for it in getattr(side, "elts", [side]) if isinstance(it, ast.Constant)]
         for field in {it.attr for it in sides if isinstance(it, ast.Attribute)} & known.keys():

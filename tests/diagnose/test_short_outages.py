@@ -140,7 +140,7 @@ def test_learners_are_not_part_of_the_majority() -> None:
     timeline = Timeline()
     timeline.append(ClusterCreated(0, None, None, None, nodes=("a", "b", "c"), learners=("c",)))
 
-    assert [it.values["voters"] for it in read_signs(timeline, system_of("simulator"), ())] == [["a", "b"]]
+    assert [it.voters for it in read_signs(timeline, system_of("simulator"), ())] == [["a", "b"]]
 
 
 def test_two_leaders_break_a_rule_also_without_the_checker(tmp_path: Path) -> None:

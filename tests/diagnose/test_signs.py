@@ -8,7 +8,8 @@ from raftlab.core.events import ClusterCreated, MessageReceived, SourceNoted, Te
 from raftlab.core.messages import Heartbeat, HeartbeatReply
 from raftlab.diagnose import diagnose
 from raftlab.diagnose.playbook import pattern_of, system_of
-from raftlab.diagnose.signs import SECOND, read_signs
+from raftlab.diagnose.signs import read_signs
+from raftlab.diagnose.windows import SECOND
 from raftlab.trace import Timeline, TraceHeader
 from raftlab.trace.codec import VERSION
 from tests.expected import check_table, inputs_of
@@ -38,11 +39,14 @@ def test_each_pattern_is_the_first_that_fits_a_sample(system: str) -> None:
 def test_each_sample_gives_its_sign_and_each_sign_its_answer(system: str) -> None:
     samples = inputs_of(f"signs/{system}")
     signs = dict(zip(samples, read_signs(notes(system, samples), system_of(system), ())[1:], strict=True))
+    patterns = [pattern_of(text) for texts in system_of(system).signs.values() for text in texts]
     first = {sign.name: sign for sign in reversed(signs.values())}
 
     def result(sample: str) -> list[str]:
         sign = signs[sample]
-        values = {**sign.values, "text": "", "took_us": sign.at_us - sign.start_us}
+        pattern = next((it for it in patterns if it.search(sample)), None)
+        parts = {name: getattr(sign.logged, name) for name in ("fatal", *(pattern.groupindex if pattern else ()))}
+        values = {**parts, "took_us": sign.at_us - sign.start_us}
         rows = [", ".join([sign.name, *(f"{key}={value}" for key, value in values.items() if value)])]
         answers = (diagnose(notes(system, [sample] * count)) for count in (1, 2, 3) if sign is first[sign.name])
         for count, answer in enumerate(answers, 1):
@@ -66,4 +70,4 @@ def test_a_higher_term_in_a_heartbeat_reply_counts_as_an_answer(system: str) -> 
 
     signs = read_signs(timeline, system_of(system), ())
 
-    assert [it.values["answer"] for it in signs if it.name == "higher-term"] == [False, True]
+    assert [it.answer for it in signs if it.name == "higher-term"] == [False, True]

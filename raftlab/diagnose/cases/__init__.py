@@ -2,10 +2,11 @@
 
 from raftlab.diagnose.case import Case
 from raftlab.diagnose.cases.detection import detected
-from raftlab.diagnose.cases.effects import without_effects, without_repeats
+from raftlab.diagnose.cases.effects import without_effects
 from raftlab.diagnose.cases.later_errors import mark_later_errors
 from raftlab.diagnose.cases.merging import merged
 from raftlab.diagnose.cases.ranking import ranked
+from raftlab.diagnose.cases.repeats import without_repeats
 from raftlab.diagnose.history import ClusterHistory
 
 

@@ -3,10 +3,9 @@
 from __future__ import annotations
 
 from raftlab.diagnose.case import Case
-from raftlab.diagnose.history import MOMENT
 from raftlab.diagnose.outcome import REPEATS_OLD_ERRORS
-from raftlab.diagnose.playbook import kinds, kinds_with
-from raftlab.diagnose.signs import SECOND
+from raftlab.diagnose.playbook import kinds_with
+from raftlab.diagnose.windows import MOMENT, SLACK
 
 
 def mark_later_errors(cases: list[Case]) -> None:
@@ -21,21 +20,16 @@ def _mark_failed_starts(cases: list[Case]) -> None:
     For example, n1 first fails because of a wrong flag. Somebody corrects the flag, and then n1 fails because its port
     is in use. The case about the flag gets the mark "other_error", and its `later_error` is the case about the port.
     """
-    failed = [it for it in cases if it.node == it.last.node and it.last.values.get("fatal") and not it.is_back]
+    failed = [it for it in cases if it.node == it.last.node and it.last.logged.fatal and not it.is_back]
     lasts = {it.node: it for it in sorted(failed, key=lambda it: it.last.position)}
     for case in (it for it in cases if it.node in lasts):
         last = lasts[case.node]
         if case not in failed:
             case.later_error = last if _warns_before(case, last) else None
-        elif _error_of(last) != _error_of(case):
+        elif last.subkind != case.subkind:
             # One process can log several fatal errors, but only in the same moment.
-            later = (it for it in last.signs if it.at_us > case.last.at_us + MOMENT and it.values.get("fatal"))
+            later = (it for it in last.signs if it.at_us > case.last.at_us + MOMENT and it.logged.fatal)
             case.later_error = last if case.mark("other_error", next(later, None)) else None
-
-
-def _error_of(case: Case) -> tuple[str, object]:
-    """Return a value that is equal for two cases of the same error. Some kinds cover many errors: `each` says which."""
-    return case.kind, case.values.get(kinds()[case.kind].each)
 
 
 def _warns_before(case: Case, fatal: Case) -> bool:
@@ -44,7 +38,7 @@ def _warns_before(case: Case, fatal: Case) -> bool:
     if not down or down.is_back or any(it.node != case.node for it in case.signs):
         return False
     has_just_started = case.has("attempt")
-    return has_just_started and fatal.first.name != "fatal" and case.last.at_us + SECOND < fatal.first.at_us
+    return has_just_started and fatal.first.name != "fatal" and case.last.at_us + SLACK < fatal.first.at_us
 
 
 def _mark_certificate_errors(cases: list[Case]) -> None:
@@ -55,7 +49,7 @@ def _mark_certificate_errors(cases: list[Case]) -> None:
     lasts = {it.node: it for it in sorted(cases, key=lambda it: it.last.position)}
     for case in cases:
         last = lasts[case.node]
-        new = [it for it in case.signs if not REPEATS_OLD_ERRORS.match(it.values.get("text", ""))] or case.signs
+        new = [it for it in case.signs if not REPEATS_OLD_ERRORS.match(it.logged.text)] or case.signs
         if last.kind != case.kind and {*case.others} <= {*last.others} and new[-1].at_us < last.first.at_us:
             case.later_error, case.marks["other_refusal"] = last, last.first
             last.marks["earlier"] = max(case.first, last.marks.get("earlier", case.first), key=lambda it: it.at_us)

@@ -12,9 +12,11 @@ from __future__ import annotations
 from typing import Final
 
 from raftlab.diagnose.case import Case
-from raftlab.diagnose.history import OLD_NEWS
 from raftlab.diagnose.playbook import kinds, kinds_with
-from raftlab.diagnose.signs import MINUTE
+from raftlab.diagnose.windows import REPORT_DELAY, SAME_TROUBLE
+
+_WELL_BEFORE: Final = 2 * REPORT_DELAY
+"""Two cases that are further apart than this can't be late reports of the same trouble."""
 
 
 def ranked(cases: list[Case]) -> list[Case]:
@@ -30,6 +32,7 @@ def _urgent_first(cases: list[Case]) -> list[Case]:
     places = {case: at for at, case in enumerate(cases)}
 
     def place(case: Case) -> tuple[bool, float]:
+        # The half puts the case between the case that it waits for and the next one.
         behind = (places[it] + 0.5 for it in newest if any(waits(case, it) for waits in _REASONS_TO_WAIT))
         return case.is_minor, max([places[case], *behind])
 
@@ -37,6 +40,7 @@ def _urgent_first(cases: list[Case]) -> list[Case]:
 
 
 def _lasts(case: Case) -> bool:
+    """Return whether the node stays down or stays without a leader."""
     return not case.is_back and (case.first.name in ("down", "search") or case.has("ends"))
 
 
@@ -65,23 +69,24 @@ def _is_only_a_restart(case: Case, other: Case) -> bool:
     if case.kind not in kinds_with("restart"):
         return False
     if not case.is_back:  # The node stays down, but `other` already reports this.
-        return case.node in other.values.get("also", ()) or (other.kind == "no-majority" and _lasts(other))
-    is_near = case.kind != "killed" and other.end_us > case.start_us - MINUTE  # Perhaps it was a try to repair `other`.
-    return is_near or _lasts(other) or other.kind == "first-request-fails" or case.node in other.values.get("also", ())
+        return case.node in other.details.also or (other.kind == "no-majority" and _lasts(other))
+    # A planned stop during `other` or soon after it can be a try to repair `other`.
+    is_near = case.kind != "killed" and other.end_us > case.start_us - SAME_TROUBLE
+    return is_near or _lasts(other) or other.kind == "first-request-fails" or case.node in other.details.also
 
 
 def _has_ended_before(case: Case, other: Case) -> bool:
     """Return whether `other` still lasts, and `case` ended well before it. After two fatal errors, any time will do."""
-    was_only_slow = "took" in case.values  # etcd logs how long an operation took, after this operation has ended.
+    was_only_slow = bool(case.logged.took)  # etcd logs how long an operation took, after this operation has ended.
     are_fatal = case.has("ends") and other.has("ends")
-    is_earlier = case.end_us + 2 * OLD_NEWS < other.start_us
+    is_earlier = case.end_us + _WELL_BEFORE < other.start_us
     return _lasts(other) and (case.is_back or was_only_slow) and (is_earlier or are_fatal)
 
 
 def _is_a_short_silence(case: Case, other: Case) -> bool:
     """Return whether a leader didn't answer for a moment, and the cluster really lost this leader later."""
     is_same_leader = (case.kind, other.kind, other.node) == ("unreachable", "leader-lost", case.node)
-    is_short = case.is_back and not case.has("new_leader") and case.end_us - case.start_us < OLD_NEWS
+    is_short = case.is_back and not case.has("new_leader") and case.end_us - case.start_us < REPORT_DELAY
     return is_same_leader and is_short and case.end_us < other.start_us
 
 

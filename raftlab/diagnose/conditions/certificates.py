@@ -1,28 +1,25 @@
-"""These conditions recognize trouble with certificates and tokens."""
+"""These conditions recognize trouble with certificates and TLS."""
 
 from __future__ import annotations
 
+import re
 from typing import Final
 
 from msgspec.structs import replace
 
 from raftlab.diagnose.case import Case
-from raftlab.diagnose.history import EVER, OLD_NEWS
+from raftlab.diagnose.counts import OFTEN
+from raftlab.diagnose.ending import state_at_the_end
 from raftlab.diagnose.names import SignName
-from raftlab.diagnose.signs import SECOND
-
-
-def find_jwt_error(case: Case) -> None:
-    """Add to the case the line that says what is wrong with `--auth-token`. The fatal error gives no reason."""
-    case.mark("jwt", case.history.first("jwt-options", case.node, case.first.at_us - SECOND, case.first.at_us))
+from raftlab.diagnose.windows import EVER, REPORT_DELAY, SLACK
 
 
 def add_rejected_connections(case: Case) -> None:
     """Add the log lines with the same certificate error that name only the node's host, and not the node."""
     history, first = case.history, case.first
     flags = history.last("flags", case.node, end_us=first.at_us)
-    url = flags.values["url"] if flags else ""
-    other_urls = [it.values["url"] for it in history.all("flags") if it.node != case.node]
+    url = flags.logged.url if flags else ""
+    other_urls = [it.logged.url for it in history.all("flags") if it.node != case.node]
 
     def is_from_the_node(address: str) -> bool:
         host = f"//{address}:"
@@ -30,12 +27,12 @@ def add_rejected_connections(case: Case) -> None:
 
     has_expired = case.kind == "certificate-expired"
     name: SignName = "client-expired" if has_expired else "connection-rejected"
-    date = f"is {'after' if has_expired else 'before'} {first.values['date']}"  # not translated
-    start_us = max(case.start_us - OLD_NEWS, case.marks["start"].at_us if case.has("start") else -EVER)
+    date = f"is {'after' if has_expired else 'before'} {first.logged.date}"  # not translated
+    start_us = max(case.start_us - REPORT_DELAY, case.marks["start"].at_us if case.has("start") else -EVER)
     rejected = [
-        replace(it, name=first.name, values=first.values | {"text": it.values["text"]})
+        replace(it, name=first.name, peer=first.peer, logged=replace(first.logged, text=it.logged.text))
         for it in history.all(name, "", start_us, case.end_us)
-        if it.node != case.node and date in it.values["text"] and is_from_the_node(it.values["address"])
+        if it.node != case.node and date in it.logged.text and is_from_the_node(it.logged.address)
     ]
     if rejected:
         case.signs = sorted(case.signs + rejected, key=lambda it: it.position)
@@ -44,36 +41,82 @@ def add_rejected_connections(case: Case) -> None:
         case.start_us = min(case.start_us, case.first.at_us)
 
 
-def find_certificate_owner(case: Case) -> None:
-    """Add to the case the node whose certificate is refused, if there is only one such node and one reason."""
+def add_certificate_owner(case: Case) -> None:
+    """Add the node whose certificate is refused, if there is only one such node and one reason."""
     history, first = case.history, case.first
-    span = first.at_us - SECOND, first.at_us + SECOND
-    refused = history.about("own-certificate", first.node, *span)
+    period = first.at_us - SLACK, first.at_us + SLACK
+    refused = history.about("own-certificate", first.node, *period)
     names: Final = ("key-usage", "client-expired", "name-not-allowed", "connection-rejected")
-    reasons = {(name, it.values.get("address")) for name in names for it in history.all(name, first.node, *span)}
+    reasons = {(name, it.logged.address) for name in names for it in history.all(name, first.node, *period)}
     if len(reasons) == len({it.node for it in refused}) == 1:
         case.mark("owner", refused[0])
 
 
+def add_time_since_restart(case: Case) -> None:
+    """Move the start of the case back to the node's restart, because etcd reports failed connections late."""
+    case.start_us = case.marks.get("start", case.first).at_us
+
+
 def is_rejected_often(case: Case) -> bool:
-    """Check that a connection is rejected at least 3 times. For a certificate error, count the lines of all nodes."""
-    near = case.history.all(case.first.name, "", case.start_us - OLD_NEWS, case.end_us + OLD_NEWS)
-    same = [it for it in near if all(it.values.get(key) == case.values.get(key) for key in ("address", "error"))]
+    """Check that some node often rejects this connection. For a certificate error, count the lines of all nodes."""
+    near = case.history.all(case.first.name, "", case.start_us - REPORT_DELAY, case.end_us + REPORT_DELAY)
+    same = [it for it in near if (it.logged.address, it.logged.error) == (case.logged.address, case.logged.error)]
     # Clients and port scans both try one node after the other. But only a client causes certificate errors.
-    is_repeated = any(sum(it.node == node for it in same) >= 3 for node in case.history.files)
-    return len(case.signs) >= 3 or is_repeated or (len(same) >= 3 and "x509" in case.values.get("error", ""))
+    is_repeated = any(sum(it.node == node for it in same) >= OFTEN for node in case.history.files)
+    return len(case.signs) >= OFTEN or is_repeated or (len(same) >= OFTEN and "x509" in case.logged.error)
 
 
-def find_refusing_client(case: Case) -> None:
-    """Add to the case the log line in which a client refuses the node's certificate.
+def add_refusing_client(case: Case) -> None:
+    """Add the log line in which a client on the node's machine refuses the node's certificate.
 
     This client can be etcd itself, which uses the same certificate to connect to its own port.
     """
-    near = case.history.all("connection-rejected", case.first.node, case.start_us - OLD_NEWS, case.end_us + OLD_NEWS)
-    case.mark("refusal", next((it for it in near if "refused" in it.values and "local" in case.values), None))
+    if case.logged.local:
+        period = case.start_us - REPORT_DELAY, case.end_us + REPORT_DELAY
+        near = case.history.all("connection-rejected", case.first.node, *period)
+        case.mark("refusal", next((it for it in near if it.logged.refused), None))
 
 
-def adds_a_reason(case: Case) -> bool:
+def gives_a_new_reason(case: Case) -> bool:
     """Check that the error says more than "bad certificate", or that no other line reports this refusal."""
-    named = case.history.first("own-certificate", "", case.start_us - OLD_NEWS, case.start_us + OLD_NEWS)
-    return not named or "bad certificate" not in case.values["error"]  # not translated
+    named = case.history.first("own-certificate", "", case.start_us - REPORT_DELAY, case.start_us + REPORT_DELAY)
+    return not named or "bad certificate" not in case.logged.error  # not translated
+
+
+def find_plain_http(case: Case) -> bool:
+    """Find proof that the node closes connections because they don't use TLS."""
+    if not re.search("EOF|reset by peer", case.logged.error):
+        return False
+    history = case.history
+    leader = history.last("new-leader")
+    if leader and leader.at_us < case.start_us and leader.node == state_at_the_end(history).leader in history.files:
+        case.details.kept = leader.node
+    return _find_refusals_of_plain_http(case) or _find_https_address(case)
+
+
+def _find_https_address(case: Case) -> bool:
+    """Find an address that another node tries with `http`, although the node listens only with `https`."""
+    settings = case.history.settings("listen-peer-urls", case.node, case.marks["first"].at_us)
+    urls = settings[-1].logged.value if settings else ""
+    tried = (re.search(r"http://[^/\s]+:(?P<port>\d+)/version", it.logged.text) for it in case.signs)
+    found = next(filter(None, tried), None)
+    if not found or "http:" in urls or not re.search(rf"https://\S+:{found['port']}\b", urls):
+        return False
+    case.details.url = found[0].replace("http:", "https:").removesuffix("/version")
+    return True
+
+
+def _find_refusals_of_plain_http(case: Case) -> bool:
+    """Find the lines in which the node refuses connections without TLS, and limit the case to their time."""
+    history, at_us = case.history, case.marks["first"].at_us
+    flags = history.last("flags", case.node, end_us=at_us)
+    if flags and flags.logged.url.startswith("http:"):
+        return False
+    rejected = history.all(
+        "connection-rejected", case.node, flags.at_us if flags else -EVER, case.end_us + REPORT_DELAY
+    )
+    plain = [it for it in rejected if "not look like a TLS" in it.logged.error]  # not translated
+    if sum(abs(it.at_us - at_us) < SLACK for it in plain) < OFTEN:
+        return False
+    case.marks["plain"], case.start_us, case.end_us = plain[0], plain[0].at_us, plain[-1].at_us
+    return True

@@ -34,6 +34,10 @@ Trait = Literal[
     "series",  # Several leaders have the same trouble, one after another.
     "unseen-pause",  # No event shows when the pause begins.
     "wrong-address",  # The node doesn't listen at the address that the cluster has stored.
+    # What else this can explain (see effects.yaml)
+    "explains-earlier-election",  # The trouble begins before its first sign, so it explains its own "new_leader".
+    "reads-old-requests",  # When the node continues, it reads the vote requests that have waited for it.
+    "still-connects",  # Only the connections to the node fail, and not those that it opens itself.
     # What this means for the cluster
     "data-can-differ",  # Only the user can tell which node has the right data.
     "forces-out",  # Nodes lose their place without a planned removal. So it is news if they are down.
@@ -49,17 +53,27 @@ Trait = Literal[
     "stops-again",  # Without a repair, the node will stop again after its next start.
 ]
 
+Purpose = Literal[
+    "add-node",  # The command adds a node to the cluster.
+    "new-cluster",  # The command makes a new cluster from one node's data, or from a snapshot.
+    "save-snapshot",  # The command saves a snapshot, before a risky step.
+    "start-if-down",  # The text only says: if these nodes are still down, start them with their old data.
+    "before-restarts",  # The user must do this before any restart.
+]
+
 
 class Action(Struct, frozen=True, forbid_unknown_fields=True):
-    """An action is one thing that the user should do. `reason` says why.
+    """An action is one thing that the user should do. The user must read `note` and `risk` before the command.
 
-    If `is_fallback` is true, this action is an alternative to the previous one. The user needs only one of
-    them, so its text must begin with its condition.
-    The user must read `note` and `risk` before the command.
-    If the text sends the user to the advice for other nodes first, `repair_first` has these nodes.
-    If the text tells the user to start other nodes, `starts` has these nodes.
-    If the text tells the user to stop or restart nodes one at a time, `stops` has these nodes.
-    If the text says that there is nothing to do, `needs_nothing` is true.
+    Attributes:
+        reason: This says why, and explains the placeholders in `command`.
+        is_fallback: This action is an alternative to the previous one, so its text must begin with its condition.
+        purpose: The code recognizes a few actions by this word.
+        repair_first: The text sends the user to the advice for these nodes first.
+        starts: The text tells the user to start these other nodes.
+        stops: The text tells the user to stop or restart these nodes, one at a time.
+        needs_nothing: The text says that there is nothing to do.
+        mentions: These values, such as the names of nodes, were filled into the text.
     """
 
     text: str
@@ -68,29 +82,41 @@ class Action(Struct, frozen=True, forbid_unknown_fields=True):
     is_fallback: bool = False
     note: str = ""
     risk: str = ""
+    purpose: Purpose | None = None
     repair_first: tuple[str, ...] = ()
     starts: tuple[str, ...] = ()
     stops: tuple[str, ...] = ()
     needs_nothing: bool = False
+    mentions: frozenset[str] = frozenset()
 
 
 class Advice(Action, frozen=True):
-    """This is an action in a YAML file. If it deletes or replaces the data of the node with the trouble, it `wipes`.
+    """This is an action that still lacks its values, as in a YAML file.
 
-    If this node works again later, the diagnosis leaves out such an action and all actions before it.
-    An action with `outlasts_restart` stays when the node works again, because a restart doesn't remove the cause.
-    If the files come from one of the system's `programs`, its entry in `commands` replaces `command`.
-    If raftlab can't tell the program, `hint` replaces `reason`.
-    If an action has `forbids_restart`, no advice to restart a node comes before it.
-    Here, `starts` has the names of the values with the nodes to start. `voters` stands for each node that is down.
-    `stops` also has names of values. There, `voters` stands for each node that is running.
+    Here, `repair_first`, `starts` and `stops` have the names of values, such as `node` or `voters`.
+
+    Attributes:
+        wipes: The action deletes or replaces the data of the node with the trouble. If this node works again later,
+            the diagnosis leaves out such an action and all actions before it.
+        outlasts_restart: The action stays when the node works again, because a restart doesn't remove the cause.
+        commands: If the files come from one of the system's `programs`, its entry here replaces `command`.
+        hint: If raftlab can't tell the program, this text replaces `reason`.
     """
 
     wipes: bool = False
     outlasts_restart: bool = False
-    forbids_restart: bool = False
     commands: dict[str, str] = {}
     hint: str = ""
+
+
+class Effect(Struct, frozen=True, forbid_unknown_fields=True):
+    """Says which cases can have caused a sign. The top of effects.yaml explains the fields."""
+
+    before_s: int = 2
+    after_s: int = 3
+    is_failed_connection: bool = False
+    can_be_old_request: bool = False
+    is_stop: bool = False
 
 
 class Kind(Struct, frozen=True, forbid_unknown_fields=True):
@@ -134,6 +160,12 @@ def kinds() -> dict[str, Kind]:
 def kinds_with(trait: Trait) -> frozenset[str]:
     """Return the names of the kinds that have this trait."""
     return frozenset(name for name, kind in kinds().items() if trait in kind.traits)
+
+
+@cache
+def effects() -> dict[str, Effect]:
+    """Return the signs that have their own rules in effects.yaml. All other signs follow the defaults of `Effect`."""
+    return msgspec.convert(_read("effects"), dict[str, Effect])
 
 
 @cache

@@ -1,8 +1,9 @@
 # etcd 2.3 to 3.6. The advice follows etcd's documentation (op-guide, faq, tuning).
 #
 # A sign has regular expressions for the text of a note, as `raftlab events` shows it. The first one that matches wins.
-# `…` is any text, {name} is one word, and {name…} is the rest of the line.
+# `…` is any text, {name} is one word, and {name…} is the rest of the line. `Logged` in logged.py lists these names.
 #
+# `Action` and `Advice` in __init__.py explain the keys of an action.
 # `wipes: true` marks an action that deletes or replaces data. If the node with the trouble works again later, the
 # diagnosis leaves out each such action, and also all actions before it, because they only prepare the repair.
 # If the files can't tell, the action `perhaps-repaired` comes first. Each such kind needs `until` in kinds.yaml.
@@ -168,10 +169,12 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       reason: The cluster counts this voter when it calculates the majority.
   two-voters:
     - text: Add a new node as the third voter. Its data directory must be empty. Start it with `--initial-cluster-state=existing`.
+      purpose: add-node
       command: etcdctl member add NAME --peer-urls=PEER_URL
       reason: Set `--initial-cluster` to the value that `etcdctl member add` printed.
   works-again:
     - text: "If {still_stopped} is still down, start it with its old data."
+      purpose: start-if-down
     - &health {text: Check that all nodes are healthy., command: etcdctl endpoint health --cluster}
   perhaps-repaired:
     - text: "{later_restore} started from a restored snapshot at {later_restore.time}. Check whether {later_restore} has the old keys before you restore again."
@@ -216,6 +219,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       reason: "The leader believes that {owner} has the entries of the second process with this ID. A restart makes the leader forget this. Writes pause during this restart."
     - text: "If {node} has a copy of {owner}'s data, wait until the other nodes have a leader. Then remove {node} from the cluster. Add it again with an empty data directory."
       wipes: true
+      purpose: add-node
       command: &add-again |-
         etcdctl member remove {id} &&
         etcdctl member add {name} --peer-urls={peer_url}
@@ -235,6 +239,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: Look for the old data on the machines of the empty nodes. Perhaps only `--data-dir` or a mount is wrong. If you find all old data, start the nodes with it, and skip the restore.
     - text: If you don't find all old data, stop all nodes. Restore each node from the same snapshot file. This file must contain the old keys.
       wipes: true
+      purpose: new-cluster
       command: &restore |-
         etcdutl snapshot restore FILE --name NAME --data-dir NEW_DIR \
           --initial-cluster ALL --initial-cluster-token NEW \
@@ -258,6 +263,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       - text: "{?cannot_commit}The cluster has another problem: data is missing on {misplaced}. Look for the old data directory, with its folder `member/wal`. If you find it, correct `--data-dir` or the mount, and start {misplaced}."
         reason: "With this data, the cluster can have a majority again. This step deletes nothing."
       - text: "{?cannot_commit}Without {to_repair}, the cluster has no majority. So repair {to_repair} first. That advice is under “Also found”."
+        repair_first: [to_repair]
       - text: &start-others "{?cannot_commit}The cluster needs a majority. If {to_start} <to_start:is|are> down and <to_start:has|have> good data, start <to_start:it|them>."
         starts: [to_start]
         reason: &needs-majority "Without a majority, you can't remove or add a node. A node has good data if nobody has changed its data directory, and etcd reports no damaged file."
@@ -269,12 +275,14 @@ advice:  # A list inside a list is a group of actions that several kinds share.
         reason: "`T` in the column `STAT` means that a process is paused. To continue it, run `kill -CONT` with its process ID."
       - text: "{?cannot_commit}{?can_recover}If the cluster has a majority again, remove {node}. Add it again with an empty directory."
         wipes: true
+        purpose: add-node
         command: *add-again
         reason: *start-again
       - &one-survivor
         text: "{?cannot_commit}{?can_recover}If there is still no majority and only {survivor} has good data, stop all nodes. Then copy {survivor}'s data directory to a safe place. Start {survivor} with `--force-new-cluster`."
         wipes: true
         is_fallback: true
+        purpose: new-cluster
         command: &force |-
           cp -a DATA_DIR BACKUP_DIR &&
           etcd FLAGS --force-new-cluster
@@ -292,12 +300,14 @@ advice:  # A list inside a list is a group of actions that several kinds share.
         is_fallback: false
       - text: "{?cannot_commit}{?several}{?has_survivor}If you used `--force-new-cluster`, add the other nodes again, one by one."
         wipes: true
+        purpose: add-node
         command: &add-one etcdctl member add NAME --peer-urls=PEER_URL
         reason: &start-one "Start the added node with an empty directory and `--initial-cluster-state=existing`. Set `--initial-cluster` to the value that `etcdctl member add` printed. If etcd answers `unhealthy cluster`, wait 10 s and repeat the command. Wait until the node runs before you add the next one."
         risk: &start-one-risk "Risk: if the cluster has only one node, nobody can write until the added node runs. So check the command for typing mistakes before you run it."
       - &from-backup
         text: "{?no_survivor}{?no_other_way}If too few nodes have good data, restore the cluster from a backup."
         wipes: true
+        purpose: new-cluster
         command: *restore
         reason: *from-copy
         risk: *from-copy-risk
@@ -305,17 +315,20 @@ advice:  # A list inside a list is a group of actions that several kinds share.
         text: "{?no_survivor}{?cannot_commit}{?can_recover}If too few nodes have good data, restore the cluster from a backup."
         is_fallback: true
       - text: "{?enough}{?!is_needed}If {also_down} <also_down:is|are> still down, start <also_down:it|them> with <also_down:its|their> old data."
+        purpose: start-if-down
         starts: [also_down]
         reason: By default, etcd refuses to add a voter while another voter is down.
       - text: "{?is_needed}Don't remove {node} yet: without it, too few voters would be running. First start the nodes that are down."
         wipes: true
       - text: "{?enough}{?several}Check that all other nodes are healthy, and save a snapshot."
+        purpose: save-snapshot
         command: |-
           etcdctl endpoint health --cluster
           etcdctl snapshot save FILE
         reason: "An error about {node} is normal here."
       - text: "{?enough}{?!is_needed}{?several}Remove {node} from the cluster, and add it again."
         wipes: true
+        purpose: add-node
         command: *add-again
         risk: "Risk: until {node} runs again, another failure can stop the cluster."
       - text: "{?enough}{?!is_needed}{?several}Move {node}'s data directory `{directory}` to another place. Start {node} with an empty directory and `--initial-cluster-state=existing`."
@@ -391,12 +404,13 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       command: "ls -la {directory}/member/wal; findmnt -T {directory}"
     - *repair
   corrupt-alarm:
-    - {text: Save a snapshot of each node. Use a different file for each node., command: etcdctl --endpoints=CLIENT_URL snapshot save FILE}
+    - {text: Save a snapshot of each node. Use a different file for each node., purpose: save-snapshot, command: etcdctl --endpoints=CLIENT_URL snapshot save FILE}
     - text: Find the node whose hash differs from the other hashes at the same revision.
       command: etcdctl endpoint hashkv --cluster --rev=REVISION -w json
       reason: REVISION is the lowest `revision` in the output of `etcdctl endpoint status --cluster -w json`. Without `--rev`, a node that only lags has a different hash, too. Compare only hashes that have the same `compact_revision`. The alarm doesn't prove which node is wrong. The node with bad data can give clients wrong values.
     - text: If all other nodes are running, remove the node with the different hash, and add it again.
       wipes: true
+      purpose: add-node
       command: |-
         etcdctl member remove ID &&
         etcdctl member add NAME --peer-urls=PEER_URL
@@ -410,7 +424,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
         etcdctl endpoint status --cluster -w table
         etcdctl alarm disarm
     - {text: "{?!back}{?restart}If you have raised the limit on all nodes, remove the alarm and skip the next steps.", command: etcdctl alarm disarm}
-    - {text: "{?!back}Save a snapshot as a backup. The next steps free space in the database.", command: etcdctl snapshot save backup.db}
+    - {text: "{?!back}Save a snapshot as a backup. The next steps free space in the database.", purpose: save-snapshot, command: etcdctl snapshot save backup.db}
     - text: "{?!back}Look up the current revision."
       command: etcdctl endpoint status -w json
       reason: The revision is the number in `Status.header.revision`. It grows with each change of the data.
@@ -433,6 +447,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       reason: "Each cluster can have keys that the other clusters don't have."
     - text: Save a snapshot of the node with the best data. Stop all nodes, and restore this snapshot on each node.
       wipes: true
+      purpose: new-cluster
       command: *restore
       reason: "`--initial-cluster` must list all nodes."
       risk: "Risk: you lose the changes that only the other nodes have."
@@ -445,14 +460,16 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: If there is no such majority, stop all nodes. Restore the same snapshot on each node, with the same `--initial-cluster` and `--initial-cluster-token`.
       is_fallback: true
       wipes: true
+      purpose: new-cluster
       command: *restore
       risk: "Risk: you lose all changes that are newer than the snapshot. Keep the old data directories."
     - *watchers
   different-snapshots:
-    - &save-each {text: "Stop the clients, and save a snapshot of each node.", command: etcdctl --endpoints=CLIENT_URL snapshot save FILE}
+    - &save-each {text: "Stop the clients, and save a snapshot of each node.", purpose: save-snapshot, command: etcdctl --endpoints=CLIENT_URL snapshot save FILE}
     - &restore-again
       text: Stop all nodes. Restore the same snapshot on each node, with a new `--initial-cluster-token`.
       wipes: true
+      purpose: new-cluster
       command: *restore
       risk: "Risk: you lose all changes that are newer than the snapshot. Keep the old data directories."
     - *watchers
@@ -460,6 +477,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
   restored-too-few:
     - text: "If the whole cluster is lost, restore the same snapshot on {rest}, too. Then start all nodes."
       wipes: true
+      purpose: new-cluster
       command: *restore
       risk: "Risk: you lose all changes that are newer than the snapshot. Keep the old data directories."
     - text: "If you have already restored all nodes, check that they are running and can reach each other."
@@ -473,6 +491,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: If the whole cluster is lost, stop all nodes. Restore the same snapshot on each node.
       is_fallback: true
       wipes: true
+      purpose: new-cluster
       command: *restore
       risk: "Risk: you lose all changes that are newer than the snapshot. Keep the old data directories."
   new-instead-of-join:
@@ -498,6 +517,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       wipes: true
     - text: If the chosen cluster has a leader, remove all stopped nodes that are in its member list. Then add the stopped nodes one by one.
       wipes: true
+      purpose: add-node
       command: |-
         etcdctl member remove ID
         etcdctl member add NAME --peer-urls=PEER_URL
@@ -506,6 +526,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: If the chosen cluster can't get a majority, stop all nodes. Restore each node from the same snapshot of this cluster.
       is_fallback: true
       wipes: true
+      purpose: new-cluster
       command: *restore
       reason: *from-copy
       risk: *from-copy-risk
@@ -529,6 +550,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       risk: "Risk: you give up one cluster, and lose the changes that only this cluster has, even confirmed ones."
     - text: "{?only_one}{?!old_side}If you choose {node}'s cluster, stop the other nodes, and keep a copy of their data. Make sure that {node} runs, and add the other nodes to its cluster one by one. The command below adds the first node. Send it to {node}."
       wipes: true
+      purpose: add-node
       command: etcdctl --endpoints={client_url} member add {next_name} --peer-urls={next_url}
       reason: *start-one
       risk: *start-one-risk
@@ -536,6 +558,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       risk: "Risk: nobody can write until the old cluster has a leader. If {node} starts again with its present data, the other nodes stop."
       is_fallback: true
       wipes: true
+      purpose: add-node
       command: *add-again
       reason: "The other nodes can start, because only {node}'s data says that they were removed. If etcd answers `unhealthy cluster`, wait 10 s and repeat the failed command. Then start {node} with an empty directory and `--initial-cluster-state=existing`. Set `--initial-cluster` to the value that `etcdctl member add` printed."
     - text: "{?only_one}{old_side} leads the old cluster again. Keep a copy of {node}'s data, but don't start {node} with this data."
@@ -544,6 +567,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       risk: "Risk: you lose the changes that only {node} has, even if {node} confirmed them to a client."
     - text: "{?!only_one}Choose the cluster whose data you want to keep. Stop the other nodes, and add them to this cluster one by one."
       wipes: true
+      purpose: add-node
       command: *add-one
       reason: *start-one
       risk: *start-one-risk
@@ -553,7 +577,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       reason: With this flag, each restart removes all other nodes again. You don't need to restart the node now.
   certificate-expired:
     - text: Replace each certificate that has expired. Don't restart a running node until you have done this.
-      forbids_restart: true
+      purpose: before-restarts
       command: openssl x509 -noout -dates -in PEER.crt
       reason: A restart closes the connections that still work. With kubeadm, `kubeadm certs renew all` replaces the certificates. If no certificate has expired, check the dates of the CA file and the clock of every node.
     - text: "{?can_be_down}Start each node that is still down."
@@ -578,7 +602,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       command: openssl x509 -noout -pubkey -in CERT; openssl pkey -pubout -in KEY
       reason: If the key matches the certificate, both commands print the same public key. Don't delete any data.
     - text: Correct these files before you restart any node.
-      forbids_restart: true
+      purpose: before-restarts
       reason: etcd reads these files again for each new connection. A restart closes the connections that still work.
   tls-internal: *key-pair
   tls-rejected: *certificates
@@ -633,12 +657,14 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       command: "etcdctl member update {id} --peer-urls={url}"
       reason: "To find the right port, search {node}'s log file for `listening for peers` or `listen-peer-urls`. `etcdctl member update` needs a majority. Don't delete any data."
     - text: "If {also_down} <also_down:is|are> still down, start <also_down:it|them> with <also_down:its|their> old data."
+      purpose: start-if-down
       starts: [also_down]
   unused-address: *correct-address
   removed-still-running:
     - text: "If somebody removed {node} on purpose, turn off the etcd service on its machine."
     - text: "If you still need {node}, add it again. Start it with an empty directory and `--initial-cluster-state=existing`."
       wipes: true
+      purpose: add-node
       command: "etcdctl member add {name} --peer-urls={peer_url}"
       reason: Set `--initial-cluster` to the value that this command prints. If `etcdctl member list` already shows this peer URL, skip `etcdctl member add`.
   majority-removed: &keep-data
@@ -660,9 +686,11 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       is_fallback: true
       reason: &address-flags A node gets its address from `--listen-peer-urls` and `--initial-advertise-peer-urls`.
     - text: "{?enough}If {also_down} <also_down:is|are> still down, start <also_down:it|them> with <also_down:its|their> old data."
+      purpose: start-if-down
       starts: [also_down]
   other-addresses:
     - text: "If {also_down} <also_down:is|are> still down, start <also_down:it|them> with <also_down:its|their> old data."
+      purpose: start-if-down
       starts: [also_down]
     - text: "If the cluster has no leader, restart {nodes} at the addresses that the cluster has stored. Don't delete any data."
       reason: *address-flags
@@ -672,6 +700,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: If there is no leader after 5 minutes, stop all nodes. Restore each node from the same snapshot, with the addresses that you want to use.
       is_fallback: true
       wipes: true
+      purpose: new-cluster
       command: *restore
       reason: *from-copy
       risk: *from-copy-risk
@@ -695,6 +724,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
   not-added:
     - text: "Add {node} to the cluster. If `etcdctl member list` shows an earlier {node}, or a node that will never run again, first remove that node."
       wipes: true
+      purpose: add-node
       command: "etcdctl member add {name} --peer-urls={peer_url}"
       reason: Start the node with the settings that this command prints, such as `--initial-cluster`. etcd can refuse the command while a voter is down or has just started.
   peer-url-mismatch:
@@ -750,6 +780,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       reason: *all-urls
     - text: "{?!back}Do this only if the earlier steps have failed, and there is still no leader after 5 minutes. Stop all nodes, and copy {node}'s data. Start {node} with `--force-new-cluster`. Use this flag for only one start."
       wipes: true
+      purpose: new-cluster
       command: |-
         cp -a {directory} BACKUP_DIR &&
         etcd FLAGS --force-new-cluster

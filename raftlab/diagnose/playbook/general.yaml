@@ -50,6 +50,7 @@ advice:
     - text: "{?commanded}Open this run with `raftlab debug`, and press `f` to go to the next fault."
       reason: "A command in `raftlab etcd up` stopped {commanded}."
     - text: "{?back}If {still_down} <still_down:is|are> still down, start <still_down:it|them> with <still_down:its|their> old data."
+      purpose: start-if-down
     - text: "{?back}Find out who sent the signal to stop {signalled}: a person, an automatic update, or a liveness probe."
       reason: Stop a node only while all other nodes are healthy.
     - text: "{?back}{?!commanded}{?!signalled}{?!ended}{?!failed}Check whether one fault has caused the errors of {nodes}, such as a shared disk or setting."
@@ -124,6 +125,7 @@ advice:
   no-majority:
     - {<<: *hangs, text: "Check that {quiet}'s machine and its process are running."}
     - text: "{?!added}If {also_down} <also_down:is|are> still down, start <also_down:it|them> with <also_down:its|their> old data."
+      purpose: start-if-down
       starts: [also_down]
     - text: "{?has_recovered}{?!added}Find out why {silent} didn't answer at {time}. Read <silent:its|their> log <silent:file|files>."
       reason: &leader-again "At {back.time}, the cluster had a leader again. If a node is still down, start it with its old data."

@@ -1,5 +1,5 @@
 # This file lists the kinds of trouble, for all systems. Causes come before their effects, here and in the diagnosis.
-# A sign is an event that matters (see signs.py, history.py and the systems' files). A case is one occurrence of a kind.
+# A sign is an event that matters (see signs.py, the package `inference` and the systems' files). A case is one occurrence of a kind.
 #
 # sign:     This sign starts a case. The default is the name of the kind.
 # about:    This says who has the trouble: the `node` that logs (the default), the `peer` that it names, or the `cluster`.
@@ -7,10 +7,11 @@
 # each:     With `sign`, each sign is a separate case. With the name of a value, each different value is a separate case.
 #           With `win`, a new case begins whenever the node becomes the leader.
 # least:    A case needs at least this many signs.
-# when:     These functions from the package `conditions` must all return True.
+# when:     These functions from the package `conditions` must all return True. A function `find_…` also stores its
+#           evidence in the case, so the order matters. The other functions only ask.
 # add:      Then these functions from the same package add details to the case.
 # unless:   A sign starts no case if a case of one of these kinds has the same time and comes earlier in this file.
-#           `node` stands for any case about the same node, and `any` for any case at all.
+#           `node` stands for any case about the same node, and `any` for any case at all. effects.yaml has the details.
 # together: This is the headline for several nodes. Cases with the same `together` text become one finding.
 # traits:   Some parts of the diagnosis treat a group of kinds in the same way. `Trait` in __init__.py lists these groups.
 # includes: If this kind is the main finding, a case of the included kind about the same nodes gets no finding.
@@ -23,11 +24,10 @@
 #           The site shows the time of the first step in front of the headline, so this step must fit the headline.
 #           If the headline names several nodes, the site also shows when the last node gets the trouble.
 #
+# values/__init__.py says where each {value} is defined, and what it means.
 # In a list of sentences, the first whose {values} are all known is used. {?value} must be known, but isn't shown.
 # {?!value} must be unknown or false.
 # {mark} is the node of a mark. <nodes:is|are> depends on the number of `nodes`.
-# was depends on the marks `back` and `works_again`. A headline with such a choice gets `works_again` (outcome.py)
-# if its node restarts and is back in the cluster.
 # A case counts only the lines that match its sign, and only in one period. So write "at least" before a count.
 # Nodes log much trouble only after a timeout. So say when the files show it, and don't say that it begins then.
 # A translation needs the same {values}. It can leave out the other brackets.
@@ -35,7 +35,7 @@
 # -- lost data ---------------------------------------------------------------------------------------------------
 second-process:
   traits: [mixes-ids, data-can-differ]
-  add: [find_both_files]
+  add: [add_both_files]
   headline: "Two processes seem to use {node}'s ID at the same time."
   effect: "{file} shows a start at {time}, but {other_file} shows that {node} was already running. A normal restart can look the same if the machine's clock was set back."
   steps:
@@ -46,8 +46,8 @@ swapped:
   until: works-again
   sign: wrong-id
   about: cluster
-  when: [ids_are_swapped]
-  add: [find_both_directories]
+  when: [find_swapped_ids]
+  add: [add_damage_of_the_swap, add_both_directories]
   headline: "{nodes} had swapped their data directories or their addresses."
   effect: "From {time} on, messages reached the wrong node."
   steps:
@@ -61,7 +61,7 @@ old-id:
   traits: [removal]
   until: works-again
   sign: removed-still-running
-  when: [starts_after_removal, was_added_again]
+  when: [find_start_after_removal, find_new_id]
   headline: "{node} was removed and added again, so it got a new ID. But it started with its old ID."
   effect:
     - "{?empty}{node} started without data, and used `--initial-cluster-state=new`. With this flag, etcd calculates the ID from the settings. The result was the old ID."
@@ -76,7 +76,7 @@ wrong-id:
   until: works-again
   about: peer
   when: [has_another_id]
-  add: [find_damage_of_the_copy, find_start_of_the_copy, note_a_running_copy, find_unused_id, note_a_single_file]
+  add: [add_damage_of_the_copy, add_start_of_the_copy, add_running_copy, add_unused_id, add_id_from_a_single_file]
   unless: [swapped, old-id]
   headline:
     - "{?single}{first} had the ID {owner}, but another node expected {node} at the same address."
@@ -104,9 +104,10 @@ empty-majority:
   until: unknown
   sign: wiped
   about: cluster
-  when: [empty_nodes_elect]
+  when: [find_empty_majority]
+  add: [add_the_old_cluster]
   headline:
-    - "{nodes} started with another data directory than before, and formed a new, empty cluster.{?moved}"
+    - "{nodes} started with another data directory than before, and formed a new, empty cluster.{?has_new_directory}"
     - "{nodes} probably lost their data and formed a new, empty cluster.{?without_file}"
     - "{nodes} lost <nodes:its|their> data and formed a new, empty cluster."
   effect: ["From {time} on, the cluster lacked the old keys. Perhaps these keys are still on {rest}.", "From {time} on, the cluster lacked the old keys."]
@@ -131,7 +132,7 @@ empty-disk:
   until: works-again
   sign: entries-missing
   when: [log_is_empty]
-  add: [find_new_directory]
+  add: [add_start_as_new_node, add_new_directory]
   unless: [swapped, wrong-id, unexpected-commit]
   headline:
     - &new-directory "{node} could not start: after a change of `--{directory_flag}`, it didn't find its log."
@@ -219,7 +220,7 @@ inconsistent-data:
 already-bootstrapped:
   until: works-again
   unless: [node]
-  add: [find_new_directory]
+  add: [add_new_directory]
   headline: [*new-directory, "{node} could not start: it didn't find its Raft log on disk (the WAL)."]
   together: "{nodes} could not start: they didn't find their Raft logs on disk (the WAL)."
   effect: *start-fails
@@ -230,7 +231,7 @@ corrupt-alarm:
   traits: [stops-writes, data-can-differ, alarm]
   until: unknown
   about: cluster
-  add: [alarm_stays]
+  add: [add_end_of_alarm]
   headline: "The nodes had different data (CORRUPT)."
   effect: "etcd finds the difference at {time}, and turns on an alarm."
   steps:
@@ -242,7 +243,7 @@ corrupt-alarm:
 no-space:
   traits: [stops-writes, spares-the-node, alarm]
   about: cluster
-  add: [alarm_stays]
+  add: [add_full_database, add_end_of_alarm]
   headline: ["{?defragmented}The database became full (NOSPACE). The NOSPACE alarm stayed on after a defragmentation.", "The database was full (NOSPACE)."]
   effect: ["Nobody could write from {time} to {back.time}.", "etcd refuses writes from {time} on."]
   steps:
@@ -269,7 +270,7 @@ each-alone:
   until: works-again
   sign: leads
   about: cluster
-  when: [several_lead_alone]
+  when: [find_lone_leaders]
   headline:
     - "{?restored}{nodes} were restored as separate clusters, with one node each."
     - "{nodes} were separate clusters, with one node each."
@@ -281,7 +282,7 @@ restored-differently:
   until: works-again
   sign: other-cluster
   about: cluster
-  when: [both_were_restored]
+  when: [find_different_restores]
   headline: "{nodes} were restored with different settings, so their cluster IDs differed."
   effect: "From {time} on, they could not form one cluster. The restores used different values for `--initial-cluster` or `--initial-cluster-token`."
   steps: {first: "{first} talks to a node with a different cluster ID. That node ignores {first}.", last: "The files show this problem at least {times}."}
@@ -292,8 +293,8 @@ restore-mistake:
   unless: [restored-differently]
   sign: other-cluster
   about: odd-one
-  when: [was_restored]
-  add: [find_later_repair]
+  when: [find_restored_start]
+  add: [add_later_repair]
   headline:
     - "{?unsure}{node} was restored from a snapshot. The other nodes ignored it. They were not restored, or they were restored with different settings."
     - "{?also_restored}At first, only {node} was restored from a snapshot. So the other nodes ignored {node}."
@@ -326,7 +327,7 @@ new-instead-of-join:
   traits: [data-can-differ]
   until: works-again
   sign: other-cluster
-  when: [starts_empty_after_add]
+  when: [find_empty_start_after_add]
   unless: [restored-differently, restore-mistake]
   headline: "{node} started a new cluster, and didn't join the existing cluster of {added}."
   effect: *mismatch
@@ -340,8 +341,8 @@ cluster-id-mismatch:
   until: works-again
   sign: other-cluster
   about: odd-one
-  when: [count_both_sides]
-  add: [find_start_with_defaults, find_start_alone, compare_tokens]
+  when: [is_the_first_report]
+  add: [add_other_cluster, add_start_with_defaults, add_start_alone, add_different_tokens]
   unless: [empty-majority, restored-differently, restore-mistake, new-instead-of-join]
   headline:
     - "After {node} stopped, etcd started with the name `{defaults}` and without `--data-dir`. This process formed its own cluster."
@@ -367,7 +368,7 @@ stranger:
 forced-new-cluster:
   traits: [explained, data-can-differ, forces-out, removal]
   until: works-again
-  add: [name_all_who_stop, cite_the_removal]
+  add: [add_last_harmful_start, add_nodes_forced_out, add_leaders_after_the_forced_start, add_line_of_the_removal]
   headline:
     - "{node} was started with `--force-new-cluster`, but {rival} still led the old cluster."
     - "{node} was started with `--force-new-cluster`, and formed a cluster without the other nodes."
@@ -431,7 +432,7 @@ trusts-nobody:
   sign: tls-rejected
   about: odd-one
   when: [is_the_writer]
-  add: [since_the_restart]
+  add: [add_time_since_restart]
   headline: "{node} refused the certificates of {others}."
   together: "{nodes} refused the certificates of other nodes: `{error}`."
   effect: "The files show this at {first.time}. Perhaps the cause is {node}'s own CA file or its clock."
@@ -449,7 +450,7 @@ tls-rejected:
 key-usage:
   about: cluster
   each: address
-  add: [find_certificate_owner]
+  add: [add_certificate_owner]
   headline: ["{owner}'s certificate didn't allow client authentication.", "The certificate from {sender} didn't allow client authentication."]
   effect: *refuse
   steps:
@@ -480,7 +481,7 @@ expects-tls:
   until: works-again
   sign: unreachable
   about: peer
-  when: [should_answer, gets_plain_http]
+  when: [find_failed_connection, find_plain_http]
   unless: [node]
   headline: "{node} expected TLS, but got connections without TLS. {others} could not connect to it."
   effect: "{?enough}The files show no new leader after {kept}, so perhaps writes still work. The files show failed connections from {time} to {end}."
@@ -491,7 +492,7 @@ expects-tls:
 removed-still-running:
   traits: [removal, spares-the-cluster]
   until: works-again
-  when: [starts_after_removal]
+  when: [find_start_after_removal]
   unless: [old-id, forced-new-cluster]
   headline: "{node} was removed from the cluster, but somebody started it again."
   effect: ["{?works_again}{node} stops itself at {end}.", "{node} stops itself at {end}. With its old data, it can never join the cluster again."]
@@ -505,8 +506,8 @@ majority-removed:
   until: works-again
   sign: removed-still-running
   about: cluster
-  when: [nobody_saw_a_removal]
-  add: [cite_the_removal]
+  when: [find_removed_majority]
+  add: [add_line_of_the_removal]
   unless: [old-id, removed-still-running]
   headline: "{nodes} stopped: another node told them that they were removed."
   effect: "The files show this at {time}. Another node was probably started with `--force-new-cluster`, because a normal removal affects only one node."
@@ -516,7 +517,7 @@ removal-unseen:
   until: works-again
   sign: removed-still-running
   when: [no_file_shows_the_removal]
-  add: [cite_the_removal]
+  add: [add_line_of_the_removal]
   unless: [node, forced-new-cluster]
   headline: "{node} stopped: another node told it that it was removed."
   together: "{nodes} stopped: another node told them that they were removed."
@@ -528,7 +529,7 @@ other-address:
   until: works-again
   sign: unreachable
   about: peer
-  when: [should_answer, has_another_address]
+  when: [find_failed_connection, find_other_address_in_flags]
   unless: [node]
   headline: "{node} started with the address {address}, but {first} tried to connect to it at {tried}."
   effect:
@@ -569,7 +570,7 @@ dns:
 wrong-flags:
   traits: [only-at-a-start]
   until: works-again
-  add: [find_unused_id, find_jwt_error]
+  add: [add_unused_id, add_jwt_error]
   each: error
   headline: "{node} could not start because of a setting: `{error}`."
   together: "{nodes} could not start because of a setting: `{error}`."
@@ -580,7 +581,7 @@ wrong-flags:
     jwt: "{node} can't use its `--auth-token`: `{jwt.error}`."
 certificate-files:
   until: works-again
-  add: [find_unused_id]
+  add: [add_unused_id]
   headline: "{node} could not load a certificate or its key: `{error}`."
   together: "{nodes} could not load a certificate or its key: `{error}`."
   effect: *start-fails
@@ -599,7 +600,7 @@ proxy-directory:
   steps: *fatal-steps
 not-added:
   until: works-again
-  add: [find_refused_add]
+  add: [add_refused_member]
   headline:
     - "{?refusal}etcd refused to add a node. {node} was started anyway, and could not join."
     - "{node} could not join: nobody had added it as a new node with `etcdctl member add`."
@@ -612,7 +613,7 @@ not-added:
     back: *works
 peer-url-mismatch:
   until: works-again
-  add: [find_unused_id]
+  add: [add_unused_id]
   headline:
     - "{?unequal}{node} could not join: its `--initial-cluster` listed the wrong number of nodes."
     - "{node} could not join: its `--initial-cluster` didn't list {stored_url}. The cluster had stored this address."
@@ -623,7 +624,7 @@ peer-url-mismatch:
   steps: *fatal-steps
 already-running:
   traits: [only-at-a-start]
-  add: [count_failed_starts]
+  add: [add_failed_starts]
   headline:
     - "{node} failed to start at least {starts} times: another process was using {address}."
     - "An attempt to start {node} failed: another process was using {address}."
@@ -641,13 +642,13 @@ already-running:
     last: *again
 version-too-old:
   until: works-again
-  add: [find_unused_id]
+  add: [add_unused_id]
   headline: "{node} stopped: it ran etcd {version}, but the cluster needed etcd {needed_version}."
   together: "{nodes} stopped: they ran an older etcd, but the cluster needed etcd {needed_version}."
   steps: {<<: *line-steps, stop: *stops}
 version-skew:
   until: works-again
-  add: [find_unused_id]
+  add: [add_unused_id]
   headline: "{node}'s version of etcd was not compatible with the cluster."
   together: "{nodes} reported a conflict between versions of etcd."
   steps: {<<: *line-steps, stop: *stops}
@@ -683,14 +684,14 @@ memory-fault:
   effect: *start-fails
   steps: *fatal-steps
 no-access:
-  add: [note_the_directory]
+  add: [add_old_directory]
   until: works-again
   headline: "{node} could not use its data directory."
   together: "{nodes} could not use their data directories."
   effect: *start-fails
   steps: *fatal-steps
 aborted:
-  add: [until_restarted]
+  add: [add_time_until_restart]
   headline: "{node} was ended by the signal {signal}."
   effect: "This happens at {time} or later."
   steps: {first: *logs, new_leader: *leads, back: *restarts}
@@ -707,7 +708,7 @@ damaged-snapshot:
   together: "{nodes} could not read a snapshot file."
   steps: {<<: *line-steps, stop: *stops}
 short-timeout:
-  when: [doubts_running_leaders]
+  when: [find_needless_elections]
   headline: "{node} started with an election timeout of only {setting}, and asked for votes at least {tries}."
   together: "{nodes} started with an election timeout of only {setting}, and asked for votes again and again."
   effect: ["At {old_leader.time}, {node}'s higher term made leader {old_leader} step down.", "{node} first asks for votes at {asks.time}."]
@@ -718,7 +719,7 @@ short-timeout:
     ignored: "{ignored} sees no need for a new leader, so it ignores {node}'s request."
     stop: *stops
 rare-heartbeats:
-  when: [followers_lose_patience]
+  when: [find_elections_between_heartbeats]
   headline: "Leader {node} was set to send a heartbeat only every {setting}, and {asks} started an election."
   effect: ["The rare heartbeats made followers ask for votes at least {rounds} times. The first time was at {asks.time}.", "This election begins at {asks.time}."]
   steps: {asks: "{asks} asks for votes.", first: "{node} starts with a heartbeat interval of {setting}.", timeout: "{timeout} starts with an election timeout of {timeout.value} ms.", new_leader: *leads, leads: "{node} becomes the leader.", stop: *stops}
@@ -727,7 +728,7 @@ term-won-twice:
   until: unknown
   sign: started
   each: sign
-  when: [term_is_won_again]
+  when: [find_second_win_of_a_term]
   unless: [node, empty-majority]
   headline: &won-twice "A majority of the nodes repeated the election for an old term. These nodes probably lost their data or were restored."
   together: *won-twice
@@ -748,7 +749,7 @@ different-snapshots:
   until: unknown
   sign: started
   about: cluster
-  when: [some_were_restored, revisions_differ, no_cluster_id_differs]
+  when: [find_restored_nodes, find_different_revisions, no_cluster_id_differs]
   headline: "{older} and {newer} were restored from different snapshots, so their data differed."
   effect: "Raft doesn't repair this. The nodes can look healthy, although they give different values to clients."
   steps:
@@ -759,7 +760,7 @@ not-restored:
   until: unknown
   sign: started
   about: cluster
-  when: [some_were_restored, meets_old_data]
+  when: [find_restored_nodes, find_node_with_old_data]
   headline: "{nodes} started from a restored snapshot, but {old} joined the cluster with its old data."
   effect: "The cluster ID was still the same, so etcd accepted the node with the old data. Perhaps clients got different values from different nodes."
   steps:
@@ -771,7 +772,7 @@ restored-too-few:
   until: works-again
   sign: started
   about: cluster
-  when: [some_were_restored, no_leader_follows, waits_after_restore, no_cluster_id_differs]
+  when: [find_restored_nodes, no_leader_follows, find_too_few_restored, no_cluster_id_differs]
   headline: "{nodes} started from a restored snapshot, but could not form a majority without {rest}."
   effect: "The first start with restored data is at {time}. The restored cluster has {size} voters."
   steps: {first: "{first} starts with the data of the snapshot.", asks: "{asks} asks for votes."}
@@ -780,7 +781,7 @@ restored:
   unless: [different-snapshots, not-restored, restored-too-few]
   sign: started
   about: cluster
-  when: [some_were_restored]
+  when: [find_restored_nodes]
   headline: "{nodes} started from a restored snapshot."
   effect: "The first start with restored data is at {time}. A restored node doesn't have the changes that were made after the snapshot."
   steps: {first: "{first} starts with the data of the snapshot.", last_restored: "{last_restored} starts with the data of the snapshot."}
@@ -799,7 +800,7 @@ two-leaders:
   about: cluster
   each: term
   least: 2
-  when: [same_term_twice, no_data_was_replaced]
+  when: [find_second_leader, no_data_was_replaced]
   unless: [broken-rule]
   headline: "There are two leaders in term {term}: {first} and {other}."
   steps: {other: "{other} becomes the leader of term {term}, too.", first: "{first} becomes the leader of term {term}."}
@@ -809,7 +810,8 @@ all-ended:
   traits: [spares-the-node]
   sign: down
   each: sign
-  when: [all_end_together]
+  when: [find_crash_of_all]
+  add: [add_last_line]
   unless: [all-ended, empty-majority]
   headline:
     - "{nodes} ended suddenly while {earlier} <earlier:was|were> already down. So the whole cluster was down."
@@ -827,7 +829,8 @@ majority-lost:
   traits: [needs-only-a-start, stops-writes, spares-the-node]
   sign: down
   each: sign
-  when: [too_few_run]
+  when: [find_time_without_majority]
+  add: [add_reasons_of_the_stops, add_the_remaining_nodes]
   unless: [majority-lost, all-ended, empty-majority, wrong-id]
   headline:
     - "{nodes} <nodes:was|were> down, so the cluster lost its majority. The <learners:learner|learners> {learners} had no vote."
@@ -847,7 +850,7 @@ majority-lost:
 needed-voter-removed:
   traits: [stops-writes, removal]
   sign: removed
-  when: [removal_costs_the_majority]
+  when: [find_step_down_after_removal]
   unless: [majority-lost]
   headline: "Somebody removed {node} while {down} <down:was|were> down. So the cluster lost its majority."
   effect: ["From {time} on, nobody could write for at least {length}.{?back}", "From {time} on, nobody can write."]
@@ -859,7 +862,7 @@ needed-voter-removed:
 slow-disk:
   merges_into: slow-disks
   includes: overloaded
-  add: [find_earlier_delay]
+  add: [add_earlier_delay]
   headline: ["{node}'s disk was slow, so {new_leader} replaced it as the leader.", "{node}'s disk was slow."]
   effect:
     - "{node} already sent a heartbeat too late at {late.time}. From {time} on, at least {count} writes to disk were slow. One of them took {took}.{?last}"
@@ -890,22 +893,23 @@ clock-speed:
   steps: {first: "{node}'s clock changes its speed."}
 defragmentation:
   each: sign
-  when: [until_finished]
+  when: [find_end_of_defragmentation]
   headline: "{node} was busy with a defragmentation for at least {length}."
   effect: "From {time} on, {node} answered no requests."
   steps: {first: "{node} starts the defragmentation.", back: "{node} is done."}
 pause:
+  traits: [reads-old-requests]
   each: sign
-  add: [until_resumed]
+  add: [add_end_of_pause]
   headline: ["{node} was paused, so {new_leader} replaced it as the leader.", "{node} was paused."]
   effect: ["The pause lasted from {time} to {crash.time}.", "The pause lasted from {time} to {back.time}.", "The pause begins at {time}, and lasts until the trace ends."]
   steps: {first: "{node} is paused.", back: "{node} continues.", crash: "{node} crashes.", <<: *takeover}
 paused:
-  traits: [pause]
+  traits: [pause, reads-old-requests]
   sign: heartbeat-late
   each: sign
   when: [logs_nothing_while_late]
-  add: [note_if_all_sleep]
+  add: [add_proof_of_the_pause, add_quiet_followers]
   unless: [node, paused]
   headline:
     - "{?unsure}{node} was probably paused for about {took}, so {new_leader} replaced it as the leader."
@@ -921,11 +925,11 @@ paused:
     <<: *takeover
     election: ["{?elections}From this time on, {election} asks for votes at least {tries}, and gets no answer from {silent}.", *starts-election]
 paused-leader:
-  traits: [pause]
+  traits: [pause, reads-old-requests]
   sign: new-leader
   about: peer
   each: sign
-  when: [old_leader_sleeps]
+  when: [find_late_step_down]
   unless: [node]
   headline: "{node} was probably paused, so {first} replaced it as the leader."
   effect: "{node} didn't notice the election at {time} until {length} later. A leader that is only cut off would have stepped down earlier. So {node} was probably paused."
@@ -933,8 +937,8 @@ paused-leader:
 updated-address:
   sign: unreachable
   about: peer
-  when: [should_answer, address_was_updated]
-  add: [find_failed_snapshot]
+  when: [find_failed_connection, find_failing_update]
+  add: [add_failed_snapshot]
   unless: [node]
   headline: "Somebody changed the address of {node} to {new_url}. {others} could not reach this address."
   effect:
@@ -948,13 +952,13 @@ updated-address:
     snapshot: "{snapshot} can't send a snapshot to {node}."
     corrected: "The cluster stores the right address of {node} again."
 not-listening:
-  traits: [wrong-address]
+  traits: [wrong-address, still-connects]
   until: works-again
   symptom: true
   sign: unreachable
   about: peer
-  when: [should_answer, peer_runs]
-  add: [find_new_listen_address]
+  when: [find_failed_connection, find_proof_that_it_runs]
+  add: [add_listen_address]
   unless: [node]
   headline: ["{node} listened at {new_address}, but other nodes looked for it at {old_address}.", "{node} was running, but its address refused connections."]
   together: ["{?new_address}{?!other_port}{nodes} changed their `--listen-peer-urls`, but other nodes looked for them at the earlier addresses.", "{nodes} were running, but their addresses refused connections."]
@@ -975,8 +979,8 @@ killed:
   merges_into: leaders-killed
   sign: down
   each: sign
-  when: [without_a_word]
-  add: [find_long_timeout]
+  when: [ends_suddenly]
+  add: [add_last_line, add_long_timeout]
   unless: [node, empty-majority, all-ended, crashed]
   headline:
     - "Leader {node} ended suddenly, and restarted. {ignoring} ignored its vote requests, because <ignoring:this node's|their> election timeout was at least {timeout}."
@@ -1019,7 +1023,7 @@ stopped:
   sign: down
   each: sign
   when: [by_signal]
-  add: [note_a_transfer]
+  add: [add_transfer]
   unless: [node]
   headline:
     - "{?handover}{?back}Leader {node} was stopped with a signal, and then restarted."
@@ -1056,7 +1060,7 @@ broken-link:
   symptom: true
   sign: unreachable
   about: peer
-  when: [should_answer, only_one_link_fails]
+  when: [find_failed_connection, find_single_broken_link]
   unless: [node]
   headline: "{nodes} could not reach each other."
   effect:
@@ -1064,11 +1068,11 @@ broken-link:
     - "The files show this at {time}. {observer} logs no failed connection at that time."
   steps: {first: *no-connection, other: "{other} can't reach {other.peer} either.", back: "{back} is connected to {node} again."}
 paused-follower:
-  traits: [pause, unseen-pause]
+  traits: [pause, unseen-pause, reads-old-requests]
   merges_into: paused-together
   sign: unreachable
   about: peer
-  when: [should_answer, peer_sleeps]
+  when: [find_failed_connection, find_silence_of_follower]
   unless: [node]
   headline: "{node} was probably paused: it didn't answer, and it started no election."
   effect: "{first} notices this at {time}. {node} continues later, without a restart."
@@ -1079,11 +1083,11 @@ paused-follower:
       - "{wakes} writes to its log file again. This is its first sign of life since {before_wakes.time}. A voter that is only cut off would have asked for votes. So {wakes} was probably paused."
       - "{wakes} writes to its log file again."
 paused-voter:
-  traits: [pause, unseen-pause]
+  traits: [pause, unseen-pause, reads-old-requests]
   merges_into: paused-together
   sign: refused-lease
   each: sign
-  when: [misses_a_step_down]
+  when: [find_waiting_vote_requests]
   unless: [node, paused-voter]
   headline: "{node} was probably paused while {peer} asked for its vote."
   effect: "{node} continues at {first.time}."
@@ -1110,8 +1114,8 @@ late-answers:
   symptom: true
   sign: search
   each: sign
-  when: [answers_come_late]
-  add: [name_all_who_search]
+  when: [find_late_answers]
+  add: [add_other_candidates, add_time_without_any_leader]
   unless: [any, late-answers]
   headline: "The network was probably slow: {late_nodes} got late answers to vote requests."
   effect: &no-leader
@@ -1142,8 +1146,8 @@ returning-node:
   sign: higher-term
   about: peer
   each: sign
-  when: [term_has_no_leader, writer_leads]
-  add: [note_earlier_trouble]
+  when: [term_comes_from_lost_elections, writer_leads]
+  add: [add_lost_elections, add_earlier_trouble]
   unless: [slow-disk, paused, paused-leader, paused-follower, majority-lost, late-answers]
   headline:
     - "{?away}{?gave_up}Leader {node} lost contact with the majority. Later, {node} returned and made the new leader step down."
@@ -1162,8 +1166,8 @@ returning-node:
     failed: "{failed} can't reach {node}."
 cut:
   about: cluster
-  each: time
-  add: [until_resumed]
+  each: at_us
+  add: [add_end_of_cut]
   headline: ["The network was cut between {near} and {far}.", "The network blocked messages in the direction of each arrow: {links}."]
   effect:
     - "This lasted from {time} to {back.time}. {new_leader} became the leader {until_leader} after the network failed."
@@ -1174,7 +1178,7 @@ cut:
 stuck-followers:
   sign: refused-lease
   about: peer
-  when: [timers_stand_still]
+  when: [find_stuck_followers]
   unless: [cut]
   headline: "{stuck} seemed to hang, and didn't notice that {node} was no longer the leader."
   effect: ["{?are_needed}So nobody could win an election. From {time} to at least {end}, nobody could write.", "From {time} to {end}, {node} asked for votes several times."]
@@ -1188,7 +1192,7 @@ one-way-network:
   symptom: true
   sign: refused-lease
   about: peer
-  when: [arrive_one_by_one]
+  when: [find_ignored_requests]
   unless: [node, cut, rare-heartbeats]
   headline:
     - "In region {region}, peer {node} tried to become the leader, but <others:peer|peers> {others} ignored its requests."
@@ -1206,7 +1210,7 @@ unused-address:
   sign: address-updated
   about: peer
   each: sign
-  when: [has_unused_port]
+  when: [find_unused_port]
   headline: "Somebody changed the address of {node} to {new_url}. raftlab found no sign that {node} listens there."
   effect: "{node}'s log file also shows the address {old_url}. If the new address is wrong, other nodes can't open new connections to {node}."
   steps: {first: "The cluster stores the new address of {node}."}
@@ -1218,7 +1222,7 @@ local-address:
 lookup-fails:
   symptom: true
   sign: unreachable
-  when: [lookup_fails]
+  when: [find_failed_lookups]
   headline: "{node} could not find {hosts} in DNS."
   effect: "From {time} to {end}, {node} can't connect to <hosts:this node|these nodes>."
   steps: {lookup: "{node} gets this error: `{lookup.error}`."}
@@ -1226,7 +1230,7 @@ cut-off:
   symptom: true
   sign: search
   each: sign
-  when: [keeps_asking, few_answer, others_have_a_leader]
+  when: [keeps_asking, find_too_few_answers, find_leader_of_the_others]
   unless: [node, cut, majority-lost, rare-heartbeats, empty-majority]
   headline:
     - "{?absent}{node} could not hear leader {leader}."
@@ -1247,12 +1251,12 @@ new-voter-missing:
   until: works-again
   sign: search
   each: sign
-  when: [few_answer, needs_the_new_voter]
-  add: [name_all_who_search]
+  when: [find_too_few_answers, find_silent_new_voter]
+  add: [add_address_of_new_voter, add_stops_of_old_voters, add_other_candidates, add_time_without_any_leader]
   unless: [node, cut, pause]
   headline:
-    - "{?signalled}{?stopped_first}{also} <also:was|were> stopped with a signal. Then somebody added a new node, but it didn't answer. So leader {node} lost its majority."
-    - "{?signalled}Somebody added a new node, but it didn't answer. <also:Another node|Other nodes>, {also}, <also:was|were> stopped with a signal, so leader {node} lost its majority."
+    - "{?all_signalled}{?stopped_first}{also} <also:was|were> stopped with a signal. Then somebody added a new node, but it didn't answer. So leader {node} lost its majority."
+    - "{?all_signalled}Somebody added a new node, but it didn't answer. <also:Another node|Other nodes>, {also}, <also:was|were> stopped with a signal, so leader {node} lost its majority."
     - "Somebody added a new node, but it didn't answer. {also} didn't answer either, so leader {node} lost its majority."
     - "Somebody added a new node, but it didn't answer. So leader {node} lost its majority."
   effect: *no-leader
@@ -1268,8 +1272,8 @@ all-cut-off:
   symptom: true
   sign: search
   each: sign
-  when: [few_answer, all_are_alone]
-  add: [name_all_who_search]
+  when: [find_too_few_answers, all_are_alone]
+  add: [add_other_candidates, add_time_without_any_leader]
   unless: [node, all-cut-off, majority-lost, all-ended, cut, pause]
   headline: "The {size} nodes got no answers from each other, although their processes were running."
   effect: *no-leader
@@ -1279,8 +1283,8 @@ no-majority:
   symptom: true
   sign: search
   each: sign
-  when: [keeps_asking, few_answer, some_hear_nothing, is_after_the_first_start]
-  add: [name_all_who_search, note_who_is_missing]
+  when: [keeps_asking, find_too_few_answers, some_hear_nothing, is_after_the_first_start]
+  add: [add_other_candidates, add_time_without_any_leader, add_voter_that_never_ran, add_silent_voter]
   unless: [node, no-majority, majority-lost, all-ended, cut, pause, rare-heartbeats]
   headline:
     - "{?gave_up}Leader {node} lost its majority: {silent} didn't answer."
@@ -1296,7 +1300,7 @@ log-behind:
   about: peer
   least: 2
   when: [refusal_matters, is_after_the_first_start]
-  add: [note_the_higher_term]
+  add: [add_result_of_the_election, add_raised_terms]
   unless: [any]
   headline:
     - "{node} forced {moved} to move to term {term}. But {node} could not win the election: its log was behind."
@@ -1319,7 +1323,7 @@ votes-refused:
   symptom: true
   sign: search
   each: sign
-  when: [is_refused]
+  when: [find_refusals]
   unless: [any]
   headline: "{node} could not become the leader: {others} refused to vote for it."
   effect: *no-leader
@@ -1339,7 +1343,7 @@ snapshot-fails:
   steps: {first: ["{first} can't send the snapshot to {first.peer}: `{error}`.", "{first} gets this error: `{error}`.", *logs], last: *again}
 learner-not-ready:
   about: peer
-  add: [note_a_promotion]
+  add: [add_promotion]
   headline: ["Somebody tried to promote learner {node} before it had caught up with the leader.", "etcd refused a request about a learner."]
   effect: "etcd refused the request at {time}. This does no harm to the cluster."
   steps: *error-steps
@@ -1347,7 +1351,7 @@ mute-leader:
   symptom: true
   sign: unreachable
   about: odd-one
-  when: [is_the_writer, others_go_on]
+  when: [is_the_writer, find_replacement_of_running_leader]
   unless: [node]
   headline: "Leader {node} could not reach {others}. Then {new_leader} became the leader."
   effect: "{new_leader} is the leader from {new_leader.time} on."
@@ -1355,7 +1359,7 @@ mute-leader:
 learner-missing:
   sign: unreachable
   about: peer
-  when: [should_answer, learner_never_connects]
+  when: [find_failed_connection, learner_never_connects]
   unless: [node]
   headline: "Somebody added node {node} as a learner, but it didn't answer."
   effect: "The files show this at {time}. A learner has no vote, so the majority stays the same. You can't promote a learner while its log is far behind."
@@ -1365,7 +1369,7 @@ connections-hang:
   <<: &unstable
     symptom: true
     about: cluster
-    when: [reconnects_at_once]
+    when: [find_repeated_breaks]
     unless: [any]
     effect: "From {time} to {end}, a connection breaks about every {interval}. Each time, a new connection opens immediately."
     steps:
@@ -1380,25 +1384,25 @@ connections-close:
 first-request-fails:
   sign: started
   each: sign
-  when: [first_request_fails]
+  when: [find_failed_first_request]
   unless: [empty-majority, term-won-twice, not-restored, slow-disk, no-space, corrupt-alarm]
   headline: "{node} restarted and found a leader, but its first request timed out."
   together: "{nodes} restarted and found a leader, but their first requests timed out."
   steps: {failed: "{failed} logs this message: `{failed.text}`.", first: *restarts, follows: "{node} has a leader again: {follows.peer}."}
 all-time-out:
   sign: unreachable
-  when: [all_time_out_at_once]
+  when: [find_timeouts_at_once]
   unless: [node]
   headline: "{node}'s connections to {others} failed at the same moment. Perhaps {node} itself was paused."
   steps: {first: "{node} gets no answer from {peer}. In the seconds before this, {node} started no election. A voter that is only cut off would have asked for votes. So perhaps {node} was paused."}
 unreachable:
-  traits: [needs-only-a-start, no-answer]
+  traits: [needs-only-a-start, no-answer, explains-earlier-election]
   merges_into: leaders-lost
   symptom: true
   about: peer
   each: win
-  when: [should_answer]
-  add: [find_lost_connection, find_other_id, since_the_error]
+  when: [find_failed_connection]
+  add: [add_lost_connection, add_other_id, add_time_of_the_error]
   unless: [node]
   headline: ["{?other_id}{others} found a process with another ID at {node}'s address.", "{others} could not reach leader {node}. Then {new_leader} became the leader.", "{others} could not reach {node}."]
   effect:
@@ -1422,7 +1426,7 @@ overloaded:
   minor: true
   sign: heartbeat-late
   least: 5
-  when: [delay_matters]
+  when: [find_delay_that_matters]
   unless: [node, slow-disk]
   headline: "{node} sent heartbeats too late. Perhaps its CPU or its disk was overloaded."
   effect: "The files show late heartbeats from {first.time} to {end}."  # etcd logs each delay once for each follower, so a count would mislead.
@@ -1430,7 +1434,7 @@ overloaded:
 heartbeat-late:
   traits: [needs-only-a-start]
   minor: true
-  when: [delay_matters]
+  when: [find_delay_that_matters]
   unless: [any]
   headline: "{node} sent a heartbeat too late. Perhaps it was too busy."
   effect: "{node} first reports this at {first.time}."
@@ -1481,7 +1485,7 @@ client-expired:  # A port scan doesn't cause this error, so one log line is enou
   about: cluster
   each: address
   unless: &tls-causes [certificate-reload, tls-internal, certificate-expired, certificate-early, trusts-nobody, tls-rejected, key-usage, certificate-revoked, name-not-allowed, plain-http, expects-tls]
-  add: [find_refusing_client]
+  add: [add_refusing_client]
   headline:
     - "{?refusal}A certificate expired on {date}. It is probably in {first}'s own `--cert-file`."
     - "The client certificate from {sender} expired on {date}."
@@ -1490,7 +1494,7 @@ client-expired:  # A port scan doesn't cause this error, so one log line is enou
 connection-rejected:
   merges_into: connections-rejected
   symptom: true
-  when: [is_rejected_often, adds_a_reason]
+  when: [is_rejected_often, gives_a_new_reason]
   unless: *tls-causes
   headline: "TLS connections from {sender} to {node} failed: `{error}`."
   steps: *error-steps
@@ -1527,7 +1531,7 @@ many-elections:
   sign: search
   each: sign
   when: [keeps_asking, is_after_the_first_start]
-  add: [name_all_who_search]
+  add: [add_other_candidates, add_time_without_any_leader]
   unless: [any, many-elections]
   headline:
     - "{?never_a_leader}The cluster never had a leader: {nodes} started several elections without success."
@@ -1540,7 +1544,8 @@ silent-leader:
   sign: new-leader
   about: peer
   each: sign
-  when: [was_not_planned, old_leader_stays_silent]
+  when: [find_unplanned_change, old_leader_stays_silent]
+  add: [add_next_failed_connection]
   unless: [node]
   headline: "Leader {node} became silent, and {first} replaced it."
   effect: "{first} won an election at {time}, but {node}'s log file shows no reaction. Perhaps its process or machine hangs, or the file is incomplete."
@@ -1550,14 +1555,14 @@ leader-lost:
   sign: new-leader
   about: peer
   each: sign
-  when: [was_not_planned, is_after_the_first_start]
-  add: [find_lasting_slowness]
+  when: [find_unplanned_change, is_after_the_first_start]
+  add: [add_lasting_slowness]
   unless: [any]
   headline: ["{?gave_up}{node} lost its majority and stepped down.", "{?still_slow}{node} lost its role as the leader, and its requests stayed slow or timed out.", "{node} lost its role as the leader. raftlab can't tell why."]
   effect: ["{node} stepped down at {gave_up.time}. {first} won an election at {first.time}.", "{first} won an election at {time}."]
   steps: {gave_up: *gives-up, first: ["{first} leads term {term}.", "{first} leads."], still_slow: "{node} still logs a request that is slow or times out.", election: "{election} starts an election.", step_down: "{node} sees a higher term and steps down."}
 many-groups:
-  when: [in_many_groups]
+  when: [find_many_groups]
   headline:
     - "{?only_votes}At least {groups} Raft groups had an election. In each group, {node} voted for {only_candidate}."
     - "{?only_votes}At least {groups} Raft groups had an election, and {node} voted in each of them."
@@ -1577,7 +1582,7 @@ slow-requests:
   minor: true
   least: 3
   unless: [any]
-  add: [note_waiting_reads]
+  add: [add_waiting_reads]
   headline: ["{?reads_wait}{node} answered slowly.", "{node} answered slowly: it logged at least {count} slow requests."]
   together: "{nodes} answered slowly."
   effect: ["{?reads_wait}From {time} to {end}, requests are slow. Read requests wait until a majority confirms the leader.", "This lasts from {time} to {end}. raftlab can't tell why."]

@@ -1,0 +1,93 @@
+"""Advise to check a recent change, if this change can have caused the trouble."""
+
+from __future__ import annotations
+
+import re
+from typing import Final
+
+from raftlab.diagnose.changes import Change
+from raftlab.diagnose.evidence import Evidence
+from raftlab.diagnose.filling import fill, shown_values
+from raftlab.diagnose.finding import Finding
+from raftlab.diagnose.history import ClusterHistory
+from raftlab.diagnose.playbook import Action, kinds, kinds_with
+from raftlab.diagnose.signs import Sign
+from raftlab.diagnose.windows import MOMENT, SAME_TROUBLE
+from raftlab.language import listed, sentences, tr
+
+_NO_FAILED_STARTS: Final = ("down", "started", "leads")
+"""Trouble that begins with one of these events is about a stop or a restore. New flags are normal in both cases."""
+_TLS_FLAG: Final = re.compile("cert-|ca-file|key-file")
+"""It is safe to undo a change of such a flag. Another flag, such as `--force-new-cluster`, can destroy data."""
+_MOST_SUSPECTS: Final = 3
+"""The advice asks about at most this many changes, so that it stays short."""
+
+
+def with_change_check(known: Evidence, finding: Finding, changes: list[Change], main_us: int) -> Finding:
+    """If one of the changes could be the cause, add the advice to check it. `main_us` is the main step's time."""
+    if not (suspects := _suspects(known.history, finding, changes, main_us)):
+        return finding
+    first, *rest = suspects
+    text = tr(
+        "Ask your team whether this change at {time} was a mistake: “{change}”",
+        time=known.time(first.sign.at_us),
+        change=fill(first.text, first.values),
+    )
+    if first.others:  # This node hasn't changed. Perhaps the others have.
+        text = sentences(tr("Check which of these values is right."), fill(first.text, first.values))
+    place = 0
+    stops = (first.node,) if _TLS_FLAG.search(first.flag) else ()
+    if stops:
+        place = finding.first_place_for_a_restart()
+        text = sentences(text, _how_to_undo(first.node, changes))
+    if finding.kind == "certificate-early":  # A wrong clock can make a good new certificate fail.
+        place = 1
+    more = (tr("Also ask about this change: {change}", change=fill(it.text, it.values)) for it in rest)
+    reason = sentences(*more, tr("The files don't prove that a change caused the trouble."))
+    # Without a majority, nobody can undo a membership change. So the start of the missing nodes comes first.
+    if finding.kind == "no-majority" and first.is_membership:
+        place = len(finding.do_first)
+    mentions = shown_values(first.text, first.values)
+    return finding.with_action(place, Action(text, reason=reason, stops=stops, mentions=mentions))
+
+
+def _suspects(history: ClusterHistory, finding: Finding, changes: list[Change], main_us: int) -> list[Change]:
+    """Return the changes that could have caused the trouble, usually flags that a node got just before.
+
+    If the finding names only a symptom, any kind of change can be the cause.
+    """
+    kind = kinds()[finding.kind]
+    nodes = finding.nodes or (() if kind.symptom else history.files)
+    own = [it for it in changes if it.is_new_flag and it.node in nodes]
+    recent = [it for it in own if _has_just_started(history, it.sign, main_us)]
+    if recent and kind.sign not in _NO_FAILED_STARTS and finding.kind not in kinds_with("explained"):
+        return recent[:_MOST_SUSPECTS]
+    if _membership_change_has_worked(history, finding, [it for it in changes if it.is_membership]):
+        changes = [it for it in changes if not it.is_membership]
+    return changes[:1] if kind.symptom else []
+
+
+def _membership_change_has_worked(history: ClusterHistory, finding: Finding, changes: list[Change]) -> bool:
+    """Return whether the last change adds a node that has answered, or that replaces the node with the trouble."""
+    last = max(changes, key=lambda it: it.sign.at_us, default=None)
+    if not last or last.node not in last.sign.members:
+        return False
+    is_replaced = any(it.node in finding.nodes and it.node not in last.sign.members for it in changes)
+    return is_replaced or last.node in history.have_run()
+
+
+def _has_just_started(history: ClusterHistory, start: Sign, at_us: int) -> bool:
+    """Return whether the node started shortly before `at_us`, with no signal or fatal error after that."""
+    if start.at_us < at_us - SAME_TROUBLE:
+        return False
+    lines = history.all("line", start.node, start.at_us, at_us - MOMENT)
+    return not any(it.name == "signal" or it.logged.fatal for it in lines)
+
+
+def _how_to_undo(node: str, changes: list[Change]) -> str:
+    """Return the advice to undo all new TLS flags of a node. A certificate works only with its own key."""
+    flags = sorted(it.flag for it in changes if it.is_new_flag and it.node == node)
+    names = [f"`--{it}`" for it in flags if _TLS_FLAG.search(it)]
+    if len(names) < 2:
+        return tr("If it was a mistake, undo the change and restart the node.")
+    return tr("If it was a mistake, undo the changes of {flags} together. Then restart the node.", flags=listed(names))

@@ -1,0 +1,70 @@
+"""Choose the playbook's actions for one case. The advice must not wipe a node that works again."""
+
+from __future__ import annotations
+
+import re
+from typing import Any, Final
+
+from msgspec.structs import replace
+
+from raftlab.diagnose.advice.commands import filled
+from raftlab.diagnose.case import Case
+from raftlab.diagnose.evidence import Evidence
+from raftlab.diagnose.filling import fill
+from raftlab.diagnose.finding import Finding
+from raftlab.diagnose.history import ClusterHistory
+from raftlab.diagnose.outcome import State
+from raftlab.diagnose.playbook import Action, Advice, System
+from raftlab.language import sentences, tr
+
+_SIGNS_TO_READ: Final = 1000
+"""The first signs of a trace are enough to recognize the program that has written the files."""
+
+
+def actions_for(known: Evidence, case: Case, values: dict[str, Any]) -> tuple[Action, ...]:
+    """Return the playbook's actions for a case. An action that sends the user to another finding comes first."""
+    system, outcome = known.system, known.outcomes[case]
+    advice = system.advice.get(case.kind, system.advice["other"])
+    last_wipe = max((place for place, it in enumerate(advice) if it.wipes), default=len(advice))
+    if outcome.works_again:
+        rest = (it for at, it in enumerate(advice) if at > last_wipe or it.outlasts_restart)
+        advice = (*system.advice["works-again"], *rest)
+    elif outcome.state is State.REMOVED:
+        advice = system.advice.get("removed-later", advice)
+    elif outcome.state is State.PERHAPS_REPAIRED and any(it.wipes and fill(it.text, values) for it in advice):
+        advice = system.advice["perhaps-repaired"] + advice
+    actions = (filled(it, values) for it in with_own_commands(known, advice) if fill(it.text, values))
+    return tuple(sorted(actions, key=lambda it: not it.repair_first))
+
+
+def with_own_commands(known: Evidence, advice: tuple[Advice, ...]) -> list[Advice]:
+    """Return the actions with the commands of the program that wrote the files."""
+    program = _program(known.history, known.system) if any(it.commands for it in advice) else ""
+    if not program:
+        return [replace(it, reason=it.hint or it.reason) for it in advice]
+    return [replace(it, command=it.commands.get(program, it.command)) for it in advice]
+
+
+def _program(history: ClusterHistory, system: System) -> str:
+    """Return the program that wrote the files, such as "nomad". Return "" if the files don't show one program."""
+    text = " ".join([*history.files, *(f"{it.peer} {it.logged.text}" for it in history.signs[:_SIGNS_TO_READ])])
+    found = [name for name, pattern in system.programs.items() if re.search(pattern, text)]
+    return found[0] if len(found) == 1 else ""
+
+
+def for_all_nodes(first: Finding, nodes: list[str], node: str) -> tuple[Action, ...]:
+    """Return the actions of the finding about `node`. If they name only this node, advise to repeat them."""
+    own = [it for it in first.do_first if it.mentions.intersection(first.nodes) and not it.mentions.issuperset(nodes)]
+    once = [it for it in first.do_first if it.purpose == "new-cluster"]
+    values = {"node": node, "rest": [it for it in nodes if it not in first.nodes]}
+    if once:  # These steps affect all nodes. So the steps before them must be done for each node first.
+        too = fill(tr("Do this step for {rest}, too."), values)
+        return tuple(
+            replace(it, text=sentences(it.text, too), mentions=it.mentions.union(nodes))
+            if it in own and it not in once
+            else it
+            for it in first.do_first
+        )
+    note = tr("Use each node's own ID, addresses and paths.") if any(it.command for it in own) else ""
+    repeat = filled(Advice(tr("The steps above are for {node}. Repeat them for {rest}."), reason=note), values)
+    return (*first.do_first, repeat) if own else first.do_first

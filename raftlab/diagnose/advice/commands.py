@@ -1,0 +1,108 @@
+"""Fill the values into an action, and explain the placeholders that are left in its command."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterable
+from typing import Any, Final
+
+from msgspec.structs import replace
+
+from raftlab.diagnose.evidence import Evidence
+from raftlab.diagnose.filling import fill, shown_values
+from raftlab.diagnose.finding import Finding
+from raftlab.diagnose.playbook import Action
+from raftlab.language import sentences, tr
+
+_NO_ENDPOINTS: Final = re.compile(r"\betcdctl(?: (?!--endpoints)[^\s;&|>]+)+(?= [&|>]|;|$)", re.MULTILINE)
+"""Matches a whole `etcdctl` command without `--endpoints`."""
+RUNNING_NODE: Final = tr("RUNNING_NODE is the client URL of a running node, such as `http://HOST:2379`.")
+EACH_NODE: Final = tr("EACH_NODE lists the client URLs of all nodes, with commas between them.")
+_PLACEHOLDERS: Final = {
+    "ALL": tr("ALL lists the name and peer URL of each node, as in `n1=http://10.0.0.1:2380,n2=…`."),
+    "BACKUP_DIR": tr("BACKUP_DIR is a new directory for the copy."),
+    "CERT": tr("CERT is the certificate file."),
+    "CLIENT_URL": tr("CLIENT_URL is an address in the node's `--listen-client-urls`."),
+    "CONTROLLER": tr("CONTROLLER is the host and port of a controller."),
+    "DATA_DIR": tr("DATA_DIR is the node's data directory."),
+    "DIRECTORY": tr("DIRECTORY is the node's data directory."),
+    "DISCOVERY_URL": tr("DISCOVERY_URL is the value of `--discovery`."),
+    "EACH_NODE": EACH_NODE,
+    "FILE": tr("FILE is the snapshot file."),
+    "FLAGS": tr("FLAGS are the node's usual flags."),
+    "GROUP": tr("GROUP is the number of the region."),
+    "HOST": tr("HOST is the host name in the error."),
+    "ID": tr("ID is the node's ID in `etcdctl member list`."),
+    "KEY": tr("KEY is the key file."),
+    "NAME": tr("NAME is the node's `--name`."),
+    "NEW": tr("NEW is a new cluster token: any word that you choose. Use the same word on all nodes."),
+    "NEW_DIR": tr("NEW_DIR is a new directory. After the restore, start the node with `--data-dir NEW_DIR`."),
+    "NEW_ID": tr("NEW_ID is the ID of the added node in `etcdctl member list`."),
+    "NEXT_NAME": tr("NEXT_NAME is the `--name` of the node that you add."),
+    "NEXT_URL": tr("NEXT_URL is the URL at which other nodes reach the node that you add."),
+    "OTHER_NODE": tr("OTHER_NODE is the address of another node."),
+    "PEER": tr("PEER.crt is the file that `--peer-cert-file` names."),
+    "PEER_URL": tr("PEER_URL is the URL at which other nodes reach this node."),
+    "PID": tr("PID is the ID of the node's process."),
+    "QUEUE": tr("QUEUE is the name of the queue."),
+    "RAFT_HOST": tr(
+        "Replace RAFT_HOST and RAFT_PORT with the host and the port of {tested}'s Raft address. "
+        "Look in the settings of {tested}. etcd calls this address the peer URL."
+    ),
+    "URL": tr("URL is the peer URL of the node that you add or change."),
+    "USER": tr("USER is the client's user name."),
+}
+"""The reason of an action must explain each other placeholder in its command."""
+
+
+def filled(advice: Action, values: dict[str, Any]) -> Action:
+    """Return the action with its values. Its text is "" if it lacks a value, or if its conditions don't fit."""
+    # Users copy commands into a shell. So we put a word from a log file into a command only if it is harmless.
+    words = {key: it if re.fullmatch(r"[\w./:@-]+", str(it)) else key.upper() for key, it in values.items()}
+    text = fill(advice.text, values)
+    code = f"{advice.command} DATA_DIR" if "DATA_DIR" in text else advice.command
+    return Action(
+        text,
+        fill(advice.command, words),
+        sentences(*(fill(it, values) for it in _placeholder_notes(code, words)), fill(advice.reason, values)),
+        advice.is_fallback,
+        risk=fill(advice.risk, values),
+        purpose=advice.purpose,
+        repair_first=_nodes_in(values, advice.repair_first),
+        starts=_nodes_in(values, advice.starts),
+        stops=_nodes_in(values, advice.stops),
+        needs_nothing=advice.needs_nothing,
+        mentions=shown_values(advice.text, values),
+    )
+
+
+def _nodes_in(values: dict[str, Any], keys: Iterable[str]) -> tuple[str, ...]:
+    """Return the nodes in the values with these names. Each value is one node or a list of nodes."""
+    found = (values.get(key) or () for key in keys)
+    return tuple(node for it in found for node in ([it] if isinstance(it, str) else it))
+
+
+def _placeholder_notes(command: str, words: dict[str, Any]) -> list[str]:
+    """Return a sentence for each placeholder that is left in a command after `words` are filled in."""
+    found = re.findall(r"\{(\w+)\}|([A-Z][A-Z_]+)", command)
+    names = dict.fromkeys(name or str(words.get(key)) for key, name in found)
+    return [_PLACEHOLDERS[it] for it in names if it in _PLACEHOLDERS]
+
+
+def with_endpoints(known: Evidence, finding: Finding) -> Finding:
+    """Give `--endpoints` to each `etcdctl` command. Add each note about `etcdctl` where it is first needed."""
+    actions = [
+        replace(it, command=_NO_ENDPOINTS.sub(r"\g<0> --endpoints=RUNNING_NODE", it.command)) for it in finding.do_first
+    ]
+    tls_note = tr("If your client URLs begin with `https://`, add your TLS flags.")
+    first_placeholder = next((it for it in actions if "RUNNING_NODE" in it.command), None)
+    first_command = next((it for it in actions if "etcdctl" in it.command), None)
+    first_mention = next((it for it in actions if "etcdctl" in it.text + it.command + it.reason), None)
+
+    def explained(action: Action) -> Action:
+        needs_tls_note = action is first_command and not known.timeline.header.plain_clients
+        note = sentences(known.old_etcd if action is first_mention else "", tls_note if needs_tls_note else "")
+        reason = sentences(RUNNING_NODE if action is first_placeholder else "", action.reason)
+        return replace(action, note=note, reason=reason)
+
+    return replace(finding, do_first=tuple(map(explained, actions)))

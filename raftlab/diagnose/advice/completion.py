@@ -1,0 +1,55 @@
+"""Add the advice that depends on the other findings, and on the whole cluster at the end of the files."""
+
+from __future__ import annotations
+
+from raftlab.diagnose.advice.choice import with_own_commands
+from raftlab.diagnose.advice.commands import filled, with_endpoints
+from raftlab.diagnose.advice.membership import (
+    with_other_voters_first,
+    with_removals,
+    with_third_voter,
+    without_second_repair,
+)
+from raftlab.diagnose.advice.starts import with_safe_stops, with_start_after_a_crash, with_starts_for_a_majority
+from raftlab.diagnose.evidence import Evidence
+from raftlab.diagnose.finding import Finding
+from raftlab.diagnose.playbook import Action, kinds_with
+from raftlab.language import tr
+
+
+def completed(known: Evidence, findings: tuple[Finding, ...]) -> tuple[Finding, ...]:
+    """Return the findings with their final advice. Each pass sees the results of the earlier ones."""
+    findings = with_starts_for_a_majority(known, (with_third_voter(known, findings[0]), *findings[1:]))
+    main = with_removals(known, with_start_after_a_crash(known, findings))
+    others = [without_second_repair(it, main) for it in findings[1:]]
+    main = _with_leader_check(known, _with_earlier_error(known, main, others))
+    findings = tuple(with_endpoints(known, it) for it in (main, *others))  # The later passes add no commands.
+    ordered = (with_other_voters_first(known, it, findings) for it in findings)
+    return tuple(with_safe_stops(known, it, findings) for it in ordered)
+
+
+def _with_earlier_error(known: Evidence, main: Finding, others: list[Finding]) -> Finding:
+    """If another error has stopped the same node earlier, advise to repair it first."""
+    errors = (it for it in others if it.kind in kinds_with("stops-again") and it.nodes == main.nodes)
+    earlier = next((it for it in errors if it.from_us < main.from_us), None)
+    if not earlier or not {*main.nodes} <= {*known.ending.down}:
+        return main
+    text = tr("Follow the advice for this other finding: “{headline}”", headline=earlier.headline)
+    reason = tr("If the node still can't start after that, go on here.")
+    return main.with_action(0, Action(text, reason=reason, repair_first=main.nodes))
+
+
+def _with_leader_check(known: Evidence, main: Finding) -> Finding:
+    """If the files don't show whether the cluster has a leader at the end, add the advice to check this."""
+    ending = known.ending
+    is_unknown = ending.no_leader and not (ending.down or ending.searching)
+    is_doubtful = main.kind == "swapped" and ending.doubtful_leader
+    if not (is_unknown or is_doubtful) or not known.has_ending(main):
+        return main
+    (advice,) = with_own_commands(known, known.system.advice["leader-unknown"])
+    check = filled(advice, {"group": known.timeline.header.group})
+    if not check.text or (check.command and main.has_command(check.command)):
+        return main
+    # A repair is more urgent than this check. But the advice for a returning node only prevents the next outage,
+    # and the repair of a swap stops a cluster that perhaps works.
+    return main.with_action(0 if main.kind in ("returning-node", "swapped") else len(main.do_first), check)

@@ -1,0 +1,90 @@
+"""Complete the advice that adds or removes a node. A membership change depends on all voters."""
+
+from __future__ import annotations
+
+from msgspec.structs import replace
+
+from raftlab.diagnose.advice.commands import filled
+from raftlab.diagnose.advice.starts import NEEDS_A_MAJORITY
+from raftlab.diagnose.evidence import Evidence
+from raftlab.diagnose.finding import Finding
+from raftlab.diagnose.history import is_majority
+from raftlab.diagnose.playbook import Advice
+from raftlab.language import sentences, tr
+
+
+def with_third_voter(known: Evidence, main: Finding) -> Finding:
+    """If the ending warns that only 2 voters remain, advise to add a voter, unless the finding already does."""
+    if not (known.has_ending(main) and known.shows_majority() and known.two_remain()) or _adds_a_node(main):
+        return main
+    new = [filled(it, {}) for it in known.system.advice.get("two-voters", ())]
+    # The majority is back, so the advice for its loss only looks for the cause. Other advice can be a repair.
+    return replace(main, do_first=(*new, *main.do_first) if main.kind == "majority-lost" else (*main.do_first, *new))
+
+
+def with_removals(known: Evidence, main: Finding) -> Finding:
+    """If an added voter has never answered, add the advice to remove it. Without this, the repair is incomplete."""
+    if main.kind == "new-voter-missing" and known.ending.no_leader:
+        return main  # While there is no leader, this kind has its own advice about the voter.
+    advice = known.system.advice.get("unused-voter", ())
+    removals = (filled(it, {"new": node, "url": url}) for node, url in known.unused_voters().items() for it in advice)
+    new = [it for it in removals if it.text and not main.has_command(it.command)]
+    return replace(main, do_first=(*main.do_first, *new))
+
+
+def without_second_repair(finding: Finding, main: Finding) -> Finding:
+    """If both findings replace the same node, keep only the actions after this repair, or else the main advice."""
+    in_main = {it.text for it in main.do_first}
+    shared = [place for place, it in enumerate(finding.do_first) if it.text in in_main]
+    if finding.nodes != main.nodes or all(finding.do_first[place].purpose != "add-node" for place in shared):
+        return finding
+    return replace(finding, do_first=finding.do_first[shared[-1] + 1 :] or main.do_first)
+
+
+def with_other_voters_first(known: Evidence, finding: Finding, findings: tuple[Finding, ...]) -> Finding:
+    """If the advice adds a node while other voters still have trouble, say what must happen to them first.
+
+    A repair that adds no node comes first. So two findings never send the user to each other.
+    """
+    if (place := _place_of_a_new_node(finding)) is None:
+        return finding
+    repair: set[str] = set()  # These voters can be repaired where they are.
+    remove: set[str] = set()  # The advice for these voters replaces them.
+    for other in findings:
+        (remove if _adds_a_node(other) else repair).update(known.still_troubled(other).difference(finding.nodes))
+    repair = repair.difference(remove, *(it.repair_first for it in finding.do_first))
+    working = known.working_voters().difference(remove, finding.nodes)
+    remove = remove.intersection(known.ending.down) if is_majority(working, known.voters) else set()
+    why = tr("By default, etcd refuses to add a voter while it can't reach another voter.")
+    unseen = sorted(set(known.unreached()).difference(finding.nodes, repair, remove))
+    if unseen and known.ending.support.has_majority:
+        text = tr("Before you add a node, {nodes} must be running and reachable. Check this.")
+        finding = finding.with_action(place, filled(Advice(text, reason=why), {"nodes": unseen}))
+    if remove:
+        text = tr(
+            "If you must replace {nodes}, too, remove {nodes} before you add any node. "
+            "Later, follow the advice for {nodes} without `etcdctl member remove`."
+        )
+        finding = finding.with_action(place, filled(Advice(text, reason=why), {"nodes": sorted(remove)}))
+    if repair:
+        text = tr("Repair {nodes} before you add a node to the cluster. This report has separate advice for that.")
+        advice = Advice(text, reason=sentences(NEEDS_A_MAJORITY, why), repair_first=("nodes",))
+        finding = finding.with_action(place, filled(advice, {"nodes": sorted(repair)}))
+    return finding
+
+
+def _adds_a_node(finding: Finding) -> bool:
+    return any(it.purpose == "add-node" for it in finding.do_first)
+
+
+def _place_of_a_new_node(finding: Finding) -> int | None:
+    """Return the place of the first action that adds a node to the cluster, or that saves a snapshot for this.
+
+    Return None if the advice adds no node, or adds nodes only to a new cluster.
+    """
+    purposes = [it.purpose for it in finding.do_first]
+    if "add-node" not in purposes or "new-cluster" in purposes[: (place := purposes.index("add-node"))]:
+        return None
+    while place and (finding.do_first[place].is_fallback or purposes[place - 1] == "save-snapshot"):
+        place -= 1
+    return place

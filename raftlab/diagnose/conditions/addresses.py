@@ -1,0 +1,185 @@
+"""These conditions recognize a node that doesn't listen at the address where the other nodes look for it."""
+
+from __future__ import annotations
+
+import re
+from typing import Final
+
+from msgspec.structs import replace
+
+from raftlab.core.etcd_flags import DEFAULT_PEER_URL
+from raftlab.diagnose.case import Case
+from raftlab.diagnose.history import ClusterHistory
+from raftlab.diagnose.signs import Sign
+from raftlab.diagnose.windows import MOMENT, RECENT_CHANGE, REPORT_DELAY, SECOND, START_TIME
+
+_PORT_OPENS: Final = 4 * SECOND
+"""A node that has run for less than this time can still have a closed port."""
+_SINCE_THE_RESTART: Final = 3 * REPORT_DELAY
+"""After a restart at a wrong address, the other nodes can need several tries before they report an error."""
+
+
+def find_failing_update(case: Case) -> bool:
+    """Find a recent `member update` that has set the failing peer URL, if the node's flags don't name this URL."""
+    if not (update := _failing_update(case)):
+        return False
+    history, url = case.history, update.logged.url
+    flags = history.last("flags", case.node, end_us=case.marks["first"].at_us)
+    _add_urls(case, url)
+    later = history.about("address-updated", case.node, update.at_us)
+    case.details.is_last_update = {it.logged.url for it in later} == {url}
+    case.mark("corrected", _address_correction(case, case.details.url or ""))
+    errors = (it for it in history.signs if it.name == "unreachable" and it.position > update.position)
+    first = next((it for it in errors if it.logged.error == case.logged.error), case.marks["first"])
+    case.marks["first"], case.start_us = first, min(case.start_us, first.at_us)
+    return case.mark("update", update) and not (flags and flags.logged.url == url)
+
+
+def _failing_update(case: Case) -> Sign | None:
+    """Return the recent update that set the address which fails. Skip the updates that a restart logs again."""
+    history, at_us = case.history, case.marks["first"].at_us
+    for update in history.about("address-updated", case.node, at_us - RECENT_CHANGE, at_us):
+        if update.logged.address in case.logged.error and not _is_logged_again(history, update):
+            return update
+    return None
+
+
+def _is_logged_again(history: ClusterHistory, update: Sign) -> bool:
+    """Return whether a node logs this update only because it applies its old entries after a restart."""
+    return history.last("restarted", update.node, update.at_us - START_TIME, update.at_us) is not None
+
+
+def _add_urls(case: Case, new_url: str) -> None:
+    """Add the new peer URL, and another URL of the node: the one in its flags, or else its first one."""
+
+    def other_url(sign: Sign | None) -> str:
+        return sign.logged.url if sign and sign.logged.url not in (new_url, DEFAULT_PEER_URL) else ""
+
+    details = case.details
+    details.new_url = new_url
+    if url := other_url(case.history.last("flags", case.node)):
+        details.url = details.own_url = url
+    elif url := other_url(case.history.last("place", case.node)):
+        details.url = details.first_url = url
+    else:
+        details.no_other_url = True
+
+
+def add_failed_snapshot(case: Case) -> None:
+    """Add the first snapshot that doesn't reach the node during this case."""
+    period = case.start_us - REPORT_DELAY, case.end_us + REPORT_DELAY
+    case.mark("snapshot", case.history.first_about("snapshot-fails", case.node, *period))
+
+
+def find_unused_port(case: Case) -> bool:
+    """Find a port in the node's last new peer URL that no setting in the node's own log file shows.
+
+    If another node reports a failed connection to the node, that report is better evidence, so return False.
+    """
+    history, url = case.history, case.logged.url
+    updates = history.about("address-updated", case.node)
+    is_first_line = case.first is next(it for it in updates if it.logged.url == url)  # Each node logs the update.
+    if url != updates[-1].logged.url or not is_first_line or _is_logged_again(history, case.first):
+        return False
+    old = history.last("flags", case.node) or history.last("place", case.node)
+    if not old or history.about("unreachable", case.node, case.start_us):
+        return False
+    case.logged = replace(case.logged, url="")  # The advice must not offer the new URL as the right one.
+    case.details.old_url = old.logged.url
+    _add_urls(case, url)
+    known = " ".join([old.logged.url, *(it.logged.value for it in history.all("setting", case.node))])
+    port = url.rpartition(":")[2]
+    return old.logged.url not in ("", DEFAULT_PEER_URL) and not re.search(rf":{port}\b", known)
+
+
+def find_other_address_in_flags(case: Case) -> bool:
+    """Find a start of the node with another IP address or port than the one that the failed connection has tried."""
+    starts = case.history.all("flags", case.node, end_us=case.marks["first"].at_us)
+    own = re.fullmatch(r"https?://([1-9][\d.]+:\d+)", starts[-1].logged.url) if starts else None
+    tried = re.search(r"dial tcp ([\d.]+:\d+)", case.logged.error)
+    if not (own and tried) or own[1] == tried[1]:
+        return False
+    case.details.url, case.details.address, case.details.tried = own[0], own[1], tried[1]
+    case.mark("corrected", _address_correction(case, own[0]))
+    # If the node never had the address from `member update`, this command is the cause, and not the node's start.
+    update = None if case.has("corrected") else _failing_update(case)
+    if update and all(it.logged.url != update.logged.url for it in starts):
+        return False
+    return case.mark("flags", starts[-1])
+
+
+def _address_correction(case: Case, url: str) -> Sign | None:
+    """Return the event in which the cluster stores the node's own URL, if no connection to the node fails later."""
+    history = case.history
+    updates = history.about("address-updated", case.node, case.start_us)
+    flags = history.last("flags", case.node)
+    if not updates or updates[-1].logged.url != url or (flags and flags.logged.url != url):
+        return None
+    return None if history.about("unreachable", case.node, updates[-1].at_us + REPORT_DELAY) else updates[-1]
+
+
+def find_proof_that_it_runs(case: Case) -> bool:
+    """Find proof that the node runs, although its address refuses connections: a later line, or an open connection."""
+    history, node, at_us = case.history, case.node, case.marks["first"].at_us
+    if not (case.details.refused and history.first("line", node, end_us=at_us - _PORT_OPENS)):
+        return False
+    case.start_us -= REPORT_DELAY
+    if after := history.first("line", node, at_us + MOMENT):
+        return not history.period("down", node, after.at_us, after.at_us - at_us) and case.mark("runs", after)
+    return case.mark("connected", _open_connection(case))
+
+
+def _open_connection(case: Case) -> Sign | None:
+    """Return a connection from the node's recent restart that is still open, to the node that reports the error."""
+    history, first = case.history, case.marks["first"]
+    start = history.last("started", case.node, first.at_us - _SINCE_THE_RESTART, first.at_us)
+    if not (start and start.term) or history.first("down", case.node, start.at_us + 1):
+        return None
+    if history.about("connection-broke", case.node, start.at_us, by=first.node):
+        return None
+    return history.first_about("connected", case.node, start.at_us, first.at_us - REPORT_DELAY - 1, by=first.node)
+
+
+def add_listen_address(case: Case) -> None:
+    """Add the node's listen address, if other nodes try its old address or another port of this host."""
+    details = case.details
+    settings = case.history.settings("listen-peer-urls", case.node, case.marks["first"].at_us)
+    addresses = [it.logged.value for it in settings]
+    tried = re.search(r"dial tcp (?P<address>(?P<ip>[\d.]+):\d+)", case.logged.error)
+    if tried and addresses and not re.search(rf"0\.0\.0\.0|::|{re.escape(tried['address'])}", addresses[-1]):
+        earlier = next((it for it in addresses if tried["address"] in it), "")
+        details.other_port = not earlier and f"{tried['ip']}:" in re.findall(r"[\d.]+:", addresses[-1])
+        details.new_address = addresses[-1] if earlier or details.other_port else ""
+        scheme = re.match(r"https?://", earlier or addresses[-1])
+        details.old_address = (scheme[0] if scheme else "") + tried["address"]
+        details.url = _as_peer_url(case, addresses[-1])
+        case.mark("listens", settings[-1] if len({*addresses}) == 1 else None)  # A change has its own step.
+    details.opens = case.has("connected") or _connects_from_new_address(case)
+
+
+def _as_peer_url(case: Case, address: str) -> str:
+    """Return the URL at which other nodes can reach the node's listen address, or "" if this URL is unknown."""
+    old = case.history.peer_urls.get(case.node, "")
+    scheme, _, host = address.rpartition("//")
+    scheme = scheme or old.partition("//")[0]  # etcd 3.4 can log the address without a scheme.
+    is_local = host.startswith(("127.", "localhost")) and "//127." not in old
+    return f"{scheme}//{host}" if scheme and "," not in address and not is_local else ""
+
+
+def _connects_from_new_address(case: Case) -> bool:
+    """Return whether the node gets a connection although the others try a wrong address. So it has opened this one."""
+    start = case.history.last("started", case.node, end_us=case.marks["first"].at_us)
+    if not (start and case.details.new_address):
+        return False
+    signs = case.history.all("connected", case.node, start.at_us, case.last.at_us)
+    return any(it.peer in case.others for it in signs)
+
+
+def find_failed_lookups(case: Case) -> bool:
+    """Find the connections that fail because DNS gives no address, and limit the case to them."""
+    hosts = {it: found[1] for it in case.signs if (found := re.search(r"lookup ([\w.-]+)", it.logged.error))}
+    if signs := list(hosts):
+        case.nodes = sorted({it.peer for it in signs})
+        case.details.hosts, case.details.host = sorted(set(hosts.values())), hosts[signs[0]]
+        case.marks["lookup"], case.start_us, case.end_us = signs[0], signs[0].at_us, signs[-1].at_us
+    return bool(signs)

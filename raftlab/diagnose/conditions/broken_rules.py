@@ -1,0 +1,24 @@
+"""These conditions recognize a bug in Raft itself."""
+
+from __future__ import annotations
+
+from typing import Final
+
+from raftlab.diagnose.case import Case
+
+
+def no_data_was_replaced(case: Case) -> bool:
+    """Check that no node lost its data or got old data. Both can break Raft's rules even if there is no bug."""
+    history = case.history
+    if not history.simulated and len(history.lone_leaders()) > 1:
+        return False
+    starts = history.all("started", end_us=case.end_us)
+    has_new_id = len({(it.node, it.id) for it in starts}) > len({it.node for it in starts})
+    names: Final = ("wiped", "entries-missing", "forced-new-cluster", "stranger", "other-cluster", "wrong-id")
+    return not (has_new_id or any(it.restored for it in starts) or any(history.first(it) for it in names))
+
+
+def find_second_leader(case: Case) -> bool:
+    """Find a second node that wins the same term."""
+    other = next((it for it in case.signs if it.peer != case.first.peer), None)
+    return case.first.term is not None and case.mark("other", other)

@@ -1,0 +1,52 @@
+"""These functions add details to an error or an alarm that a node logs about itself."""
+
+from __future__ import annotations
+
+import re
+
+from raftlab.diagnose.case import Case
+from raftlab.diagnose.counts import count_moments
+from raftlab.diagnose.windows import SLACK
+
+
+def add_end_of_alarm(case: Case) -> None:
+    """Extend the case until somebody removes the alarm, or to the end of the files. Also add failed tries to end it."""
+    history = case.history
+    if not case.mark("back", history.first("alarm-removed", start_us=case.end_us)):
+        case.mark("removed", history.last("alarm-removed", start_us=case.start_us))
+        if not case.has("removed"):
+            case.mark("restart", history.last("started", start_us=case.start_us))
+            case.mark("defragmented", history.last("defragmented", start_us=case.start_us))
+    case.end_us = case.marks["back"].at_us if case.is_back else history.end_us
+
+
+def add_full_database(case: Case) -> None:
+    """Quote the line that says whose database is full. The first line often doesn't, but a line right after it does."""
+    early = (it for it in case.signs if it.at_us - case.first.at_us < SLACK)
+    if named := next((it for it in early if it.logged.limit or it.logged.owner), None):
+        case.marks["first"], case.logged = named, named.logged
+
+
+def add_time_until_restart(case: Case) -> None:
+    """Extend the case to the node's next start. Go prints this error without a time, so the exact end is unknown."""
+    case.end_us = case.marks["back"].at_us if case.is_back else case.history.end_us
+    case.mark_new_leader(case.node)
+
+
+def add_failed_starts(case: Case) -> None:
+    """Add how many starts failed at the same address, if more than one did."""
+    starts = count_moments(it for it in case.signs if it.logged.fatal and it.logged.address == case.logged.address)
+    case.details.starts = starts if starts > 1 else 0
+
+
+def add_old_directory(case: Case) -> None:
+    """Add the node's earlier data directory if the error names another, and whether the path has a wrong file."""
+    known = (case.history.last(name, case.node, end_us=case.first.at_us) for name in ("flags", "place"))
+    old = next((it.logged.directory for it in known if it), "")
+    case.details.old_directory = "" if case.logged.directory in ("", old) else old
+    case.details.wrong_type = bool(re.search("(is|not) a directory", case.logged.text))  # not translated
+
+
+def add_jwt_error(case: Case) -> None:
+    """Add the line that says what is wrong with `--auth-token`. The fatal error gives no reason."""
+    case.mark("jwt", case.history.first("jwt-options", case.node, case.first.at_us - SLACK, case.first.at_us))

@@ -1,0 +1,123 @@
+"""These conditions recognize nodes that have lost their data."""
+
+from __future__ import annotations
+
+import re
+from typing import Final
+
+from raftlab.diagnose.case import Case
+from raftlab.diagnose.changes import changes_before
+from raftlab.diagnose.signs import Sign
+from raftlab.diagnose.windows import SAME_TROUBLE, SECOND, SLACK, START_TIME
+
+_PUBLISH_TIMEOUT: Final = 30 * SECOND
+"""After a start, etcd first sends a request of its own ("publish"). We wait this long for its timeout."""
+
+
+def find_empty_majority(case: Case) -> bool:
+    """Find a majority that starts without data, and the win of one of these nodes."""
+    history, details = case.history, case.details
+    if not (new := history.first("new-leader", start_us=case.start_us)):
+        return False
+    case.voters = history.voters(at_us=case.start_us - 1) or history.voters()
+    details.seen, details.without_file = sorted({it.node for it in case.signs}), _empty_without_a_file(case, new)
+    case.nodes = sorted(details.seen + details.without_file)
+    return new.node in case.nodes and len(case.nodes) >= case.majority and case.mark("new_leader", new)
+
+
+def _empty_without_a_file(case: Case, new: Sign) -> list[str]:
+    """Return the nodes that win or vote in a term which already had a leader. Skip nodes whose log file we have."""
+    history = case.history
+    old = history.last("new-leader", end_us=case.start_us)
+    if not old or new.term is None or new.term > (old.term or 0):
+        return []
+    votes = history.all("yes", new.node, case.start_us, new.at_us)
+    return sorted({new.node, *(it.peer for it in votes)}.difference(history.files))
+
+
+def add_the_old_cluster(case: Case) -> None:
+    """Add the old leader, and the voters that can still have the old data. The case lasts until the files end."""
+    history, details = case.history, case.details
+    details.is_etcd = history.is_etcd
+    details.rest = [name for name in case.voters if name not in case.nodes]
+    changes = changes_before(history, case.start_us, case.end_us)
+    details.has_new_directory = {it.node for it in changes if it.flag == "data-dir"}.issuperset(case.nodes)
+    case.mark("before", history.last("new-leader", end_us=case.start_us))
+    first_starts = {it.node: it for it in reversed(case.signs)}
+    case.mark("last_start", max(first_starts.values(), key=lambda it: it.at_us))
+    for name in details.rest:
+        case.mark("joins", history.first("follows", name, case.marks["new_leader"].at_us))
+    case.end_us = history.end_us
+
+
+def find_second_win_of_a_term(case: Case) -> bool:
+    """Find a second election for the restarted node's old term, if the winner's log file is missing."""
+    history, node, start = case.history, case.node, case.first
+    old, new = history.last_with_leader(node, start.at_us - 1), history.first("follows", node, start.at_us)
+    if not (history.is_etcd and old and new) or new.peer in history.files or start.restored:
+        return False
+    if not new.term or new.term != old.term or start is not history.last("started", node, end_us=new.at_us):
+        return False
+    case.marks |= {"old": old, "new": new}
+    case.details.has_data = start.term == new.term
+    broke = history.first("connection-broke", node, max(old.at_us, start.at_us - SAME_TROUBLE), start.at_us)
+    case.start_us, case.end_us = (broke or start).at_us, new.at_us
+    votes_again = start.has_no_data and history.first("voted", node, start.at_us, new.at_us)
+    return bool(votes_again or (case.details.has_data and new.peer != old.peer))
+
+
+def find_failed_first_request(case: Case) -> bool:
+    """Find a timeout of a restarted node's first request, although the node has found its leader at once."""
+    history, node, start = case.history, case.node, case.first
+    follows = history.first("follows", node, start.at_us, start.at_us + SLACK)
+    errors = history.all("error", node, start.at_us, start.at_us + _PUBLISH_TIMEOUT)
+    failed = next((it for it in errors if re.search("publish.*timed out", it.logged.text)), None)
+    if not (follows and failed) or follows.term != start.term:
+        return False
+    if history.about("wrong-id", node, start.at_us, failed.at_us):
+        return False  # The process has the ID of another node, and this explains the failed request.
+    case.marks |= {"follows": follows, "failed": failed}
+    case.start_us = case.end_us = failed.at_us
+    reasons: Final = ("election", "unreachable", "slow-disk", "lost-leader", "down")
+    return not any(history.first(it, node, follows.at_us, failed.at_us) for it in reasons)
+
+
+def had_data(case: Case) -> bool:
+    """Check that the node had data before: it once led or followed a leader, or the system itself reports the loss."""
+    return case.first.had_data
+
+
+def worked_since_its_start(case: Case) -> bool:
+    """Check that the same process has had a leader for a while before it finds that entries are missing.
+
+    A node that starts with too few entries fails at the first heartbeat. A later failure proves no loss of data.
+    """
+    history, node, at_us = case.history, case.node, case.first.at_us
+    start = history.last("started", node, end_us=at_us)
+    if not (start and case.logged.from_leader):
+        return False
+    if start.restored or case.logged.has == "0" or history.first("wiped", node, start.at_us, at_us):
+        return False
+    starts = (history.last(it, node, end_us=at_us) for it in ("started", "restarted", "flags"))
+    since_us = max(it.at_us for it in starts if it)
+    return any(history.first(it, node, since_us, at_us - START_TIME) for it in ("follows", "leads"))
+
+
+def log_is_empty(case: Case) -> bool:
+    """Check that the node's log is empty, or that the node has just started without data."""
+    start = case.history.last("started", case.node, case.start_us - SAME_TROUBLE, case.first.at_us)
+    return case.logged.has == "0" or bool(start and start.has_no_data)
+
+
+def add_start_as_new_node(case: Case) -> None:
+    """Begin the case at the node's stop, and add an earlier try to start as a new node."""
+    case.start_us = case.marks.get("stop", case.first).at_us
+    case.mark("as_new", case.history.first("already-bootstrapped", case.node, case.start_us, case.first.at_us))
+
+
+def add_new_directory(case: Case) -> None:
+    """Add whether a changed `--data-dir` or `--wal-dir` explains the missing data. The old data can still exist."""
+    for change in changes_before(case.history, case.start_us, case.first.at_us):
+        is_this_start = change.sign.node == case.node and change.sign.at_us >= case.first.at_us - SAME_TROUBLE
+        if is_this_start and change.flag in ("data-dir", "wal-dir"):
+            case.details.directory_flag = change.flag

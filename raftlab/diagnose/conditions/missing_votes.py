@@ -1,0 +1,194 @@
+"""These conditions recognize elections that fail because too few voters answer."""
+
+from __future__ import annotations
+
+from typing import Final
+
+from raftlab.diagnose.case import Case
+from raftlab.diagnose.counts import OFTEN
+from raftlab.diagnose.signs import Sign
+from raftlab.diagnose.windows import CLUSTER_START, ELECTION_TIME, ELECTION_TIMEOUT, EVER, REPORT_DELAY, SLACK
+
+
+def is_after_the_first_start(case: Case) -> bool:
+    """Check that the case isn't about the first elections of a new cluster. Those often fail without any fault."""
+    history = case.history
+    # A refusal to vote can come after the election is over.
+    late_us = 0 if case.first.name == "search" else ELECTION_TIMEOUT
+    first_win = history.first("new-leader")
+    win = history.first("new-leader", start_us=max(case.start_us, case.end_us - SLACK) - late_us)
+    if not (first_win and win) or max(abs(it - first_win.at_us) for it in (case.start_us, win.at_us)) > ELECTION_TIME:
+        return True
+    starts = history.all("started", "", win.at_us - CLUSTER_START, win.at_us)
+    is_new_cluster = bool(starts) and all(it.has_no_data for it in starts)
+    return not is_new_cluster
+
+
+def keeps_asking(case: Case) -> bool:
+    """Check that the node no longer reaches a majority, or loses several elections.
+
+    A new cluster can need a while for its first leader, because its nodes start one after the other.
+    """
+    history = case.history
+    had_leader = history.last("new-leader", end_us=case.start_us) or history.first("lost-leader")
+    if not had_leader and case.is_back and (history.simulated or history.first("started", case.node)):
+        return case.end_us - case.start_us > CLUSTER_START
+    has_won = case.is_back and case.marks["back"].name == "leads"
+    lost = case.details.tries - 1 if has_won else case.details.tries
+    # After a leader has failed, one lost election is normal. The first election of a cluster can need one more try.
+    return case.has("gave_up") or lost >= (OFTEN - 1 if had_leader else OFTEN)
+
+
+def find_too_few_answers(case: Case) -> bool:
+    """Find out which voters answer the node's vote requests. The case fits if they are too few for a majority."""
+    history, details, end_us = case.history, case.details, _end_of_silence(case)
+    answered = {it.peer for it in _answers(case, end_us)}
+    elections = history.all("election", case.node, case.start_us, end_us)
+    if any(it.at_us > end_us for it in _answers(case, case.end_us)):  # The last election is no try without an answer.
+        details.tries = min(max(details.tries - 1, 0), len(elections))
+    failed = history.all("unreachable", case.node, case.start_us - REPORT_DELAY, end_us)
+    case.mark("failed", _clearest_error(failed))
+    gave_up = case.marks.get("gave_up")
+    if history.is_etcd:  # Only etcd logs each answer to a vote request.
+        # With more than 3 voters, a leader can step down although some nodes answer.
+        # Only the answers in an election show which nodes are silent.
+        if len(case.voters) <= 3 or elections:
+            details.silent = [name for name in case.voters if name not in {case.node, *answered}]
+    elif not gave_up and not failed:
+        return False
+    elif gave_up and not case.has("failed"):
+        late = [it for it in failed if 0 <= gave_up.at_us - it.at_us <= SLACK]
+        details.late_nodes = sorted({it.peer for it in late})
+        case.mark("late", next(iter(late), None))
+    if answered and not case.voters and not gave_up:
+        return False  # The voters are unknown, so the nodes that answered can be a majority.
+    return len(answered) + 1 < case.majority
+
+
+def _answers(case: Case, end_us: int) -> list[Sign]:
+    """Return the answers to the node's vote requests, from the start of the case until `end_us`."""
+    names: Final = "yes", "no", "late-answer"
+    return [it for name in names for it in case.history.all(name, case.node, case.start_us, end_us)]
+
+
+def _end_of_silence(case: Case) -> int:
+    """Return until when the answers count. The answers that end the trouble don't count.
+
+    If the node finds a leader again, leave out its last election. After a lost majority, the cluster can need several
+    elections when the nodes answer again. So if many elections got no answer at all, leave out all later ones.
+    """
+    if not case.is_back:
+        return case.end_us + SLACK
+    end_us = case.marks.get("last_try", case.first).at_us - 1
+    if not case.has("gave_up"):
+        return end_us
+    first_answer_us = min((it.at_us for it in _answers(case, end_us)), default=-EVER)
+    elections = case.history.all("election", case.node, case.start_us, first_answer_us)
+    return elections[-1].at_us - 1 if len(elections[:-1]) >= OFTEN else end_us
+
+
+def _clearest_error(failed: list[Sign]) -> Sign | None:
+    """Return the first line with the last error that these failed connections name, or None if they name none."""
+    last = next((it for it in reversed(failed) if it.logged.error), None)
+    return next((it for it in failed if last and (it.peer, it.logged.error) == (last.peer, last.logged.error)), None)
+
+
+def some_hear_nothing(case: Case) -> bool:
+    """Check that some voter logs no vote request in the first half of the case.
+
+    If all voters get requests, the nodes can reach each other, although perhaps too slowly.
+    """
+    start_us, end_us = case.start_us + ELECTION_TIMEOUT, (case.start_us + case.end_us) // 2
+    names: Final = "voted", "higher-term", "refused-voted", "refused-term", "refused-log"
+    hearing = {it.node for name in names for it in case.history.all(name, "", start_us, end_us)}
+    return not (case.voters and hearing.issuperset(case.voters))
+
+
+def all_are_alone(case: Case) -> bool:
+    """Check that each voter asks for votes again and again, and that no voter hears another voter."""
+    history, period = case.history, (case.start_us + SLACK, case.end_us - ELECTION_TIMEOUT)
+    if not history.is_etcd or len(case.voters) < 2:  # Only etcd logs each answer to a vote request.
+        return False
+    if any(history.first(name, "", *period) for name in ("yes", "no", "higher-term", "down", "started")):
+        return False
+    return all(len(history.all("election", it, *period)) >= OFTEN for it in case.voters)
+
+
+def find_leader_of_the_others(case: Case) -> bool:
+    """Find another node that is the leader while the node asks for votes, and that stays the leader afterwards."""
+    history, last, back = case.history, case.marks.get("last_try", case.first), case.marks.get("back")
+    win = history.last("new-leader", end_us=last.at_us - (SLACK if case.has("last_try") else 0))
+    leader = win.node if win else _leader_before_the_search(case, last)
+    if leader is None or leader == case.node or not _keeps_leading(case, leader, win, last):
+        return False
+    # If a node's log file is missing, that node can have received the requests.
+    needed = {leader} if case.has("gave_up") else {leader, *case.voters}
+    case.details.leader, case.details.absent = leader, not needed.issubset(history.files)
+    if win and win.peer == case.node and win.at_us > case.start_us - ELECTION_TIME:
+        case.marks["new_leader"] = win
+    if back and back.peer == leader and back.term == (win or last).term:
+        return True  # The node returns to this leader in the same term, so the leader has led all the time.
+    # If no other node logs anything until the trouble ends, nothing shows that these nodes worked.
+    lines = (history.first("line", it, case.start_us - REPORT_DELAY) for it in history.files if it != case.node)
+    if back and all(not it or it.at_us > back.at_us - SLACK for it in lines):
+        case.details.absent = True
+    return history.last_us.get(leader, -EVER) >= last.at_us - SLACK and not _was_paused_or_down(case, leader, last)
+
+
+def _leader_before_the_search(case: Case, last_try: Sign) -> str | None:
+    """Return the leader that the node has lost, or None. Use this if the files begin after this leader's win."""
+    back = case.marks.get("back")
+    if back and not last_try.real and back.term == last_try.term:
+        return back.peer  # PreVote doesn't change the term, so the node is back with its earlier leader.
+    lost = case.history.first("lost-leader", case.node, case.start_us, case.end_us)
+    return lost.peer if lost else None
+
+
+def _keeps_leading(case: Case, leader: str, win: Sign | None, last_try: Sign) -> bool:
+    """Return whether nothing shows that the leader fails, wins late or steps down during the node's elections."""
+    history, middle_us = case.history, (case.start_us + case.end_us) // 2
+    if any(history.period(it, leader, last_try.at_us, ELECTION_TIMEOUT) for it in ("down", "search")):
+        return False
+    late = history.first("heartbeat-late", leader, middle_us)
+    if history.period("down", leader, middle_us) or (late and late.start_us < middle_us - SLACK):
+        return False
+    if win and win.at_us > case.start_us + ELECTION_TIME:  # The other nodes had no leader either.
+        return False
+    return not (win and history.has_stepped_down(leader, max(last_try.at_us - SLACK, win.at_us + 1)))
+
+
+def _was_paused_or_down(case: Case, leader: str, last_try: Sign) -> bool:
+    """Return whether the leader logs nothing until the node's last election, and then a sign of a pause or a start."""
+    line = case.history.first("line", leader, case.start_us)
+    names: Final = ("heartbeat-late", "flags", "restarted", "higher-term")
+    return line is not None and line.at_us > last_try.at_us and line.name in names
+
+
+def add_other_candidates(case: Case) -> None:
+    """Add all nodes that begin to look for a leader during the case."""
+    case.nodes = sorted({it.node for it in case.history.all("search", "", case.start_us, case.end_us)})
+
+
+def add_time_without_any_leader(case: Case) -> None:
+    """Add the time without any leader, if the last leader steps down and the next election ends the case."""
+    history = case.history
+    old, new = history.last("new-leader", end_us=case.start_us), history.first("new-leader", start_us=case.start_us)
+    if not (old and new and abs(new.at_us - case.end_us) < SLACK):
+        return
+    if not (step_down := history.first("lost-majority", old.node, old.at_us, min(new.at_us, case.end_us))):
+        return
+    # The nodes without log files must be too few to elect a leader that the files don't show.
+    seen = [it for it in case.voters if history.first("line", it, end_us=step_down.at_us)]
+    if sum(history.last_us[it] >= new.at_us - SLACK for it in seen) >= case.majority:
+        case.marks["last_step_down"], case.details.nobody_leads_us = step_down, case.end_us - step_down.at_us
+
+
+def add_silent_voter(case: Case) -> None:
+    """Add a silent voter for the advice, a log file that stops before the case, and whether the others can lead."""
+    history, details = case.history, case.details
+    details.others_can_lead = not history.too_few_follow(case.first)
+    details.silent_node = next(iter(details.old or details.silent), "")
+    running = (it for it in details.silent if not history.period("down", it, history.end_us))
+    quiet = [line for it in running if (line := history.last("line", it)) and line.at_us < case.start_us]
+    if len(quiet) == 1 and not case.is_back:  # If several files stop, they were probably copied earlier.
+        case.marks["quiet"] = quiet[0]

@@ -1,0 +1,78 @@
+"""These conditions recognize vote requests that arrive, but that the voters refuse or ignore."""
+
+from __future__ import annotations
+
+from raftlab.diagnose.case import Case
+from raftlab.diagnose.counts import OFTEN, count_moments
+from raftlab.diagnose.windows import JUST_BEFORE, MOMENT, SLACK
+
+
+def find_ignored_requests(case: Case) -> bool:
+    """Find vote requests of the node that some other node ignores at several different times.
+
+    After a partition, the waiting requests would all arrive together.
+    """
+    history = case.history
+    # A delayed request can arrive when its sender already has a leader again. We prefer the other requests.
+    signs = [it for it in case.signs if history.period("search", case.node, it.at_us + MOMENT, 2 * MOMENT)]
+    signs = signs if len(signs) >= OFTEN else case.signs
+    if all(count_moments(it for it in signs if it.node == name) < OFTEN for name in case.others):
+        return False
+    # A node that gets only the last requests can have got them when the network worked again.
+    case.others = sorted({it.node for it in signs if it.at_us < signs[-1].at_us - 2 * MOMENT})
+    case.marks |= {"first": signs[0], "last": signs[-1]}
+    case.start_us, case.end_us = signs[0].at_us, signs[-1].at_us
+    win = history.last("new-leader", end_us=case.end_us)
+    is_earlier = win and win.node != case.node and win.at_us <= case.start_us + MOMENT
+    if win and is_earlier and not history.has_stepped_down(win.node, max(case.start_us, win.at_us + 1)):
+        case.details.leader = win.node
+    if search := history.period("search", case.node, case.start_us + MOMENT):
+        case.marks |= search.marks
+        case.start_us = search.at_us
+    return True
+
+
+def find_refusals(case: Case) -> bool:
+    """Find other nodes that often refuse to vote for the node, while the node finds no leader."""
+    refusals = case.history.all("no", case.node, case.start_us, case.end_us + SLACK)
+    case.others = sorted({it.peer for it in refusals})
+    return len(refusals) >= OFTEN and not case.is_back and case.mark("refusal", refusals[0])
+
+
+def refusal_matters(case: Case) -> bool:
+    """Check that several nodes refuse to vote, or that no leader is elected afterwards. One refusal is normal."""
+    history = case.history
+    old, new = history.last("new-leader", end_us=case.start_us), history.first("new-leader", start_us=case.start_us)
+    start = history.first("started", case.node, case.start_us - JUST_BEFORE, case.end_us)
+    if start and start.has_no_data and (old or new):
+        return False  # The log of a new node is always behind.
+    return all(it.node != case.node for it in (old, new) if it) and (len(case.others) > 1 or not new)
+
+
+def add_result_of_the_election(case: Case) -> None:
+    """Add the next leader. If there is none, add the failed connections that can explain this."""
+    details = case.details
+    if case.mark("new_leader", case.history.first("new-leader", start_us=case.start_us)):
+        return
+    failures = case.history.all("unreachable", "", case.start_us - JUST_BEFORE, case.end_us)
+    failures = [it for it in failures if it.peer not in ("", case.node, *case.others)]
+    details.unreached, details.callers = sorted({it.peer for it in failures}), sorted({it.node for it in failures})
+    details.all_reached = not failures
+    if failures:
+        case.marks["failure"], details.refused = failures[0], "refused" in failures[0].logged.error
+
+
+def add_raised_terms(case: Case) -> None:
+    """Add the nodes that move to the node's higher term before they refuse. PreVote would prevent this."""
+    term, new = case.first.term, case.marks.get("new_leader")
+    signs = case.history.about("higher-term", case.node, case.start_us - MOMENT, case.end_us)
+    signs = [it for it in signs if it.term == term]
+    if signs and not (new and new.term == term):
+        case.marks["raised"], case.details.moved = signs[0], sorted({it.node for it in signs})
+        if new and len(case.details.moved) + 1 >= case.majority and new.term == (term or 0) + 1:
+            case.details.leaderless_us = new.at_us - signs[-1].at_us
+
+
+def no_leader_follows(case: Case) -> bool:
+    """Check that the files show no leader after the case ends."""
+    return not any(case.history.first(name, start_us=case.end_us) for name in ("leads", "follows"))

@@ -1,0 +1,135 @@
+"""These conditions recognize nodes that should form one cluster, but are in different clusters."""
+
+from __future__ import annotations
+
+from raftlab.diagnose.case import Case
+from raftlab.diagnose.counts import is_most_of_cluster
+from raftlab.diagnose.ending.splits import old_side_leader, rival_of
+from raftlab.diagnose.signs import Sign
+from raftlab.diagnose.windows import EVER, REPORT_DELAY, START_TIME
+
+
+def find_lone_leaders(case: Case) -> bool:
+    """Find at least two leaders, each in a cluster in which it is the only voter."""
+    leads = sorted(case.history.lone_leaders(), key=lambda it: it.position)
+    if len(leads) < 2 or leads[0] not in case.signs:
+        return False
+    case.nodes, case.start_us, case.end_us = sorted(it.node for it in leads), leads[1].at_us, case.history.end_us
+    case.marks = {"first": leads[0], "other": leads[1]}
+    starts = (case.history.last("started", it.node) for it in leads)
+    case.details.restored = all(it and it.restored for it in starts)
+    return True
+
+
+def is_the_first_report(case: Case) -> bool:
+    """Check that this case isn't a duplicate. If two nodes complain about each other, the first one counts."""
+    own = case.history.all(case.first.name, case.node, case.start_us - REPORT_DELAY, case.start_us - 1)
+    return not any(case.others == [it.peer] for it in own)
+
+
+def add_other_cluster(case: Case) -> None:
+    """Add the nodes of the other cluster. Unless they are a majority, it is unsure whose cluster ID is wrong."""
+    case.details.unsure = not is_most_of_cluster(len(case.others), case.voters)
+    # Each cluster has its own IDs for the same nodes. So a name without a file can mean one of the nodes with a file.
+    if case.node in case.history.files and not case.details.unsure:
+        case.details.strangers = [it for it in case.others if it in case.history.files]
+
+
+def no_cluster_id_differs(case: Case) -> bool:
+    """Check that no node reports a different cluster ID after the case begins."""
+    return not case.history.first("other-cluster", start_us=case.start_us)
+
+
+def add_start_with_defaults(case: Case) -> None:
+    """Add a process that starts without `--data-dir` while the node is down, and then leads alone."""
+    history = case.history
+    if down := history.period("down", case.node, case.first.at_us):
+        alone = {it.node for it in history.lone_leaders() if history.first("stranger", it.node)}
+        starts = history.all("default-directory", "", down.at_us, case.first.at_us)
+        case.mark("defaults", next((it for it in starts if it.node in alone), None))
+
+
+def add_different_tokens(case: Case) -> None:
+    """Add the cluster tokens of the two nodes in the first error, if these tokens differ."""
+    other = case.first.peer if case.first.node == case.node else case.first.node
+    token, other_token = map(case.history.cluster_tokens.get, (case.node, other))
+    if token and other_token and token != other_token:
+        case.details.token, case.details.other_token, case.details.token_peer = token, other_token, other
+
+
+def add_start_alone(case: Case) -> None:
+    """Add the node's last start without data after which it leads as the only voter."""
+    history, details, node = case.history, case.details, case.node
+    for start in history.all("started", node, case.start_us - START_TIME, case.end_us):
+        following = history.first("started", node, start.at_us + 1)
+        until_us = following.at_us - 1 if following else EVER
+        leads = history.first("leads", node, start.at_us, until_us)
+        if not leads or not start.has_no_data or start.restored:
+            continue
+        # Each new node lists its voters one by one, so a first list with one voter proves nothing.
+        configs = history.all("voters", node, start.at_us, leads.at_us)
+        if {name for it in configs for name in it.members} == {node}:
+            refusal = history.first("stranger", node, start.at_us + 1, until_us)
+            case.marks["starts_alone"] = start
+            details.new_cluster = refusal.logged.own_cluster if refusal else ""
+            is_changed = not refusal or details.new_cluster != case.logged.own_cluster
+            details.is_second_cause = is_changed and start.at_us > case.start_us
+
+
+def add_last_harmful_start(case: Case) -> None:
+    """Begin the case at the last start with `--force-new-cluster` that removes nodes.
+
+    If the flag stays set, a later start also removes the nodes that were added in between.
+    """
+    for sign in case.signs[1:]:
+        grown = case.history.last("voters", case.node, case.start_us, sign.at_us - 1)
+        if grown and len(grown.voters) > 1:
+            case.first = case.marks["first"] = sign
+            case.start_us = sign.at_us
+            case.marks.pop("stop", None)
+
+
+def add_nodes_forced_out(case: Case) -> None:
+    """Add the nodes that stop because the start with `--force-new-cluster` has removed them."""
+    details, expelled = case.details, _stops_at_once(case)
+    stopped = {it.node for it in expelled}
+    old_voters = set(case.history.voters(min(stopped), case.start_us - 1) if stopped else ()) - {case.node}
+    details.refusals = _stops_after_a_restart(case)
+    details.gone = sorted(stopped.union(it.node for it in details.refusals))
+    details.all_gone = bool(stopped) and stopped == old_voters
+    details.old_nodes = sorted({*details.gone, *old_voters} - {case.node})
+    details.also_expelled = sorted(stopped - {it.node for it in expelled[:1]})
+    case.mark("expelled", next(iter(expelled + details.refusals), None))
+
+
+def _stops_at_once(case: Case) -> list[Sign]:
+    """Return the events in which a node stops right after the forced start, because it hears that it was removed."""
+    return case.history.all("removed-still-running", "", case.start_us, case.end_us + START_TIME)
+
+
+def _stops_after_a_restart(case: Case) -> list[Sign]:
+    """Return the events in which a node restarts and stops again, only because of the forced start."""
+    history = case.history
+    old = set(history.voters(case.node, case.start_us - 1)) - {case.node}
+    return [
+        it
+        for it in history.all("removed-still-running", "", case.start_us)
+        if it.node in old
+        and history.first("started", it.node, case.start_us, it.at_us)
+        and not history.first("removed", it.node, case.end_us + START_TIME, it.at_us - START_TIME)
+    ]
+
+
+def add_leaders_after_the_forced_start(case: Case) -> None:
+    """Add who leads after the start with `--force-new-cluster`: the node alone, or a node of the old cluster."""
+    history, details = case.history, case.details
+    details.only_one = len({it.node for it in history.all("forced-new-cluster")}) == 1
+    details.no_later_start = not history.first("started", case.node, case.last.at_us + START_TIME)
+    elected = history.first("new-leader", case.node, case.first.at_us)
+    if elected and history.voters(case.node, elected.at_us) == [case.node]:
+        case.mark("elected", elected)
+    if details.only_one and not _stops_at_once(case):
+        case.mark("rival", rival_of(history, case.node, case.start_us))
+    leads, stop = old_side_leader(history, case.node), history.period("down", case.node, history.end_us)
+    if leads and stop and not stop.is_back and not history.first("down", leads.node, leads.at_us):
+        case.mark("old_side", leads)

@@ -1,0 +1,57 @@
+"""These conditions recognize a node that runs, but is slow."""
+
+from __future__ import annotations
+
+from typing import Final
+
+from raftlab.diagnose.case import Case
+from raftlab.diagnose.counts import OFTEN
+from raftlab.diagnose.windows import MOMENT, REPORT_DELAY, SECOND
+
+_SMALL_DELAY: Final = SECOND // 10
+"""A heartbeat that is less late than etcd's default heartbeat interval does no harm."""
+_LONG_DEFRAGMENTATION: Final = SECOND
+"""A node answers nobody during a defragmentation. We report one that takes longer than this."""
+_LONG_AFTER: Final = 2 * REPORT_DELAY
+"""Requests that are still slow this long after an election are no effect of the election."""
+
+
+def find_delay_that_matters(case: Case) -> bool:
+    """Find out whether late heartbeats matter: a delay is large, the delays go on, or they cost the leader its role."""
+    if (new := case.marks.get("new_leader")) and case.history.period("down", case.node, new.at_us):
+        del case.marks["new_leader"]  # The node's end explains the election.
+        case.marks.pop("election", None)
+    goes_on = len(case.signs) >= OFTEN and case.last.at_us - case.first.at_us > MOMENT
+    is_small = case.logged.took and case.details.took_us < _SMALL_DELAY
+    return goes_on or not is_small or case.has("new_leader")
+
+
+def add_earlier_delay(case: Case) -> None:
+    """Add the first of the late heartbeats that lead up to a slow write. etcd logs a write only if it takes 1 s."""
+    next_us = case.start_us
+    for late in reversed(case.history.all("heartbeat-late", case.node, end_us=case.start_us)):
+        if late.at_us < next_us - REPORT_DELAY:
+            break
+        next_us = late.at_us
+        case.mark("late", late if late.at_us < case.start_us - MOMENT else None)
+
+
+def add_waiting_reads(case: Case) -> None:
+    """Add whether reads often wait for ReadIndex. These reads are slow because of Raft, not the database."""
+    waits = sum("waiting for ReadIndex" in it.logged.text for it in case.signs)  # not translated
+    case.details.reads_wait = waits >= OFTEN
+
+
+def add_lasting_slowness(case: Case) -> None:
+    """Add the node's last slow request, if only this node is slow at the end, long after the election."""
+    history = case.history
+    slow = history.all("slow-requests", start_us=history.end_us - REPORT_DELAY)
+    if {it.node for it in slow} == {case.node} and case.end_us + _LONG_AFTER < history.end_us:
+        case.mark("still_slow", slow[-1])
+
+
+def find_end_of_defragmentation(case: Case) -> bool:
+    """Find the end of a defragmentation, or else the node's last line. The case fits if it has taken long."""
+    case.mark("back", case.history.first("defragmented", case.node, case.start_us))
+    case.end_us = case.marks["back"].at_us if case.is_back else case.history.last_us[case.node]
+    return case.end_us - case.start_us > _LONG_DEFRAGMENTATION

@@ -1,0 +1,171 @@
+"""These conditions recognize processes that stop or crash."""
+
+from __future__ import annotations
+
+from typing import Final
+
+from raftlab.core.model import original_name
+from raftlab.diagnose.case import Case, is_handover
+from raftlab.diagnose.history import ClusterHistory
+from raftlab.diagnose.signs import Sign
+from raftlab.diagnose.windows import MOMENT, RECENT_CHANGE, REPORT_DELAY, SECOND, SLACK, START_TIME
+from raftlab.view.quorum import majority
+
+_SHORTEST_OUTAGE: Final = SECOND // 2
+"""In a rolling restart, the times of two real stops can seem to overlap by this much."""
+
+
+def by_signal(case: Case) -> bool:
+    """Check that the node got a signal to stop."""
+    return case.first.is_signal
+
+
+def ends_suddenly(case: Case) -> bool:
+    """Check that the node ended without a log line about a signal or a fatal error."""
+    return case.first.is_crash
+
+
+def done_by_raftlab(case: Case) -> bool:
+    """Check that raftlab itself caused the fault, in a simulation or by a command in `raftlab etcd up`."""
+    return case.history.simulated or case.first.position in case.history.commanded
+
+
+def add_transfer(case: Case) -> None:
+    """Add that a leader tries to transfer its leadership when it shuts down, and add a success."""
+    history = case.history
+    if case.mark("handover", history.first("handover", case.node, case.start_us, case.start_us + SLACK)):
+        new = history.first("new-leader", "", case.start_us, case.end_us)
+        case.mark("next_leader", new if new and is_handover(history, new) else None)
+
+
+def add_last_line(case: Case) -> None:
+    """Add the last log line up to which all nodes of the case surely ran, if it shows an earlier second."""
+    lines = [line for it in case.nodes if (line := case.history.last("line", it, end_us=case.start_us - MOMENT))]
+    if lines and len(lines) == len(case.nodes):
+        first = min(lines, key=lambda it: it.at_us)
+        case.mark("alive", first if first.at_us // SECOND < case.start_us // SECOND else None)
+    case.details.begins_later = not case.history.first("line", case.node, end_us=case.start_us)
+
+
+def find_crash_of_all(case: Case) -> bool:
+    """Find a sudden end of each running voter, if none of them logs anything until the first restart."""
+    history, back = case.history, case.marks.get("back")
+    if history.simulated or not back:
+        return False
+    stops = history.down_at(case.voters, case.start_us - SLACK)
+    case.details.earlier = [it.node for it in stops if it.at_us < case.start_us - REPORT_DELAY]
+    case.nodes = [it for it in case.voters if it not in case.details.earlier]
+
+    def ends_now(down: Sign) -> bool:
+        logs_later = history.first("line", down.node, case.start_us + MOMENT, down.at_us - MOMENT)
+        can_be_now = down.unseen or down.at_us <= min(case.start_us + MOMENT, back.at_us)
+        return down.is_crash and can_be_now and not logs_later
+
+    downs = [down for it in case.nodes if (down := history.first("down", it, case.start_us)) and ends_now(down)]
+    if len(downs) < 2 or len(downs) < len(case.nodes):
+        return False
+    case.end_us = max(it.end_us for it in downs)
+    case.marks.pop("stop", None)  # An earlier stop of this node is a separate case.
+    case.mark("leader_again", history.first("new-leader", start_us=back.at_us))
+    return True
+
+
+def find_time_without_majority(case: Case) -> bool:
+    """Find the time after the node's stop in which the running voters are no majority."""
+    history = case.history
+    downs = history.down_at(case.voters, case.start_us)
+    if len(case.voters) < 2 or case.node not in case.voters or len(case.voters) - len(downs) >= case.majority:
+        return False
+    needed = _until_a_majority_runs(case)
+    start = _start_with_other_voters(case, needed.end_us)
+    case.end_us = start.at_us if start else needed.end_us
+    case.marks = {"first": case.first}
+    case.mark("back", start or needed.marks.get("back"))
+    case.mark("stop", min((it for it in downs if it is not case.first), key=lambda it: it.at_us, default=None))
+    first_stops = {it.node: it for it in reversed(_stops_of_voters(case))}
+    case.nodes = sorted(first_stops)
+    case.mark("last_node", max(first_stops.values(), key=lambda it: it.at_us, default=None))
+    return case.end_us - case.start_us > (0 if history.simulated else _SHORTEST_OUTAGE)
+
+
+def _stops_of_voters(case: Case) -> list[Sign]:
+    """Return the "down" periods of the voters that include the start of the case, or that begin during the case."""
+    later = [it for it in case.history.all("down", "", case.start_us, case.end_us) if it.node in case.voters]
+    return case.history.down_at(case.voters, case.start_us) + later
+
+
+def _until_a_majority_runs(case: Case) -> Sign:
+    """Return the "down" period at whose end a majority runs again. A start that fails at once doesn't count.
+
+    If a majority never runs again, return a period that lasts to the end of the files.
+    """
+    history, needed, at_us = case.history, case.first, case.start_us
+    while True:
+        downs = history.down_at(case.voters, at_us)
+        if len(case.voters) - len(downs) >= case.majority:
+            again = history.first("down", needed.node, at_us + 1, at_us + SLACK)
+            if not again or again.how != "fatal":
+                return needed
+            at_us = again.at_us
+            continue
+        needed = min(downs, key=lambda it: (it.end_us, not it.is_back))
+        if not needed.is_back:
+            return needed
+        at_us = needed.end_us + 1
+
+
+def _start_with_other_voters(case: Case, end_us: int) -> Sign | None:
+    """Return a start after which a voter leads without the old majority, as after a restore or a forced start."""
+    history, names = case.history, {original_name(it) for it in case.voters}
+    for leads in history.all("leads", "", case.start_us, end_us):
+        if original_name(leads.node) in names and history.voters(leads.node, leads.at_us) != case.voters:
+            return history.last("started", leads.node, case.start_us, leads.at_us)
+    return None
+
+
+def add_reasons_of_the_stops(case: Case) -> None:
+    """Sort the stopped voters by the reason of their stop, and add those that stay down."""
+    history, details, stops = case.history, case.details, _stops_of_voters(case)
+    errors = [it for name in case.voters if (it := _last_fatal_error(history, name))]
+    case.mark("fatal", errors[0] if errors else None)
+    details.failed = [it.node for it in errors]
+    details.commanded = sorted({it.node for it in stops if it.position in history.commanded})
+    others = [it for it in stops if it.position not in history.commanded]
+    details.signalled = sorted({it.node for it in others if it.is_signal})
+    details.ended = sorted({it.node for it in others if it.how in ("sudden", "unknown")}.difference(details.failed))
+    details.to_restart = sorted({it.node for it in stops if not it.is_back}.difference(history.gone()))
+    details.still_down = [it for it in details.to_restart if it not in details.failed]
+
+
+def _last_fatal_error(history: ClusterHistory, node: str) -> Sign | None:
+    """Return the node's last fatal error if the node stays down. Otherwise return None."""
+    down = history.final_stop(node)
+    lines = history.all("line", node, down.at_us) if down else []
+    return next((it for it in reversed(lines) if it.logged.fatal), None)
+
+
+def add_the_remaining_nodes(case: Case) -> None:
+    """Add why the running nodes are too few: the size of a majority, the learners, a removal, and a failed search."""
+    history = case.history
+    config = history.last("voters", case.node, end_us=case.start_us)
+    case.details.needed, case.details.learners = majority(len(case.voters)), list(config.learners) if config else []
+    case.mark("removed", _recent_removal(case))
+    searches = history.all("search", "", case.start_us, case.end_us)
+    if case.first.unseen:  # The node can have ended long before, so an earlier search counts too.
+        searches = [it for name in case.voters if (it := history.period("search", name, case.start_us))] + searches
+    # A leader can still vote while it shuts down. So we ignore an election that succeeds in this time.
+    case.mark("alone", next((it for it in searches if not it.is_back or it.end_us >= case.end_us), None))
+
+
+def _recent_removal(case: Case) -> Sign | None:
+    """Return the last event shortly before the case in which somebody removed a node, or None.
+
+    Ignore removals by `--force-new-cluster`. Also ignore old removals that a new node logs again.
+    """
+    history = case.history
+    sign = history.last("removed", "", case.start_us - RECENT_CHANGE, case.start_us)
+    if not sign or history.first("forced-new-cluster", "", sign.at_us - START_TIME, case.start_us):
+        return None
+    leader, _ = history.leaders_around(sign)
+    before = history.last("voters", leader.node, end_us=sign.at_us - START_TIME) if leader else None
+    return None if before and sign.node not in before.voters else sign

@@ -1,0 +1,137 @@
+"""These conditions recognize a process that has the ID of another node.
+
+We call this process the copy, because it usually runs with a copy of the other node's data. That node is the owner.
+"""
+
+from __future__ import annotations
+
+from pathlib import PurePath
+
+from raftlab.diagnose.case import Case
+from raftlab.diagnose.ending import state_at_the_end
+from raftlab.diagnose.history import ClusterHistory, is_majority
+from raftlab.diagnose.signs import Sign
+from raftlab.diagnose.windows import REPORT_DELAY, SLACK, START_TIME
+
+
+def add_both_files(case: Case) -> None:
+    """Add the log files of two processes with the same ID, and the fatal error of the second process."""
+    history, file = case.history, case.history.file_of(case.first)
+    errors = history.all("second-process-stops", case.node, case.start_us)
+    case.mark("error", next((it for it in errors if history.file_of(it) == file), None))
+    seconds = {history.file_of(it) for it in history.all("second-process", case.node)}
+    files = map(history.file_of, reversed(history.all("line", case.node, end_us=case.first.at_us)))
+    other = next((it for it in files if it and it not in seconds), "")
+    if PurePath(file).name != PurePath(other).name:
+        file, other = PurePath(file).name, PurePath(other).name
+    case.details.file, case.details.other_file = file, other
+
+
+def find_swapped_ids(case: Case) -> bool:
+    """Find nodes that have swapped their IDs: each of them answers at the address of another."""
+    owners = {it.peer: it.logged.owner for it in case.signs if it.peer != it.logged.owner}
+    case.nodes = sorted(owners)
+    other = next((it for it in case.signs if it.peer != case.first.peer), None)
+    return bool(owners) and set(owners) == set(owners.values()) and case.mark("other", other)
+
+
+def add_damage_of_the_swap(case: Case) -> None:
+    """Add whether the majority needs the swapped nodes, and the first panic of one of their processes."""
+    voters = case.history.voters()
+    case.details.are_needed = bool(voters) and not is_majority({*voters} - {*case.nodes}, voters)
+    panics = case.history.all("entries-missing", "", case.start_us - SLACK, case.end_us + REPORT_DELAY)
+    addresses = {it.node: it.peer for it in case.signs}
+    if case.mark("panic", next((it for it in panics if it.node in addresses), None)):
+        case.details.stops_at = addresses[case.marks["panic"].node]
+
+
+def add_both_directories(case: Case) -> None:
+    """Add the lines that show which data directories the two processes have opened, if these directories differ."""
+    one, other = (_directory_line(case.history, it) for it in (case.first, case.marks["other"]))
+    if one and other and one.logged.directory != other.logged.directory:
+        case.marks |= {"opens": one, "other_opens": other}
+
+
+def _directory_line(history: ClusterHistory, sign: Sign) -> Sign | None:
+    """Return the line with the data directory of the process that logs `sign`, or None."""
+    if not (start := history.last("started", sign.node, end_us=sign.at_us)):
+        return None
+    lines = (history.last(it, sign.node, start.at_us - START_TIME, start.at_us) for it in ("flags", "place"))
+    own = (it for it in lines if it and history.file_of(it) == history.file_of(sign))
+    return max(own, key=lambda it: it.position, default=None)
+
+
+def has_another_id(case: Case) -> bool:
+    """Check that the node still belongs to the cluster, and that the process at its address has another ID."""
+    is_removed = case.history.first("removed", case.node, end_us=case.first.at_us)
+    return case.logged.owner != case.node and not is_removed
+
+
+def add_damage_of_the_copy(case: Case) -> None:
+    """Add what a wrong ID has caused: a panic of the copy, a panic of the owner, or a lost majority.
+
+    The copy's log lines can seem to come from the owner, so they prove nothing about the owner.
+    """
+    history, details, writer, owner = case.history, case.details, case.first.node, case.logged.owner
+    case.nodes = sorted({case.node, writer if writer != case.node else owner})
+    if panic := history.first("entries-missing", writer, case.start_us - SLACK, case.end_us + REPORT_DELAY):
+        again = history.first("started", case.node, case.end_us)
+        case.marks["panic"], case.end_us = panic, again.at_us if again else history.end_us
+        details.copy_fails = history.is_one_process(case.first, panic)
+        details.owner_can_be_down = not _owner_still_logs(history, panic)
+    elif writer != owner:
+        if panic := history.first("entries-missing", owner, case.start_us, case.end_us + REPORT_DELAY):
+            case.marks["owner_panic"], details.owner_worked = panic, _worked_before(history, panic)
+        leads = history.first("leads", writer, case.first.at_us, case.end_us)
+        case.mark("copy_leads", leads if leads and history.id_owner(writer, leads.at_us) == owner else None)
+        details.owner_can_be_down = owner not in history.files or bool(history.final_stop(owner))
+    if not case.has("owner_panic"):  # A finding has room for only a few steps.
+        case.mark("gave_up", history.first("lost-majority", "", case.first.at_us, case.end_us))
+
+
+def _owner_still_logs(history: ClusterHistory, panic: Sign) -> bool:
+    """Return whether the owner of an ID goes on after a panic of the copy.
+
+    For example, copy.log ends with n2's panic, but n2.log has later lines of n2, and none of them ends the process.
+    """
+    later = history.all("line", panic.node, panic.at_us + SLACK)
+    has_ended = any(it.name == "signal" or it.logged.fatal for it in later)
+    return bool(later) and not has_ended and not history.is_one_process(panic, later[-1])
+
+
+def _worked_before(history: ClusterHistory, panic: Sign) -> bool:
+    """Return whether the process that lacks entries had a leader before. Then it didn't start with too few entries."""
+    start = history.last("started", panic.node, end_us=panic.at_us)
+    return bool(start and history.first("follows", panic.node, start.at_us, panic.at_us - SLACK))
+
+
+def add_start_of_the_copy(case: Case) -> None:
+    """Add the start of the copy, and whether it has read the wrong ID from its data."""
+    history, writer = case.history, case.first.node
+    if (stop := case.marks.get("stop")) and (start := history.last("started", writer, stop.at_us, case.first.at_us)):
+        case.mark("start", start if history.is_one_process(start, case.first) else None)
+    # A wrong address can't explain that the node's own process starts with old data and with another ID.
+    case.details.loaded_id = writer == case.node and case.has("start") and bool(case.marks["start"].term)
+    case.details.can_be_swapped = case.logged.owner not in history.files
+
+
+def add_running_copy(case: Case) -> None:
+    """If the copy can still be running, add whether the majority needs it."""
+    ending = state_at_the_end(case.history)
+    if case.node not in ending.down:
+        # The copy has just started, so its own list of voters can be incomplete.
+        voters = set(case.history.voters(ending.leader))
+        is_owner_down = case.logged.owner in voters.intersection(ending.down)
+        rest = voters.difference(ending.down, [case.node])
+        case.details.copy_can_run = True
+        case.details.copy_is_needed = is_owner_down and not is_majority(rest, voters)
+
+
+def add_id_from_a_single_file(case: Case) -> None:
+    """If there is only one log file, show the copied ID instead of the owner's name.
+
+    With one file, raftlab gives the copied ID the name of the wrong process.
+    """
+    start = case.history.last("started", end_us=case.start_us)
+    if start and case.history.files == [case.logged.owner]:
+        case.details.single, case.details.owner = True, start.id or start.node

@@ -1,0 +1,73 @@
+"""List the sentences about the end of the files. `Ending` and `Support` explain most of their placeholders."""
+
+from __future__ import annotations
+
+from typing import Final
+
+from raftlab.language import tr
+
+SPLIT: Final = tr("{?is_split}At the end of these files, there seem to be separate clusters, each with its own leader.")
+DOUBTFUL: Final = tr(
+    "The last known leader is {doubtful_leader}. "
+    "raftlab can't tell whether {doubtful_leader} still has a majority at the end."
+)
+SENTENCES: Final = (
+    tr(
+        "{?too_many_down}{?shutdown}The files end with a shutdown. "
+        "Just before the shutdown, nobody can write: {down} <down:is|are> down."
+    ),
+    tr("{?too_many_down}At the end of these files, nobody can write: {down} <down:is|are> down."),
+    tr(
+        "{?cannot_commit}{?searching}{?shutdown}The files end with a shutdown. "
+        "Just before the shutdown, no leader has a majority, so nobody can write."
+    ),
+    tr(
+        "{?cannot_commit}{?searching}At the end of these files, nobody can write: "
+        "no leader has a majority of the {size} voters. "
+        "{down} <down:is|are> down, and connections to <unreached:voter|voters> {unreached} fail."
+    ),
+    tr(
+        "{?cannot_commit}{?searching}At the end of these files, nobody can write: no leader has a majority. "
+        "{down} <down:is|are> down."
+    ),
+    tr("{?cannot_commit}{?searching}At the end of these files, nobody can write: no leader has a majority."),
+    tr(
+        "{?shutdown}The files end with a shutdown. Just before the shutdown, "
+        "{searching} <searching:knows|know> no leader."
+    ),
+    tr("{?no_leader}{?!shutdown}At the end of these files, neither {one_lost} nor {other_lost} knows a leader."),
+    tr("{?no_leader}{?!shutdown}At the end of these files, none of the nodes {all_lost} knows a leader."),
+    tr("At the end of these files, {searching} <searching:knows|know> no leader."),
+    tr("At the end of these files, nobody can write: leader {unreplaced} is down, and no node has replaced it."),
+    tr("At the end of these files, a node of another cluster answers at {replaced}'s address."),
+    tr("{?shutdown}The files end with a shutdown. Just before the shutdown, {down} <down:is|are> down."),
+    tr("At the end of these files, {down} <down:is|are> down."),
+    SPLIT,
+    DOUBTFUL,
+    tr("{?no_leader}raftlab can't tell whether region {region} has a leader at the end."),
+    tr("{?no_leader}{?!shutdown}At the end of these files, {asking} <asking:knows|know> no leader."),
+    tr("{?no_leader}raftlab can't tell whether the cluster has a leader at the end."),
+    tr("{?shutdown}The files end with a shutdown."),
+)
+LAST_LEADER: Final = (
+    tr("{?enough}{?changes}Before the shutdown, the last known leader is {leader}."),
+    tr("{?enough}{?is_first}At the end of these files, the last known leader is {leader}."),
+    tr("{?enough}The last known leader is {leader}."),
+)
+LEADS: Final = tr("Near the end of these files ({time}), {leader} seems to lead a majority.")
+NO_PROOF: Final = (
+    tr("{leader} probably still has a majority: {half_cut} began to follow it, despite the connection errors."),
+    tr("raftlab found no proof that a majority still follows {leader}."),
+)
+ENDS_EARLY: Final = tr("raftlab can't tell whether {early} still <early:runs|run> after {time}.")
+OUTSIDE: Final = tr("{down} <down:is|are> down."), tr("{searching} <searching:knows|know> no leader.")
+"""These sentences follow `LEADS`. They name the nodes that don't belong to the majority."""
+UNREACHED: Final = tr(
+    "The last logged <unreached:attempt|attempts> to connect to <unreached:voter|voters> {unreached} failed."
+)
+COPY_COUNTS: Final = tr("{copy} is part of this majority, but it uses the ID of {owner}.")
+ALL_RESTORED: Final = tr("{?all_follow}{?all_restored}All {size} voters now form one cluster, with restored data.")
+SAME_TERM: Final = (
+    tr("{?restored}Term numbers restart after a restore, so term {term} appears more than once."),
+    tr("{first} and {second} both led term {term}, but in different clusters. Each cluster counts its own terms."),
+)

@@ -1,0 +1,100 @@
+"""Find out whether the cluster has split, for example after a start with `--force-new-cluster`."""
+
+from __future__ import annotations
+
+from typing import Final
+
+from msgspec import Struct
+
+from raftlab.diagnose.history import ClusterHistory
+from raftlab.diagnose.signs import Sign
+from raftlab.diagnose.windows import ELECTION_TIMEOUT
+
+NO_LONGER_LEADS: Final = ("down", "search", "follower", "removed", "removed-still-running")
+"""After each of these signs, a node is not the leader."""
+
+
+class SharedTerm(Struct, frozen=True):
+    """Two nodes have led the same term. `restored` says that the second one was restored from a snapshot before."""
+
+    first: str
+    second: str
+    term: int | None
+    restored: bool
+
+
+def shared_term(history: ClusterHistory) -> SharedTerm | None:
+    """Return two leaders of one term, if a restore or a second cluster explains them."""
+    firsts = {it.term: it for it in reversed(history.all("leads"))}
+    for second in history.all("leads"):
+        first = firsts[second.term]
+        if first.node == second.node:
+            continue
+        restored = any(it.restored for it in history.all("started", second.node, first.at_us, second.at_us))
+        voters = history.voters(second.node, second.at_us)
+        is_apart = voters and first.node not in voters
+        ignored = (it for it in history.all("other-cluster") if {it.node, it.peer} == {first.node, second.node})
+        forced = (history.first("forced-new-cluster", it.node, end_us=it.at_us) for it in (first, second))
+        if restored or (is_apart and any(ignored)) or any(forced):
+            return SharedTerm(first.node, second.node, second.term, restored)
+    return None
+
+
+def rival_of(history: ClusterHistory, node: str, forced_us: int) -> Sign | None:
+    """Return the old leader's last log line, if it still leads a while after `node` has forced a new cluster."""
+    won = history.last("new-leader", end_us=forced_us)
+    if not won or won.node == node or any(history.first(name, won.node, won.at_us + 1) for name in NO_LONGER_LEADS):
+        return None
+    return history.last("line", won.node, forced_us + ELECTION_TIMEOUT)
+
+
+def old_side_leader(history: ClusterHistory, node: str) -> Sign | None:
+    """Return the last election that a node won after `node` had removed it with `--force-new-cluster`."""
+    forced = history.last("forced-new-cluster", node)
+    if not forced:
+        return None
+    removed = set(history.voters(node, forced.at_us - 1)).difference(history.voters(node))
+    wins = (it for it in reversed(history.all("leads", "", forced.at_us)) if it.node in removed)
+    return next((it for it in wins if node in history.voters(it.node, it.at_us)), None)
+
+
+def has_left(history: ClusterHistory, node: str) -> bool:
+    """Return whether the node has forced a new cluster, and the old cluster has had a leader since then."""
+    forced = history.last("forced-new-cluster", node)
+    if not forced or history.first("wiped", node, forced.at_us):
+        return False
+    return bool(old_side_leader(history, node) or rival_of(history, node, forced.at_us))
+
+
+def has_rival(history: ClusterHistory, leader: str) -> bool:
+    """Return whether the files also show another cluster that still has a leader."""
+    forced = history.last("forced-new-cluster", leader)
+    if forced and rival_of(history, leader, forced.at_us):
+        return True
+    voters = history.voters(leader)
+    if not voters:
+        return False
+    leads = (history.last("leads", node) for node in history.files if node not in (leader, *voters))
+    return any(
+        it
+        and history.last("other-cluster", it.node, it.at_us)
+        and not any(history.first(name, it.node, it.at_us + 1) for name in NO_LONGER_LEADS)
+        for it in leads
+    )
+
+
+def stopped_by_removal(history: ClusterHistory) -> list[str]:
+    """Return the nodes that stopped because another node told them that they were removed, and that stay down."""
+    expelled = (it for node in history.files if (it := history.last("removed-still-running", node)))
+    return [it.node for it in expelled if not history.first("started", history.newest_name(it.node), it.at_us)]
+
+
+def down_when_forced_out(history: ClusterHistory) -> list[str]:
+    """Return the voters that were down when `--force-new-cluster` removed them, and that stay down."""
+    gone, found = history.gone(), set()
+    for forced in history.all("forced-new-cluster"):
+        for node in gone.intersection(history.voters(forced.node, forced.at_us - 1)):
+            down = history.period("down", node, forced.at_us)
+            if down and not down.is_back and history.newest_name(node) == node:
+                found.add(node)
+    return sorted(found)

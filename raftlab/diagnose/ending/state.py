@@ -1,0 +1,209 @@
+"""Find the last leader, and the nodes that are down or have no leader at the end of the files."""
+
+from __future__ import annotations
+
+from typing import Any, Final
+
+from msgspec import Struct
+from msgspec.structs import asdict
+
+from raftlab.diagnose.counts import OFTEN
+from raftlab.diagnose.ending.splits import NO_LONGER_LEADS, has_rival
+from raftlab.diagnose.ending.support import Support, support_of, unreached_voters
+from raftlab.diagnose.history import ClusterHistory, is_majority
+from raftlab.diagnose.signs import Sign
+from raftlab.diagnose.windows import ELECTION_TIME, SECOND, SLACK
+
+_AT_THE_END: Final = 3 * SECOND
+"""An error that nodes repeat all the time still goes on if they log it this shortly before the end of the files."""
+_ELECTION_IS_LATE: Final = 5 * SECOND
+"""With a usual election timeout, some follower starts an election well within this time after its leader stops."""
+
+
+class Ending(Struct, frozen=True, kw_only=True):
+    """The state of the cluster at the end of the files.
+
+    Attributes:
+        leader: This is the last known leader. It is "" if there is none, or if there are separate clusters.
+        no_leader: The files show no node that still leads.
+        doubtful_leader: This node seems to lead, but two processes can have logged its lines.
+        unreplaced: This leader is down, and no node starts an election.
+        is_split: There seem to be separate clusters, each with its own leader.
+        shutdown: The files end with a shutdown.
+        size: This is the number of voters.
+        down: These nodes are down.
+        replaced: This node is down, and another cluster answers at its address.
+        unreached: These voters have no log lines, and connections to them fail.
+        searching: These nodes run, but find no leader.
+        asking: These nodes ask for votes in the last second. Perhaps they have only just begun.
+        all_lost: If each node in the files runs and has lost its leader, this list has these nodes.
+        cannot_commit: Without `down` and `searching`, the voters are no majority.
+        too_many_down: Without `down`, the voters are no majority.
+        all_restored: All voters have started from a restored snapshot.
+        support: This says which nodes follow the leader.
+    """
+
+    leader: str
+    no_leader: bool
+    doubtful_leader: str
+    unreplaced: str
+    is_split: bool
+    shutdown: bool
+    size: int
+    down: list[str]
+    replaced: str
+    unreached: list[str]
+    searching: list[str]
+    asking: list[str]
+    all_lost: list[str]
+    cannot_commit: bool
+    too_many_down: bool
+    all_restored: bool
+    support: Support
+
+    @property
+    def enough(self) -> bool:
+        """Return the opposite of `cannot_commit`."""
+        return not self.cannot_commit
+
+    @property
+    def all_follow(self) -> bool:
+        """Return whether all voters follow the leader, and no other node has trouble."""
+        return self.support.has_all and not (self.down or self.searching)
+
+    def values(self) -> dict[str, Any]:
+        """Return the values for the sentences in `ending.sentences`."""
+        one, other = self.all_lost if len(self.all_lost) == 2 else ("", "")
+        more = {"enough": self.enough, "all_follow": self.all_follow, "one_lost": one, "other_lost": other}
+        return asdict(self) | asdict(self.support) | more
+
+
+def state_at_the_end(history: ClusterHistory) -> Ending:
+    """Return the state of the cluster at the end of the files."""
+    leader = history.last("new-leader")
+    voters = set(history.voters(leader.node if leader else ""))
+    nodes = sorted({history.newest_name(it) for it in history.files} - history.gone())
+    down = [it for it in nodes if history.final_stop(it)]
+    searches = _failed_searches(history, [it for it in nodes if it not in down])
+    if leader and not _still_leads(history, leader):
+        leader = None
+
+    doubtful_leader, wrong_ids = "", history.all("wrong-id")
+    if any(it.node in nodes for it in wrong_ids):  # Two processes can log lines with the same ID.
+        writers = {it.node for it in wrong_ids}
+        mixed_up = writers.union(it.peer for it in wrong_ids)
+        if any(it.node == it.logged.owner for it in wrong_ids):  # A stop in the owner's lines can be the copy's stop.
+            down = sorted(set(down).difference(mixed_up).union(_stopped_copy(history)))
+        if leader and (len(writers) > 1 or leader.node in mixed_up):
+            doubtful_leader, leader = leader.node, None
+
+    unreached, searching = unreached_voters(history, voters), [it.node for it in searches]
+    running = voters.difference(down)
+    too_few_answer = not (is_majority(running - {*unreached}, voters) or is_majority(running - {*searching}, voters))
+    # One or two failed elections are normal, unless the candidate can reach too few voters.
+    if leader or not (unreached and too_few_answer):
+        searching = [it.node for it in searches if it.tries >= OFTEN]
+
+    up = voters.difference(down, searching)
+    name = leader.node if leader and (leader.node in history.files or not searching) else ""
+    is_split = len(history.lone_leaders()) > 1 or (leader is not None and has_rival(history, leader.node))
+    all_lost = history.is_etcd and len(nodes) > 1 and all(_has_lost_its_leader(history, it) for it in nodes)
+    restored = {it.node for it in history.all("started") if it.restored}
+    return Ending(
+        leader="" if is_split else name,
+        no_leader=not name,
+        doubtful_leader=doubtful_leader,
+        unreplaced=unreplaced_leader(history),
+        is_split=is_split,
+        shutdown=bool(history.shutdown),
+        size=len(voters),
+        down=down,
+        replaced=down[0] if len(down) == 1 and not history.shutdown and _is_replaced(history, down[0]) else "",
+        unreached=unreached,
+        searching=searching,
+        asking=[it.node for it in searches if history.end_us - it.end_us < SLACK],
+        all_lost=nodes if all_lost and not (down or is_split) else [],
+        cannot_commit=bool(voters) and not is_majority(up, voters),
+        too_many_down=bool(voters) and not is_majority(running, voters),
+        all_restored=bool(voters) and voters <= restored,
+        support=support_of(history, leader, voters, up) if leader and not is_split else Support(),
+    )
+
+
+def _still_leads(history: ClusterHistory, leader: Sign) -> bool:
+    checks = (_has_lost_its_role, _is_from_before_a_restore, _has_left_its_term)
+    return not any(check(history, leader) for check in checks)
+
+
+def _has_lost_its_role(history: ClusterHistory, leader: Sign) -> bool:
+    """Return whether the leader later stops or steps down. With whole seconds, a later line can have the same time."""
+    if any(history.first(it, leader.node, leader.at_us + 1) for it in NO_LONGER_LEADS):
+        return True
+    reasons = (history.last(it, leader.node) for it in ("lost-majority", "higher-term"))
+    return any(it and it.position > leader.position for it in reasons)
+
+
+def _is_from_before_a_restore(history: ClusterHistory, leader: Sign) -> bool:
+    """Return whether a restored node later follows another leader. This leader's term doesn't have to be higher."""
+    starts = (it for it in history.all("started", "", leader.at_us) if it.restored)
+    return any(it.peer != leader.node for start in starts for it in history.all("follows", start.node, start.at_us))
+
+
+def _has_left_its_term(history: ClusterHistory, leader: Sign) -> bool:
+    """Return whether the leader later sends a message with a higher term, as when it asks for votes again."""
+    terms = ((it.term or 0) for it in history.about("higher-term", leader.node, leader.at_us))
+    return leader.term is not None and any(term > leader.term for term in terms)
+
+
+def _has_lost_its_leader(history: ClusterHistory, node: str) -> bool:
+    """Return whether the node's last news about a leader is that it has lost this leader."""
+    news = (history.last(it, node) for it in ("follows", "leads", "lost-leader", "leaderless", "election"))
+    last = max(filter(None, news), key=lambda it: it.position, default=None)
+    return last is not None and (_has_lost_its_role(history, last) if last.name == "leads" else last.name != "follows")
+
+
+def _failed_searches(history: ClusterHistory, nodes: list[str]) -> list[Sign]:
+    """Return the periods at the end of the files in which one of these nodes starts elections, but finds no leader."""
+    searches = (it for node in nodes if (it := history.period("search", node, history.end_us, ELECTION_TIME)))
+    failed = (it for it in searches if it.tries and not it.is_back)
+    return [it for it in failed if not history.first("follows", it.node, it.end_us + 1)]
+
+
+def _is_replaced(history: ClusterHistory, node: str) -> bool:
+    """Return whether, at the end of the files, another cluster answers at the address of a stopped node."""
+    stop = history.last("down", node)
+    answers = history.all("other-cluster", "", history.end_us - _AT_THE_END)
+    return any(stop and it.peer == node and it.at_us > stop.at_us + SLACK for it in answers)
+
+
+def _stopped_copy(history: ClusterHistory) -> list[str]:
+    """Return the node whose process used the ID of another node, if this process has stopped with a fatal error."""
+    wrong = history.last("wrong-id")
+    if not wrong or wrong.peer in (wrong.logged.owner, *history.gone()):
+        return []
+    if any(it.peer != wrong.peer for it in history.all("wrong-id")):
+        return []
+    panic = history.last("entries-missing", wrong.node, wrong.at_us - SLACK)
+    if not (panic and history.is_one_process(wrong, panic)) or history.first("started", "", panic.at_us):
+        return []
+    return [] if history.about("connected", wrong.peer, panic.at_us) else [wrong.peer]
+
+
+def unreplaced_leader(history: ClusterHistory) -> str:
+    """Return the last leader if it stays down, and all other voters go on without an election."""
+    leader = history.last("new-leader")
+    down = leader and history.final_stop(leader.node)
+    if not (history.is_etcd and down) or history.shutdown:
+        return ""
+    others = [it for it in history.voters() if it != down.node]
+    do_log = others and all(history.first("line", it, down.at_us + _ELECTION_IS_LATE) for it in others)
+    return down.node if do_log and not history.first("election", "", down.at_us) else ""
+
+
+def leader_changes_in_shutdown(history: ClusterHistory) -> bool:
+    """Return whether another node becomes the leader during the shutdown at the end of the files."""
+    leader = history.last("new-leader")
+    if not (history.shutdown and leader):
+        return False
+    later = (it for it in history.signs if it.position > history.shutdown.position)
+    return any(it.name in ("leads", "follows") and it.peer != leader.node for it in later)

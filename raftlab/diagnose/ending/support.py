@@ -1,0 +1,131 @@
+"""Find the voters that still follow the last leader at the end of the files."""
+
+from __future__ import annotations
+
+from typing import Final
+
+from msgspec import Struct
+
+from raftlab.diagnose.history import ClusterHistory, is_majority
+from raftlab.diagnose.signs import Sign
+from raftlab.diagnose.windows import LAST_MOMENT, MOMENT, REPORT_DELAY
+
+_CONNECTION_NEWS: Final = ("connected", "connection-broke", "unreachable")
+_TWO_REPORTS: Final = 2 * REPORT_DELAY
+"""etcd reports a connection that keeps failing about twice in this time."""
+
+
+class Support(Struct, frozen=True, kw_only=True):
+    """Says which voters still follow the last leader.
+
+    Attributes:
+        has_majority: The files show that a majority follows the leader.
+        has_all: The files show that all voters follow the leader.
+        majority: These nodes follow the leader, and the leader comes first. The list is empty if no majority lasts
+            until the last half second.
+        just_cut: The leader loses these followers in the last half second, and so it loses its majority.
+        early: These nodes are the last known majority. But their files end before the trouble of another voter.
+        half_cut: These nodes follow despite connection errors. With them, the leader has a majority.
+        copy: This follower uses the ID of the voter `owner`.
+    """
+
+    has_majority: bool = False
+    has_all: bool = False
+    majority: list[str] = []
+    just_cut: list[str] = []
+    early: list[str] = []
+    half_cut: list[str] = []
+    copy: str = ""
+    owner: str = ""
+
+
+def support_of(history: ClusterHistory, leader: Sign, voters: set[str], up: set[str]) -> Support:
+    """Return which voters follow the leader. The voters in `up` run, and don't look for a leader."""
+    at_the_end = up & _supporters(history, leader, history.end_us)
+    just_before = up & _supporters(history, leader, history.end_us - LAST_MOMENT)
+    # At time 0, no connection is broken yet.
+    disconnected = (up & _supporters(history, leader, 0)) - at_the_end
+    half_cut = sorted(it for it in disconnected if _follows_despite_errors(history, it))
+    are_files_old = any(_misses_trouble(history, at_the_end | just_before, it) for it in voters - up)
+    if are_files_old and len(at_the_end) > 1 and is_majority(at_the_end, voters):
+        return Support(early=sorted(at_the_end))
+
+    owners = {it: owner for it in history.files if (owner := history.id_owner(it))}
+    copy = next((it for it in sorted(at_the_end) if owners.get(it) in voters - at_the_end), "")
+    ids = {owners.get(it, it) for it in at_the_end}  # The leader counts IDs, not processes.
+    has_majority, had_majority = (
+        len(it) > 1 and is_majority(it, voters) and not history.shutdown for it in (ids, just_before)
+    )
+    return Support(
+        has_majority=has_majority,
+        has_all=len(ids) > 1 and ids == voters,
+        majority=sorted(ids, key=lambda it: (it != leader.node, it)) if has_majority or had_majority else [],
+        just_cut=sorted(just_before - ids) if had_majority and not (has_majority or owners) else [],
+        half_cut=half_cut if is_majority(ids.union(half_cut), voters) else [],
+        copy=copy,
+        owner=owners.get(copy, ""),
+    )
+
+
+def _supporters(history: ClusterHistory, leader: Sign, end_us: int) -> set[str]:
+    """Return the leader and the nodes that follow it in its term, unless they later started or looked for a leader.
+
+    Leave out a node whose connection to the leader is broken at `end_us`.
+    """
+    found = set()
+    for node in history.files:
+        sign = history.last("leads" if node == leader.node else "follows", node)
+        if sign and sign.peer == leader.node and sign.term == leader.term:
+            later = (
+                history.last(it, node) for it in ("started", "restarted", "election", "lost-leader", "lost-majority")
+            )
+            if all(not it or it.position < sign.position for it in later) and not _is_cut(history, sign, end_us):
+                found.add(node)
+    return found if leader.node in found else set()
+
+
+def _is_cut(history: ClusterHistory, follows: Sign, end_us: int) -> bool:
+    """Return whether the last news about the connection between this follower and its leader is a failure."""
+    signs = (it for name in _CONNECTION_NEWS for it in history.all(name, "", follows.at_us, end_us))
+    own = (it for it in signs if {it.node, it.peer} == {follows.node, follows.peer})
+    last = max(own, key=lambda it: it.position, default=None)
+    return last is not None and last.name != "connected"
+
+
+def _follows_despite_errors(history: ClusterHistory, node: str) -> bool:
+    """Return whether the leader can't connect to the node, both before and after the node begins to follow it.
+
+    This happens if only the node can open connections. Messages then still flow in both directions.
+    """
+    if not (follows := history.last("follows", node)):
+        return False
+    news = (it for name in _CONNECTION_NEWS for it in history.all(name, "", follows.at_us - _TWO_REPORTS))
+    own = [it for it in news if {it.node, it.peer} == {node, follows.peer}]
+    has_moved = len({it.logged.value for it in history.settings("listen-peer-urls", follows.peer, follows.at_us)}) > 1
+    if has_moved or history.about("address-updated", follows.peer, end_us=follows.at_us):
+        # The opposite case: the leader has a wrong address, so only the leader can open connections.
+        later = (it for it in own if it.at_us >= follows.at_us and it.name != "connected")
+        if {(it.name, it.node) for it in later} == {("unreachable", node)}:
+            return True
+    only_errors = all(it.name == "unreachable" and it.peer == node for it in own if it.at_us >= follows.at_us)
+    return history.is_etcd and only_errors and any(it.name == "unreachable" and it.at_us < follows.at_us for it in own)
+
+
+def _misses_trouble(history: ClusterHistory, nodes: set[str], failed: str) -> bool:
+    """Return whether the files of all `nodes` end before the voter `failed` stops or begins to look for a leader.
+
+    A healthy node can log nothing for hours. But if another voter fails, some node of a working majority notices it.
+    """
+    worked_us = max((it.at_us for name in ("follows", "leads") for it in history.all(name, failed)), default=0)
+    signs = [it for name in ("down", "search") for it in history.all(name, failed)]
+    start_us = min((it.at_us for it in signs if it.at_us >= worked_us), default=worked_us)
+    # The other nodes can notice a broken connection before the failed node does.
+    lines = (it for node in nodes for it in history.all("line", node, start_us - REPORT_DELAY))
+    return not any(it.at_us >= start_us - MOMENT or (it.peer == failed and it.logged.error) for it in lines)
+
+
+def unreached_voters(history: ClusterHistory, voters: set[str]) -> list[str]:
+    """Return the voters without log lines, if the last news about a connection to them is a failed attempt."""
+    news = sorted((it for name in _CONNECTION_NEWS for it in history.all(name)), key=lambda it: it.position)
+    last = {it.peer: it.name for it in news}
+    return sorted(it for it in voters.difference(history.files) if last.get(it) == "unreachable")

@@ -1,0 +1,112 @@
+"""Write the remark that says when the cluster had no leader. Such a time is called a gap."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from typing import Final
+
+from raftlab.diagnose.case import is_handover
+from raftlab.diagnose.evidence import Evidence
+from raftlab.diagnose.filling import fill
+from raftlab.diagnose.finding import Finding
+from raftlab.diagnose.history import ClusterHistory, is_majority
+from raftlab.diagnose.periods import Period, has_known_start, periods
+from raftlab.diagnose.playbook import kinds_with
+from raftlab.diagnose.windows import SECOND, SLACK
+from raftlab.language import sentences, tr
+
+_ABOUT_NO_LEADER: Final = ("new-voter-missing", "no-majority")
+"""The effect of these kinds says since when there is no leader."""
+_LONG_GAP: Final = SECOND
+"""A single time without a leader is worth a remark only from this length on."""
+_STOP_AND_GAP: Final = SECOND // 2
+"""A leader's stop has caused a gap if both begin at most this far apart."""
+
+
+def time_without_leader(known: Evidence, findings: Sequence[Finding]) -> str:
+    """Return when and for how long there was no leader. Only the files of a majority can show this."""
+    main = findings[0]
+    if not is_majority(known.history.files, known.voters) or main.kind == "many-groups":
+        return ""
+    # The forced node's cluster can have a leader while the old cluster is down. So the gaps hide the real outage.
+    if any(it.kind == "forced-new-cluster" for it in findings):
+        return ""
+    times = periods(known.history, findings, known.timeline.end_us)
+    if not (gaps := _gaps_to_report(known.history, main, times)):
+        return ""
+    length = known.span(sum(it.to_us - it.from_us for it in gaps))
+    if (len(gaps) == 1 and _is_in_a_finding(known, findings, gaps[0])) or length in map(known.span, main.leaderless_us):
+        return ""
+    time, last, end = map(known.time, (gaps[0].from_us, gaps[-1].from_us, gaps[-1].to_us))
+    text = _for_several_gaps(gaps) if len(gaps) > 1 else _for_one_gap(known.history, main, times, gaps[0])
+    values = {"count": len(gaps), "length": length, "time": time, "last": last, "end": end}
+    return sentences(fill(text, values), _other_stop(known, main, gaps))
+
+
+def _gaps_to_report(history: ClusterHistory, main: Finding, times: list[Period]) -> list[Period]:
+    """Return the long times without a leader. In a series, short ones count too, unless they are transfers."""
+    gaps = [it for it in times if it.kind == "gap" and it.to_us - it.from_us >= _LONG_GAP]
+    is_series = len(gaps) > 1 or main.kind in kinds_with("series")
+    if is_series and not any(it.is_stall for it in gaps):
+        planned_us = {it.at_us for it in history.all("new-leader") if is_handover(history, it)}
+        gaps = [it for it in times if it.kind == "gap" and (it in gaps or it.to_us not in planned_us)]
+    # A gap lies between two leaders. An older leader can still run, such as the leader of a separate cluster.
+    leads = [it for it in times if it.kind == "leads"]
+    return [
+        gap
+        for gap in gaps
+        if gap.is_stall or not any(it.from_us < gap.to_us and gap.from_us < it.to_us for it in leads)
+    ]
+
+
+def _is_in_a_finding(known: Evidence, findings: Sequence[Finding], gap: Period) -> bool:
+    """Return whether a finding already tells the reader about this time without a leader."""
+    main = findings[0]
+    # The ending says that nobody can write, and the effect says since when.
+    if known.ending.cannot_commit and main.kind in _ABOUT_NO_LEADER and known.time(gap.from_us) in main.named_times:
+        return True
+    if gap.to_us >= known.history.end_us:
+        return False  # This gap lasts until the files end, and our sentence must say so.
+    # A lost majority has its own finding, which says how long nobody could write.
+    losses = (it for it in findings if it.kind == "majority-lost" and it.leaderless_us)
+    return any(it.from_us <= gap.from_us and gap.to_us <= it.to_us + SLACK for it in losses)
+
+
+def _for_one_gap(history: ClusterHistory, main: Finding, times: list[Period], gap: Period) -> str:
+    """Return the sentence for a single time without a leader, still without its values."""
+    last_leader = [it for it in times if it.kind == "leads"][-1:]
+    is_over = any((it.to_us if gap.is_stall else it.from_us) >= gap.to_us for it in last_leader)
+    if gap.to_us >= history.end_us and not is_over:
+        return tr("From {time} on, the files show no leader for about {length}.")
+    if gap.is_stall:
+        return tr("Nobody could write for about {length}, from {time} to {end}.")
+    if not has_known_start(history, times, gap):
+        return tr("The files show no leader for at least {length}, from {time} or earlier to {end}.")
+    if gap.to_us + SLACK < main.from_us:
+        return tr("Earlier, the cluster seems to have had no leader for about {length}, until {end}.")
+    return tr("The cluster seems to have had no leader for about {length}, until {end}.")
+
+
+def _for_several_gaps(gaps: list[Period]) -> str:
+    """Return the sentences for several times without a leader, still without their values."""
+    if all(it.is_stall for it in gaps):
+        return tr(
+            "Nobody could write in {count} periods. Together they last at least {length}. "
+            "The first period begins at {time}, and the last at {last}."
+        )
+    return tr(
+        "The cluster had no leader at least {count} times, for at least {length} in total. "
+        "The first gap begins at {time}, and the last one at {last}."
+    )
+
+
+def _other_stop(known: Evidence, main: Finding, gaps: list[Period]) -> str:
+    """If the only gap begins when the leader stops, and the main finding is about other nodes, name the leader."""
+    at_us = gaps[0].from_us
+    leader = known.history.last("new-leader", end_us=at_us)
+    if len(gaps) > 1 or not leader or not main.nodes or leader.node in main.nodes:
+        return ""
+    stop = known.history.last("down", leader.node, at_us - _STOP_AND_GAP, at_us + _STOP_AND_GAP)
+    if not stop or stop.unseen:
+        return ""
+    return fill(tr("This period begins when leader {node} stops."), {"node": leader.node})

@@ -1,0 +1,43 @@
+"""Work out four signs that no single log line shows.
+
+- "new-leader" means that a node becomes the leader. `peer` is the previous leader, if the files name it.
+- "down" is a period in which a process doesn't run.
+- "search" is a period in which a node knows no leader and asks for votes.
+- "wiped" means that a node which ran before starts without data.
+"""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from operator import attrgetter
+
+from raftlab.diagnose.history import ClusterHistory
+from raftlab.diagnose.inference.elections import new_leaders, searches
+from raftlab.diagnose.inference.node_names import with_lasting_names
+from raftlab.diagnose.inference.planned_ends import final_shutdown, without_effects_of_removals
+from raftlab.diagnose.inference.stops import downs, peer_is_down
+from raftlab.diagnose.inference.wipes import wipes, wipes_with_new_id
+from raftlab.diagnose.signs import Sign
+from raftlab.trace import Timeline
+
+
+def infer_history(timeline: Timeline, signs: list[Sign], *, simulated: bool) -> ClusterHistory:
+    """Return a history with these signs and the inferred ones. This can change the nodes' names in `signs`."""
+    signs = with_lasting_names(timeline, _in_order(without_effects_of_removals(signs) + wipes(signs)))
+    signs = _in_order(signs + wipes_with_new_id(signs))
+    history = ClusterHistory(timeline, signs, final_shutdown(signs), simulated=simulated)
+    own = defaultdict(list)
+    for sign in history.before_the_shutdown():
+        own[sign.node].append(sign)
+    history.add(new_leaders(history))
+    # A simulated node can crash before it has done anything else.
+    early = sorted({it.node for it in history.all("ended")}.difference(history.files)) if simulated else []
+    history.add([it for node in (*history.files, *early) for it in downs(history, node, own[node])])
+    history.add([it for node in history.files for it in searches(own[node])])
+    for name in ("unreachable", "connection-broke"):
+        history.hide(name, lambda it: peer_is_down(history, it))
+    return history
+
+
+def _in_order(signs: list[Sign]) -> list[Sign]:
+    return sorted(signs, key=attrgetter("position"))

@@ -1,0 +1,80 @@
+"""Work out which node becomes the leader, and when a node looks for a leader."""
+
+from __future__ import annotations
+
+from msgspec.structs import replace
+
+from raftlab.diagnose.history import UNNAMED, ClusterHistory
+from raftlab.diagnose.signs import Sign
+
+
+def new_leaders(history: ClusterHistory) -> list[Sign]:
+    """Return a "new-leader" event for each win. If the winner's own line is missing, use a follower's line."""
+    found: list[Sign] = []
+    elected = {(it.node, it.term) for it in history.all("leads")}
+    for sign in history.before_the_shutdown():
+        if sign.name not in ("leads", "follows") or not sign.peer:
+            continue
+        before = found[-1] if found else None
+        if sign.name == "follows" and (
+            (sign.peer, sign.term) in elected or (before and _is_known(history, sign, before))
+        ):
+            continue
+        old = before.node if before else _leader_before(history, sign)
+        found.append(
+            replace(sign, name="new-leader", node=sign.peer, peer="" if _has_left_out(history, old, sign) else old)
+        )
+    return found
+
+
+def _is_known(history: ClusterHistory, follows: Sign, last_win: Sign) -> bool:
+    """Return whether a follower's line is about the last win or an older one, and so shows no new leader."""
+    is_old = last_win.node == follows.peer if follows.term is None else follows.term <= (last_win.term or 0)
+    if not is_old:
+        return False
+    # If the follower has lost its data and has voted again, an old term can get a second leader.
+    wiped = history.last("wiped", follows.node, last_win.at_us + 1, follows.at_us)
+    vote = history.last("voted", follows.node, wiped.at_us, follows.at_us) if wiped else None
+    return not (vote and (vote.peer, vote.term) == (follows.peer, follows.term))
+
+
+def _has_left_out(history: ClusterHistory, old: str, new: Sign) -> bool:
+    """Return whether `old` forced a cluster without the new leader. A leader of another cluster replaces nobody."""
+    forced = history.first("forced-new-cluster", old, end_us=new.at_us)
+    return bool(old and forced) and new.peer not in (old, *history.voters(old, new.at_us))
+
+
+def _leader_before(history: ClusterHistory, first: Sign) -> str:
+    """Return the node that was the leader when the files begin, or "" if this node is unknown."""
+    if lost := history.first("lost-leader", end_us=first.at_us):
+        return lost.peer
+    for name in ("lost-majority", "heartbeat-late"):  # Only a leader logs these events.
+        sign = history.first(name)
+        if sign and not sign.node.startswith(UNNAMED) and not history.first("leads", sign.node, end_us=sign.at_us):
+            return sign.node if sign.node != first.peer or sign.at_us < first.at_us else ""
+    return ""
+
+
+def searches(own: list[Sign]) -> list[Sign]:
+    """Return the periods in which a node looked for a leader. `own` has the signs of this node."""
+    found: list[Sign] = []
+    search = None
+    for sign in own:
+        if sign.name in ("election", "lost-majority"):
+            if not search:
+                search = Sign("search", sign.position, sign.node, sign.at_us, sign.start_us, sign.end_us)
+                found.append(search)
+            before = search.marks.get("last_try")
+            search.end_us = sign.at_us
+            search.marks.setdefault("first_try" if sign.name == "election" else "gave_up", sign)
+            if sign.name == "election":
+                # A PreVote round and the real election after it count as one try.
+                won_pre_vote = before and sign.real and not before.real
+                search.tries += 0 if won_pre_vote else 1
+                search.marks["last_try"] = sign
+        elif search and sign.name in ("leads", "follows"):
+            search.end_us, search.marks["back"] = sign.at_us, sign
+            search = None
+        elif sign.name in ("ended", "signal", "removed"):
+            search = None
+    return found

@@ -1,0 +1,55 @@
+"""Recognize the stops that are no trouble: the stop of a removed node, and a shutdown of all nodes at the end."""
+
+from __future__ import annotations
+
+from itertools import pairwise
+from operator import attrgetter
+from typing import Final
+
+from raftlab.diagnose.signs import Sign
+from raftlab.diagnose.windows import EVER, SECOND
+
+_REMOVAL_SPREADS: Final = 2 * SECOND
+"""The other nodes can close their connections this long before the first line that shows the removal."""
+_SHUTDOWN_GAP: Final = 2 * SECOND
+"""If a stopped node has been silent for this long when the next node gets its signal, these are separate stops."""
+
+
+def without_effects_of_removals(signs: list[Sign]) -> list[Sign]:
+    """Leave out the events that are normal after a removal: the node stops, and the others can't reach it."""
+    removed_us = {it.node: it.at_us for it in reversed(signs) if it.name == "removed"}
+    gone_us = {node: at_us - _REMOVAL_SPREADS for node, at_us in removed_us.items()}
+    starts = [it for it in signs if it.name == "started"]
+    for start in starts:  # If a node learns of its removal after a start, this can't explain an end before the start.
+        if start.node in gone_us and gone_us[start.node] <= start.at_us < removed_us[start.node]:
+            gone_us[start.node] = start.at_us + 1
+
+    def is_expected(sign: Sign) -> bool:
+        node_is_gone, peer_is_gone = (sign.at_us >= gone_us.get(it, EVER) for it in (sign.node, sign.peer))
+        # If the other node restarted before the removal, as with `--force-new-cluster`,
+        # this line shows a stop of that node, not an effect of the removal.
+        restarts = (it for it in starts if it.node == sign.peer and sign.at_us < it.at_us <= removed_us[sign.node])
+        if sign.name == "connection-broke" and sign.node in gone_us and any(restarts):
+            return peer_is_gone
+        if sign.name == "wrong-id":  # A node that applies old entries can try the old ID of a replaced node.
+            return sign.node.startswith(f"{sign.peer}+") and peer_is_gone
+        if sign.name in ("connection-broke", "unreachable"):
+            return node_is_gone or peer_is_gone
+        return sign.name in ("ended", "fatal", "error") and node_is_gone
+
+    return [it for it in signs if not (removed_us and is_expected(it))]
+
+
+def final_shutdown(signs: list[Sign]) -> Sign | None:
+    """Return the first signal of a shutdown that stops all running nodes at the end, or None if there is none."""
+    # A start can fail before Raft runs. Then only the logged flags or the error show that the node started again.
+    last = {it.node: it for it in signs if it.name in ("signal", "flags", "started", "restarted") or it.logged.fatal}
+    signals = sorted((it for it in last.values() if it.name == "signal"), key=attrgetter("position"), reverse=True)
+    last_us = {it.node: it.at_us for it in signs if it.node and it.name not in ("poll", "setting", "place")}
+    together = signals[:1]
+    for later, earlier in pairwise(signals):
+        if later.at_us > last_us[earlier.node] + _SHUTDOWN_GAP:
+            break
+        together.append(earlier)
+    others = last_us.keys() - {it.node for it in together}
+    return together[-1] if together and all(last_us[node] < together[-1].at_us for node in others) else None

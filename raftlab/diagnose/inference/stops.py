@@ -1,0 +1,178 @@
+"""Work out when a node's process doesn't run.
+
+A killed process logs nothing. So we often need the lines of other nodes, or the node's next start.
+"""
+
+from __future__ import annotations
+
+from typing import Final
+
+from msgspec.structs import replace
+
+from raftlab.diagnose.history import ClusterHistory
+from raftlab.diagnose.signs import HowEnded, Sign
+from raftlab.diagnose.windows import EVER, LAST_MOMENT, LOCK_WARNING, MOMENT, REPORT_DELAY, SECOND, SLACK
+
+_RAFT_WORK: Final = ("election", "voted", "refused-lease", "follows", "leads")
+_SIGNS_OF_A_RUNNING_NODE: Final = ("election", "follows", "leads", "connected", "unreachable", "restarted")
+_LONGEST_SHUTDOWN: Final = 10 * SECOND
+"""If a file begins less than this before its process ends, the line about a signal can be missing."""
+
+
+def downs(history: ClusterHistory, node: str, own: list[Sign]) -> list[Sign]:
+    """Return the periods in which a node didn't run. `own` has the signs of this node."""
+    found: list[Sign] = []
+    down, started_us = None, -EVER
+    for sign in own:
+        if not down and (down := _end_at(history, sign, started_us)):
+            found.append(down)
+        if down and sign.name in ("started", "restarted"):
+            down.end_us, down.marks["back"] = sign.at_us, sign
+            down, started_us = None, sign.at_us
+    if node not in history.last_us:
+        return found
+    contact = _contact_after_the_file(history, node)
+    if down and (work := _work_after(history, down)):
+        down.end_us, down.marks["back"], down.marks["work"] = work.at_us, work, work
+    elif down and contact and contact.at_us > down.at_us:
+        down.end_us, down.marks["back"] = contact.at_us, replace(contact, node=node)
+    elif not (down or contact) and (last := _end_after_the_file(history, node, started_us)):
+        found.append(last)
+    return found
+
+
+def peer_is_down(history: ClusterHistory, sign: Sign) -> bool:
+    """Return whether a connection fails because its other end doesn't run, and not because of the network."""
+    later = history.first("down", sign.peer, sign.at_us)
+    if later and later.unseen and not history.first("line", sign.peer, sign.at_us, later.at_us - MOMENT):
+        return True
+    return history.period("down", sign.peer, sign.at_us + MOMENT, REPORT_DELAY) is not None
+
+
+def _down(history: ClusterHistory, node: str, sign: Sign, how: HowEnded, *, unseen: bool = False) -> Sign:
+    """Return a "down" period from `sign` to the end of the files."""
+    observer = sign.node if sign.node != node else ""
+    return Sign(
+        "down",
+        sign.position,
+        node,
+        sign.at_us,
+        sign.start_us,
+        history.end_us,
+        how=how,
+        unseen=unseen,
+        observer=observer,
+    )
+
+
+def _end_at(history: ClusterHistory, sign: Sign, started_us: int) -> Sign | None:
+    """Return a new "down" period if this event shows that the node's process has ended. Otherwise return None.
+
+    The process has started at `started_us`.
+    """
+    node, is_fatal = sign.node, sign.logged.fatal
+    if sign.name == "signal":
+        return _down(history, node, sign, "signal")
+    if sign.name == "ended" and (history.is_recording or sign.position in history.commanded):
+        return _down(history, node, sign, "sudden")
+    first = history.first("line", node) or sign
+    # If the node's file begins with a start, the other nodes can have seen the end of an earlier process.
+    if not (is_fatal or sign.name == "ended" or (sign is first and sign.name == "started")):
+        return None
+    has_just_started = sign.at_us < started_us + SLACK and not _goes_on(history, sign)
+    following = history.all("line", node, sign.at_us, sign.at_us + MOMENT)
+    if has_just_started and not is_fatal and any(it.logged.fatal for it in following):
+        return None  # etcd first logs that it closes, and then why its start failed.
+    if seen := _broken_connection(history, node, started_us, sign.at_us):
+        return _down(history, node, seen, "sudden")
+    if _is_from_a_second_process(history, sign, has_just_started=has_just_started):
+        return None
+    if is_fatal or history.simulated:
+        return _down(history, node, sign, "fatal" if is_fatal else "sudden")
+    if sign.name != "ended":
+        return None
+    would_show_signal = first.at_us < sign.at_us - _LONGEST_SHUTDOWN or history.first(
+        "started", node, end_us=sign.at_us - 1
+    )
+    proof = _first_refusal(history, node, started_us, sign.at_us) or sign
+    return _down(history, node, proof, "sudden" if would_show_signal else "unknown", unseen=True)
+
+
+def _is_from_a_second_process(history: ClusterHistory, end: Sign, *, has_just_started: bool) -> bool:
+    """Return whether the node only seems to end, because a second process writes to its file and can't start."""
+    blocked = history.first("already-running", end.node, end.at_us, end.at_us + LOCK_WARNING)
+    if not blocked:
+        return False
+    fails_at_once = blocked.at_us <= end.at_us + SLACK
+    waits_for_the_lock = not (blocked.logged.fatal or end.logged.fatal)
+    return waits_for_the_lock or (fails_at_once and not (has_just_started or _never_ran(history, end)))
+
+
+def _never_ran(history: ClusterHistory, error: Sign) -> bool:
+    """Return whether the node's lines begin with this error, and the other nodes try in vain to reach the node."""
+    if history.first("line", error.node, end_us=error.at_us - SLACK) or _goes_on(history, error):
+        return False
+    return not history.about("connected", error.node) and bool(history.about("unreachable", error.node, error.at_us))
+
+
+def _goes_on(history: ClusterHistory, sign: Sign) -> bool:
+    """Return whether the node still takes part in Raft after this event, without a new start."""
+    line = history.first("line", sign.node, sign.at_us + MOMENT)
+    if not line or line.name not in _SIGNS_OF_A_RUNNING_NODE:
+        return False
+    return not history.first("started", sign.node, sign.at_us, line.at_us + MOMENT)
+
+
+def _contact_after_the_file(history: ClusterHistory, node: str) -> Sign | None:
+    """Return a connection which shows that the node still runs after its log file ends, or None."""
+    signs = history.about("connected", node, history.last_us[node] + MOMENT)
+    # A process with the ID of another node can answer at this node's address.
+    return next(
+        (it for it in signs if not history.first("second-process", "", it.at_us - SLACK, it.at_us + SLACK)), None
+    )
+
+
+def _work_after(history: ClusterHistory, down: Sign) -> Sign | None:
+    """Return an event in which the node takes part in Raft after its end, although the files show no start."""
+    if history.first("wrong-id"):  # Two processes can log lines with the same ID.
+        return None
+    file = history.file_of(history.last("line", down.node, end_us=down.at_us))
+    lines = (it for it in history.all("line", down.node, down.at_us + SLACK) if it.name in _RAFT_WORK)
+    # After a signal, the same process can still work for a while.
+    return next((it for it in lines if down.how == "fatal" or history.file_of(it) != file), None)
+
+
+def _end_after_the_file(history: ClusterHistory, node: str, started_us: int) -> Sign | None:
+    """Return a "down" period if other nodes show that the node ends after its last log line. Otherwise return None."""
+    last_us, seen = history.last_us[node], _broken_connection(history, node, started_us, EVER)
+    if seen and last_us - MOMENT <= seen.at_us < history.end_us - LAST_MOMENT:
+        return _down(history, node, seen, "sudden")
+    # If all nodes lose power together, no node logs a broken connection. But a node that restarts finds a closed port.
+    for start in history.all("restarted", start_us=last_us + SLACK):
+        for sign in history.all("unreachable", start.node, start.at_us, start.at_us + REPORT_DELAY):
+            if _finds_closed_port(history, sign, node):
+                return _down(history, node, sign, "unknown", unseen=True)
+    return None
+
+
+def _broken_connection(history: ClusterHistory, node: str, started_us: int, next_start_us: int) -> Sign | None:
+    """Return the event in which another node loses its connection to `node`, after the last log line of `node`."""
+    last = history.last("line", node, end_us=next_start_us - MOMENT)
+    since_us = max(started_us, last.at_us - MOMENT if last else -EVER)
+    return history.first_about("connection-broke", node, since_us, next_start_us - 1)
+
+
+def _first_refusal(history: ClusterHistory, node: str, started_us: int, next_start_us: int) -> Sign | None:
+    """Return the event in which another node finds this node's port closed, after the last log line of `node`."""
+    until_us = next_start_us - MOMENT
+    if not (last := history.last("line", node, end_us=until_us)):
+        return None
+    connections_us = (it.at_us for it in history.about("connected", node, last.at_us, until_us))
+    signs = history.all("unreachable", "", max(started_us, last.at_us, *connections_us) + REPORT_DELAY, until_us)
+    return next((it for it in signs if _finds_closed_port(history, it, node)), None)
+
+
+def _finds_closed_port(history: ClusterHistory, sign: Sign, node: str) -> bool:
+    """Return whether the node refuses a connection. An address from `member update` can be wrong, so skip it."""
+    error, updates = sign.logged.error, history.all("address-updated", end_us=sign.at_us)
+    return sign.peer == node and "refused" in error and all(it.logged.address not in error for it in updates)

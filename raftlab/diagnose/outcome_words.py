@@ -1,0 +1,80 @@
+"""Say whether the trouble of a finding has ended, and when."""
+
+from __future__ import annotations
+
+from collections.abc import Collection
+from typing import Final
+
+from raftlab.diagnose.case import Case
+from raftlab.diagnose.evidence import Evidence
+from raftlab.diagnose.filling import fill
+from raftlab.diagnose.outcome import State, later_start
+from raftlab.diagnose.signs import Sign
+from raftlab.language import sentences, tr
+
+_NO_END: Final = tr("raftlab found no sign that this trouble has ended.")
+_END_UNKNOWN: Final = tr("raftlab can't tell whether that ended the trouble.")
+
+
+def how_it_ended(known: Evidence, case: Case) -> str:
+    """Return sentences that say if the trouble of one case has ended."""
+    if case.is_back:
+        return ""  # A step or the effect already says it.
+    if other := case.marks.get("other_error"):
+        text = tr("At {time}, a later start of {node} fails with another error.")
+        return fill(text, {"time": known.time(other.at_us), "node": other.node})
+    if (other := case.marks.get("other_refusal")) and not known.outcomes[case].works_again:
+        text = tr("This error has ended. At {time}, {node}'s certificate is refused for another reason.")
+        return fill(text, {"time": known.time(other.at_us), "node": case.node})
+    return _proven_end(known, [case]) if known.outcomes[case].works_again else how_all_ended(known, [case])
+
+
+def how_all_ended(known: Evidence, cases: list[Case]) -> str:
+    """Return sentences about the later starts and the end of the trouble. All cases have ended alike."""
+    outcomes = [known.outcomes[it] for it in cases]
+    starts = [start for it in cases if (start := later_start(it, known.outcomes[it]))]
+    if not starts and not outcomes[-1].works_again:
+        return _no_end(known, cases) if outcomes[-1].state is State.NO_SIGN_OF_AN_END else ""
+    last = max(starts, key=lambda it: it.at_us, default=None)
+    nodes = {it.node for it in starts}.union(*(it.nodes for it in outcomes if not it.works_again))
+    later = _later_starts(known, last, nodes) if last else ""
+    if outcomes[-1].works_again:
+        return sentences(later, _proven_end(known, cases))
+    return sentences(later, _removal(known, cases[-1], starts[-1]), "" if known.has_all_ended() else _END_UNKNOWN)
+
+
+def _no_end(known: Evidence, cases: list[Case]) -> str:
+    """Say that the trouble goes on. If its nodes are down, name them, because the other nodes can still work."""
+    nodes = sorted({node for it in cases for node in it.nodes})
+    if nodes and set(nodes) <= set(known.ending.down):
+        return fill(tr("raftlab found no sign that {nodes} <nodes:works|work> again."), {"nodes": nodes})
+    return _NO_END
+
+
+def _proven_end(known: Evidence, cases: list[Case]) -> str:
+    """Return a sentence that says when the nodes of these cases work again."""
+    outcomes = [known.outcomes[it] for it in cases]
+    time = known.time(max(it.sign.at_us for it in outcomes if it.sign))
+    text = tr("At {time}, {nodes} <nodes:works|work> with other nodes again.")
+    if cases[-1].first.name == "search":  # This node only noticed the trouble.
+        text = tr("At {time}, the cluster has a leader again.")
+    return fill(text, {"time": time, "nodes": sorted({node for it in outcomes for node in it.nodes})})
+
+
+def _later_starts(known: Evidence, last: Sign, nodes: Collection[str]) -> str:
+    one = tr("Later, at {time}, {node} starts again.")
+    if last.restored:
+        one = tr("Later, at {time}, {node} starts from a restored snapshot.")
+    several = tr("Later, {nodes} start again. The last start is at {time}.")
+    values = {"node": last.node, "nodes": sorted(nodes), "time": known.time(last.at_us)}
+    return fill(several if len(nodes) > 1 else one, values)
+
+
+def _removal(known: Evidence, case: Case, start: Sign) -> str:
+    """Return a sentence if the node that forced a new cluster is removed after this start of another node."""
+    removal = known.history.first("removed", case.node, start.at_us) if case.kind == "forced-new-cluster" else None
+    voters = known.history.voters(start.node)
+    if not (removal and start.node in voters and case.node not in voters):
+        return ""
+    text = tr("At {time}, somebody removes {removed} from {node}'s cluster.")
+    return fill(text, {"node": start.node, "removed": case.node, "time": known.time(removal.at_us)})

@@ -1,0 +1,226 @@
+"""Define the placeholders that describe a case: who has the trouble, when, and how often."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Collection, Sequence
+
+from raftlab.diagnose.case import Case
+from raftlab.diagnose.changes import is_added_again
+from raftlab.diagnose.evidence import UNTIMED, Evidence, has_whole_seconds
+from raftlab.diagnose.filling import node_words
+from raftlab.diagnose.playbook import kinds_with
+from raftlab.diagnose.windows import REPORT_DELAY, SECOND, SLACK
+from raftlab.language import tr, tr_count
+
+
+class CaseFacts:
+    """Each property is a placeholder of the playbook. "The node" is the node with the trouble."""
+
+    def __init__(self, known: Evidence, case: Case, together: Collection[str]) -> None:
+        self._known, self._history, self._case, self._together = known, known.history, case, together
+
+    # Who
+
+    @property
+    def node(self) -> str:
+        """The node, or "" if the whole cluster has the trouble."""
+        return self._case.node
+
+    @property
+    def nodes(self) -> list[str]:
+        """All nodes with the trouble."""
+        return self._case.nodes
+
+    @property
+    def others(self) -> list[str]:
+        """The other nodes that log the trouble, or that appear in its lines."""
+        return self._case.others
+
+    @property
+    def together(self) -> list[str]:
+        """The nodes that have the same trouble, and share one finding."""
+        return sorted(self._together)
+
+    @property
+    def size(self) -> int:
+        """The number of voters at the time of the trouble."""
+        return len(self._case.voters)
+
+    @property
+    def both(self) -> bool:
+        """There are exactly 2 voters."""
+        return self.size == 2
+
+    @property
+    def group(self) -> str:
+        """The Raft group of the first line, or else the group that the trace shows."""
+        return self._case.logged.group or self._known.timeline.header.group
+
+    @property
+    def region(self) -> str:
+        """The Raft group, but only in TiKV."""
+        return self._known.region
+
+    # When
+
+    @property
+    def time(self) -> str:
+        """The start of the case."""
+        return self._known.time(self._case.start_us)
+
+    @property
+    def end(self) -> str:
+        """The end of the case."""
+        return self._known.time(self._case.end_us)
+
+    @property
+    def earliest(self) -> str:
+        """The start of the case, or an earlier new leader or broken connection that belongs to it."""
+        noticed_us = (self._case.marks[it].at_us for it in ("new_leader", "broke") if self._case.has(it))
+        return self._known.time(min((self._case.start_us, *noticed_us)))
+
+    @property
+    def length_us(self) -> int:
+        """The length of the case."""
+        return self._case.end_us - self._case.start_us
+
+    @property
+    def wait_us(self) -> int:
+        """The shortest possible wait for the late answer. A time with whole seconds can be too early."""
+        late, wait_us = self._case.marks.get("late"), self._case.details.wait_us
+        return (
+            wait_us - SECOND if wait_us and late and has_whole_seconds(self._known.timeline, late.position) else wait_us
+        )
+
+    @property
+    def one_moment(self) -> bool:
+        """`time` and `end` look the same."""
+        return self.time == self.end
+
+    @property
+    def ends_at_once(self) -> bool:
+        """The process ends at `time`."""
+        return self._case.has("ends") and self._known.time(self._case.marks["ends"].at_us) == self.time
+
+    @property
+    def is_untimed(self) -> bool:
+        """The error has no time stamp of its own."""
+        return bool(UNTIMED.search(self._case.logged.error))
+
+    # How often
+
+    @property
+    def count(self) -> int:
+        """The number of signs."""
+        return len(self._case.signs)
+
+    @property
+    def times(self) -> str:
+        """The number of signs, such as "once" or "3 times"."""
+        return _times(self.count)
+
+    @property
+    def tries(self) -> str:
+        """The number of the node's elections, such as "once" or "3 times"."""
+        return _times(self._case.details.tries)
+
+    @property
+    def one_try(self) -> bool:
+        """The node has started exactly one election."""
+        return self._case.details.tries == 1
+
+    @property
+    def elections(self) -> int:
+        """The number of elections, if the case is about one node with several elections. Otherwise 0."""
+        return self._case.details.tries if len(self.nodes) == 1 and self._case.details.tries > 1 else 0
+
+    # The log lines
+
+    @property
+    def sender(self) -> str:
+        """The address of a refused connection, with the node that has this address. A client can use it, too."""
+        address = self._case.logged.address
+        owner = self._history.node_at(address)
+        return tr("{node}'s address {address}", node=node_words(owner), address=address) if owner else address
+
+    @property
+    def setting(self) -> str:
+        """The risky setting, with a space before its unit."""
+        return re.sub(r"^([\d.]+)(m?s)$", r"\1 \2", self._case.logged.setting)
+
+    @property
+    def renamed(self) -> Sequence[str]:
+        """The names that the importer has put into the log lines. `fill` doesn't quote them."""
+        return next((it.renamed for it in (self._case.first, *self._case.marks.values()) if it.renamed), ())
+
+    @property
+    def lacks_file(self) -> bool:
+        """One of the lines says that a file doesn't exist."""
+        return any("no such file" in it.logged.text for it in self._case.signs)  # not translated
+
+    @property
+    def peer_confirms(self) -> bool:
+        """The peer itself logs the cluster ID that the first line reports for its address."""
+        sign = self._case.first
+        if not (sign.peer and sign.logged.other_cluster):
+            return False
+        lines = self._history.all("line", sign.peer, sign.at_us - SLACK, sign.at_us + SLACK)
+        return any(it.logged.own_cluster == sign.logged.other_cluster for it in lines)
+
+    @property
+    def is_old_error(self) -> bool:
+        """The first error comes just after a new connection. Then etcd only repeats its last error."""
+        back = self._case.marks.get("back")
+        return back is not None and 0 < self._case.marks["first"].at_us - back.at_us < REPORT_DELAY
+
+    @property
+    def has_log_files(self) -> bool:
+        """The events come from files, and not from a running cluster."""
+        return not self._known.is_live
+
+    # The cause and the end
+
+    @property
+    def never_a_leader(self) -> bool:
+        """No node ever leads."""
+        return self._history.never_has_a_leader()
+
+    @property
+    def cause_unknown(self) -> bool:
+        """Neither a cut link nor a wrong ID can explain why the node didn't hear the leader."""
+        case = self._case
+        mixed = (it for it in self._known.outcomes if it.kind in kinds_with("mixes-ids") and case.node in it.nodes)
+        is_mixed = any(it.start_us <= case.end_us and case.start_us <= it.end_us for it in mixed)
+        return not (is_mixed or self._history.first("cut", end_us=case.end_us))
+
+    @property
+    def is_shut_out(self) -> bool:
+        """At the end, a majority works, but no other voter accepts the node's connections."""
+        return self._known.ending.support.has_majority and self._known.is_shut_out(self._case)
+
+    @property
+    def all_run(self) -> bool:
+        """At the end, none of `nodes` is down or removed."""
+        return {*self.nodes}.isdisjoint({*self._known.ending.down, *self._history.gone()})
+
+    @property
+    def leads_itself(self) -> bool:
+        """The trouble ends when the node itself becomes the leader."""
+        return self._case.is_back and self._case.marks["back"].peer == self.node
+
+    @property
+    def added_again(self) -> bool:
+        """Before the trouble ends, somebody removes the node and adds it again."""
+        back = self._case.marks.get("back")
+        return back is not None and is_added_again(self._history, self.node, self._case.first.at_us, back.at_us)
+
+    @property
+    def same_id(self) -> bool:
+        """The node works again, and still has its old ID."""
+        outcome = self._known.outcomes[self._case]
+        return outcome.works_again and self.node in outcome.nodes
+
+
+def _times(count: int) -> str:
+    return tr_count("once", "{count:,} times", count) if count else ""

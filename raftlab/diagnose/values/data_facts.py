@@ -1,0 +1,102 @@
+"""Define the placeholders that say which nodes still have good data. A repair must keep this data."""
+
+from __future__ import annotations
+
+from collections.abc import Collection
+from functools import cached_property
+
+from raftlab.diagnose.case import Case
+from raftlab.diagnose.evidence import Evidence
+from raftlab.diagnose.history import is_majority
+from raftlab.diagnose.outcome import DATA_IS_DAMAGED, DATA_IS_GONE, not_back_after
+
+
+class DataFacts:
+    """Each public property is a placeholder of the playbook. "The node" is the node with the trouble."""
+
+    def __init__(self, known: Evidence, case: Case, together: Collection[str]) -> None:
+        self._known, self._history, self._case, self._together = known, known.history, case, together
+        self._voters = known.voters_for_repair(case)
+        self._running = known.history.not_down_at_the_end(self._voters)
+        self._lost = not_back_after(known.history, DATA_IS_GONE)
+        self._bad = self._lost | not_back_after(known.history, DATA_IS_DAMAGED)
+
+    @cached_property
+    def _startable(self) -> list[str]:
+        """The other voters with good data that are down, or that have no log lines."""
+        good = (it for it in self._voters if it not in {self._case.node, *self._bad, *self._history.gone()})
+        return [it for it in good if it not in self._running or it not in self._history.files]
+
+    @cached_property
+    def _good(self) -> list[str]:
+        """The voters with good data. The list is empty if the files show none of them."""
+        case = self._case
+        running = [it for it in self._running if it not in self._bad and (it != case.node or case.is_back)]
+        is_shown = running or any(it in self._history.files for it in self._startable)
+        return sorted({*running, *self._startable}) if is_shown else []  # A node that is down can have the newest data.
+
+    @cached_property
+    def _others_without_data(self) -> list[str]:
+        """The other voters that find no data."""
+        return sorted(self._lost.intersection(self._voters) - {self._case.node})
+
+    @property
+    def survivor(self) -> list[str]:
+        """The voter with good data, if there is exactly one."""
+        return self._good if len(self._good) == 1 else []
+
+    @property
+    def survivors(self) -> list[str]:
+        """The voters with good data, if there are several."""
+        return self._good if len(self._good) > 1 else []
+
+    @property
+    def has_survivor(self) -> bool:
+        """Some voter has good data."""
+        return bool(self._good)
+
+    @property
+    def no_survivor(self) -> bool:
+        """The voters are known, and none of them is known to have good data."""
+        return bool(self._voters) and not self._good
+
+    @property
+    def misplaced(self) -> list[str]:
+        """The other voters that find no data. Perhaps their data is only in another place."""
+        # The first action for these kinds already looks for the data of each node in the finding.
+        covered = self._together if self._case.kind in ("wiped", "files-gone", "already-bootstrapped") else ()
+        return [it for it in self._others_without_data if it not in covered]
+
+    @property
+    def can_recover(self) -> bool:
+        """A cluster of several voters can get its majority back, if the missing data was only moved."""
+        moved = self._lost.union(it.node for it in self._history.all("damaged-files") if it.logged.behind)
+        is_enough = is_majority((*self._good, *self._startable, *moved), self._voters)
+        return len(self._voters) != 1 and (is_enough or not self._voters)
+
+    @property
+    def no_other_way(self) -> bool:
+        """The advice offers no way to get a lost majority back."""
+        return not (self._known.lacks_majority_for_repair(self._case) and self.can_recover)
+
+    @cached_property
+    def _wanted(self) -> list[str]:
+        """The voters in `_startable`, if their start can give a majority."""
+        is_enough = is_majority((*self._good, *self._startable, *self._others_without_data), self._voters)
+        return self._startable if is_enough else []
+
+    @property
+    def to_repair(self) -> list[str]:
+        """The voters that the majority needs, and that fail to start although their data is good."""
+        failed = set()
+        for case, outcome in self._known.outcomes.items():
+            # If both repairs delete data, each finding could tell the reader to follow the other one first.
+            wipes = any(action.wipes for action in self._known.system.advice.get(case.kind, ()))
+            if case.node in self._wanted and case.stays_down and not wipes and not outcome.works_again:
+                failed.add(case.node)
+        return sorted(failed)
+
+    @property
+    def to_start(self) -> list[str]:
+        """The voters that the majority needs, and that only need a start."""
+        return [it for it in self._wanted if it not in self.to_repair]

@@ -1,0 +1,274 @@
+"""Define the placeholders that the advice needs: the words for its commands, and the cluster's last state."""
+
+from __future__ import annotations
+
+import re
+from functools import cached_property
+from itertools import chain
+from typing import NamedTuple
+
+from raftlab.core.etcd_flags import DEFAULT_PEER_URL
+from raftlab.core.model import UNKNOWN, is_etcd_id
+from raftlab.diagnose.case import Case
+from raftlab.diagnose.changes import never_answered
+from raftlab.diagnose.client_urls import usable_urls
+from raftlab.diagnose.ending.splits import has_left
+from raftlab.diagnose.evidence import Evidence
+from raftlab.diagnose.history import UNNAMED, ClusterHistory, is_majority
+from raftlab.diagnose.signs import Sign
+
+
+class _Address(NamedTuple):
+    host: str
+    port: str
+
+
+class RepairFacts:
+    """Each public property is a placeholder of the playbook. "The node" is the node with the trouble.
+
+    If a value is unknown, a command gets a word in capitals instead, such as PEER_URL.
+    """
+
+    def __init__(self, known: Evidence, case: Case) -> None:
+        self._known, self._history, self._case = known, known.history, case
+        self._voters = known.voters_for_repair(case)
+
+    # The node in a command
+
+    @cached_property
+    def _start(self) -> Sign | None:
+        """The node's last start before the trouble."""
+        return self._history.last("started", self._case.node, end_us=self._case.first.at_us)
+
+    @cached_property
+    def _flags(self) -> Sign | None:
+        """The line with the flags of the node's last start."""
+        return self._history.last("flags", self._case.node) if self._case.node else None
+
+    @cached_property
+    def _place(self) -> Sign | None:
+        """The importer's note about the node's data directory and its first peer URL."""
+        return self._history.last("place", self._case.node, end_us=self._case.end_us) if self._case.node else None
+
+    @cached_property
+    def _known_id(self) -> str:
+        """The node's ID at the time of the trouble, or ""."""
+        name = self._case.node
+        node = self._known.timeline.state(self._case.first.position).nodes.get(name)
+        found = self._start.id if self._start else node.id if node and node.id is not UNKNOWN else ""
+        if found == name and not is_etcd_id(name) and self._history.first("flags", name):
+            return ""  # The node has logged its name, but has stopped before it had an ID.
+        return found or (name if self._history.is_etcd and is_etcd_id(name) else "")
+
+    @property
+    def id(self) -> str:
+        """The node's ID."""
+        return self._known_id or "ID"
+
+    @property
+    def name(self) -> str:
+        """The node's `--name`."""
+        node = self._case.node
+        return "NAME" if node in ("", self._known_id) or node.startswith(UNNAMED) else node
+
+    @property
+    def directory(self) -> str:
+        """The data directory in the error, or else the one that the node has used."""
+        logged = (self._case.logged, *(it.logged for it in (self._flags, self._place) if it))
+        return next((it.directory for it in logged if it.directory), "DATA_DIR")
+
+    @cached_property
+    def _own_url(self) -> str:
+        """The peer URL in the node's flags, or "". etcd's default is no URL for other machines."""
+        return self._flags.logged.url if self._flags and self._flags.logged.url != DEFAULT_PEER_URL else ""
+
+    @property
+    def url(self) -> str:
+        """The peer URL that the cluster should store for the node."""
+        found = self._case.details.url
+        return (self._case.logged.url or self._own_url or "PEER_URL") if found is None else found
+
+    @property
+    def peer_url(self) -> str:
+        """The peer URL for a new start of the node: the one in its flags, or else its first one."""
+        is_current = not self._history.about("address-updated", self._case.node)
+        return self._own_url or (self._place.logged.url if self._place and is_current else "")
+
+    @property
+    def client_url(self) -> str:
+        """The node's client URL. If several nodes have this kind of trouble, the advice is about all of them."""
+        if any(it.node != self._case.node for it in self._known.outcomes if it.kind == self._case.kind):
+            return ""
+        return usable_urls(self._known.timeline.header.client_urls, self._known.members()).get(self._case.node, "")
+
+    # Other nodes in a command
+
+    @property
+    def tested(self) -> str:
+        """The node for a connection test: a voter that didn't answer, or else the node."""
+        return self._case.details.silent_node or self._case.node
+
+    @cached_property
+    def _raft_address(self) -> _Address:
+        """The address of `tested`: from its name, from a failed connection, or from its peer URL."""
+        history, case, node = self._history, self._case, self.tested
+        earlier = reversed(history.all("unreachable", end_us=case.end_us))
+        signs = chain(earlier, case.marks.values(), history.all("unreachable", start_us=case.end_us))
+        failed = (it for it in signs if it.name == "unreachable" and it.peer == node)
+        # In these errors, the last address belongs to the other end.
+        errors = (re.search(r"(?:dial|read) tcp (?:\S+->)?(\S+):", it.logged.error) for it in failed)
+        url = self.peer_url if node == case.node else ""
+        if not url and not history.about("address-updated", node):
+            url = history.peer_urls.get(node, "")
+        for address in chain([node], (it[1] for it in errors if it), [url.partition("//")[2]]):
+            if found := re.fullmatch(r"(\w[\w.-]*):(\d+)", address):
+                return _Address(*found.groups())
+        return _Address("RAFT_HOST", "RAFT_PORT")
+
+    @property
+    def raft_host(self) -> str:
+        """The host at which other nodes reach `tested`."""
+        return self._raft_address.host
+
+    @property
+    def raft_port(self) -> str:
+        """The port at which other nodes reach `tested`."""
+        return self._raft_address.port
+
+    @property
+    def is_raft_port(self) -> bool:
+        """The address in the error has the port `raft_port`."""
+        return self._case.logged.address.endswith(f":{self.raft_port}")
+
+    @property
+    def is_other_port(self) -> bool:
+        """`raft_port` is known, and the address in the error doesn't have it."""
+        return self.raft_port.isdigit() and not self.is_raft_port
+
+    @property
+    def next_name(self) -> str:
+        """Another old voter whose name and peer URL are known. After a forced start, the user adds it first."""
+        history, case = self._history, self._case
+        skipped = {case.node, *(it.peer for it in history.all("address-updated"))}
+        voters = (it for it in history.voters(case.node, case.start_us - 1) if it not in skipped)
+        named = (it for it in voters if not (is_etcd_id(it) or it.startswith(UNNAMED)))
+        return next((it for it in named if _last_url(history, it) not in ("", DEFAULT_PEER_URL)), "")
+
+    @property
+    def next_url(self) -> str:
+        """The peer URL of `next_name`."""
+        return _last_url(self._history, self.next_name) if self.next_name else ""
+
+    @property
+    def also_url(self) -> str:
+        """The peer URL of the other silent voter, if somebody has added it, too, and it has never answered."""
+        also = self._case.details.also
+        return (
+            self._history.peer_urls.get(also[0], "")
+            if len(also) == 1 and never_answered(self._history, also[0])
+            else ""
+        )
+
+    # The majority at the end
+
+    @property
+    def voters(self) -> list[str]:
+        """The voters that the last leader knows."""
+        return sorted(self._known.voters)
+
+    @property
+    def voters_unknown(self) -> bool:
+        """The files don't name the voters."""
+        return not self._voters
+
+    @property
+    def several(self) -> bool:
+        """The cluster has more than one voter, or its voters are unknown."""
+        return len(self._voters) != 1
+
+    @property
+    def cannot_commit(self) -> bool:
+        """Too few voters work for a majority."""
+        return self._known.lacks_majority_for_repair(self._case)
+
+    @property
+    def enough(self) -> bool:
+        """The opposite of `cannot_commit`."""
+        return not self.cannot_commit
+
+    @property
+    def is_needed(self) -> bool:
+        """The cluster has a majority, but would lose it if somebody removed the node."""
+        rest = {*self._voters} - {self._case.node}
+        return bool(rest) and self.enough and not is_majority(self._history.not_down_at_the_end(rest), rest)
+
+    @property
+    def no_leader_yet(self) -> bool:
+        """The node has started without data, and the files show no leader at all."""
+        return not self._history.first("new-leader") and self._start is not None and self._start.has_no_data
+
+    # The node at the end
+
+    @property
+    def belongs(self) -> bool:
+        """The node still belongs to the cluster."""
+        return self._case.node not in self._history.gone() and not has_left(self._history, self._case.node)
+
+    @property
+    def still_searches(self) -> bool:
+        """The node's last search for a leader has no end."""
+        search = self._history.last("search", self._case.node)
+        return search is not None and not search.is_back
+
+    @property
+    def has_recovered(self) -> bool:
+        """The trouble ends after its last sign, and both the node and the majority work at the end."""
+        case, ending = self._case, self._known.ending
+        has_ended = case.is_back and case.marks["back"].at_us >= case.last.at_us
+        is_away = case.node in ending.down or case.node in ending.unreached or self.still_searches
+        return has_ended and self.enough and not is_away
+
+    # Other nodes at the end
+
+    @property
+    def can_be_down(self) -> bool:
+        """Some node is down, or the files can't show that all voters run."""
+        return bool(self._known.ending.down or self._known.missing or self.voters_unknown)
+
+    @property
+    def also_down(self) -> list[str]:
+        """The other voters that are down, and only need a start."""
+        down = self._known.down_without_trouble(self._known.outcomes)
+        return [it for it in down if it in self._known.ending.down and it not in self._case.nodes]
+
+    @property
+    def rest_is_down(self) -> bool:
+        """All voters in `rest` are down."""
+        return {*self._case.details.rest} <= {*self._known.ending.down}
+
+    @property
+    def still_stopped(self) -> str:
+        """The node of the mark "stopped", if it is still down although the trouble is over."""
+        stop, outcome = self._case.marks.get("stopped"), self._known.outcomes[self._case]
+        return (
+            stop.node
+            if outcome.works_again and stop and not stop.is_back and stop.node in self._known.ending.down
+            else ""
+        )
+
+    @property
+    def hanging(self) -> str:
+        """Another voter whose log file stops before it fails to answer."""
+        quiet = (it.marks["quiet"].node for it in self._known.outcomes if it.has("quiet"))
+        return next((it for it in quiet if it not in self._case.nodes), "")
+
+    @property
+    def same_trouble(self) -> list[str]:
+        """All nodes with this kind of trouble, also the node itself."""
+        return sorted({it.node for it in self._known.outcomes if it.kind == self._case.kind})
+
+
+def _last_url(history: ClusterHistory, node: str) -> str:
+    """Return the peer URL in the node's last flags, or else the one that the cluster has stored, or ""."""
+    flags = history.last("flags", node)
+    return flags.logged.url if flags else history.peer_urls.get(node, "")
