@@ -10,7 +10,8 @@ from msgspec import Struct
 class Logged(Struct, frozen=True):
     """The content of one log line. Each named group in the `signs` of a playbook file fills the field of its name.
 
-    A part that the line doesn't have is "". Many parts only show that the line contains certain words.
+    The fields of the importers' own notes (`core.notes`) do the same. A part that the line doesn't have is "".
+    Many parts only show that the line contains certain words.
     """
 
     text: str = ""  # The whole line, without its time and its level.

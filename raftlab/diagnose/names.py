@@ -8,15 +8,17 @@ SignName = Literal[
     "handover", "healed", "higher-term", "leaderless", "leads", "lost-majority", "no", "note", "pause", "refused-lease",
     "refused-log", "refused-term", "refused-voted", "removed", "restarted", "resumed", "started", "voted", "voters",
     "yes",
+    # `signs` finds these signs in the importers' own notes.
+    "late-answer", "place", "poll", "second-process", "second-process-stops",
     # `inference` adds these signs.
     "down", "line", "new-leader", "search", "wiped",
     # The patterns in `playbook` find these signs in log lines. They also find signs that only kinds.yaml uses.
     "address-updated", "alarm-removed", "already-bootstrapped", "already-running", "auth-enabled", "client-expired",
     "connected", "connection-broke", "connection-rejected", "database-opened", "default-directory", "defragmented",
     "disconnected", "entries-missing", "error", "fatal", "files-gone", "flags", "forced-new-cluster", "heartbeat-late",
-    "inconsistent-data", "jwt-options", "key-usage", "late-answer", "lost-leader", "member-change-refused",
+    "inconsistent-data", "jwt-options", "key-usage", "lost-leader", "member-change-refused",
     "memory-fault", "name-not-allowed", "other-cluster", "own-certificate", "password-changed", "permission-revoked",
-    "place", "poll", "rare-heartbeats", "removed-still-running", "second-process", "second-process-stops", "setting",
+    "rare-heartbeats", "removed-still-running", "setting",
     "short-timeout", "signal", "slow-disk", "slow-requests", "snapshot-fails", "stranger", "unknown-peer-removal",
     "unreachable", "wrong-flags", "wrong-id",
 ]  # fmt: skip

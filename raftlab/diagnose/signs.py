@@ -11,6 +11,7 @@ from msgspec.structs import asdict
 
 from raftlab.core import events as e
 from raftlab.core import messages as m
+from raftlab.core import notes
 from raftlab.core.model import LEADER, UNKNOWN
 from raftlab.core.times import logged_duration
 from raftlab.diagnose.logged import NOTHING_LOGGED, Logged
@@ -176,6 +177,16 @@ _MEANINGS: Final = (
 )
 """For each kind of event, a function returns a sign that still lacks its place, or None if the event doesn't matter."""
 
+_OWN_NOTES: Final[dict[notes.NoteForm, SignName]] = {
+    notes.PLACE: "place",
+    notes.LATE_ANSWER: "late-answer",
+    notes.SECOND_PROCESS: "second-process",
+    notes.SECOND_PROCESS_STOPS: "second-process-stops",
+    notes.NO_ANSWER_TO_POLL: "poll",
+    notes.ANSWERS_POLLS: "poll",
+}
+"""The importers write these notes themselves. The playbook's patterns read all other notes."""
+
 
 @cache
 def _line_reader(signs: tuple[tuple[str, str], ...]) -> Callable[[str], tuple[SignName, Logged]]:
@@ -184,8 +195,12 @@ def _line_reader(signs: tuple[tuple[str, str], ...]) -> Callable[[str], tuple[Si
 
     @lru_cache(maxsize=50_000)
     def read(line: str) -> tuple[SignName, Logged]:
+        for form, name in _OWN_NOTES.items():
+            if (fields := form.read(line)) is not None:
+                return name, _logged(line, fields)
+        risky = notes.RISKY_SETTING.read(line)  # This note only wraps a line of the system.
         for name, pattern in patterns:
-            if found := pattern.search(line, 0, _LONGEST_NOTE):
+            if found := pattern.search(risky["setting"] if risky else line, 0, _LONGEST_NOTE):
                 return name, _logged(line, found.groupdict(""))
         return "note", _logged(line, {})
 

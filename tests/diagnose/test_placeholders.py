@@ -69,10 +69,11 @@ def test_no_two_classes_define_the_same_fact() -> None:
 
 
 def test_the_patterns_fill_exactly_the_fields_of_logged() -> None:
-    patterns = (pattern_of(text) for it in SOURCES for texts in system_of(it).signs.values() for text in texts)
+    patterns = (pattern_of(text) for it in SOURCES for texts in system_of(it).signs.values() for text in texts)    only_in_own_notes = {"asked_in"}
+
     parts = {name for it in patterns for name in it.groupindex}
 
-    assert parts == {*Logged.__struct_fields__} - {"text", "fatal"}
+    assert parts | only_in_own_notes == {*Logged.__struct_fields__} - {"text", "fatal"}
 
 
 def test_the_keys_each_and_the_effects_name_things_that_exist() -> None:

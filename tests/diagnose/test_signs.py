@@ -8,7 +8,7 @@ from raftlab.core.events import ClusterCreated, MessageReceived, SourceNoted, Te
 from raftlab.core.messages import Heartbeat, HeartbeatReply
 from raftlab.diagnose import diagnose
 from raftlab.diagnose.playbook import pattern_of, system_of
-from raftlab.diagnose.signs import read_signs
+from raftlab.diagnose.signs import _OWN_NOTES, read_signs
 from raftlab.diagnose.windows import SECOND
 from raftlab.trace import Timeline, TraceHeader
 from raftlab.trace.codec import VERSION
@@ -44,8 +44,9 @@ def test_each_sample_gives_its_sign_and_each_sign_its_answer(system: str) -> Non
 
     def result(sample: str) -> list[str]:
         sign = signs[sample]
-        pattern = next((it for it in patterns if it.search(sample)), None)
-        parts = {name: getattr(sign.logged, name) for name in ("fatal", *(pattern.groupindex if pattern else ()))}
+        readers = (*(it.read(sample) for it in _OWN_NOTES), *(it.search(sample) and it.groupindex for it in patterns))
+        names = next((it for it in readers if it is not None), ())  # Show the parts in the order of the line.
+        parts = {name: getattr(sign.logged, name) for name in ("fatal", *names)}
         values = {**parts, "took_us": sign.at_us - sign.start_us}
         rows = [", ".join([sign.name, *(f"{key}={value}" for key, value in values.items() if value)])]
         answers = (diagnose(notes(system, [sample] * count)) for count in (1, 2, 3) if sign is first[sign.name])

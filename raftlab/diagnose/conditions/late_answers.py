@@ -82,7 +82,7 @@ def _least_wait_us(case: Case, answer: Sign) -> int:
     if answer.name != "late-answer":  # This answer can itself start an election, after a PreVote.
         elections = [it for it in elections if it.position < answer.position]
     if term := answer.logged.asked_in:
-        elections = [it for it in elections if it.real and it.term == int(term)]
+        elections = [it for it in elections if it.real and str(it.term) == term]
     wait_us = answer.at_us - elections[-1].at_us if elections else 0
     has_fraction = wait_us % SECOND != 0
     return wait_us if wait_us > _LATE_ANSWER and has_fraction else 0

@@ -10,21 +10,17 @@
 # A wait before an action that can lose data must last minutes: an election can take much longer than its timeout.
 signs:
   setting: ['^(--|(?=etcd-version|listen-peer-urls=))(?P<flag>[\w-]+)=(?P<value>.*)']
-  place: ['^raftlab found that this node''s data directory is `(?P<directory>.+?)`(\. Its first known peer URL is `{url…}`)?$']
-  second-process: ['^a second process starts with the same ID']
-  second-process-stops: ['^the second process stops \(error: {error…}\)']
   default-directory: ['data-dir. was empty; using default|no data-dir provided']
   auth-enabled: ['^enabled authentication']
   password-changed: ['^changed a password of a user \(user-name: (?P<user>.+)\)']
   permission-revoked: ['^revoked a permission on range \(role-name: (?P<role>.+)\)']
-  poll: ['^[\w ]*answers?( a)? polls?']
   connected: ['^peer became active \(peer-id: {peer}']
   flags: ['^starting an etcd server \(data-dir: {directory}, initial-advertise-peer-urls: {url}(, initial-cluster-token: …)?\)']
   address-updated: ['^updated member \(updated-remote-peer-id: {peer}…(?P<url>https?://(?P<address>[\w.-]+:\d+))']
   signal: ['^received signal']
   lost-leader: ['^lost leader {peer}']
-  short-timeout: ['^(raftlab found a risky setting: )?election = {setting}']
-  rare-heartbeats: ['^(raftlab found a risky setting: )?heartbeat = {setting}']
+  short-timeout: ['^election = {setting}']
+  rare-heartbeats: ['^heartbeat = {setting}']
   harmless:  # These lines show no trouble, but the patterns below would match them.
     - 'leadership transfer failed|failed to transfer leadership|skipped revision in compaction hash'
     - 'discovery token (is )?ignored|failed to get file descriptor (limit|usage)(?!.*too many)'
@@ -49,7 +45,6 @@ signs:
   entries-missing:
     - '(?P<from_leader>tocommit)\({had}\) is out of range \[lastIndex\({has}\)'
     - 'state.commit {had} is out of range \[\d+, {has}\]'
-  late-answer: ['^ignored a late vote answer from (?P<peer>\S+)( for term (?P<asked_in>\d+))?']
   already-bootstrapped: ['has already been bootstrapped']
   disk-error: ['(?P<full>(write|open|mkdir) \S+: no space left on device)', 'no space left on device|read-only file system|input/output error|disk quota exceeded|(?P<size_limit>file too large)']
   file-limit: ['file descriptors are used|file descriptor limit|(?P<ran_out>too many open files)']

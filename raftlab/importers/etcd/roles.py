@@ -15,6 +15,7 @@ from itertools import islice
 from typing import TYPE_CHECKING, Any, Final
 
 from raftlab.core import events as e
+from raftlab.core import notes
 from raftlab.core.etcd_flags import DEFAULT_PEER_URL, ON_COMMAND_LINE
 from raftlab.core.model import CANDIDATE, FOLLOWER, PRE_CANDIDATE, UNKNOWN, UP
 from raftlab.importers.etcd.messages import FROM_LEADER
@@ -58,7 +59,7 @@ def settings(builder: Builder, member: Member, fact: Fact, first: int = 0) -> st
     for text in fact.args[first:]:
         values = (builder.names.settings.get((text[2:].partition("=")[0], it), ()) for it in ("", member.id))
         if not text.startswith("--"):
-            note = stored("raftlab found a risky setting: {setting}", setting=text)
+            note = notes.RISKY_SETTING.write(setting=text)
             builder.trace.emit(e.SourceNoted, member.name, text=note)
         elif max(map(len, values)) > 1 or _LONG_TIMEOUT.fullmatch(text) or _has_other_port(builder, member, text):
             builder.trace.emit(e.SourceNoted, member.name, text=_NO_FLAG.sub("", text))
@@ -120,10 +121,7 @@ def _end_old_process(builder: Builder, member: Member, fact: Fact) -> None:
 
 def _place_note(directory: str, url: str) -> str:
     """Return the text of a note with a node's data directory, and with its peer URL if that is known."""
-    if not url:
-        return stored("raftlab found that this node's data directory is `{directory}`", directory=directory)
-    text = stored("raftlab found that this node's data directory is `{directory}`. Its first known peer URL is `{url}`")
-    return text.format(directory=directory, url=url)
+    return notes.PLACE.write(directory=directory, url=url) if url else notes.PLACE.write(directory=directory)
 
 
 def is_about_a_directory(text: str) -> bool:

@@ -6,6 +6,7 @@ import re
 from operator import attrgetter
 from typing import TYPE_CHECKING, Final
 
+from raftlab.core.notes import SECOND_PROCESS, SECOND_PROCESS_STOPS
 from raftlab.importers.fact import Fact, Stream
 from raftlab.language import stored
 
@@ -21,8 +22,7 @@ SLACK_US: Final = 10_000
 _START_US: Final = 1_000_000
 """The first lines of one start can be this far apart."""
 
-_NOTE: Final = "a second process starts with the same ID"  # not translated
-_END_NOTE: Final = "the second process stops (error: {})"  # not translated
+_NOTE: Final = SECOND_PROCESS.write()
 """A trace stores each note as a text. Two signs in diagnose/playbook/etcd.yaml match these texts."""
 
 _STARTS: Final = ("process_started", "settings", "new_raft")
@@ -162,7 +162,7 @@ def note_second_process(first: Stream, second: Stream, start: Fact, reports: Seq
         if fact.form == "new_raft":
             notes.append(_note(fact))
         elif fact.form == "fatal" and notes and notes[-1].args == (_NOTE,):
-            notes.append(_note(fact, _END_NOTE.format(fact.args[0])))
+            notes.append(_note(fact, SECOND_PROCESS_STOPS.write(error=fact.args[0])))
         else:
             reports[fact.source].skip(stored("from a second process with the same ID"))
     second.facts = notes

@@ -5,6 +5,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, Any, Final
 
 from raftlab.core import messages as m
+from raftlab.core import notes
 from raftlab.core.events import SourceNoted, VoteCounted, VoteGranted, VoteRefused
 from raftlab.importers.etcd.pairing import kind_of_request
 
@@ -130,9 +131,8 @@ def lower_term(builder: Builder, member: Member, fact: Fact) -> None:
         name, pre = builder.names.key(sender), kind == "MsgPreVote"
         member.emit(VoteRefused, cause, candidate=name, reason="term", term=int(term), pre=pre)
     elif kind == "MsgVoteResp" or (kind == "MsgPreVoteResp" and has_new_term):
-        note = f"ignored a late vote answer from {builder.names.key(sender)}"  # not translated
-        request = f" for term {term}" if kind == "MsgVoteResp" else ""  # not translated
-        member.emit(SourceNoted, cause, text=note + request)
+        request = {"asked_in": term} if kind == "MsgVoteResp" else {}
+        member.emit(SourceNoted, cause, text=notes.LATE_ANSWER.write(peer=builder.names.key(sender), **request))
 
 
 _MESSAGES: Final[dict[str, Callable[[int], m.AnyMessage]]] = {

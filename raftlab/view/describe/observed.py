@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from raftlab.core import events as e
+from raftlab.core import notes
 from raftlab.core.etcd_flags import FORCED_START
 from raftlab.core.log import UNKNOWN
 from raftlab.core.times import logged_duration
@@ -70,8 +71,8 @@ def _noted(event: e.SourceNoted) -> str:
         return tr("{node} gets a signal to stop", node=event.node)
     if event.text == FORCED_START:
         return tr("{node} starts with `--force-new-cluster`", node=event.node)
-    if event.text.startswith("ignored a late vote answer from "):  # not translated
-        voter = event.text.partition(" from ")[2].partition(" for term ")[0]  # not translated
+    if late := notes.LATE_ANSWER.read(event.text):
+        voter = late["peer"]
         return tr("{node} ignores {voter}'s answer: {node} is already in a later term", node=event.node, voter=voter)
     if event.text.startswith(_SLOW_REQUESTS) and (took_us := logged_duration(event.text)):
         return tr("{node} spends {duration} on a request", node=event.node, duration=span(took_us))

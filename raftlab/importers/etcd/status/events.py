@@ -5,6 +5,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, Any
 
 from raftlab.core import events as e
+from raftlab.core import notes
 from raftlab.core.model import CANDIDATE, LEADER, UNKNOWN, Node, Role
 from raftlab.importers.etcd.status.reader import Poll, RaftStatus
 from raftlab.language import stored
@@ -30,9 +31,7 @@ def poll_error(builder: Builder, member: Member, fact: Fact) -> str | None:
     if not member.introduced and before is None:
         known = UNKNOWN if member.id == member.name else member.id
         builder.trace.emit(e.NodeObserved, member.name, id=known)
-    builder.trace.emit(
-        e.SourceNoted, member.name, text=stored("this node does not answer a poll: {error}", error=poll.error)
-    )
+    builder.trace.emit(e.SourceNoted, member.name, text=notes.NO_ANSWER_TO_POLL.write(error=poll.error))
     return None
 
 
@@ -42,7 +41,7 @@ def poll(builder: Builder, member: Member, fact: Fact) -> str | None:
     observer = _observer(builder)
     logged = member.id in observer.logged
     if observer.silent.pop(member.id, None) is not None:
-        builder.trace.emit(e.SourceNoted, member.name, text=stored("this node answers polls again"))
+        builder.trace.emit(e.SourceNoted, member.name, text=notes.ANSWERS_POLLS.write())
     if logged and not member.up:
         return LATE
     member.introduce()
