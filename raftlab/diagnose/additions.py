@@ -116,7 +116,7 @@ def with_lost_majority(known: Evidence, finding: Finding) -> Finding:
     """If the cluster lost its majority during trouble with certificates, add this loss, stops and restarts."""
     if not (sign := loss_of_majority(known, finding.kind, finding.from_us, finding.to_us)):
         return finding
-    words = kinds()["new-voter-missing"].steps
+    words = kinds()["new-voter-missing"].steps  # That kind has sentences for the same three events.
     steps = [it for it in finding.steps if it.event == finding.main]
     steps.append(known.step(fill(words["gave_up"], {"node": sign.node}), sign, sign.at_us))
     for down in reversed(known.history.all("down", end_us=sign.at_us)):

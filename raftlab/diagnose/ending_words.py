@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Final
+from typing import TYPE_CHECKING, Any, Final
 
 from raftlab.core.model import original_name
 from raftlab.diagnose.advice.commands import RUNNING_NODE
@@ -105,11 +105,16 @@ def last_state(known: Evidence, findings: Sequence[Finding]) -> tuple[str, str]:
         early = [it for it in known.history.files if it not in away and last_us[it] < last_us[ending.leader]]
         return sentences(state, alone, _later_win(known, findings[0]), _ends_early(known, early)), writes
     leader = fill(LAST_LEADER, values | {"is_first": not state, "changes": changes})
-    is_open = writes == WRITES_UNKNOWN and not ending.support.has_majority and len(known.voters) != 1
-    doubt = fill(NO_PROOF, values) if is_open else ""
-    warning = _reserve_warning(known) if ending.support.half_cut else ""
-    doubt = doubt and sentences(doubt, warning, _ends_early(known, ending.support.early))
+    doubt = _doubt_about_majority(known, values) if writes == WRITES_UNKNOWN else ""
     return sentences(state, leader, leader and _later_win(known, findings[0]), doubt), writes
+
+
+def _doubt_about_majority(known: Evidence, values: dict[str, Any]) -> str:
+    """Say that nothing proves the last leader's majority. Return "" if there is no leader, or no reason to doubt."""
+    support = known.ending.support
+    if support.has_majority or len(known.voters) == 1 or not (doubt := fill(NO_PROOF, values)):
+        return ""
+    return sentences(doubt, _reserve_warning(known) if support.half_cut else "", _ends_early(known, support.early))
 
 
 def _writes(known: Evidence, findings: Sequence[Finding]) -> str:

@@ -16,7 +16,7 @@ from raftlab.diagnose.changes import never_answered
 from raftlab.diagnose.ending import state_at_the_end
 from raftlab.diagnose.ending.splits import stopped_by_removal
 from raftlab.diagnose.finding import Finding, ProofStep
-from raftlab.diagnose.history import UNNAMED, ClusterHistory, is_majority
+from raftlab.diagnose.history import ONLY_AN_ID, UNNAMED, ClusterHistory, is_majority
 from raftlab.diagnose.outcome import CaseOutcome, State
 from raftlab.diagnose.playbook import System, kinds, kinds_with
 from raftlab.diagnose.signs import Sign
@@ -218,7 +218,7 @@ class Evidence:
             return ()
         # If raftlab knows only the ID of a voter, the file of any unknown node can belong to this voter.
         if not self.voters.issuperset(self.history.files):
-            return tuple(it for it in self.missing if not re.fullmatch("[0-9a-f]{8,}", it))
+            return tuple(it for it in self.missing if not re.fullmatch(ONLY_AN_ID, it))
         return tuple(self.missing)
 
     def has_learners(self) -> bool:

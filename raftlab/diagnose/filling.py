@@ -112,7 +112,7 @@ def _quoted(piece: str) -> str:
 def node_words(name: str) -> str:
     """Return what a sentence calls a node. Any other text stays as it is."""
     if re.fullmatch(UUID, name):
-        return tr("the node with ID {id}", id=name[:8])
+        return tr("the node with ID {id}", id=name.partition("-")[0])
     if re.fullmatch(r"[\w.-]+\++", name):
         return PICTURE_NAMES.get({}).get(name) or plain_name(name)
     return PICTURE_NAMES.get({}).get(name, shown(name)) if name.startswith(UNNAMED) else name

@@ -8,6 +8,7 @@ from raftlab.diagnose.ending.sentences import LAST_LEADER
 from raftlab.diagnose.evidence import Evidence
 from raftlab.diagnose.filling import fill
 from raftlab.diagnose.finding import Diagnosis
+from raftlab.diagnose.history import ClusterHistory
 from raftlab.diagnose.remarks import file_remarks, last_stop, lost_connections, transfer_remark, zone_remark
 from raftlab.diagnose.signs import Sign
 from raftlab.diagnose.windows import MOMENT, REPORT_DELAY
@@ -31,62 +32,88 @@ def _lasting_disconnection(known: Evidence) -> Sign | None:
 
 
 def without_findings(known: Evidence) -> Diagnosis:
-    """Return the diagnosis if no trouble was found.
+    """Return the diagnosis if no trouble was found. It says "healthy" only if the files show a leader at the end."""
+    history, transfers = known.history, transfer_remark(known)
+    leader = _lasting_leader(known)
+    verdict = _doubt(known, leader) if leader else _no_leader(known)
+    healthy = None
+    if leader and not verdict:
+        lacks_nodes = known.missing or (len(history.files) == 1 and not history.voters())
+        healthy = None if lacks_nodes else True
+        sure = tr("Nothing went wrong.") if history.simulated else _NO_TROUBLE
+        sure = tr("Apart from that, raftlab found no trouble in these files.") if transfers else sure
+        unsure = tr("raftlab found no trouble, but it doesn't know the state of every node.")
+        verdict = sentences(sure if healthy else unsure, _who_leads(history, leader))
+    parts = [transfers, verdict] if healthy else [verdict, transfers]
+    parts += [_other_events(known), last_stop(known) or _last_line(known), file_remarks(known)]
+    if healthy and not history.simulated:
+        parts += [_UNSEEN_TROUBLE, known.old_etcd, _TEST_REQUEST if history.is_etcd else ""]
+    return Diagnosis(healthy, sentences(*parts), missing=known.surely_missing())
 
-    It says "healthy" only if the files show a leader at the end.
-    """
+
+def _lasting_leader(known: Evidence) -> Sign | None:
+    """Return the last leader's win, unless it has lost its role, or a node of the cluster still looks for a leader."""
     history = known.history
     leader = None if known.ending.no_leader else history.last("new-leader")
     searches = history.all("search", start_us=leader.at_us) if leader else []
-    healthy, transfers = None, transfer_remark(known)
-    if not leader or any(not it.is_back and not history.first("removed", it.node) for it in searches):
-        parts = [tr("raftlab can't tell whether the cluster is healthy: it found no leader at the end.")]
-        if error := history.last("error"):
-            parts.append(fill(tr("{node} logs this message: `{text}`."), {"node": error.node, **error.placeholders()}))
-        if not history.simulated and not known.is_live:
-            parts.append(tr("Collect the log files of all nodes. The files must begin before the last election."))
-    elif error := history.last("error", start_us=leader.at_us):
-        values = {"node": error.node, **error.placeholders()}
-        parts = [
-            fill(tr("raftlab can't tell whether the cluster is healthy. {node} logs this message: `{text}`."), values)
-        ]
-    elif gap := _lasting_disconnection(known):
+    return None if any(not it.is_back and not history.first("removed", it.node) for it in searches) else leader
+
+
+def _no_leader(known: Evidence) -> str:
+    """Say that the files show no leader at the end, and quote their last error."""
+    parts = [tr("raftlab can't tell whether the cluster is healthy: it found no leader at the end.")]
+    if error := known.history.last("error"):
+        parts.append(fill(tr("{node} logs this message: `{text}`."), {"node": error.node, **error.placeholders()}))
+    if not known.history.simulated and not known.is_live:
+        parts.append(tr("Collect the log files of all nodes. The files must begin before the last election."))
+    return sentences(*parts)
+
+
+def _doubt(known: Evidence, leader: Sign) -> str:
+    """Say why the cluster can have trouble although it has a leader. Return "" if there is no such reason."""
+    if error := known.history.last("error", start_us=leader.at_us):
+        text = tr("raftlab can't tell whether the cluster is healthy. {node} logs this message: `{text}`.")
+        return fill(text, {"node": error.node, **error.placeholders()})
+    if loss := _lasting_disconnection(known):
         text = tr(
             "{node} lost its connection to {peer} at {time}, and the files show no new one. "
             "Check whether {peer} is running, and read its log file."
         )
-        parts = [fill(text, {"node": gap.node, "peer": gap.peer, "time": known.time(gap.at_us)})]
-    elif known.timeline.cut_short:
-        parts = [tr("raftlab can't tell whether the cluster is healthy: the files are incomplete or damaged.")]
-    else:
-        healthy = None if known.missing or (len(history.files) == 1 and not history.voters()) else True
-        sure = tr("Nothing went wrong.") if history.simulated else _NO_TROUBLE
-        sure = tr("Apart from that, raftlab found no trouble in these files.") if transfers else sure
-        unsure = tr("raftlab found no trouble, but it doesn't know the state of every node.")
-        parts = [sure if healthy else unsure]
-        is_lost = history.about("connection-broke", leader.node, leader.at_us)
-        leads = tr("{node} leads term {term}."), tr("{node} leads.")
-        words = LAST_LEADER if is_lost or history.shutdown or leader.node not in history.files else leads
-        parts.append(fill(words, {**leader.placeholders(), "node": leader.node, "leader": leader.node, "enough": True}))
-    parts.insert(0 if healthy else len(parts), transfers)
+        return fill(text, {"node": loss.node, "peer": loss.peer, "time": known.time(loss.at_us)})
+    if known.timeline.cut_short:
+        return tr("raftlab can't tell whether the cluster is healthy: the files are incomplete or damaged.")
+    return ""
+
+
+def _who_leads(history: ClusterHistory, leader: Sign) -> str:
+    """Name the leader. Call it only the last known leader if it can have stopped."""
+    is_lost = history.about("connection-broke", leader.node, leader.at_us)
+    if is_lost or history.shutdown or leader.node not in history.files:
+        return fill(LAST_LEADER, {"leader": leader.node, "enough": True})
+    return fill((tr("{node} leads term {term}."), tr("{node} leads.")), {"node": leader.node, "term": leader.term})
+
+
+def _other_events(known: Evidence) -> str:
+    """Return sentences about removals, restarts and broken connections."""
+    history = known.history
     removed = sorted({it.node for it in history.all("removed") + history.all("removed-still-running")})
-    parts.append(fill(tr("Somebody removed {nodes}."), {"nodes": removed}))
     restarted = sorted({it.node for it in history.all("started") if it.term})
-    parts.append(fill(tr("raftlab can't tell why {nodes} restarted."), {"nodes": restarted}))
+    parts = [
+        fill(tr("Somebody removed {nodes}."), {"nodes": removed}),
+        fill(tr("raftlab can't tell why {nodes} restarted."), {"nodes": restarted}),
+    ]
     if broke := history.last("connection-broke"):
+        loss, lost_us = lost_connections(known, broke)
+
+        def is_heard_again(peer: str) -> bool:
+            return bool(
+                history.first("line", peer, lost_us[peer] + MOMENT) or history.about("connected", peer, lost_us[peer])
+            )
+
+        gone = [it for it in sorted(lost_us) if not (history.shutdown or it in removed or is_heard_again(it))]
         check = tr("If you didn't stop {nodes}, check whether <nodes:it still runs|they still run>.")
-        loss, lost = lost_connections(known, broke)
-        gone = [
-            peer
-            for peer, at_us in lost.items()
-            if not (history.shutdown or peer in removed or history.first("line", peer, at_us + MOMENT))
-            and not history.about("connected", peer, at_us)
-        ]
-        parts += [loss, fill(check, {"nodes": sorted(gone)})]
-    parts += [last_stop(known) or _last_line(known), file_remarks(known)]
-    if healthy and not history.simulated:
-        parts += [_UNSEEN_TROUBLE, known.old_etcd, _TEST_REQUEST if history.is_etcd else ""]
-    return Diagnosis(healthy, sentences(*parts), missing=known.surely_missing())
+        parts += [loss, fill(check, {"nodes": gone})]
+    return sentences(*parts)
 
 
 def _last_line(known: Evidence) -> str:

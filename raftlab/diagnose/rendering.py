@@ -30,6 +30,8 @@ _IN_FULL: Final = 3
 _ID: Final = re.compile(r"(?a)(?<![\w/.:=@-])(?!\d+\b)[0-9a-f]{14,16}(?![\w/-]|\.\w)")
 """Matches an ID of etcd, unless it is part of a path, an address or a file name."""
 _ID_DIGITS: Final = 6
+_SHORT_CODE: Final = 30
+"""A piece of code with at most this many characters stays in one line."""
 S = TypeVar("S", bound=Struct)
 
 
@@ -41,7 +43,9 @@ def as_text(diagnosis: Diagnosis, width: int = 100) -> str:
 
     def add(text: str, head: str = "") -> None:
         # A line must not end inside a short piece of code, such as `kill -CONT`. So its spaces are hidden from `wrap`.
-        text = re.sub("`[^`]*`", lambda code: code[0].replace(" ", "\0") if len(code[0]) <= 30 else code[0], text)
+        text = re.sub(
+            "`[^`]*`", lambda code: code[0].replace(" ", "\0") if len(code[0]) <= _SHORT_CODE else code[0], text
+        )
         more = " " * cells(head)
         wrapped = wrap(
             text, width, initial_indent=head, subsequent_indent=more, break_long_words=False, break_on_hyphens=False

@@ -69,7 +69,8 @@ def test_no_two_classes_define_the_same_fact() -> None:
 
 
 def test_the_patterns_fill_exactly_the_fields_of_logged() -> None:
-    patterns = (pattern_of(text) for it in SOURCES for texts in system_of(it).signs.values() for text in texts)    only_in_own_notes = {"asked_in"}
+    patterns = (pattern_of(text) for it in SOURCES for texts in system_of(it).signs.values() for text in texts)
+    only_in_own_notes = {"asked_in"}
 
     parts = {name for it in patterns for name in it.groupindex}
 

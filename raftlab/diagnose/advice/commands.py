@@ -57,8 +57,9 @@ _PLACEHOLDERS: Final = {
 
 def filled(advice: Action, values: dict[str, Any]) -> Action:
     """Return the action with its values. Its text is "" if it lacks a value, or if its conditions don't fit."""
+    needed = {key: it for key, it in values.items() if f"{{{key}}}" in advice.command}
     # Users copy commands into a shell. So we put a word from a log file into a command only if it is harmless.
-    words = {key: it if re.fullmatch(r"[\w./:@-]+", str(it)) else key.upper() for key, it in values.items()}
+    words = {key: it if re.fullmatch(r"[\w./:@-]+", str(it)) else key.upper() for key, it in needed.items()}
     text = fill(advice.text, values)
     code = f"{advice.command} DATA_DIR" if "DATA_DIR" in text else advice.command
     return Action(

@@ -52,10 +52,10 @@ def _subjects(kind: Kind, signs: list[Sign], history: ClusterHistory) -> list[st
         peers[sign.node].add(sign.peer)
     voters = history.voters()
     subjects = [it.node if is_most_of_cluster(len(peers[it.node]), voters) else it.peer for it in signs]
-    odd = sorted(set(subjects), key=lambda it: it in history.files)
-    if len(odd) == 2 and odd[0] not in history.files and odd[1].startswith(UNNAMED):
+    with_file = set(subjects).intersection(history.files)
+    if len(set(subjects)) == 2 and len(with_file) == 1 and (name := with_file.pop()).startswith(UNNAMED):
         # Both names mean the same node. The others know it by an ID that its own log file doesn't show.
-        return [odd[1]] * len(signs)
+        return [name] * len(signs)
     return subjects
 
 

@@ -6,6 +6,7 @@ import re
 from typing import Final
 
 from raftlab.diagnose.case import Case
+from raftlab.diagnose.history import ONLY_AN_ID
 from raftlab.diagnose.playbook import kinds_with
 from raftlab.diagnose.windows import EVER, REPORT_DELAY, SAME_TROUBLE, SECOND, SLACK
 
@@ -65,7 +66,7 @@ def _ends_for_a_restore(case: Case) -> bool:
         return False
     nodes = case.nodes if case.kind == "all-ended" else [case.node]
     # A restore can change the ID. If the node has no name, its next start seems to belong to another node.
-    if re.fullmatch("[0-9a-f]{8,}", case.node) and not case.is_back:
+    if re.fullmatch(ONLY_AN_ID, case.node) and not case.is_back:
         nodes = [""]
     starts = (case.history.first("started", it, case.start_us, case.start_us + SAME_TROUBLE) for it in nodes)
     return all(it and it.restored for it in starts)

@@ -9,11 +9,11 @@ from typing import Final
 
 from msgspec.structs import replace
 
-from raftlab.diagnose.history import NO_PROOF_OF_LIFE, UNNAMED, UUID
+from raftlab.diagnose.history import NO_PROOF_OF_LIFE, ONLY_AN_ID, UNNAMED, UUID
 from raftlab.diagnose.signs import Sign
 from raftlab.trace import Timeline
 
-_NEW_ID: Final = re.compile(r"[0-9a-f]{8,}(@.+)?|.+\+")
+_NEW_ID: Final = re.compile(rf"{ONLY_AN_ID}(@.+)?|.+\+")
 """Matches the names that the importer gives to a node with a new ID: the ID itself, or a name such as "n1+"."""
 _ID_AND_ADDRESS: Final = re.compile(rf"({UUID}) (?:Address:)?([^\s}}]+)\}}")
 

@@ -9,7 +9,7 @@
 # can_be_old_request:  The trouble can also be at the node that logs the sign (the trait `reads-old-requests`).
 # is_stop:   Only a kind that has a step "stop" explains this sign, or a kind that `unless` names. A slow disk doesn't.
 
-# etcd reports failed connections up to 6 s late, and in any order.
+# etcd reports failed connections up to 6 s late. So the line that shows the cause can come after its effect.
 unreachable: {after_s: 6, is_failed_connection: true}
 connection-rejected: {before_s: 6, after_s: 6}
 own-certificate: {before_s: 6}
@@ -19,7 +19,7 @@ client-expired: {before_s: 6}
 slow-requests: {after_s: 8}
 error: {after_s: 8}
 
-# A node can go on refusing the other cluster long after the last line that names this cluster.
+# Both ends log a wrong cluster ID, but not at the same times.
 stranger: {after_s: 60}
 
 refused-lease: {can_be_old_request: true}
