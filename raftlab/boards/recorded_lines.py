@@ -17,7 +17,7 @@ from raftlab.core.log import UNKNOWN
 from raftlab.core.model import CANDIDATE, CRASHED, LEADER
 from raftlab.language import tr
 from raftlab.scene.acts.director import Flight
-from raftlab.scene.picture import Row
+from raftlab.scene.picture import Role, Row
 from raftlab.trace import Timeline
 
 if TYPE_CHECKING:
@@ -95,7 +95,9 @@ def _rows(cluster: Cluster) -> tuple[Row, ...]:
     rows = []
     for node in sorted(cluster.nodes.values(), key=lambda it: it.name):
         term = terms.get(node.name)
-        role = {LEADER: "leader" if term == newest else "old", CANDIDATE: "candidate"}.get(node.role, "follower")
+        role: Role = "candidate" if node.role is CANDIDATE else "follower"
+        if node.role is LEADER:
+            role = "leader" if term == newest else "old"
         rows.append(Row(node.name, role, "crashed" if node.status is CRASHED else "up", term))
     return tuple(rows)
 

@@ -176,7 +176,7 @@ def write_pages(path: Path, students: dict[str, list[Run]], jobs: int) -> str:
 
 def _write_page(task: tuple[Path, str, list[Run]]) -> None:
     from raftlab.exports.html import page, text_page
-    from raftlab.scene.scene import Show
+    from raftlab.scene.show import Show
     from raftlab.scene.words import RING
     from raftlab.session import open_traces
 

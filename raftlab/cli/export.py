@@ -50,7 +50,7 @@ def _json(opened: Opened, asked: range, _: Scenario | None) -> Iterable[str]:
 def _html(opened: Opened, asked: range, scenario: Scenario | None) -> Iterable[str]:
     """Return an HTML page that animates the chosen events. With `scenario`, use its title and captions."""
     from raftlab.exports.html import page
-    from raftlab.scene.scene import Show
+    from raftlab.scene.show import Show
 
     timeline = opened.timeline
     if scenario is None:

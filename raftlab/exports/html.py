@@ -20,10 +20,11 @@ from raftlab.core.screen_text import screen_text
 from raftlab.language import LANGUAGE, tr
 from raftlab.scene.colours import DARK, LIGHT, term_line
 from raftlab.scene.drawing.frames import Drawing
+from raftlab.scene.movement import CHANGE_MS, FLIGHT_MS
 from raftlab.scene.picture import Picture
 from raftlab.scene.places import Places, narrow, wide
-from raftlab.scene.scene import CHANGE_MS, FLIGHT_MS, Show
 from raftlab.scene.shapes import Shape
+from raftlab.scene.show import Show
 
 _PAGE: Final = Path(__file__).parent / "page"
 _COLOURS: Final = ("fill", "line", "colour")

@@ -13,13 +13,14 @@ from raftlab.core.log import UNKNOWN
 from raftlab.core.model import CANDIDATE
 from raftlab.language import listed, tr
 from raftlab.scene.marks import Marks
-from raftlab.scene.picture import EMPTY_LOG, UNTOLD, Bar, Picture
+from raftlab.scene.picture import EMPTY_LOG, UNTOLD, Bar, LogEnd, Picture
 from raftlab.scene.reach import share_of
 from raftlab.view.quorum import majority
 
 if TYPE_CHECKING:
     from raftlab.core.model import Node
-    from raftlab.scene.picture import Cell, Stage
+    from raftlab.scene.picture import Cell
+    from raftlab.scene.stage import Stage
     from raftlab.trace import Timeline
 
 
@@ -68,7 +69,7 @@ def evidence(stage: Stage, broken: e.InvariantBroken, position: int) -> Picture:
         rows = [replace(row, log=(), snapshot=0, last=_end(cluster.nodes[row.name])) for row in rows]
         return Picture(tuple(rows), tuple(bars), only_ends=True, marked=Marks(compared=compared))
     if is_about_votes:
-        return Picture(tuple(replace(row, log=(), snapshot=0, last="") for row in rows), tuple(bars))
+        return Picture(tuple(replace(row, log=(), snapshot=0, last=None) for row in rows), tuple(bars))
     deleted = _just_deleted(stage, position, columns)
     if deleted and _just_deleted(stage, position, (columns[-1] + 1,)):  # The picture has no room for all of them.
         name, first = deleted[0]
@@ -146,16 +147,16 @@ def _old_vote(timeline: Timeline, broken: e.InvariantBroken, position: int) -> s
     return tr("{node}'s vote is old: term {term}", node=voter, term=timeline.state(first).nodes[voter].current_term)
 
 
-def _end(node: Node) -> str:
-    """Return the last entry of a node with its term, such as "16 (term 4)"."""
+def _end(node: Node) -> LogEnd | None:
+    """Return where a node's log ends, or None if the node has never run."""
     log = node.log
     if node.never_ran:
-        return ""
+        return None
     if log.last_index == 0:
         return EMPTY_LOG
     if UNKNOWN in (log.last_index, log.last_term):
         return UNTOLD
-    return tr("{last_index} (term {last_term})", last_index=log.last_index, last_term=log.last_term)
+    return LogEnd(log.last_index, log.last_term)
 
 
 def _one_vote(timeline: Timeline, broken: e.InvariantBroken, position: int) -> tuple[Bar, ...]:

@@ -43,7 +43,7 @@ def with_details(picture: Picture, cluster: Cluster, timed: Collection[str], fir
 def of_recording(picture: Picture) -> Picture:
     """Return a lecture's picture of a real cluster. It shows where the logs end only if it knows this for all nodes."""
     if not all(row.last for row in picture.rows):  # A blank row would look like an empty log.
-        picture = replace(picture, rows=tuple(replace(it, last="") for it in picture.rows))
+        picture = replace(picture, rows=tuple(replace(it, last=None) for it in picture.rows))
     return picture.without_pale_nodes()
 
 
@@ -155,7 +155,7 @@ def with_buyers(picture: Picture, cluster: Cluster, sold: Sequence[Sale], untold
     """
     own, others = picture.client, list[Client]()
     for row in picture.rows:
-        if row.role not in ("leader", "old"):
+        if not row.has_crown:
             continue
         index, buyer = _buyer(cluster.nodes[row.name], picture.lit, sold, untold)
         if buyer is None:

@@ -16,7 +16,8 @@ from raftlab.language import tr, tr_as
 from raftlab.scene.acts.director import Act, Flight
 from raftlab.scene.acts.elections import ROUND_TRIP_MS
 from raftlab.scene.acts.messages import look_of
-from raftlab.scene.picture import NO, YES, Check, Picture, is_beyond_commit
+from raftlab.scene.picture import NO, YES, Check, Picture
+from raftlab.scene.stage import is_beyond_commit
 from raftlab.view.quorum import lease_age_us, uncounted_voters, voters_of
 
 if TYPE_CHECKING:

@@ -19,9 +19,11 @@ from raftlab.core.origin import OWN_RAFT
 from raftlab.language import tr
 from raftlab.scene.acts.director import Flight
 from raftlab.scene.evidence import evidence, first_proven, given_votes
-from raftlab.scene.picture import ASK, NO, UNTOLD, Bar, Picture, Row, Stage, side_by_side
+from raftlab.scene.picture import ASK, NO, UNTOLD, Bar, Picture, Row
 from raftlab.scene.reach import config_of, groups, own_copy, share_of, sides
+from raftlab.scene.row_order import side_by_side
 from raftlab.scene.scene import Flying, Scene
+from raftlab.scene.stage import Stage
 from raftlab.view.new_ids import id_label
 from raftlab.view.quorum import committed_index, counted_voters, voters_of
 
@@ -111,7 +113,7 @@ class Moments:
             if isinstance(event, e.SnapshotTaken):  # The log can go on after the snapshot.
                 unknown.add(str(event.node))
             rows = self._stage.rows(cluster, position, ())
-            rows = tuple(replace(row, snapshot=0, last="" if row.name in unknown else row.last) for row in rows)
+            rows = tuple(replace(row, snapshot=0, last=None if row.name in unknown else row.last) for row in rows)
         if Picture(rows).has_logs:  # Beside other logs, an unknown log without a label would look empty.
             rows = tuple(replace(row, last=UNTOLD) if row.name in unknown and not row.snapshot else row for row in rows)
         if is_from_log_files:

@@ -2,36 +2,22 @@
 
 from __future__ import annotations
 
-import re
-from bisect import bisect_right
-from itertools import groupby, pairwise, permutations
-from math import inf
-from typing import TYPE_CHECKING, Final, Protocol
+from typing import TYPE_CHECKING, Final, Literal
 
 from msgspec import Struct
 from msgspec.structs import replace
 
-from raftlab.core import events as e
-from raftlab.core.commands import Partition
 from raftlab.core.log import UNKNOWN
-from raftlab.core.model import CANDIDATE, CRASHED, LEADER, PAUSED, PRE_CANDIDATE, UP, Config, original_name
-from raftlab.core.origin import OWN_RAFT
 from raftlab.language import tr, tr_as
 from raftlab.scene.marks import Marks
-from raftlab.scene.reach import is_voter, runs, sides, unlisted_by
-from raftlab.scene.short_commands import ShortCommands
 
 if TYPE_CHECKING:
-    from collections.abc import Collection, Iterable, Sequence
+    from collections.abc import Collection, Sequence
 
-    from raftlab.core.log import Entry
-    from raftlab.core.model import Cluster, Node
-    from raftlab.trace import Timeline
+    from raftlab.core.model import Config
 
 COLUMNS: Final = 5
 """A picture normally shows at most this many entries of each log."""
-MANY: Final = 14
-"""If a run begins with long logs, a picture shows up to this many entries, with only their terms."""
 LONGEST: Final = 8
 """A command with more characters than this is shortened."""
 
@@ -40,10 +26,7 @@ MEMBERS: Final = tr_as("entry", "voters")
 LEARNER: Final = tr_as("entry", "learner")
 JOINT: Final = tr_as("entry", "old+new")
 """Membership entries have these labels. `JOINT` is for an entry with both the old and the new voters."""
-EMPTY_LOG: Final = tr("empty log")
 WRONG_COMMIT: Final = tr("commits by mistake")
-UNTOLD: Final = tr("last entry not known")
-"""A picture shows this text if the log files say nothing about a node's Raft log."""
 ASK: Final = tr_as("flight", "vote?")
 YES: Final = tr_as("flight", "yes")
 NO: Final = tr_as("flight", "no")
@@ -53,17 +36,23 @@ NEWER_LOG: Final = tr_as("flight", "no: my log is newer")
 """If there is room, these texts take the place of `NO`."""
 
 
-class Cell(Struct, frozen=True):
-    """One log entry in a picture. Its `state` is "committed", "waiting" or "lost" (about to be deleted).
+Role = Literal["follower", "candidate", "leader", "old", "former"]
+"""The role "old" is for an old leader. "former" is for a former candidate that is drawn beside its votes."""
+Status = Literal["up", "paused", "crashed"]
+CellState = Literal["committed", "waiting", "lost", "untold"]
+"""A "lost" entry is about to be deleted. An "untold" entry is committed, but its node doesn't know this."""
 
-    With `with_own_commits`, the state is "untold" if the entry is committed, but its node doesn't know this.
+
+class Cell(Struct, frozen=True):
+    """One log entry in a picture.
+
     `text` is a short label. `command` is the client's whole command, for displays that have enough room.
     """
 
     index: int
     term: int
     text: str
-    state: str
+    state: CellState
     starts_term: bool = True
     command: str = ""
     was_committed: bool = False  # Only a broken rule lets a node lose a committed entry.
@@ -73,14 +62,35 @@ class Cell(Struct, frozen=True):
         return replace(self, state="lost", was_committed=self.was_committed or self.state == "committed")
 
 
+class LogEnd(Struct, frozen=True):
+    """The index and the term of a log's last entry. A row shows them if it shows no entries."""
+
+    index: int
+    term: int
+
+    @property
+    def is_entry(self) -> bool:
+        """Return False for `EMPTY_LOG` and `UNTOLD`."""
+        return self.index not in (0, UNKNOWN)
+
+    def __str__(self) -> str:
+        if self.is_entry:
+            return tr("{last_index} (term {last_term})", last_index=self.index, last_term=self.term)
+        return tr("empty log") if self.index == 0 else tr("last entry not known")
+
+
+EMPTY_LOG: Final = LogEnd(0, 0)
+UNTOLD: Final = LogEnd(UNKNOWN, UNKNOWN)
+"""The log files say nothing about the node's Raft log."""
+
+
 class Row(Struct, frozen=True):
     """One node and its log in a picture. Followers are drawn in one column, and all other nodes to the left of it.
 
     Attributes:
-        role: This is "follower", "candidate", "leader", "old" (an old leader) or "former" (a former candidate).
-        status: This is "up", "paused" or "crashed".
         snapshot: The node's snapshot replaces the entries up to this index.
-        last: If no entry is visible, this text says where the log ends, such as "16 (term 4)".
+        is_learner: If true, the node has no vote.
+        last: If no entry is visible, this says where the log ends.
         is_cut: If true, a link between this node and the leader or candidate is cut.
         lost_way: If only one direction of this link is cut, this is "in" (to this node) or "out". Otherwise it is "".
         words: A screen reader says this text for a node that doesn't run Raft.
@@ -103,14 +113,14 @@ class Row(Struct, frozen=True):
     """
 
     name: str
-    role: str = "follower"
-    status: str = "up"
+    role: Role = "follower"
+    status: Status = "up"
     term: int | None = 0
     log: tuple[Cell, ...] = ()
     snapshot: int = 0
     is_learner: bool = False
     is_dim: bool = False
-    last: str = ""
+    last: LogEnd | None = None
     is_cut: bool = False
     never_ran: bool = False
     words: str = ""
@@ -128,7 +138,7 @@ class Row(Struct, frozen=True):
     group: str = ""
     is_passed_candidate: bool = False
     unlisted_by: str = ""
-    lost_way: str = ""
+    lost_way: Literal["", "in", "out"] = ""
     remark: str = ""
     fault: str = ""
     has_newer: bool = False
@@ -147,12 +157,17 @@ class Row(Struct, frozen=True):
         return sum(index <= self.snapshot or any(it.index == index for it in self.log) for index in columns)
 
     @property
+    def has_crown(self) -> bool:
+        """Return whether the node is the leader or an old leader."""
+        return self.role in ("leader", "old")
+
+    @property
     def is_real_candidate(self) -> bool:
         """Return whether the node asks for votes, and not for pre-votes."""
         return self.role == "candidate" and not self.is_pre_candidate
 
     @property
-    def shown_role(self) -> str:
+    def shown_role(self) -> Role:
         """Return the role that the node's ring shows. Unlike `role`, it doesn't decide where the node is drawn."""
         return "candidate" if self.is_passed_candidate and self.role == "follower" else self.role
 
@@ -308,7 +323,7 @@ class Picture(Struct, frozen=True):
         return any(row.log or row.last or row.snapshot for row in self.rows)
 
     def is_cut(self, row: Row) -> bool:
-        """Return whether to mark a node as cut off. We do this only if there is exactly one leader or candidate."""
+        """Return whether to draw a node's cut link. We do this only if exactly one node isn't a follower."""
         return row.is_cut and sum(other.role != "follower" for other in self.rows) == 1
 
     def sides(self) -> dict[str, int]:
@@ -346,7 +361,7 @@ class Picture(Struct, frozen=True):
         return replace(self, rows=tuple(replace(row, is_dim=False) for row in self.rows))
 
     def without(self, hidden: Collection[str]) -> Picture:
-        """Return the picture without the things that a lesson hasn't explained yet: "crowns", "terms" or "members"."""
+        """Return the picture without bars, and without the `hidden` things: "crowns", "terms" or "members"."""
         rows, columns = self.rows, self.columns
         if "crowns" in hidden:
             rows = tuple(replace(row, role="follower") for row in rows)
@@ -363,251 +378,14 @@ class Picture(Struct, frozen=True):
                 for row in rows
             )
             columns = tuple(numbers.values())
-        bars = () if hidden else self.bars
         return replace(
             self,
             rows=rows,
             columns=columns,
-            bars=bars,
+            bars=(),
             without_terms="terms" in hidden,
             without_roles="crowns" in hidden,
         )
-
-
-class Knowledge(Protocol):
-    """Knows which entries were committed at each position of a run."""
-
-    def has(self, index: int, term: int, position: int | None = None) -> bool:
-        """Return whether an entry was committed at or before `position`."""
-
-
-class Stage:
-    """Keeps what all pictures of one run share: the order of the rows, the number of columns, and the commits.
-
-    With `is_steady`, the logs move sideways only if the picture can't show the important entry otherwise.
-    With `rows_return`, the rows return to their normal order when the last partition is repaired.
-    """
-
-    def __init__(
-        self,
-        timeline: Timeline,
-        commits: Knowledge,
-        order: Sequence[str] = (),
-        *,
-        is_steady: bool = False,
-        rows_return: bool = False,
-    ) -> None:
-        self.timeline = timeline
-        self._is_steady = is_steady
-        self.commits = commits
-        # People compare the picture with the lines of the recording.
-        # So we dim no node, and use each node's own commit index.
-        self.is_recording = timeline.header.source == OWN_RAFT
-        self.end = timeline.state(len(timeline) - 1)
-        partitions = _partitions(timeline, forgets_repaired=rows_return)
-        self.order = order or side_by_side(list(self.end.nodes), list(partitions.values()))
-        self._rows_return_after = max(partitions, default=0) if rows_return else inf
-        self._short = ShortCommands(timeline)
-        self._rows: dict[tuple[int, tuple[int, ...]], tuple[Row, ...]] = {}
-        self.longest = _longest(self.end, self._short)
-        start = timeline.state(timeline.index_at(timeline.time_of(0)))
-        self.width = _log_width(start, max(_last_index(self.end), _last_deleted(timeline)), self.longest)
-
-    def rows_at(self, position: int, columns: tuple[int, ...]) -> tuple[Row, ...]:
-        """Return `rows` for the state at `position`. Keep the last results, because a beat needs them several times."""
-        found = self._rows.get((position, columns))
-        if found is None:
-            if len(self._rows) > 64:
-                self._rows.clear()
-            found = self._rows[position, columns] = self.rows(self.timeline.state(position), position, columns)
-        return found
-
-    def rows(self, cluster: Cluster, position: int, columns: tuple[int, ...]) -> tuple[Row, ...]:
-        """Return a row for each node, as it is after the event at `position`."""
-        # Once a node follows a new leader, all leaders of lower terms are old, even if the new leader has crashed.
-        known = (node for node in cluster.nodes.values() if node.leader is not None or node.role is LEADER)
-        leader_term = max((node.current_term for node in known if node.current_term is not UNKNOWN), default=0)
-        leader_term = max(leader_term, self._last_won_term(position))
-        asking = (node for node in cluster.nodes.values() if node.role is CANDIDATE and node.status is UP)
-        election_term = max((node.current_term for node in asking if node.current_term is not UNKNOWN), default=0)
-        is_repaired = position > self._rows_return_after and len(sides(cluster)) == 1
-        present = self._order_in(cluster)
-        if is_repaired:
-            present = [name for name in self.end.nodes if name in present]
-        rows = tuple(
-            self._row(cluster, cluster.nodes[name], leader_term, election_term, position, columns) for name in present
-        )
-        forward = [row.name for role in ("leader", "candidate") for row in rows if row.role == role]
-        cut = {
-            name for one in forward[:1] for name in present if cluster.is_cut(one, name) or cluster.is_cut(name, one)
-        }
-        if not cut:
-            return rows
-        # A partition line already shows the cut links between two sides. So mark only followers on the same side.
-        cut &= set(next(side for side in sides(cluster) if forward[0] in side))
-        cut &= {row.name for row in rows if row.role == "follower"}
-        return tuple(_cut(row, forward[0], cluster) if row.name in cut else row for row in rows)
-
-    def _order_in(self, cluster: Cluster) -> Sequence[str]:
-        """Return the order of the rows. Change the usual order if a partition line would separate connected nodes."""
-        side_of = {name: number for number, side in enumerate(sides(cluster)) for name in side}
-        present = [name for name in self.order if name in side_of]
-        blocks = [side for side, _ in groupby(side_of[name] for name in present if runs(cluster, name))]
-        if len(blocks) == len(set(blocks)):
-            return present
-        usual = [side_of[name] for name in present]
-        return sorted(present, key=lambda name: usual.index(side_of[name]))
-
-    def _last_won_term(self, position: int) -> int:
-        """Return the term of the last election that a node has won up to an event, or 0."""
-        wins = self.timeline.postings("BecameLeader")
-        count = bisect_right(wins, position)
-        event = self.timeline.event(wins[count - 1]) if count else None
-        return event.term if isinstance(event, e.BecameLeader) and event.term is not UNKNOWN else 0
-
-    def _is_stepping_down(self, leader: Node, position: int) -> bool:
-        """Return whether a leader has just taken a higher term. It becomes a follower only in the next event."""
-        event = self.timeline.event(position) if position >= 0 else None
-        return isinstance(event, e.TermAdvanced) and event.node == leader.name
-
-    def _row(
-        self,
-        cluster: Cluster,
-        node: Node,
-        leader_term: int,
-        election_term: int,
-        position: int,
-        columns: tuple[int, ...],
-    ) -> Row:
-        """Return a node's row. `leader_term` and `election_term` are the highest terms of a leader and a candidate."""
-        role = "follower"
-        if node.role is LEADER and node.status is not CRASHED and not self._is_stepping_down(node, position):
-            has_no_rival = node.current_term is UNKNOWN and len(cluster.leaders()) == 1
-            role = "leader" if node.current_term == leader_term or has_no_rival else "old"
-        elif node.role is CANDIDATE and node.status is UP and node.current_term == election_term > leader_term:
-            role = "candidate"
-        status = "crashed" if node.status is CRASHED else "paused" if node.status is PAUSED else "up"
-        log, cells = node.log, []
-        # If a term has two leaders, two different entries can have the same index and term.
-        has_rival = role == "leader" and sum(it.current_term == leader_term for it in cluster.leaders()) > 1
-        if columns and log.last_index is not UNKNOWN:
-            for entry in log.between(max(columns[0], log.snapshot_index + 1), columns[-1]):
-                starts = entry.index == columns[0] or log.term_at(entry.index - 1) != entry.term
-                state = "committed" if self.commits.has(entry.index, entry.term, position) else "waiting"
-                if self.is_recording:
-                    state = "waiting" if is_beyond_commit(node, entry.index) else "committed"
-                elif has_rival and entry.term == leader_term and is_beyond_commit(node, entry.index):
-                    state = "waiting"
-                command = self._short(_command(entry))
-                text = _change(cluster, node, entry) if entry.kind == "config" else shortened(command) or "–"
-                cells.append(Cell(entry.index, entry.term, text, state, starts, command))
-        is_shown = cells or log.last_index in (UNKNOWN, 0) or (bool(columns) and log.snapshot_index >= columns[0])
-        last = tr("{last_index} (term {last_term})", last_index=log.last_index, last_term=log.last_term)
-        return Row(
-            node.name, role, status, None if node.current_term is UNKNOWN else node.current_term, tuple(cells),
-            log.snapshot_index, not is_voter(cluster, node),
-            last="" if is_shown else last, never_ran=node.never_ran, snapshot_term=log.snapshot_term or 0,
-            is_role_unknown=node.role is UNKNOWN and status == "up",
-            is_passed_candidate=node.role in (CANDIDATE, PRE_CANDIDATE) and status == "up" and role == "follower",
-            is_pre_candidate=node.role is PRE_CANDIDATE and status == "up",
-            unlisted_by=unlisted_by(cluster, node), has_newer=bool(cells) and cells[-1].index < log.last_index,
-        )  # fmt: skip
-
-    def columns(self, cluster: Cluster, lit: int = 0) -> tuple[int, ...]:
-        """Return the indices of the entries to show: the last entries, or the entries around the index `lit`."""
-        last = _last_index(cluster)
-        if lit:  # One more entry follows `lit`. A steady picture keeps as many of the last entries as possible.
-            last = min(last, lit + (self.width - 1 if self._is_steady else 1))
-        last = max(self.width, last)
-        return tuple(range(max(1, last - self.width + 1), last + 1))
-
-    def near_snapshot(self, index: int) -> int:
-        """Return the index for `columns` that shows the end of a snapshot, and also the entries after it.
-
-        Otherwise these entries would look deleted. With more than 3 nodes, a small screen shows only 3 columns.
-        """
-        if self._is_steady or index is UNKNOWN:
-            return index
-        return index + min(self.width - 3, 2 if len(self.end.nodes) <= 3 else 1)
-
-    def cuts(self, cluster: Cluster) -> tuple[int, ...]:
-        """Return the numbers of the rows that get a partition line above them.
-
-        A single crashed node between other rows gets no lines, because they would separate connected nodes.
-        """
-        side_of = {name: number for number, side in enumerate(sides(cluster)) for name in side}
-        present = self._order_in(cluster)
-        side = [side_of[name] for name in present]
-        down = {it for it in side if side.count(it) > 1 or it in (side[0], side[-1])}
-        down -= {side_of[name] for name in present if runs(cluster, name)}
-        pairs = pairwise(place for place, name in enumerate(present) if runs(cluster, name) or side[place] in down)
-        return tuple(side.index(side[below], above) for above, below in pairs if side[above] != side[below])
-
-
-def _cut(row: Row, other: str, cluster: Cluster) -> Row:
-    """Return the row of a node whose link to `other` is cut in at least one direction."""
-    loses_in, loses_out = cluster.is_cut(other, row.name), cluster.is_cut(row.name, other)
-    return replace(row, is_cut=True, lost_way="" if loses_in and loses_out else "in" if loses_in else "out")
-
-
-def is_beyond_commit(node: Node, index: int) -> bool:
-    """Return whether a node doesn't count its entry `index` as committed."""
-    commit = node.committed_at_crash if node.status is CRASHED else node.commit_index
-    return commit is not UNKNOWN and index > commit
-
-
-def _last_index(cluster: Cluster) -> int:
-    return max(
-        (node.log.last_index for node in cluster.nodes.values() if node.log.last_index is not UNKNOWN), default=0
-    )
-
-
-def _last_deleted(timeline: Timeline) -> int:
-    """Return the highest index that the first deletion of a run removes, or 0."""
-    events = map(timeline.event, timeline.postings("LogTruncated")[:1])
-    return next((it.last_index for it in events if isinstance(it, e.LogTruncated) and it.last_index is not UNKNOWN), 0)
-
-
-def _log_width(start: Cluster, last_index: int, longest: int) -> int:
-    """Return how many entries the pictures of a run show. Long commands need wide cells."""
-    only_terms = {it.text for node in start.nodes.values() for it in node.log.between(1, COLUMNS)} == {""}
-    last = max(_last_index(start), last_index)  # A log gets shorter if its node deletes entries.
-    if (3 if only_terms else COLUMNS) < _last_index(start) <= MANY:  # Even the smallest screen has room for 3 entries.
-        return min(MANY, max(COLUMNS + 1, last))
-    return min(COLUMNS if longest < 6 else 4 if longest == 6 else 3, max(3, last or COLUMNS))
-
-
-def _longest(cluster: Cluster, short: ShortCommands) -> int:
-    """Return the length of the longest command among the last entries."""
-    last = _last_index(cluster)
-    logs = (node.log for node in cluster.nodes.values() if node.log.last_index == last)
-    return max(
-        (len(short(_command(it))) for log in logs for it in log.between(max(1, last - COLUMNS), last)), default=0
-    )
-
-
-def _command(entry: Entry) -> str:
-    """Return a client's command, or "" for Raft's own entries. If only the size is known, "12 bytes" becomes "12 B"."""
-    return "" if entry.kind in ("config", "noop") else re.sub(r" bytes$", " B", entry.text)
-
-
-def _change(cluster: Cluster, node: Node, entry: Entry) -> str:
-    """Return what a membership entry does to the voters, such as "+n4"."""
-    if added := re.fullmatch(r"member add (n\d+) \w+ \S+", entry.text):  # not translated
-        return f"+{added[1]}"  # etcd's entry names only the added node, and not all voters.
-    new = Config.parse(entry.text)
-    if new.outgoing:
-        return JOINT
-    earlier = [it.first_config for it in cluster.nodes.values() if it.first_config and it.first_config.voters][:1]
-    earlier += [node.snapshot.config] if node.snapshot else []
-    earlier += [Config.parse(it.text) for it in node.log if it.kind == "config" and it.index < entry.index]
-    if not (earlier and earlier[-1] and earlier[-1].voters and new.voters):
-        return MEMBERS
-    old = earlier[-1]
-    if not old.outgoing and {*old.voters} - {*new.learners} == {*new.voters} and {*old.learners} != {*new.learners}:
-        return LEARNER
-    changes = [f"{'+' if it in new.voters else '-'}{short_name(it)}" for it in {*old.voters} ^ {*new.voters}]
-    return tr_as("entry", "new") if old.outgoing or len(changes) > 2 else " ".join(sorted(changes)) or MEMBERS
 
 
 def shortened(text: str) -> str:
@@ -620,56 +398,3 @@ def snapshot_text(last: int) -> str:
     if last is UNKNOWN:
         return "1–?"
     return f"1–{last}" if last > 1 else "1"
-
-
-def short_name(name: str) -> str:
-    """Return a node's name in at most 3 characters, such as "L1" for "leader1". A final "+" is kept."""
-    if re.fullmatch(r"[1-9a-f][0-9a-f]{11,}\+*", name):  # People recognize a long ID by its first characters.
-        return name[:2] + "+" if name.endswith("+") else name[:3]
-    if port := re.fullmatch(r"127\.0\.0\.1:(\d\d)(379|380|\d00)", name):
-        # A local etcd cluster often uses the ports 12380, 22380 and 32380.
-        return ":" + port[1]
-    if subnet := re.fullmatch(r"10\.0\.([1-9])\.(\d+)(:\d+)?", name):  # In a cloud, often only the subnets differ.
-        return subnet[1] + f".{subnet[2]}"[-2:]
-    if re.fullmatch(r"127\.0\.0\.1:\d\d+", name):  # On one machine, only the ports differ.
-        return ":" + name[-2:]
-    if address := re.fullmatch(r"\d+\.\d+\.(\d\.\d)(:\d+)?", name):  # There is room for the subnet, too.
-        return address[1]
-    if address := re.fullmatch(r"\d+\.\d+\.\d+(\.\d+)(:\d+)?", name):
-        return address[1][-3:]
-    if len(name) > 3 and name.endswith("+"):
-        return short_name(original_name(name))[-2:] + "+"
-    return name if len(name) <= 3 else name[0].upper() + "".join(it for it in name[-2:] if it.isdecimal())
-
-
-def _partitions(timeline: Timeline, *, forgets_repaired: bool) -> dict[int, list[list[str]]]:
-    """Return the position and the sides of each partition in a run.
-
-    With `forgets_repaired`, a partition of a whole network replaces all earlier partitions.
-    """
-    found: dict[int, list[list[str]]] = {}
-    for position in timeline.postings("CommandGiven"):
-        event = timeline.event(position)
-        if isinstance(event, e.CommandGiven) and isinstance(event.command, Partition):
-            if forgets_repaired and found and len(sides(timeline.state(position - 1))) == 1:
-                found.clear()
-            found[position] = sides(timeline.state(timeline.index_at(event.at_us)))
-    return found
-
-
-def side_by_side(names: list[str], groups: Sequence[list[list[str]]]) -> list[str]:
-    """Sort the nodes so that the nodes on the same side of a partition are neighbours.
-
-    If no order suits all partitions, prefer the newest partition. With more than 7 nodes, don't sort at all.
-    """
-    if not groups or len(names) > 7:
-        return names
-
-    def borders(order: Iterable[str]) -> tuple[int, int, list[int]]:
-        crossed = [
-            sum(any((one in side) != (other in side) for side in group) for one, other in pairwise(order))
-            for group in groups
-        ]
-        return crossed[-1], sum(crossed), [names.index(name) for name in order]
-
-    return list(min(permutations(names), key=borders))

@@ -9,8 +9,10 @@ from msgspec import Struct
 from raftlab.language import tr
 from raftlab.scene.acts.director import Act
 from raftlab.scene.picture import Picture
-from raftlab.scene.scene import Show
+from raftlab.scene.show import Show
 from raftlab.scene.story.beat import Beat
+from raftlab.trace import Timeline, TraceHeader
+from raftlab.trace.codec import VERSION
 
 if TYPE_CHECKING:
     from collections.abc import Sequence
@@ -55,14 +57,21 @@ class Sheet(Struct, frozen=True):
 def _beat(sheet: Sheet) -> Beat:
     """Return a sheet's beat. A result of Paxos must not appear before the bar has counted the answers."""
     is_counting = sheet.act and sheet.act.end.has_ballots and any(it.kind == "vote" for it in sheet.act.flights)
-    return Beat("sheet", 0, 0, sheet.sentence, sheet.reason, lead_in=tr("The nodes answer.") if is_counting else "")
+    return Beat("sheet", -1, 0, sheet.sentence, sheet.reason, lead_in=tr("The nodes answer.") if is_counting else "")
 
 
 class SheetShow(Show):
-    """Plays a series of sheets with the same timing and animation as the beats of a run."""
+    """Plays a series of sheets with the same timing and animation as the beats of a run.
+
+    The show's own run has no events, and each beat has the position -1. The pictures come from the sheets.
+    """
 
     def __init__(self, sheets: Sequence[Sheet]) -> None:
+        no_run = Timeline(TraceHeader(VERSION, source="sheets"))
+        super().__init__(no_run, only_lines=True, beats=[_beat(it) for it in sheets])
         self.sheets = sheets
-        self.beats = [_beat(it) for it in sheets]
-        self._acts = {number: it.act or Act(Picture(), Picture()) for number, it in enumerate(sheets)}
-        self._landings, self.terms, self.hidden, self._first_us = {}, (), (), 0
+        self.terms = ()  # Sheets have no progress bar.
+        self._sheet_acts = [it.act or Act(Picture(), Picture()) for it in sheets]
+
+    def act(self, number: int) -> Act:
+        return self._sheet_acts[number]

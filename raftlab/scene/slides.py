@@ -8,14 +8,15 @@ from msgspec import Struct
 from msgspec.structs import astuple, replace
 
 from raftlab.core.widths import words_to_read
-from raftlab.scene.scene import WORD_MS, Flying, Scene
+from raftlab.scene.scene import Flying, Scene
 from raftlab.scene.sheet import Sheet, SheetShow
+from raftlab.scene.show import WORD_MS
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Sequence
 
     from raftlab.scene.picture import Picture
-    from raftlab.scene.scene import Show
+    from raftlab.scene.show import Show
     from raftlab.scene.story.beat import Question
     from raftlab.trace import Timeline
 
@@ -67,7 +68,7 @@ class SlideShow(SheetShow):
     def __init__(self, slides: Sequence[Slide], style: Callable[[Show], None]) -> None:
         super().__init__([it.sheet for it in slides])
         self.slides, self.style = slides, style
-        self.terms = tuple(max((row.term or 0 for row in it.end.rows), default=0) for it in self._acts.values())
+        self.terms = tuple(max((row.term or 0 for row in it.end.rows), default=0) for it in self._sheet_acts)
         for beat, slide in zip(self.beats, slides, strict=True):
             beat.question, beat.lead_in = slide.question, slide.lead_in
             beat.at_us = slide.moment[0].time_of(slide.moment[1]) if slide.moment else 0

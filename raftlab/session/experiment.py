@@ -19,7 +19,7 @@ from raftlab.core.errors import CommandError, RaftlabError, ScenarioError
 from raftlab.core.rulebook import RULES
 from raftlab.documents.settings import PARAMETERS
 from raftlab.language import tr
-from raftlab.scene.scene import Show
+from raftlab.scene.show import Show
 from raftlab.scene.story.choose import damage_in
 from raftlab.scene.tickets import buyer_of
 from raftlab.session.changes import LEAST_HEARTBEAT_US, OFFERED

@@ -27,8 +27,8 @@ from raftlab.scene.log_details import (
     with_voter_roles,
     without_pale_nodes,
 )
-from raftlab.scene.scene import Show
 from raftlab.scene.sheet import Box
+from raftlab.scene.show import Show
 from raftlab.scene.story.gaps import explain_late_votes, explain_results, name_old_candidates
 
 if TYPE_CHECKING:

@@ -9,7 +9,7 @@ from msgspec.structs import replace
 
 from raftlab.core.commands import Propose
 from raftlab.language import tr
-from raftlab.scene.scene import Show
+from raftlab.scene.show import Show
 from raftlab.session.lane import Lane
 from raftlab.session.player import Player
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from raftlab.core.events import ClientAnswered, ReadAnswered, TimerFired
-from raftlab.scene.scene import Show
+from raftlab.scene.show import Show
 from raftlab.session.player import Player
 
 if TYPE_CHECKING:

@@ -8,7 +8,7 @@ from textual.binding import BindingType
 
 from raftlab.core.errors import CommandError
 from raftlab.language import tr, tr_as
-from raftlab.scene.scene import Show
+from raftlab.scene.show import Show
 from raftlab.session.lane import Lane
 from raftlab.session.player import Player
 from raftlab.tui.acting import Acting

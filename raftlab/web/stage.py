@@ -208,7 +208,7 @@ def description(shown: Picture) -> Element:
 
 
 def _row_in_words(row: Row, shown: Picture) -> Iterator[str]:
-    role = "learner" if row.is_learner and row.role == "follower" else row.shown_role
+    role: str = "learner" if row.is_learner and row.role == "follower" else row.shown_role
     if role == "learner" and row.unlisted_by:
         role = "unlisted"
     if role == "candidate" and row.is_pre_candidate:

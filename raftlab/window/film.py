@@ -30,7 +30,7 @@ if TYPE_CHECKING:
     from collections.abc import Callable, Iterator, Sequence
 
     from raftlab.scene.colours import Theme
-    from raftlab.scene.scene import Show
+    from raftlab.scene.show import Show
 
     Progress = Callable[[float], bool | None]
 

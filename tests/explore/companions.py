@@ -14,7 +14,7 @@ from raftlab.core.rulebook import RULES
 from raftlab.explore import Exploration, Result, default_limits, explore, needs_clocks
 from raftlab.explore.defaults import AIMS
 from raftlab.explore.random_runs import SETTINGS, RandomRuns
-from raftlab.scene.scene import Show
+from raftlab.scene.show import Show
 
 VARIANTS = {variant.id: variant for rule in RULES for variant in rule.variants}
 COUNTED = ("terms", "commands", "retries", "reads", "restarts", "torn", "snapshots", "changes", "messages", "window")

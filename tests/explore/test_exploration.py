@@ -27,7 +27,7 @@ from raftlab.explore.defaults import LIMITS, default_limits
 from raftlab.explore.random_runs import SETTINGS, RandomRuns
 from raftlab.explore.replay import replay
 from raftlab.explore.search import Model
-from raftlab.scene.scene import Show
+from raftlab.scene.show import Show
 from raftlab.scene.story import tell
 from raftlab.session.lane import Lane
 from raftlab.sim import Simulation

@@ -13,7 +13,7 @@ from raftlab.explore import GUARANTEES, Limits
 from raftlab.explore.cluster import ClusterModel
 from raftlab.explore.defaults import LIMITS
 from raftlab.explore.replay import replay
-from raftlab.scene.scene import Show
+from raftlab.scene.show import Show
 
 EXTRAS = (
     "retries=2", "reads=2", "restarts=2", "torn=1", "snapshots=2", "changes=2", "membership=joint", "messages=1",

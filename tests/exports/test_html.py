@@ -17,7 +17,7 @@ import raftlab.exports
 from raftlab.cli import main
 from raftlab.core import events as e
 from raftlab.exports.html import page
-from raftlab.scene.scene import Show
+from raftlab.scene.show import Show
 from tests.exports.browser import CHROMIUM, NO_BROWSER, Browser
 from tests.exports.ranges import real, told
 from tests.own_raft.lines import DOUBLE_VOTE, recording

@@ -20,7 +20,7 @@ from raftlab.importers.etcd.names import Names
 from raftlab.lab.cluster import installed_etcds, wait_for
 from raftlab.lab.live import LiveEtcd
 from raftlab.lab.node_files import NodeFiles
-from raftlab.scene.scene import Show
+from raftlab.scene.show import Show
 from raftlab.view.quorum import configuration
 from tests.lab.polls import check_polls, keeping_polls
 

@@ -27,7 +27,7 @@ from raftlab.lab.cluster import EtcdCluster, wait_for
 from raftlab.lab.endpoint import Endpoint
 from raftlab.lab.live import LiveEtcd
 from raftlab.lab.wire import append_frames, decode
-from raftlab.scene.scene import Show
+from raftlab.scene.show import Show
 from raftlab.session import Opened
 from raftlab.session.opening import open_traces
 from raftlab.session.part import Part

@@ -16,7 +16,7 @@ from raftlab.own_raft.answer import check, limits
 from raftlab.scene.cells.drawing import CellDrawing
 from raftlab.scene.colours import DARK
 from raftlab.scene.moment import Moments
-from raftlab.scene.scene import Show
+from raftlab.scene.show import Show
 from raftlab.session import open_traces
 from raftlab.view.describe import describe
 from tests.own_raft.lines import AGAIN, DOUBLE_VOTE, ELECTED, SECOND, STORED, UNREST, recording

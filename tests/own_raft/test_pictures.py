@@ -16,7 +16,7 @@ from raftlab.scene.cells.drawing import CellDrawing
 from raftlab.scene.cells.places import places
 from raftlab.scene.colours import DARK
 from raftlab.scene.moment import Moments
-from raftlab.scene.scene import Show
+from raftlab.scene.show import Show
 from raftlab.session.opening import open_traces
 from raftlab.trace.why import explain
 from raftlab.view.describe import describe

@@ -8,7 +8,7 @@ from raftlab.diagnose import diagnose
 from raftlab.importers.own_raft.recording import Line
 from raftlab.own_raft.answer import check
 from raftlab.own_raft.rules import RULES
-from raftlab.scene.scene import Show
+from raftlab.scene.show import Show
 from raftlab.session import open_traces
 from tests.own_raft.lines import DOUBLE_VOTE, ELECTED, SECOND, STORED, recording
 from tests.own_raft.recordings import CASES, SHARED, false_alarms, from_engine, from_shared

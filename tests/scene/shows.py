@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from functools import cache
 
-from raftlab.scene.scene import Show
+from raftlab.scene.show import Show
 from raftlab.session import Lane, open_scenario
 
 

@@ -7,7 +7,7 @@ import pytest
 from raftlab.core.events import ClientAnswered
 from raftlab.core.scenario import StoryLine
 from raftlab.documents.scenario import read_scenario
-from raftlab.scene.scene import Show
+from raftlab.scene.show import Show
 from raftlab.scene.tables import Table
 from raftlab.session import Lane
 from raftlab.view.describe import describe

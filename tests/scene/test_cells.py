@@ -18,8 +18,10 @@ from raftlab.scene.cells.palette import palette
 from raftlab.scene.cells.places import places
 from raftlab.scene.cells.ways import place_on, way
 from raftlab.scene.colours import DARK, TERMS, THEMES, Theme, contrast, mix
-from raftlab.scene.picture import JOINT, Bar, Cell, Client, Picture, Row
-from raftlab.scene.scene import FLIGHT_MS, Flying, Scene, Show, ease
+from raftlab.scene.movement import FLIGHT_MS, ease
+from raftlab.scene.picture import JOINT, Bar, Cell, Client, LogEnd, Picture, Row
+from raftlab.scene.scene import Flying, Scene
+from raftlab.scene.show import Show
 from raftlab.scene.story.beat import Question
 from raftlab.session.opening import scenario_names
 from raftlab.session.room.secret_run import SecretRun
@@ -125,7 +127,7 @@ STATES: dict[str, tuple[Picture, tuple[str, ...]]] = {
     "an entry that will be deleted": (
         Picture((Row("n1", log=(Cell(1, 1, "x=1", "lost"),)),), columns=(1, 2, 3)), ("╌×┐",),
     ),
-    "only the end of a log": (Picture((Row("n1", last="16 (term 4)"),)), ("last entry", "4  16",)),
+    "only the end of a log": (Picture((Row("n1", last=LogEnd(16, 4)),)), ("last entry", "4  16",)),
     "a client": (Picture((Row("n1"),), client=Client("client", "asks for x", "n1")), ("client", "asks for x", "┈┈┈")),
     "a cut network": (Picture((Row("n1"), Row("n2")), cuts=(1,)), ("━━━ ━━━", "no connection")),
     "two bars of one node": (

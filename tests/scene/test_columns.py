@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 from raftlab.documents.scenario import read_scenario
-from raftlab.scene.scene import Show
+from raftlab.scene.show import Show
 from raftlab.session import Lane
 
 CONFLICT = """
@@ -31,7 +31,7 @@ def test_a_beat_crosses_out_all_deleted_entries_that_fit(shared, deleted, column
     show = Show(lane.timeline)
     number = next(at for at, beat in enumerate(show.beats) if beat.kind == "log.drop")
 
-    _, picture = show.landings(number)[0]
+    _, picture = show.movement(number).landings[0]
 
     assert picture.columns == columns
     assert [it.index for it in picture.row("n3").log if it.state == "lost"] == [it for it in columns if it > shared]

@@ -2,7 +2,7 @@
 
 from raftlab.core.log import Entry, Log
 from raftlab.scene.moment import Moments
-from raftlab.scene.scene import Show
+from raftlab.scene.show import Show
 from raftlab.scene.story.walk import Commits, Walk
 from tests.scene.shows import show
 

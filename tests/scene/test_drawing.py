@@ -12,7 +12,7 @@ from msgspec.structs import replace
 from raftlab.scene.colours import DARK, LIGHT, TERMS, Theme, contrast, mix, rgb, term_colour, text_on_term
 from raftlab.scene.drawing.frames import Drawing, Frame
 from raftlab.scene.measure import width_of
-from raftlab.scene.picture import Picture, Row
+from raftlab.scene.picture import LogEnd, Picture, Row
 from raftlab.scene.places import fitted, narrow, wide
 from raftlab.scene.scene import Scene
 from raftlab.scene.shapes import Box, Circle, Shape, Text
@@ -161,7 +161,7 @@ def test_the_label_of_a_refused_message_covers_no_node() -> None:
 def test_a_long_term_stays_clear_of_the_label_beside_its_node(term: int) -> None:
     story = show("healthy-cluster")
     picture = story.scene(0, story.result_ms(0)).after
-    rows = tuple(replace(it, role="follower", term=term, log=(), last="16 (term 4)") for it in picture.rows)
+    rows = tuple(replace(it, role="follower", term=term, log=(), last=LogEnd(16, 4)) for it in picture.rows)
 
     shapes = {it.key: it for it in Drawing(DARK, wide).painting(replace(picture, rows=rows)).shapes()}
 

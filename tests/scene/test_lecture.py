@@ -15,8 +15,8 @@ from raftlab.scene.acts.director import Act
 from raftlab.scene.colours import DARK, term_colour
 from raftlab.scene.drawing.frames import Drawing
 from raftlab.scene.lecture_details import with_answer, with_buyers_of
-from raftlab.scene.scene import Show
 from raftlab.scene.shapes import Box, Shape, Text
+from raftlab.scene.show import Show
 from raftlab.scene.tickets import draw_tickets, ticket_labels
 from raftlab.session.parts import lecture_parts, scenario_part
 from tests.scene.test_drawing import box
@@ -223,7 +223,7 @@ def test_the_bar_of_a_read_stays_on_its_leaders_side_of_the_partition() -> None:
 
 def test_the_real_logs_that_a_caption_compares_are_all_in_its_picture() -> None:
     (step,) = [step for step, beat in enumerate(scene(10).beats) if "newer logs" in beat.reason]
-    assert [row.last for row in scene(10).act(step).end.rows] == ["34 (term 2)", "49 (term 3)", "49 (term 3)"]
+    assert [str(row.last) for row in scene(10).act(step).end.rows] == ["34 (term 2)", "49 (term 3)", "49 (term 3)"]
 
 
 @pytest.mark.parametrize("number", [8, 9])
@@ -367,7 +367,7 @@ def test_a_deleted_entry_is_filled_if_it_was_committed(number: int, is_committed
     part = lecture_parts(data_path("lessons", "lecture", "lecture.yaml"))[number - 1]
     show = (part.without if is_committed else part).begin().show
     step = steps(show, "log.drop")[0]
-    pictures = [picture for _, picture in show.landings(step)]
+    pictures = [picture for _, picture in show.movement(step).landings]
 
     shapes = [it for picture in pictures for it in Drawing(DARK).painting(picture).shapes()]
     boxes = [it for it in shapes if it.key in ("n2 entry 1 1", "n2 deleted 1")]
@@ -468,7 +468,7 @@ def test_a_deleted_list_of_voters_is_crossed_out_too() -> None:
 
 def test_a_node_takes_the_leaders_term_before_it_crosses_out_an_entry() -> None:
     (step,) = steps(scene(6), "log.drop")
-    rows = (row for _, picture in scene(6).landings(step) for row in picture.rows)
+    rows = (row for _, picture in scene(6).movement(step).landings for row in picture.rows)
     assert {(row.name, row.term) for row in rows if row.log[-1].state == "lost"} == {("n1", 2), ("n2", 2)}
 
 
@@ -823,7 +823,7 @@ def test_a_flying_refusal_covers_no_label_of_a_vote() -> None:
 
 def test_the_bar_reaches_the_majority_before_the_entries_fill() -> None:
     show = scene(6)
-    (_, counted), (_, end) = show.landings(steps(show, "entry.can")[0])[-2:]
+    (_, counted), (_, end) = show.movement(steps(show, "entry.can")[0]).landings[-2:]
 
     assert (counted.bars, counted.row("n4").log[-1].state) == (end.bars, "waiting")
 
@@ -872,7 +872,7 @@ def test_a_vote_request_does_not_blink_when_it_arrives() -> None:
 def test_a_new_entry_waits_at_its_node_while_the_old_one_is_crossed_out() -> None:
     show = scene(8)
     (step,) = steps(show, "log.drop")
-    (crossed_out_ms, _), _ = show.landings(step)
+    (crossed_out_ms, _), _ = show.movement(step).landings
     assert visible(show, step, show.reading_ms(step) + crossed_out_ms + 500, "x=Bob") == 4
 
 

@@ -11,7 +11,7 @@ from raftlab.core.events import ProgressChanged, TimerSet
 from raftlab.core.log import UNKNOWN
 from raftlab.core.scenario import Scheduled, StoryLine
 from raftlab.documents.scenario import read_scenario
-from raftlab.scene.scene import Show
+from raftlab.scene.show import Show
 from raftlab.session import Lane, open_scenario
 from raftlab.session.opening import scenario_names
 from raftlab.trace import Timeline

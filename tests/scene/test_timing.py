@@ -5,7 +5,7 @@ from __future__ import annotations
 from msgspec.structs import replace
 
 from raftlab.documents.scenario import read_scenario
-from raftlab.scene.scene import STEP_MS, Show
+from raftlab.scene.show import STEP_MS, Show
 from raftlab.session import Lane, open_scenario
 from raftlab.trace import Timeline
 

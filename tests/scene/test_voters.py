@@ -9,7 +9,7 @@ from raftlab.core.events import CatchUpRound
 from raftlab.core.model import Config
 from raftlab.scene.colours import DARK
 from raftlab.scene.lecture_screens import Hall, View
-from raftlab.scene.scene import Show
+from raftlab.scene.show import Show
 from raftlab.session.lesson_show import LessonShow
 from raftlab.view.describe import describe
 from tests.scene.shows import show as story
@@ -75,11 +75,11 @@ def test_a_new_node_that_crashes_first_gets_no_log() -> None:
 def test_the_preview_of_a_cut_counts_old_and_new_voters_apart(monkeypatch: pytest.MonkeyPatch) -> None:
     show = story.__wrapped__("split-vote")
     cluster = show.timeline.state(len(show.timeline) - 1).copy()
-    names = tuple(show._director.stage.order)
+    names = tuple(show._acts.director.stage.order)
     for node in cluster.nodes.values():
         node.config = Config(voters=names, outgoing=names[:1])
     monkeypatch.setattr(type(show.timeline), "state", lambda *_: cluster)
-    scene = replace(show.scene(0, 0), after=show._director.show(0))
+    scene = replace(show.scene(0, 0), after=show._acts.director.show(0))
 
     frames = [Hall(DARK).frame(View(scene, cut=cut)) for cut in (1, 3)]
 

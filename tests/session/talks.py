@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from raftlab.core.scenario import Scenario, StoryLine
-from raftlab.scene.scene import Show
+from raftlab.scene.show import Show
 from raftlab.session.lane import Lane
 from raftlab.session.part import Part
 from raftlab.session.player import Player

@@ -13,7 +13,7 @@ from raftlab.core.history import Result
 from raftlab.core.log import UNKNOWN
 from raftlab.core.settings import LinkModel
 from raftlab.scene.picture import snapshot_text
-from raftlab.scene.scene import Show
+from raftlab.scene.show import Show
 from raftlab.session import Lane, open_scenario
 from raftlab.trace import Timeline, TraceLoader
 from raftlab.trace.codec import encode_block, encode_header

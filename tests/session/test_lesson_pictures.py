@@ -32,8 +32,8 @@ from raftlab.scene.log_details import with_check
 from raftlab.scene.measure import width_of
 from raftlab.scene.places import WIDE, fitted
 from raftlab.scene.reach import sides
-from raftlab.scene.scene import Show
 from raftlab.scene.shapes import SOLID, Box, Circle, Text
+from raftlab.scene.show import Show
 from raftlab.scene.story import status, tell
 from raftlab.scene.tables import Table, _round_trips
 from raftlab.session.actions import next_value

@@ -18,9 +18,10 @@ from raftlab.scene.drawing.arrows import draw_refusal
 from raftlab.scene.drawing.frames import Drawing
 from raftlab.scene.drawing.logs import draw_deleted
 from raftlab.scene.lecture_screens import Hall, View
-from raftlab.scene.picture import YES, Stage
-from raftlab.scene.scene import Show
+from raftlab.scene.picture import YES
 from raftlab.scene.shapes import Box, Path, Text
+from raftlab.scene.show import Show
+from raftlab.scene.stage import Stage
 from raftlab.scene.story.walk import Commits
 from raftlab.session.opening import open_scenario
 from raftlab.session.part import Part
@@ -31,7 +32,8 @@ from tests.runs import BUSY_CRASH
 from tests.session.test_presenter import given, press
 
 if TYPE_CHECKING:
-    from raftlab.scene.picture import Picture, Stage
+    from raftlab.scene.picture import Picture
+    from raftlab.scene.stage import Stage
 from raftlab.scene.scene import Scene
 
 
@@ -114,7 +116,7 @@ def assert_action_meets_the_screen(it: Presenter, key: str) -> None:
         return
     show = it.player.show
     position = show.timeline.postings("CommandGiven")[-1]
-    met = show._director.show(position - 1, near=seen.after.columns[-2])
+    met = show._acts.director.show(position - 1, near=seen.after.columns[-2])
     assert nodes_in(met, seen.after) == nodes_in(seen.after, met), seen.sentence
     assert show.timeline.time_of(position) == seen.at_us, seen.sentence
 
@@ -124,7 +126,7 @@ def assert_no_step_back(show: Show, first: Picture | None = None) -> None:
     follows_rules = not show.timeline.header.modified  # Otherwise a node can really delete a committed entry.
     pictures = [] if first is None else [("", first)]
     for number, beat in enumerate(show.beats):
-        frames = (show.act(number).start, *(picture for _, picture in show.landings(number)))
+        frames = (show.act(number).start, *(picture for _, picture in show.movement(number).landings))
         pictures += [(beat.sentence, picture) for picture in frames]
     for (_, old), (sentence, new) in pairwise(pictures):
         for before in old.rows:
@@ -1079,7 +1081,7 @@ def false_confirmations(show: Show) -> list[tuple[str, str]]:
     """Return the sentence and the node for each confirmation in a bar whose node lacks the entry in that picture."""
     found = []
     for number, beat in enumerate(show.beats):
-        for picture in (show.act(number).start, *(it for _, it in show.landings(number))):
+        for picture in (show.act(number).start, *(it for _, it in show.movement(number).landings)):
             terms = {row.name: it.term for row in picture.rows for it in row.log if it.index == picture.lit}
             rows = [row.name for row in picture.rows if row.snapshot < picture.lit]
             for bar in (it for it in picture.bars if "confirmed" in it.label and it.node in terms):

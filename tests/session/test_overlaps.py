@@ -10,8 +10,8 @@ from raftlab.scene.colours import DARK
 from raftlab.scene.drawing.frames import Drawing
 from raftlab.scene.measure import width_of
 from raftlab.scene.places import fitted
-from raftlab.scene.scene import Show
 from raftlab.scene.shapes import Text
+from raftlab.scene.show import Show
 from raftlab.session.room.content import content
 from raftlab.session.room.trial import Trial
 from raftlab.tutor import lesson_names, open_lesson

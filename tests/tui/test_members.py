@@ -9,7 +9,7 @@ import pytest
 from raftlab.core import events as e
 from raftlab.core.machine import Change, Result
 from raftlab.core.model import REMOVED, Cluster
-from raftlab.scene.scene import Show
+from raftlab.scene.show import Show
 from raftlab.session import Lane, Session
 from raftlab.session.actions import present
 from raftlab.session.menus import node_options

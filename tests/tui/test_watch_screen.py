@@ -5,7 +5,7 @@ from __future__ import annotations
 from raftlab.core.commands import Crash, Heal, Partition, Pause, Propose, Restart, Resume, SetLink
 from raftlab.core.events import BecamePreCandidate, ClusterCreated
 from raftlab.core.model import CRASHED
-from raftlab.scene.scene import Show
+from raftlab.scene.show import Show
 from raftlab.session import Lane, open_scenario
 from raftlab.session.menus import node_label
 from raftlab.session.player import Player

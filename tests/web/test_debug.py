@@ -22,8 +22,9 @@ from raftlab.diagnose.playbook import Action
 from raftlab.scene.colours import DARK
 from raftlab.scene.drawing.painting import Painting
 from raftlab.scene.moment import Moments
-from raftlab.scene.picture import Picture, Row, short_name
+from raftlab.scene.picture import Picture, Row
 from raftlab.scene.places import WIDE
+from raftlab.scene.short_names import short_name
 from raftlab.session import Lane, Opened
 from raftlab.session.debug_view import line_of
 from raftlab.session.diagnosed_run import DiagnosedRun

@@ -13,7 +13,7 @@ from PIL import Image, ImageSequence
 from raftlab.core.errors import RaftlabError
 from raftlab.core.scenario import StoryLine
 from raftlab.scene.colours import DARK, rgb
-from raftlab.scene.scene import Show
+from raftlab.scene.show import Show
 from raftlab.window import film
 from raftlab.window.film import check_export, export, storyboard
 from raftlab.window.paint import _word

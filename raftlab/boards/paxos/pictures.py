@@ -13,7 +13,7 @@ from msgspec.structs import replace
 from raftlab.language import listed, sentences, tr
 from raftlab.scene.acts.director import Act, Flight
 from raftlab.scene.acts.general import APART_MS
-from raftlab.scene.picture import Bar, Cell, Picture, Row
+from raftlab.scene.picture import Bar, Cell, Picture, Role, Row, Status
 from raftlab.scene.sheet import Box, Rows, Sheet
 
 if TYPE_CHECKING:
@@ -46,7 +46,8 @@ def _row(paxos: Paxos, node: Node) -> Row:
     # If there is only one proposer, it looks like a candidate from the start. That makes its cut links visible.
     forward = [it.name for it in proposers if it.round or (it.is_up and len(proposers) == 1)]
     is_cut = any(paxos.is_cut(it, node.name) for it in forward)
-    role, status = "candidate" if node.name in forward else "follower", "up" if node.is_up else "crashed"
+    role: Role = "candidate" if node.name in forward else "follower"
+    status: Status = "up" if node.is_up else "crashed"
     return Row(node.name, role, status, node.promised, log, is_cut=is_cut, words=_in_words(node))
 
 

@@ -15,7 +15,7 @@ from typing import TYPE_CHECKING, Any
 from raftlab.cli.bench.figure import Figure, quiet_gc
 
 if TYPE_CHECKING:
-    from raftlab.scene.scene import Show
+    from raftlab.scene.show import Show
 
 NODES = 7
 SIZE = (1920, 1080)
@@ -42,7 +42,7 @@ def measure() -> Iterator[Figure]:
 
 def seven_nodes() -> Show:
     """Return an animation of seven nodes that elect a leader and store entries."""
-    from raftlab.scene.scene import Show
+    from raftlab.scene.show import Show
     from raftlab.session import open_scenario
     from raftlab.session.parts import recorded
 

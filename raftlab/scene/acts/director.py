@@ -22,7 +22,7 @@ if TYPE_CHECKING:
 
     from raftlab.core.log import Entry
     from raftlab.core.model import Cluster
-    from raftlab.scene.picture import Stage
+    from raftlab.scene.stage import Stage
 
 
 class Flight(Struct, frozen=True):
@@ -239,7 +239,7 @@ def with_roles(picture: Picture, roles: dict[str, str]) -> Picture:
 def with_copied_log(picture: Picture, source: str, targets: Collection[str]) -> Picture:
     """Return the picture after the nodes in `targets` have copied the log of `source`."""
     log = next((row.log for row in picture.rows if row.name == source), ())
-    return with_changed_rows(picture, targets, lambda row: replace(row, log=log, last="", remark=""))
+    return with_changed_rows(picture, targets, lambda row: replace(row, log=log, last=None, remark=""))
 
 
 def crossed_out(picture: Picture, names: Collection[str], lost: Collection[tuple[int, int]]) -> Picture:

@@ -10,8 +10,8 @@ from raftlab.language import tr
 from raftlab.scene.cells.canvas import BOLD
 from raftlab.scene.cells.palette import hue
 from raftlab.scene.cells.places import MARGIN
-from raftlab.scene.picture import short_name
 from raftlab.scene.reach import share_of
+from raftlab.scene.short_names import short_name
 from raftlab.view.quorum import majority
 
 if TYPE_CHECKING:

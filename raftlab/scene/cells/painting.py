@@ -8,13 +8,15 @@ from typing import TYPE_CHECKING, Final
 
 from msgspec.structs import replace
 
+from raftlab.core.log import UNKNOWN
 from raftlab.core.widths import cells, cut, padded, wrap
 from raftlab.language import tr, tr_as
 from raftlab.scene.cells.bars import Bars
 from raftlab.scene.cells.canvas import BOLD, CROWN
 from raftlab.scene.cells.palette import hue
 from raftlab.scene.cells.places import BAR, MARGIN
-from raftlab.scene.picture import COLUMNS, JOINT, LEARNER, LONGEST, MEMBERS, short_name, snapshot_text
+from raftlab.scene.picture import COLUMNS, JOINT, LEARNER, LONGEST, MEMBERS, snapshot_text
+from raftlab.scene.short_names import short_name
 from raftlab.scene.story.beat import LETTERS
 
 if TYPE_CHECKING:
@@ -23,7 +25,7 @@ if TYPE_CHECKING:
     from raftlab.scene.cells.canvas import Canvas
     from raftlab.scene.cells.palette import Palette
     from raftlab.scene.cells.places import Places
-    from raftlab.scene.picture import Cell, Check, Client, Picture, Row
+    from raftlab.scene.picture import Cell, Check, Client, LogEnd, Picture, Row
     from raftlab.scene.story.beat import Question
 
 DIM: Final = 0.42
@@ -35,8 +37,6 @@ SHORTER: Final = {
     LEARNER: tr_as("entry", "learn"),
 }
 _CUT_LINKS: Final = {"": "━ ━ ━", "in": "━ ━ →", "out": "← ━ ━"}
-LAST: Final = re.compile(r"(\d+)\D+(\d+)\D*")
-"""Finds the index and the term in a text such as "16 (term 4)", in every language."""
 
 
 class Painting:
@@ -109,7 +109,7 @@ class Painting:
         if row.is_removed or (row.label and not (row.log or row.never_ran)):
             self.canvas.text(places.log_x, y, row.label, self.palette.muted)
         elif row.last:
-            self._last_entry(row, y, palette)
+            self._last_entry(row.last, y, palette)
         for cell in row.log:
             if cell.index in columns:
                 self._entry(cell, places.log_x + columns.index(cell.index) * places.column, y, palette)
@@ -178,17 +178,17 @@ class Painting:
                 self.canvas.text(x, y, "×", palette.bad, style=BOLD)
                 self.canvas.text(x + 1, y, cut(" " + text, places.column - 2), palette.lines[hue(cell.term)])
 
-    def _last_entry(self, row: Row, y: int, palette: Palette) -> None:
+    def _last_entry(self, end: LogEnd, y: int, palette: Palette) -> None:
         """Show where a log ends. If no row shows any entries, draw the last entry as a box under a heading."""
         canvas, x = self.canvas, self.places.log_x
-        told = LAST.fullmatch(row.last)
-        if told is None or self.picture.only_ends or any(other.log for other in self.picture.rows):
-            canvas.text(x, y, tr("last {last}", last=row.last) if told else row.last, palette.muted)
+        is_known = end.is_entry and end.term is not UNKNOWN
+        if not is_known or self.picture.only_ends or any(other.log for other in self.picture.rows):
+            canvas.text(x, y, tr("last {last}", last=end) if is_known else str(end), palette.muted)
             return
-        index, term = told[1], int(told[2])
-        width = len(index) + cells(told[2]) + 4
+        index, term = str(end.index), end.term
+        width = len(index) + cells(str(term)) + 4
         canvas.frame(x, y, width, palette.lines[hue(term)], high=self.places.high)
-        canvas.text(x, y, told[2], palette.lines[hue(term)], style=BOLD)
+        canvas.text(x, y, str(term), palette.lines[hue(term)], style=BOLD)
         canvas.text(x + width - len(index) - 2, y, index, palette.ink)
         canvas.text(x, self.places.ys[0] - (3 if self.places.high else 1), tr("last entry"), self.palette.muted)
 

@@ -87,7 +87,9 @@ def places(picture: Picture, width: int, height: int, *, flat: bool = False) -> 
     column = max(least, min(11, (room - 20) // columns))
     if picture.only_ends:
         # One column says where each log ends. It gets wider only for very long numbers, so the nodes rarely move.
-        column = 1 + max(cells(tr("last {last}", last=it)) for it in (" " * 13, *(row.last for row in picture.rows)))
+        column = 1 + max(
+            cells(tr("last {last}", last=it)) for it in (" " * 13, *(row.last or "" for row in picture.rows))
+        )
     line_x = forward_x + forward_width + 1 + min(MOST_FAN, room - columns * column + 1)
 
     count, roomy = max(1, len(picture.rows)), height >= 18

@@ -11,7 +11,8 @@ from raftlab.scene.cells.bars import ballot
 from raftlab.scene.cells.canvas import BOLD
 from raftlab.scene.cells.painting import client_end
 from raftlab.scene.cells.palette import hue
-from raftlab.scene.picture import ASK, NO, short_name
+from raftlab.scene.picture import ASK, NO
+from raftlab.scene.short_names import short_name
 
 if TYPE_CHECKING:
     from collections.abc import Sequence

@@ -89,7 +89,7 @@ class Layout:
         """Return the radius of two neighbours that lead. They shrink a little, if a crown then fits between them."""
         fitting = (self.row_height - 48) / 2
         is_tight = any(
-            one.role != "follower" and other.role in ("leader", "old") and place not in self.picture.cuts
+            one.role != "follower" and other.has_crown and place not in self.picture.cuts
             for place, (one, other) in enumerate(pairwise(self.picture.rows), 1)
         )
         return fitting if is_tight and 40 <= fitting < self.radius else self.radius

@@ -11,9 +11,10 @@ from raftlab.scene.colours import term_colour, term_line, text_on_term
 from raftlab.scene.drawing.layout import Layout
 from raftlab.scene.drawing.parts import draw_label, inner_edges
 from raftlab.scene.measure import size_to_fit, width_of
-from raftlab.scene.picture import EMPTY_LOG, short_name
+from raftlab.scene.picture import EMPTY_LOG
 from raftlab.scene.places import PILL
 from raftlab.scene.shapes import DASHED, DOTTED, SOLID, Box, Circle, Path, Shape, Text, faded, moved
+from raftlab.scene.short_names import short_name
 
 if TYPE_CHECKING:
     from raftlab.scene.picture import Row
@@ -125,7 +126,7 @@ def _ring(layout: Layout, row: Row, x: float, y: float, radius: float) -> list[S
 
 def _timer(layout: Layout, row: Row, x: float, y: float) -> list[Shape]:
     """Draw an election timer as a small clock. An arc around the node would look like a candidate's ring."""
-    if not (row.timer or row.time_left) or row.is_dim or row.role in ("leader", "old"):
+    if not (row.timer or row.time_left) or row.is_dim or row.has_crown:
         return []
     key, colour = f"{row.name} timer", layout.theme.ink if row.runs_out_next else layout.theme.muted  # not translated
     angles = (radians(360 * row.timer * step / 24) for step in range(25))
@@ -141,7 +142,7 @@ def _timer(layout: Layout, row: Row, x: float, y: float) -> list[Shape]:
 
 def _crown_on(layout: Layout, row: Row, x: float, y: float, radius: float, gap: float) -> Path:
     """Draw a crown on a node. If one crown has too little room, all get smaller, or all are at the side."""
-    crowned = (it for it in layout.picture.rows if it is row or it.role in ("leader", "old"))
+    crowned = (it for it in layout.picture.rows if it is row or it.has_crown)
     size = min(radius, *map(layout.largest_crown, crowned))
     if size >= _SMALLEST_CROWN or size == radius:
         return _draw_crown(layout, row, x, y - radius - gap + (6 if size < radius else 0), size)
@@ -197,7 +198,7 @@ def _draw_pill(layout: Layout, row: Row, x: float, y: float) -> list[Shape]:
     found.append(draw_label(f"{key} name", left + 35, y + 13, short_name(row.name), 36, ink))
     number = theme.muted if crashed else ink if row.is_learner else "#FFFFFF"
     found.append(draw_label(f"{key} term", left + 84, y + 12, term_text(row.term), 34, number))
-    if row.role in ("leader", "old"):
+    if row.has_crown:
         # If a leader or candidate is directly above one crown, we draw all crowns at the side.
         ys = [(layout.y[it.name], it.role) for it in layout.picture.rows if it.role != "follower"]
         is_tight = any(b - a < 110 and role in ("leader", "old") for (a, _), (b, role) in pairwise(ys))
@@ -219,5 +220,5 @@ def draw_compared(layout: Layout, row: Row, y: float) -> list[Shape]:
     if row.log:  # From far away, a solid frame would make a dashed entry look committed.
         return [Box(key, 1, *edges, 15, "", layout.theme.ink, 6, SOLID if row.log[-1].state == "committed" else DASHED)]
     # An empty frame would look like an entry. The words have more room without it.
-    size = size_to_fit(EMPTY_LOG, 36, width if row.time_left else 1.5 * width)
-    return [Text(f"{key} text", 1, x, y + size * 0.35, EMPTY_LOG, size, layout.theme.ink)]
+    size = size_to_fit(str(EMPTY_LOG), 36, width if row.time_left else 1.5 * width)
+    return [Text(f"{key} text", 1, x, y + size * 0.35, str(EMPTY_LOG), size, layout.theme.ink)]

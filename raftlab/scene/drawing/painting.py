@@ -42,7 +42,7 @@ from raftlab.scene.drawing.nodes import (
 )
 from raftlab.scene.drawing.parts import paler, points_of
 from raftlab.scene.measure import size_to_fit, width_of
-from raftlab.scene.picture import EMPTY_LOG, UNTOLD
+from raftlab.scene.picture import UNTOLD
 from raftlab.scene.shapes import DASHED, Box, Path, Shape, Text, faded
 
 if TYPE_CHECKING:
@@ -168,7 +168,7 @@ def _instead_of_log(layout: Layout, row: Row, y: float) -> list[Shape]:
     digits = 0 if layout.has_pills else max(len(term_text(it.term)) for it in layout.picture.rows)
     x = layout.places.log_x + _DIGIT_WIDTH * max(0, digits - 2)  # A long term reaches into these labels' place.
     if (row.last and not is_blank) or row.never_ran or row.label:
-        last = row.last if row.last in (UNTOLD, EMPTY_LOG) else tr("last entry {last}", last=row.last)
+        last = tr("last entry {last}", last=row.last) if row.last and row.last.is_entry else str(row.last)
         words = tr("not started") if row.never_ran else row.label or last
         size = size_to_fit(words, 36, layout.places.right - x)
         colour = layout.theme.ink if row.label or row.name in marked.compared else layout.theme.muted

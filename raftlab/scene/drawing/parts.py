@@ -9,8 +9,8 @@ from msgspec.structs import replace
 from raftlab.scene.colours import term_colour, term_line, text_on_term
 from raftlab.scene.drawing.layout import Layout
 from raftlab.scene.measure import size_to_fit, two_lines, width_of
-from raftlab.scene.picture import short_name
 from raftlab.scene.shapes import Box, Path, Shape, Text, faded
+from raftlab.scene.short_names import short_name
 
 if TYPE_CHECKING:
     from raftlab.scene.colours import Theme

@@ -17,7 +17,7 @@ from raftlab.language import sentences, shown, tr, tr_count
 from raftlab.scene.acts.director import Act
 from raftlab.scene.log_details import with_own_commits
 from raftlab.scene.picture import WRONG_COMMIT, Picture, Row
-from raftlab.scene.scene import Show
+from raftlab.scene.show import Show
 from raftlab.scene.story import Beat
 from raftlab.session.lane import Lane
 from raftlab.session.player import Player

@@ -14,7 +14,8 @@ from raftlab.core.model import UP, Cluster, Scheduled
 from raftlab.core.scenario import Scenario
 from raftlab.language import tr, tr_as
 from raftlab.scene.picture import Picture, Row
-from raftlab.scene.scene import AFTER_A_KEY_MS, Scene, Show
+from raftlab.scene.scene import Scene
+from raftlab.scene.show import AFTER_A_KEY_MS, Show
 from raftlab.scene.story.after_action import waits_for_new_entry
 from raftlab.session.lane import Lane
 from raftlab.session.player import Player

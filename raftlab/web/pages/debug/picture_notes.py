@@ -7,7 +7,8 @@ from collections.abc import Sequence
 from raftlab.core.model import is_etcd_id
 from raftlab.core.screen_text import screen_text
 from raftlab.language import listed, sentences, tr
-from raftlab.scene.picture import Picture, short_name, snapshot_text
+from raftlab.scene.picture import Picture, snapshot_text
+from raftlab.scene.short_names import short_name
 from raftlab.view.quorum import majority
 from raftlab.web.elements import Child, marked, tag
 

@@ -22,7 +22,7 @@ from raftlab.diagnose.periods import (
     without_untimed_crashes,
 )
 from raftlab.language import sentences, shown, tr
-from raftlab.scene.picture import short_name
+from raftlab.scene.short_names import short_name
 from raftlab.session import Lane, Opened
 from raftlab.session.clock import short_time
 from raftlab.session.debug_view import words_of

@@ -36,9 +36,10 @@ from raftlab.importers.etcd.roles import is_about_a_directory
 from raftlab.language import sentences, shown, tr
 from raftlab.scene.colours import term_line
 from raftlab.scene.moment import Moments
-from raftlab.scene.picture import UNTOLD, Row, short_name
+from raftlab.scene.picture import UNTOLD, Row
 from raftlab.scene.reach import members
 from raftlab.scene.scene import Scene
+from raftlab.scene.short_names import short_name
 from raftlab.session import Lane
 from raftlab.session.breakpoints import Breakpoint, Breakpoints
 from raftlab.session.clock import position_at, row_time, short_time
@@ -208,7 +209,7 @@ class Stepper:
         picture = replace(picture, rows=tuple(map(self._with_process_state, picture.rows)))
         if all(row.role != "candidate" for row in picture.rows):  # An unknown last entry matters only in an election.
             picture = replace(
-                picture, rows=tuple(replace(it, last="") if it.last == UNTOLD else it for it in picture.rows)
+                picture, rows=tuple(replace(it, last=None) if it.last == UNTOLD else it for it in picture.rows)
             )
         self._scene = replace(scene, before=picture, after=picture)
 
@@ -236,19 +237,19 @@ class Stepper:
         forced = (it for it in self._findings if it.kind == "forced-new-cluster" and row.name not in it.nodes)
         if row.is_removed and (finding := next(forced, None)) and self._now.now_us >= finding.from_us:
             # The old cluster can still list this node.
-            row = replace(row, is_removed=False, remark=tr("not in {node}'s cluster", node=finding.nodes[0]), last="")
+            row = replace(row, is_removed=False, remark=tr("not in {node}'s cluster", node=finding.nodes[0]), last=None)
         corrections = (it for it, where in self._run.corrections if self.lane.position in where and it.node == row.name)
         if row.status == "up" and any(isinstance(it, NodeObserved) for it in corrections):
-            return replace(row, remark=tr("a new process can't start"), last="")
+            return replace(row, remark=tr("a new process can't start"), last=None)
         if row.status == "up" and (owner := self._run.history.id_owner(row.name, self._now.now_us)):
-            return replace(row, remark=tr("runs with {node}'s ID", node=owner), last="")
+            return replace(row, remark=tr("runs with {node}'s ID", node=owner), last=None)
         event = self._now.event
         if isinstance(event, SourceNoted) and (event.node, event.text) == (row.name, FORCED_START):
-            return replace(row, remark=tr("makes its own cluster"), last="")
+            return replace(row, remark=tr("makes its own cluster"), last=None)
         followers = (it.name for it in self._now.cluster.nodes.values() if it.leader == row.name)
         if row.is_role_unknown and not row.label and (follower := next(followers, None)):
             remark = tr("the leader, as far as {node} knows", node=follower)
-            return replace(row, remark=remark, last="")
+            return replace(row, remark=remark, last=None)
         return replace(row, is_stopped=self._is_stopped(row))
 
     def _is_stopped(self, row: Row) -> bool:

@@ -1,0 +1,225 @@
+"""Make the finished act of each beat of a run.
+
+The package `acts` makes a plain act. Then a lesson or a lecture adds details, and hides what it hasn't explained yet.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from typing import TYPE_CHECKING, Final
+
+from msgspec.structs import replace
+
+from raftlab.scene.act_order import ARRIVED_US, ActOrder
+from raftlab.scene.acts.choosing import act_for
+from raftlab.scene.acts.director import Act, Director
+from raftlab.scene.acts.elections import SOON_US
+from raftlab.scene.lecture_details import after_timeout, entries_on_their_way, of_recording, with_timers
+from raftlab.scene.log_details import with_check_answer
+from raftlab.scene.story.beat import Beat
+from raftlab.trace import Timeline
+
+if TYPE_CHECKING:
+    from collections.abc import Collection, Sequence
+
+    from raftlab.scene.acts.director import Flight
+    from raftlab.scene.lecture_acts import LectureActs
+    from raftlab.scene.picture import Cell, Picture, Row
+    from raftlab.scene.stage import Stage
+
+COMMIT_KINDS: Final = ("entry.commit", "entry.can", "entry.more")
+Detail = Callable[[Act, Beat, Timeline], Act]
+"""A detail returns a beat's act with something more in its pictures. The module `log_details` has many of them."""
+
+
+class BeatActs:
+    """Makes and keeps the act of each beat, and knows which events it shows. The first beat has the number 0.
+
+    See `Show` for the arguments `start`, `hidden` and `cuts`.
+    """
+
+    def __init__(
+        self,
+        stage: Stage,
+        beats: Sequence[Beat],
+        start: int,
+        lecture: LectureActs | None,
+        hidden: Collection[str],
+        cuts: Sequence[tuple[str, range]],
+    ) -> None:
+        self.director = Director(stage)
+        self._timeline, self._beats = stage.timeline, beats
+        self._lecture, self._hidden, self._cuts = lecture, hidden, cuts
+        self._order: ActOrder | None = None  # Only a simulation records every state, which `ActOrder` needs.
+        if self._timeline.header.is_simulation:
+            self._order = ActOrder(self.director, beats, start, is_lecture=lecture is not None)
+        self.details: list[Detail] = []
+        self.hides_terms = False
+        self._acts: dict[int, Act] = {}
+
+    def add_detail(self, detail: Detail) -> None:
+        self.details.append(detail)
+        self._acts.clear()
+
+    def hide_terms(self) -> None:
+        self.hides_terms = True
+        self._acts.clear()
+
+    def show_all_nodes(self, number: int) -> None:
+        act = self.act(number)
+        self._acts[number] = replace(act, end=act.end.without_pale_nodes())
+
+    def forget_after(self, number: int) -> None:
+        """Forget the acts of all later beats. Call this when their numbers change."""
+        self._acts = {at: act for at, act in self._acts.items() if at <= number}
+        if self._order is not None:
+            self._order.forget_after(number)
+
+    def act(self, number: int) -> Act:
+        """Return the finished act of a beat."""
+        if number not in self._acts:
+            act, beat = self._whole_act(number), self._beats[number]
+            if beat.is_about("entry.more") and number and self._beats[number - 1].position == beat.position:
+                act = Act(act.end, act.end)  # The previous beat has already shown this commit.
+            if self._lecture:
+                act = self._lecture.finished(act, beat)
+            if self._hidden:
+                act = act.changed(lambda it: it.without(self._hidden))
+            if self.hides_terms:
+                act = _without_terms(act)
+            if self._cuts:
+                act = _with_cuts(act, {node for node, numbers in self._cuts if number in numbers})
+            self._acts[number] = act
+        return self._acts[number]
+
+    def plain_act(self, number: int) -> Act:
+        """Return the act of a beat without the details of a lesson or a lecture."""
+        return act_for(self.director, self._beats[number]) if self._order is None else self._order.stop(number).act
+
+    def _whole_act(self, number: int) -> Act:
+        """Return the act of a beat with its details, before anything is hidden."""
+        # Two pictures that look the same must be equal, or the animation would wait for a change.
+        act = self._detailed_act(number).changed(lambda it: replace(it, position=0))
+        if self.director.stage.is_recording:  # In a recording, a bug can really make a term or a commit index go down.
+            return act
+        if number and self._start_us(number) - self._beats[number - 1].at_us < SOON_US:
+            # The previous beat may have shown a slightly later state. The picture must not jump back in time.
+            before = (self._whole_act if self._hidden or self.hides_terms else self.act)(number - 1).end
+            return act.changed(lambda it: _not_before(it, before, act.end))
+        return act
+
+    def _detailed_act(self, number: int) -> Act:
+        act, beat = self.plain_act(number), self._beats[number]
+        if self._lecture:
+            act = self._lecture.detailed(act, number) if self._order else act.changed(of_recording)
+        elif beat.has_timers:
+            act = act.changed(lambda it: with_timers(it, self._timeline))
+        if number and self._beats[number - 1].has_timers and beat.is_about("elect.start", "elect.two"):
+            act = replace(act, start=after_timeout(act.start, self.act(number - 1).end))
+        for detail in self.details:
+            act = detail(act, beat, self._timeline)
+        if self._lecture and beat.is_about("message"):
+            act = with_check_answer(act)
+        if self.details and number and beat.is_about("entry.yes", "stays", *COMMIT_KINDS):
+            # A lesson's text can be about a deletion, so the last picture must still show it.
+            act = act.changed(lambda it: replace(it, deleted=self.act(number - 1).end.deleted))
+        return act
+
+    def _start_us(self, number: int) -> int:
+        """Return the time of the first thing that a beat shows."""
+        start = self._beats[number].action_start
+        return self._beats[number].at_us if start < 0 else self._timeline.time_of(start)
+
+    def last_of(self, number: int) -> int:
+        """Return the position of the last event that a beat shows. For log files, this is a guess."""
+        if self._order is not None:
+            return self._order.stop(number).last
+        beat, timeline = self._beats[number], self._timeline
+        last = self.director.after(max(beat.position, beat.action_end))
+        if not self.act(number).flights:
+            return last
+        arrived = timeline.index_at(beat.at_us + ARRIVED_US)
+        if number + 1 < len(self._beats):
+            next_us = timeline.time_of(self._beats[number + 1].position)
+            arrived = min(arrived, timeline.index_at(next_us - 1))
+        return max(last, arrived)
+
+    def is_inside_step(self, number: int) -> bool:
+        return self._order is not None and self._order.stop(number).shown < self.last_of(number)
+
+    def clock_us(self, number: int) -> int:
+        """Return the time at the end of a simulated beat, or the time of the beat's event in other runs."""
+        return self._beats[number].at_us if self._order is None else self._timeline.time_of(self.last_of(number))
+
+    def slow_messages(self, number: int) -> list[Flight]:
+        """Return the new entries of a lecture that an earlier beat has sent, and that are still on their way."""
+        if not self._lecture:
+            return []
+        end = self.act(number).end
+        if self._lecture.follows_action and self._beats[number].is_about("fault"):
+            return entries_on_their_way(end, self._timeline.state(self.last_of(number)))
+        # In other kinds of beats, a message that stays has arrived. For example, its receiver has refused it.
+        sending = (at for at in range(number) if self._beats[at].is_about("entry.send"))
+        recent = (at for at in sending if self.clock_us(number) - self._beats[at].at_us < SOON_US)
+        stored = {(row.name, cell.text) for row in end.rows for cell in row.log}
+        return [it for at in recent for it in self.act(at).flights if it.stays and (it.target, it.text) not in stored]
+
+
+def _with_cuts(act: Act, above_line: Collection[str]) -> Act:
+    """Return the act with a partition line below each of these nodes, and without the messages that would cross one."""
+    cuts = tuple(at for at, row in enumerate(act.end.rows[:-1], 1) if row.name in above_line)
+    side = replace(act.end, cuts=cuts).sides()
+    flights = tuple(it for it in act.flights if len({side.get(it.source), side.get(it.target)} - {None}) < 2)
+    return Act(replace(act.start, cuts=cuts), replace(act.end, cuts=cuts), flights)
+
+
+def _without_terms(act: Act) -> Act:
+    """Return the act in the colour of term 1, and without the messages that bring only a term."""
+    flights = (
+        replace(it, term=1, replaces=tuple((index, 1) for index, _ in it.replaces))
+        for it in act.flights
+        if it.kind != "term"
+    )
+    return Act(_for_beginners(act.start), _for_beginners(act.end), tuple(flights))
+
+
+def _for_beginners(picture: Picture) -> Picture:
+    """Return a picture for people who don't know elections yet.
+
+    The bars without a title count connections. They look too much like the bars that count confirmations.
+    No node is pale, because a beginner takes a pale node for a broken one.
+    """
+    picture = picture.without_pale_nodes()
+    return replace(picture, bars=tuple(bar for bar in picture.bars if bar.title)).in_one_term()
+
+
+def _not_before(picture: Picture, before: Picture, end: Picture) -> Picture:
+    """Return `picture` with the progress that the picture `before` has already shown. `end` is the beat's last picture.
+
+    Terms don't go down, committed entries stay committed, and nobody waits for a leader that has stepped down.
+    """
+    rows = []
+    for row in picture.rows:
+        old, last = before.row(row.name), end.row(row.name)
+        if old is not None and last is not None:
+            term = None if row.term is None else max(row.term, old.term or 0)
+            role = row.role if term == row.term else old.role
+            row = replace(row, role=role, term=term, log=_log_not_before(row, old, last))
+        rows.append(row)
+    leaders = {row.name for row in rows if row.has_crown}
+    return replace(picture, rows=tuple(rows), waiting=tuple(it for it in picture.waiting if it.node in leaders))
+
+
+def _log_not_before(row: Row, old: Row, last: Row) -> tuple[Cell, ...]:
+    """Return a row's entries with the commits of the `old` row, and with each entry that `old` and `last` both have."""
+    cells = {it.index: it for it in row.log}
+    staying = {(it.index, it.term) for it in last.log}
+    for it in old.log:
+        own = cells.get(it.index)
+        would_flicker = own is None and (it.index, it.term) in staying
+        was_committed = own and own.term == it.term and it.state == "committed"
+        if would_flicker or was_committed:
+            cells[it.index] = it
+    terms = {index: it.term for index, it in cells.items()}
+    log = (cells[index] for index in sorted(cells))
+    return tuple(replace(it, starts_term=it.starts_term or terms.get(it.index - 1) != it.term) for it in log)

@@ -1,0 +1,127 @@
+"""Decide which details the pictures of a lecture's beat get. The module `lecture_details` adds each detail."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+from msgspec.structs import replace
+
+from raftlab.scene.acts.director import Act
+from raftlab.scene.lecture_details import (
+    next_to_time_out,
+    racing_followers,
+    voter_groups,
+    with_answer,
+    with_buyers,
+    with_buyers_of,
+    with_details,
+    with_groups,
+    with_named_nodes,
+    with_timers,
+    without_covered_groups,
+)
+from raftlab.scene.log_details import with_check, with_coming_check, with_late_votes
+from raftlab.scene.tickets import sales_in, uncollected
+
+if TYPE_CHECKING:
+    from collections.abc import Collection, Sequence
+
+    from raftlab.scene.picture import Picture
+    from raftlab.scene.story.beat import Beat
+    from raftlab.trace import Timeline
+
+
+class LectureActs:
+    """Adds buyers, tickets, timers and labels to the acts of a lecture.
+
+    Args:
+        authors_reasons: The lecture's author has written these reasons.
+        follows_action: If true, the beats show what happens after a teacher's action, such as a crash.
+        shows_groups: If true, the nodes of a membership change get the labels "old voter" and "new voter".
+    """
+
+    def __init__(
+        self,
+        timeline: Timeline,
+        beats: Sequence[Beat],
+        authors_reasons: Collection[str],
+        *,
+        follows_action: bool,
+        shows_groups: bool,
+    ) -> None:
+        self._timeline, self._beats, self._authors_reasons = timeline, beats, authors_reasons
+        self.follows_action = follows_action
+        self._sales = sales_in(timeline)
+        self._groups = voter_groups(timeline) if shows_groups else {}
+
+    def detailed(self, act: Act, number: int) -> Act:
+        """Return the act of a simulated beat with the details that its states provide."""
+        beat, timeline = self._beats[number], self._timeline
+        if beat.is_about("fault"):
+            act = act.changed(_without_full_bars)
+        start = self._detailed(self._with_tickets(act.start, self._beats[number:]), beat)
+        end = self._detailed(self._with_tickets(act.end, self._beats[number + 1 :]), beat)
+        act = with_late_votes(Act(start, end, act.flights), beat, timeline)
+        if beat.is_about("message"):
+            return with_check(act, beat, timeline)
+        if beat.coming_position:
+            return with_coming_check(act, timeline.event(beat.coming_position))
+        if number and self._beats[number - 1].coming_position:
+            return replace(act, flights=())  # The previous beat has already shown the message.
+        return act
+
+    def finished(self, act: Act, beat: Beat) -> Act:
+        """Return the act with the buyers who have lost their leader, and with its slow messages still on their way."""
+        if beat.is_about("down.term"):
+            act = with_buyers_of(act, [beat.node])
+        elif beat.is_about("fault") and self.follows_action:
+            act = with_buyers_of(act, [row.name for row in act.end.rows if row.status == "crashed"])
+        elif beat.is_about("entry.send"):  # A slow message that vanishes would look like a lost message.
+            act = replace(act, flights=tuple(replace(it, stays=it.is_late, is_slow=it.is_late) for it in act.flights))
+        return without_covered_groups(act) if self._groups else act
+
+    def _with_tickets(self, picture: Picture, coming: Sequence[Beat]) -> Picture:
+        """Return the picture with its tickets and buyers. A buyer waits if one of the `coming` beats has the answer."""
+        told_later = {it.position for it in coming if it.is_about("client.told")}
+        sales = [it for it in self._sales if it.position <= picture.position]
+        sold = [it for it in sales if it.position not in told_later]
+        untold = [it for it in sales if it.position in told_later]
+        unsold = uncollected(self._timeline, picture.position, self._sales)
+        index_of = {it.command: it.index for it in sold} | unsold
+        picture = with_buyers(picture, self._timeline.state(picture.position), sold, untold)
+        return replace(
+            picture, uncollected=tuple(unsold), ticket_order=tuple(sorted(index_of, key=index_of.__getitem__))
+        )
+
+    def _detailed(self, picture: Picture, beat: Beat) -> Picture:
+        """Return the picture with the bars, clients, labels and timers that suit the beat."""
+        if beat.is_about("stays") and any(it.is_waiting for it in picture.waiting):
+            picture = replace(picture, bars=())  # A bar would hide the buyer.
+        if beat.shows_reach and picture.waiting:  # A bar makes room only for `client`.
+            picture = replace(picture, client=picture.waiting[0], waiting=picture.waiting[1:])
+        if beat.is_about("client.told"):  # The copies on the other nodes are the reason for the answer.
+            picture = picture.without_pale_nodes()
+        if any(it.is_about("read.ask") for it in self._beats):
+            # A node has room for only one client. So a buyer would seem to turn into the reader.
+            picture = replace(picture, waiting=())
+        if beat.reason in self._authors_reasons:
+            picture = with_named_nodes(picture, beat)
+        picture = with_groups(picture, self._groups)
+        shown = beat.picture_of or beat
+        if self._sales and shown.is_about("read.answer"):
+            picture = with_answer(picture, shown)
+        if beat.shows_only_nodes:
+            picture = replace(picture, bars=(), lit=0, client=None, waiting=())
+        if beat.frames:  # The labels of the frames need the room of the bars.
+            picture = replace(picture.without_pale_nodes(), frames=beat.frames, bars=())
+        if beat.has_timers:  # A script can change timers, so only its author knows when to show them.
+            return with_timers(picture, self._timeline)
+        is_race = self.follows_action and shown.is_about("fault")  # In later beats, the clocks would come and go.
+        racing = racing_followers(picture, self._timeline) if is_race else []
+        first = next_to_time_out(self._timeline, picture.position) if racing else ()
+        return with_details(picture, self._timeline.state(picture.position), racing, first)
+
+
+def _without_full_bars(picture: Picture) -> Picture:
+    """Remove the bars if all of them are full. If the leader reaches every voter, there is nothing to count."""
+    return replace(picture, bars=()) if all(len(it.counted) == len(it.voters) for it in picture.bars) else picture
