@@ -14,8 +14,9 @@ from raftlab.scene.act_order import ARRIVED_US, ActOrder
 from raftlab.scene.acts.choosing import act_for
 from raftlab.scene.acts.director import Act, Director
 from raftlab.scene.acts.elections import SOON_US
+from raftlab.scene.details.checks import with_check_answer
+from raftlab.scene.hiding import without, without_terms
 from raftlab.scene.lecture_details import after_timeout, entries_on_their_way, of_recording, with_timers
-from raftlab.scene.log_details import with_check_answer
 from raftlab.scene.story.beat import Beat
 from raftlab.trace import Timeline
 
@@ -29,7 +30,7 @@ if TYPE_CHECKING:
 
 COMMIT_KINDS: Final = ("entry.commit", "entry.can", "entry.more")
 Detail = Callable[[Act, Beat, Timeline], Act]
-"""A detail returns a beat's act with something more in its pictures. The module `log_details` has many of them."""
+"""A detail returns a beat's act with something more in its pictures. The package `details` has many of them."""
 
 
 class BeatActs:
@@ -84,9 +85,9 @@ class BeatActs:
             if self._lecture:
                 act = self._lecture.finished(act, beat)
             if self._hidden:
-                act = act.changed(lambda it: it.without(self._hidden))
+                act = act.changed(lambda it: without(it, self._hidden))
             if self.hides_terms:
-                act = _without_terms(act)
+                act = without_terms(act)
             if self._cuts:
                 act = _with_cuts(act, {node for node, numbers in self._cuts if number in numbers})
             self._acts[number] = act
@@ -171,26 +172,6 @@ def _with_cuts(act: Act, above_line: Collection[str]) -> Act:
     side = replace(act.end, cuts=cuts).sides()
     flights = tuple(it for it in act.flights if len({side.get(it.source), side.get(it.target)} - {None}) < 2)
     return Act(replace(act.start, cuts=cuts), replace(act.end, cuts=cuts), flights)
-
-
-def _without_terms(act: Act) -> Act:
-    """Return the act in the colour of term 1, and without the messages that bring only a term."""
-    flights = (
-        replace(it, term=1, replaces=tuple((index, 1) for index, _ in it.replaces))
-        for it in act.flights
-        if it.kind != "term"
-    )
-    return Act(_for_beginners(act.start), _for_beginners(act.end), tuple(flights))
-
-
-def _for_beginners(picture: Picture) -> Picture:
-    """Return a picture for people who don't know elections yet.
-
-    The bars without a title count connections. They look too much like the bars that count confirmations.
-    No node is pale, because a beginner takes a pale node for a broken one.
-    """
-    picture = picture.without_pale_nodes()
-    return replace(picture, bars=tuple(bar for bar in picture.bars if bar.title)).in_one_term()
 
 
 def _not_before(picture: Picture, before: Picture, end: Picture) -> Picture:

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from bisect import bisect_right
 from itertools import takewhile
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Final
 
 from msgspec.structs import replace
 
@@ -19,9 +19,11 @@ from raftlab.view.quorum import majority
 
 if TYPE_CHECKING:
     from raftlab.core.model import Node
-    from raftlab.scene.picture import Cell
+    from raftlab.scene.picture import Cell, Row
     from raftlab.scene.stage import Stage
     from raftlab.trace import Timeline
+
+_ABOUT_VOTES: Final = ("Vote Once", "Step Down", "Election Quorum", "Election Safety")
 
 
 def first_proven(timeline: Timeline) -> tuple[int, e.InvariantBroken] | None:
@@ -35,25 +37,51 @@ def first_proven(timeline: Timeline) -> tuple[int, e.InvariantBroken] | None:
 
 def evidence(stage: Stage, broken: e.InvariantBroken, position: int) -> Picture:
     """Return the picture for an event that proves or reports a broken rule."""
+    if broken.invariant == "Vote Up To Date" and broken.proofs:
+        return _compared_logs(stage, broken, position)
     timeline = stage.timeline
-    cluster, node = timeline.state(position), str(timeline.event(position).node)
-    voters = timeline.header.nodes
-    bars: list[Bar] = []
-    leader = cluster.nodes.get(str(broken.node))
-    is_about_votes = broken.invariant in ("Vote Once", "Step Down", "Election Quorum", "Election Safety")
-    if is_about_votes:
-        bars = _vote_bars(timeline, broken, position)
-    elif broken.invariant == "Quorum Commit" and leader and (entry := leader.log.entry(broken.index)):
-        have = tuple(it.name for it in cluster.nodes.values() if it.log.term_at(entry.index) == entry.term)
-        label = share_of(len(have), len(voters), "have", index=entry.index)
-        bars.append(Bar(leader.name, voters, have, entry.term, label))
+    cluster, is_about_votes = timeline.state(position), broken.invariant in _ABOUT_VOTES
+    bars = _vote_bars(timeline, broken, position) if is_about_votes else _commit_bars(timeline, broken, position)
     lit = broken.index
     if broken.invariant in ("Monotonic Commit", "Commit Within Log"):
+        node = str(timeline.event(position).node)
         lit = max(timeline.state(at).nodes[node].commit_index for at, _ in broken.proofs)
-    columns, rows = stage.columns(cluster, lit), []
-    compared = tuple(str(timeline.event(at).node) for at, _ in broken.proofs if broken.invariant == "Vote Up To Date")
-    if ends := [cluster.nodes[it].log.last_index or 0 for it in compared if it in cluster.nodes]:
-        columns = stage.columns(cluster, max(1, max(ends) - 1))
+    columns = stage.columns(cluster, lit)
+    rows = _rows(stage, broken, position, columns, bars)
+    bars = bars or _one_vote(timeline, broken, position)
+    if is_about_votes:
+        return Picture(tuple(replace(row, log=(), snapshot=0, last=None) for row in rows), bars)
+    deleted = _just_deleted(stage, position, columns)
+    if deleted and _just_deleted(stage, position, (columns[-1] + 1,)):  # The picture has no room for all of them.
+        name, first = deleted[0]
+        label = tr("deleted from entry {index} on", index=first.index)
+        rows = tuple(replace(it, group=label) if it.name == name else it for it in rows)
+        deleted = tuple((name, cell) for name, cell in deleted if cell.index == lit)
+    if broken.invariant == "State Machine Safety" and not deleted:
+        deleted = _lost_commit(stage, broken, position)
+    return Picture(rows, bars, columns, lit, longest=stage.longest, deleted=deleted)
+
+
+def _compared_logs(stage: Stage, broken: e.InvariantBroken, position: int) -> Picture:
+    """Return the picture of a vote for an older log. It marks the last entries of the candidate and the voter."""
+    timeline = stage.timeline
+    cluster = timeline.state(position)
+    marked = Marks(compared=tuple(str(timeline.event(at).node) for at, _ in broken.proofs))
+    ends = [cluster.nodes[it].log.last_index or 0 for it in marked.compared if it in cluster.nodes]
+    columns = stage.columns(cluster, max(1, max(ends) - 1) if ends else broken.index)
+    rows = _rows(stage, broken, position, columns, ())
+    if all(it in columns for it in ends):
+        return Picture(rows, (), columns, longest=stage.longest, marked=marked)
+    # The two last entries don't fit into one picture, so say only where each log ends.
+    rows = tuple(replace(row, log=(), snapshot=0, last=_end(cluster.nodes[row.name])) for row in rows)
+    return Picture(rows, _one_vote(timeline, broken, position), only_ends=True, marked=marked)
+
+
+def _rows(
+    stage: Stage, broken: e.InvariantBroken, position: int, columns: tuple[int, ...], bars: tuple[Bar, ...]
+) -> tuple[Row, ...]:
+    """Return the rows with every candidate in front. If the rule compares snapshots, they show their terms."""
+    cluster, rows = stage.timeline.state(position), []
     for row in stage.rows(cluster, position, columns):
         role = "candidate" if row.status == "up" and cluster.nodes[row.name].role is CANDIDATE else row.role
         if role == "follower" and any(bar.node == row.name for bar in bars):
@@ -62,26 +90,20 @@ def evidence(stage: Stage, broken: e.InvariantBroken, position: int) -> Picture:
         if is_compared and row.name == broken.node and position >= broken.proofs[-1][0]:
             term = broken.snapshot_term
         rows.append(replace(row, role=role, snapshot_term=term, shows_snapshot_term=is_compared and term > 0))
-    bars = bars or list(_one_vote(timeline, broken, position))
-    if compared and all(it in columns for it in ends):
-        return Picture(tuple(rows), (), columns, longest=stage.longest, marked=Marks(compared=compared))
-    if compared:  # The two last entries don't fit into one picture, so say only where each log ends.
-        rows = [replace(row, log=(), snapshot=0, last=_end(cluster.nodes[row.name])) for row in rows]
-        return Picture(tuple(rows), tuple(bars), only_ends=True, marked=Marks(compared=compared))
-    if is_about_votes:
-        return Picture(tuple(replace(row, log=(), snapshot=0, last=None) for row in rows), tuple(bars))
-    deleted = _just_deleted(stage, position, columns)
-    if deleted and _just_deleted(stage, position, (columns[-1] + 1,)):  # The picture has no room for all of them.
-        name, first = deleted[0]
-        label = tr("deleted from entry {index} on", index=first.index)
-        rows = [replace(it, group=label) if it.name == name else it for it in rows]
-        deleted = tuple(it for it in deleted if it[1].index == lit)
-    if broken.invariant == "State Machine Safety" and not deleted:
-        deleted = _lost_commit(stage, broken, position)
-    return Picture(tuple(rows), tuple(bars), columns, lit, longest=stage.longest, deleted=deleted)
+    return tuple(rows)
 
 
-def _vote_bars(timeline: Timeline, broken: e.InvariantBroken, position: int) -> list[Bar]:
+def _commit_bars(timeline: Timeline, broken: e.InvariantBroken, position: int) -> tuple[Bar, ...]:
+    """If a leader has committed an entry without a majority, return a bar of the nodes that have this entry."""
+    nodes, voters = timeline.state(position).nodes, timeline.header.nodes
+    leader = nodes.get(str(broken.node))
+    if broken.invariant != "Quorum Commit" or leader is None or not (entry := leader.log.entry(broken.index)):
+        return ()
+    have = tuple(it.name for it in nodes.values() if it.log.term_at(entry.index) == entry.term)
+    return (Bar(leader.name, voters, have, entry.term, share_of(len(have), len(voters), "have", index=entry.index)),)
+
+
+def _vote_bars(timeline: Timeline, broken: e.InvariantBroken, position: int) -> tuple[Bar, ...]:
     """Return a bar for each candidate that matters for a broken rule about votes."""
     cluster, node = timeline.state(position), str(timeline.event(position).node)
     term, voters, bars = cluster.nodes[node].current_term, timeline.header.nodes, []
@@ -96,7 +118,7 @@ def _vote_bars(timeline: Timeline, broken: e.InvariantBroken, position: int) -> 
             bars.append(given_votes(name, voters, yes, term))
         else:
             bars.append(Bar(name, voters, yes, term, label or share_of(len(yes), len(voters), "votes"), twice=twice))
-    return bars
+    return tuple(bars)
 
 
 def _just_deleted(stage: Stage, position: int, columns: tuple[int, ...]) -> tuple[tuple[str, Cell], ...]:
@@ -162,20 +184,20 @@ def _end(node: Node) -> LogEnd | None:
 def _one_vote(timeline: Timeline, broken: e.InvariantBroken, position: int) -> tuple[Bar, ...]:
     """Return the candidate's bar if a wrong, unsaved or forgotten vote breaks the rule. Otherwise return no bar."""
     node, voters = str(broken.node), timeline.header.nodes
-    last = timeline.state(broken.proofs[-1][0]).nodes[node]
-    first = timeline.state(broken.proofs[0][0]).nodes.get(node, last)
+    (first_proof, _), (last_proof, _) = broken.proofs[0], broken.proofs[-1]
+    last = timeline.state(last_proof).nodes[node]
+    first = timeline.state(first_proof).nodes.get(node, last)
     forgets = broken.invariant == "Persistent State" and first.current_term == last.current_term
-    unsaved = broken.invariant == "Saved Before Seen" and isinstance(
-        timeline.event(broken.proofs[-1][0]), e.VoteGranted
-    )
-    if broken.invariant != "Vote Up To Date" and (broken.index or not (forgets or unsaved)):
+    unsaved = broken.invariant == "Saved Before Seen" and isinstance(timeline.event(last_proof), e.VoteGranted)
+    is_lost_vote = (forgets or unsaved) and not broken.index  # With an index, these rules are about an entry.
+    if not (is_lost_vote or broken.invariant == "Vote Up To Date"):
         return ()
     candidate = str(first.voted_for if forgets else last.voted_for)
     yes = tuple(_votes(timeline, position, last.current_term).get(candidate, ()))
     if not yes:
         return ()
     bar = given_votes(candidate, voters, yes, last.current_term)
-    if forgets and position >= broken.proofs[-1][0]:
+    if forgets and position >= last_proof:
         bar = replace(bar, counted=tuple(it for it in yes if it != node), label=tr("{node} forgot its vote", node=node))
     return (bar,)
 

@@ -7,6 +7,8 @@ from typing import TYPE_CHECKING
 from msgspec.structs import replace
 
 from raftlab.scene.acts.director import Act
+from raftlab.scene.details.checks import with_check, with_coming_check
+from raftlab.scene.details.links import with_late_votes
 from raftlab.scene.lecture_details import (
     next_to_time_out,
     racing_followers,
@@ -14,13 +16,12 @@ from raftlab.scene.lecture_details import (
     with_answer,
     with_buyers,
     with_buyers_of,
-    with_details,
     with_groups,
     with_named_nodes,
+    with_terms_and_timers,
     with_timers,
     without_covered_groups,
 )
-from raftlab.scene.log_details import with_check, with_coming_check, with_late_votes
 from raftlab.scene.tickets import sales_in, uncollected
 
 if TYPE_CHECKING:
@@ -119,7 +120,7 @@ class LectureActs:
         is_race = self.follows_action and shown.is_about("fault")  # In later beats, the clocks would come and go.
         racing = racing_followers(picture, self._timeline) if is_race else []
         first = next_to_time_out(self._timeline, picture.position) if racing else ()
-        return with_details(picture, self._timeline.state(picture.position), racing, first)
+        return with_terms_and_timers(picture, self._timeline.state(picture.position), racing, first)
 
 
 def _without_full_bars(picture: Picture) -> Picture:

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import re
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, NamedTuple
 
 from msgspec.structs import replace
 
@@ -28,8 +28,13 @@ if TYPE_CHECKING:
     from raftlab.trace import Timeline
 
 
-def with_details(picture: Picture, cluster: Cluster, timed: Collection[str], first: Collection[str]) -> Picture:
-    """Return the picture with the details. The nodes in `timed` show their timers, and those in `first` are bright."""
+def with_terms_and_timers(
+    picture: Picture, cluster: Cluster, timed: Collection[str], first: Collection[str]
+) -> Picture:
+    """Return the picture with a term on each client's entry, and with the timers of the nodes in `timed`.
+
+    The timers of the nodes in `first` are bright.
+    """
     rows = tuple(
         replace(row, timer=_time_left(cluster, row.name), runs_out_next=row.name in first) if row.name in timed else row
         for row in map(_with_all_terms, picture.rows)
@@ -52,7 +57,7 @@ def with_timers(picture: Picture, timeline: Timeline) -> Picture:
     cluster = timeline.state(picture.position)
     # The arrows of old votes would touch the clocks.
     picture = replace(picture, bars=tuple(replace(it, has_votes=False) for it in picture.bars))
-    picture = with_details(picture, cluster, cluster.nodes, next_to_time_out(timeline, picture.position))
+    picture = with_terms_and_timers(picture, cluster, cluster.nodes, next_to_time_out(timeline, picture.position))
     if any(len(row.log) > 1 or row.last for row in picture.rows):
         return picture
     rows = (replace(it, time_left=_in_ms(cluster, it.name)) if it.timer else it for it in picture.rows)
@@ -161,13 +166,15 @@ def with_buyers(picture: Picture, cluster: Cluster, sold: Sequence[Sale], untold
         if buyer is None:
             continue
         has_bar = {it.node for it in picture.bars} == {row.name}
+        # The bar counts this buyer's entry, or a later entry that will commit it.
         is_counted = index == picture.lit or (0 < index < picture.lit and buyer.is_waiting)
         place, edges = picture.rows.index(row), {0, *picture.cuts, len(picture.rows)}
-        has_room = not {place, place + 1} <= edges  # A bar can't cross a cut.
+        has_room = not {place, place + 1} <= edges  # If the leader is alone on its side, its bar can't move away.
         if has_bar and buyer.is_waiting and not has_room:
             picture = replace(picture, bars=())  # The leader is alone, so its buyer matters more than its count.
-        if own is None and is_counted and not picture.is_asked and has_bar and has_room:
-            own = buyer  # The bar counts this buyer's entry or a later one, so it makes room for the buyer.
+        bar_makes_room = has_bar and has_room and is_counted and not picture.is_asked
+        if own is None and bar_makes_room:
+            own = buyer
         elif own is None or own.node != row.name:
             others.append(buyer)
     if own and own.has_answer and sold and sold[-1].client == own.name:
@@ -198,21 +205,30 @@ def with_buyers_of(act: Act, leaders: Collection[str]) -> Act:
     return replace(act, end=replace(act.end, waiting=(*act.end.waiting, *left)))
 
 
+class _Buyer(NamedTuple):
+    """A client of a leader, and the index of the client's entry. A read has no entry, and gets the index -1."""
+
+    entry: int
+    name: str
+    is_waiting: bool
+
+
 def _buyer(leader: Node, lit: int, sold: Sequence[Sale], untold: Sequence[Sale]) -> tuple[int, Client | None]:
-    """Return one buyer of a leader, and the index of this buyer's entry.
+    """Return the index of an entry and its buyer at this leader, or (0, None) if the leader has no buyer.
 
     Prefer the buyer of the entry `lit`, then a waiting reader, a waiting buyer, and the buyer of the last entry.
     """
-    found = [(-1, it.client, True) for it in leader.reads.values()]  # A read has no entry.
-    found += [(it.index, it.client, True) for it in untold if it.node == leader.name]
-    found += [(it.index, leader.waiting[it.index][0], True) for it in leader.log if it.index in leader.waiting]
+    found = [_Buyer(-1, it.client, True) for it in leader.reads.values()]
+    found += [_Buyer(it.index, it.client, True) for it in untold if it.node == leader.name]
+    found += [_Buyer(it.index, leader.waiting[it.index][0], True) for it in leader.log if it.index in leader.waiting]
     recent = [it for it in sold if it.node == leader.name and it.index in (lit, leader.log.last_index)]
-    found += [(it.index, it.client, False) for it in recent[::-1]]
-    for index, client, is_waiting in sorted(found, key=lambda it: it[0] != lit):
-        if is_person(client):
-            words = tr_as("client", "waits") if is_waiting else tr_as("client", "has a ticket")
-            others = {it[1] for it in found if it[2] and is_person(it[1])} - {client}
-            if is_waiting and others and index > 0:  # The picture has room for only one person.
-                words = tr("waits with {people}", people=min(others) if len(others) == 1 else tr("others"))
-            return index, Client(client, words, leader.name, is_waiting=is_waiting)
-    return 0, None
+    found += [_Buyer(it.index, it.client, False) for it in reversed(recent)]
+    people = [it for it in found if is_person(it.name)]
+    if not people:
+        return 0, None
+    buyer = next((it for it in people if it.entry == lit), people[0])
+    words = tr_as("client", "waits") if buyer.is_waiting else tr_as("client", "has a ticket")
+    others = {it.name for it in people if it.is_waiting} - {buyer.name}
+    if buyer.is_waiting and others and buyer.entry > 0:  # The picture has room for only one person.
+        words = tr("waits with {people}", people=min(others) if len(others) == 1 else tr("others"))
+    return buyer.entry, Client(buyer.name, words, leader.name, is_waiting=buyer.is_waiting)

@@ -11,6 +11,7 @@ from raftlab.core.model import Config
 from raftlab.language import tr, tr_count
 from raftlab.scene.drawing.frames import Frame
 from raftlab.scene.measure import size_to_fit, width_of
+from raftlab.scene.places import MARGIN, TEXT_WIDTH, WIDTH
 from raftlab.scene.scene import Scene
 from raftlab.scene.shapes import Box, Shape, Text, moved
 from raftlab.scene.slide_drawing import SlideDrawing
@@ -65,7 +66,7 @@ class View(Struct, frozen=True):
 
 def scene_corner(place: int) -> tuple[int, int]:
     """Return the top left corner of a small picture in the list of scenes."""
-    return 72 + place % 3 * 604, 176 + place // 3 * 384
+    return MARGIN + place % 3 * 604, 176 + place // 3 * 384
 
 
 class Hall:
@@ -100,13 +101,13 @@ class Hall:
         if view.is_rule:
             moving = [*self._rule_frame(), *moving]
         if view.heading:
-            moving = [Text("title", 1, 72, 52, view.heading, 34, self.theme.gold, bold=True), *moving]
+            moving = [Text("title", 1, MARGIN, 52, view.heading, 34, self.theme.gold, bold=True), *moving]
         has_text = any(it.key.startswith("text ") for it in frame.still)  # A slide's text leaves no room for a reason.
         if view.message and not (has_text and view.keys):
             hidden, y = (("beat", "clock"), 1051) if has_text else (("reason",), 172)
             moving = [shape for shape in moving if not shape.key.startswith(hidden)]
-            size = size_to_fit(view.message, 38, 1776)
-            moving.append(Text("message", 1, 72, y, view.message, size, self.theme.ink))
+            size = size_to_fit(view.message, 38, TEXT_WIDTH)
+            moving.append(Text("message", 1, MARGIN, y, view.message, size, self.theme.ink))
         if view.node is not None:
             return Frame([*self._lit_row(view.scene, view.node), *frame.still], moving)
         return Frame(frame.still, moving)
@@ -127,7 +128,7 @@ class Hall:
         """Draw a golden frame with a title around the sentence."""
         return [
             Box("title frame", 1, 44, 10, 1852, 126, 18, self.theme.lit, self.theme.gold, 4),
-            Text("title", 1, 72, 52, tr("Remember this rule"), 34, self.theme.gold, bold=True),
+            Text("title", 1, MARGIN, 52, tr("Remember this rule"), 34, self.theme.gold, bold=True),
         ]
 
     def _modified_label(self) -> list[Shape]:
@@ -141,16 +142,16 @@ class Hall:
     def _keys(self, view: View) -> list[Shape]:
         """Draw the hints for keys below the picture. If there are many, draw the first ones above the picture."""
         if view.node is not None:
-            name = Text("keys node", 1, 72, 1051, view.node, 40, self.theme.ink, bold=True)
+            name = Text("keys node", 1, MARGIN, 1051, view.node, 40, self.theme.ink, bold=True)
             return [name, *self._key_line(view.keys, 112 + width_of(view.node, 40, bold=True), 1008)]
         upper, lower = view.keys[:-_KEYS_IN_LINE], view.keys[-_KEYS_IN_LINE:]
-        return self._key_line(upper, 72, 70) + self._key_line(lower, 72, 1008)
+        return self._key_line(upper, MARGIN, 70) + self._key_line(lower, MARGIN, 1008)
 
     def _key_line(self, keys: tuple[Key, ...], x: float, y: float) -> list[Shape]:
         theme, found = self.theme, list[Shape]()
         widths = [max(52, width_of(key, 36, bold=True) + 32) for key, _ in keys]
         needed = sum(widths) + sum(width_of(words, 38) + 46 for _, words in keys)
-        scale = min(1, (1920 - x) / max(1, needed))  # Many hints get smaller, so that all of them fit.
+        scale = min(1, (WIDTH - x) / max(1, needed))  # Many hints get smaller, so that all of them fit.
         for (key, words), whole in zip(keys, widths, strict=True):
             width = whole * scale
             found += [
@@ -180,7 +181,7 @@ class Hall:
             text = tr_count("{count} node runs", "{count} nodes run", count)
             if config.voters and is_quorum(config, [row.name for row in side if row.status == "up"]):
                 text = tr_count("{count} node runs, a majority", "{count} nodes run, a majority", count)
-            words.append(Text(f"side {key}", 1, 72, y, text, 40, self.theme.ink, bold=True))
+            words.append(Text(f"side {key}", 1, MARGIN, y, text, 40, self.theme.ink, bold=True))
         kept = [shape for shape in frame.moving if not shape.key.startswith(("beat", "clock"))]
         return Frame(frame.still, [*kept, *words, *self._keys(view)])
 
@@ -188,9 +189,9 @@ class Hall:
         """Draw the scenes to choose from, each with its most important picture."""
         theme = self.theme
         title = tr("Scenes with “{typed}”", typed=view.typed) if view.typed else tr("Choose a scene")
-        found: list[Shape] = [Text("sentence", 1, 72, 114, title, 60, theme.ink, bold=True)]
+        found: list[Shape] = [Text("sentence", 1, MARGIN, 114, title, 60, theme.ink, bold=True)]
         if not view.titles:
-            found.append(Text("reason", 1, 72, 172, tr("No scene matches this text."), 38, theme.muted))
+            found.append(Text("reason", 1, MARGIN, 172, tr("No scene matches this text."), 38, theme.muted))
         if view.total > PLACES:
             page = tr("page {number} of {count}", number=view.first // PLACES + 1, count=(view.total - 1) // PLACES + 1)
             found.append(Text("page", 1, 1600, 114, page, 38, theme.muted))
@@ -218,17 +219,21 @@ class Hall:
     def _title_slide(self, title: str, above: str) -> list[Shape]:
         theme = self.theme
         return [
-            Text("reason", 1, 72, 440, above, size_to_fit(above, 60, 1776), theme.gold),
-            Text("sentence", 1, 72, 590, title, size_to_fit(title, 128, 1776, bold=True), theme.ink, bold=True),
+            Text("reason", 1, MARGIN, 440, above, size_to_fit(above, 60, TEXT_WIDTH), theme.gold),
+            Text(
+                "sentence", 1, MARGIN, 590, title, size_to_fit(title, 128, TEXT_WIDTH, bold=True), theme.ink, bold=True
+            ),
         ]
 
     def _rules(self, rules: tuple[str, ...]) -> list[Shape]:
         """Draw the summary at the end of a lecture: a numbered list of all its rules."""
         theme = self.theme
         step = min(96.0, 800 / len(rules))
-        found: list[Shape] = [Text("sentence", 1, 72, 114, tr("What to remember about Raft"), 60, theme.ink, bold=True)]
+        found: list[Shape] = [
+            Text("sentence", 1, MARGIN, 114, tr("What to remember about Raft"), 60, theme.ink, bold=True)
+        ]
         for place, rule in enumerate(rules):
             y, size = 214 + place * step, min(44.0, step * 0.55)
-            found.append(Text(f"rule {place} number", 1, 72, y, str(place + 1), size, theme.gold, bold=True))
+            found.append(Text(f"rule {place} number", 1, MARGIN, y, str(place + 1), size, theme.gold, bold=True))
             found.append(Text(f"rule {place}", 1, 148, y, rule, size, theme.ink))
         return found

@@ -31,7 +31,7 @@ CODE_SIZE: Final = 0.94
 
 
 def width_of(text: str, size: float, *, bold: bool = False, mono: bool = False) -> float:
-    """Return the width of a text. Parts in backticks are code."""
+    """Return the width of a text in the units of `size`. Parts in backticks are code."""
     table = _BOLD if bold else _REGULAR
     total = 0.0
     for number, part in enumerate(text.split("`")):
@@ -51,8 +51,13 @@ def size_to_fit(text: str, size: float, room: float, *, bold: bool = False, mono
     return size if width <= room else size * room / width
 
 
+def baseline(middle: float, size: float) -> float:
+    """Return the y of the baseline for a text whose capital letters have their middle at the y `middle`."""
+    return middle + size * 0.35
+
+
 def two_lines(text: str) -> list[str]:
-    """Split a text into two lines of about the same width. Never split a word or code in backticks."""
+    """Split a text into two lines of about the same width. A single word, or code in backticks, stays one line."""
     pairs = [[text[: word.start()], text[word.start(2) :]] for word in re.finditer(_WORD, text) if word.start()]
     return min(pairs, key=lambda pair: abs(width_of(pair[0], 1) - width_of(pair[1], 1)), default=[text])
 

@@ -23,7 +23,7 @@ from raftlab.scene.picture import ASK, NO, UNTOLD, Bar, Picture, Row
 from raftlab.scene.reach import config_of, groups, own_copy, share_of, sides
 from raftlab.scene.row_order import side_by_side
 from raftlab.scene.scene import Flying, Scene
-from raftlab.scene.stage import Stage
+from raftlab.scene.stage import FEWEST_COLUMNS, Stage
 from raftlab.view.new_ids import id_label
 from raftlab.view.quorum import committed_index, counted_voters, voters_of
 
@@ -35,19 +35,19 @@ if TYPE_CHECKING:
     from raftlab.core.model import Cluster, Node
     from raftlab.trace import Timeline
 
-ON_THE_WAY: Final = 0.5
+_HALFWAY: Final = 0.5
 """A message that was just sent appears halfway between its sender and its receiver."""
-PARTITIONS: Final = 8
+_MOST_PARTITIONS: Final = 8
 """Only the first 8 partitions of a run decide the order of the nodes in the picture."""
 
 
-class Known:
+class _KnownCommits:
     """Finds out which entries are committed, using only the state of the nodes at one moment."""
 
     def __init__(self) -> None:
         self._logs: list[tuple[int, Log]] = []
 
-    def look(self, cluster: Cluster) -> None:
+    def use(self, cluster: Cluster) -> None:
         """Use the state of this cluster for the next calls of `has`."""
         nodes = [node for node in cluster.nodes.values() if node.log.last_index is not UNKNOWN]
         self._logs = [(committed_index(cluster, node), node.log) for node in nodes]
@@ -65,16 +65,17 @@ class Moments:
 
     def __init__(self, timeline: Timeline, partitions: Sequence[int] = (), restored: Collection[str] = ()) -> None:
         self.timeline, self.restored = timeline, restored
-        self._known = Known()
-        self._first = first_proven(timeline) if timeline.header.source == OWN_RAFT else None
-        ends = (timeline.index_at(timeline.time_of(position)) for position in partitions[:PARTITIONS])
+        self._commits = _KnownCommits()
+        self._first_proven = first_proven(timeline) if timeline.header.source == OWN_RAFT else None
+        ends = (timeline.index_at(timeline.time_of(position)) for position in partitions[:_MOST_PARTITIONS])
         last = timeline.state(len(timeline) - 1).nodes
         names = list(last) or list(timeline.header.nodes)
         if timeline.header.unit == "clock":  # Log files name nodes in any order, and some files can be missing.
             configs = (node.config for node in last.values() if node.config is not UNKNOWN)
             names = sorted({*names, *(name for config in configs for name in config.voters)})
         order = side_by_side(names, [sides(timeline.state(position)) for position in ends])
-        self._stage = Stage(timeline, self._known, order)
+        self._stage = Stage(timeline, self._commits, order)
+        self._is_from_log_files = timeline.header.unit == "clock" and not self._stage.is_recording
 
     def scene(self, position: int, sentence: str, reason: str = "", cluster: Cluster | None = None) -> Scene:
         """Return the scene after an event, with bars for the votes or confirmations that a node is counting.
@@ -86,54 +87,57 @@ class Moments:
             return _still(sentence, reason, picture)
         cluster = cluster or self.timeline.state(position)
         event = self.timeline.event(position)
-        self._known.look(cluster)
-        broken = self._proven_by(position, event)
-        if broken is not None:
+        self._commits.use(cluster)
+        if broken := self._proven_by(position, event):
             return _still(sentence, reason, self._proof_picture(broken, cluster, position))
-        is_recording = self._stage.is_recording
-        is_from_log_files = self.timeline.header.unit == "clock" and not is_recording
-        removed = _removed_to_draw(cluster, event) if is_from_log_files else []
+        picture = self._picture(cluster, position, event)
+        return _still(sentence, reason, picture, _flying(event, picture))
+
+    def _picture(self, cluster: Cluster, position: int, event: Event) -> Picture:
+        """Return the usual picture of an event. The nodes that take no part in it are pale, except in a recording."""
+        removed = _removed_to_draw(cluster, event) if self._is_from_log_files else []
         for name in removed:
-            cluster = cluster.copy()  # A removed node normally has no row.
+            cluster = cluster.copy()  # A removed node normally has no row. We draw it like a crashed node.
             cluster.nodes[name].status = UP
             e.NodeCrashed(event.at_us, name, None, None).evolve(cluster)
-        votes = _votes(cluster, event, given=is_recording)
+        votes = _votes(cluster, event, given=self._stage.is_recording)
         bars = votes or _confirmations(cluster, event)
-        columns, lit = self._stage.columns(cluster), _entry_of(event)
-        first = event.entries[0].index if isinstance(event, e.EntriesAppended) and lit else lit
-        if 0 < first < columns[-3]:
-            # A narrow screen shows only the last 3 columns, and would hide the first entry of the event.
-            start = max(1, lit - len(columns) + 1)
-            columns = tuple(range(start, start + len(columns)))
-        rows = self._stage.rows(cluster, position, columns)
+        columns = self._columns(cluster, event)
+        rows = self._rows(cluster, position, event, columns)
+        if self._is_from_log_files:
+            if all(node.config is UNKNOWN or not node.config.voters for node in cluster.nodes.values()):
+                bars = ()  # The number of voters is unknown, because no log line has listed them yet.
+            rows = self._with_membership(rows, cluster, position, removed)
+        about = {name for bar in bars for name in (bar.node, *bar.counted)} | _parties(event)
+        if about and not self._stage.is_recording:
+            rows = tuple(replace(row, is_dim=row.name not in about) for row in rows)
+        rows, cuts = _with_all_candidates(rows, cluster, votes), self._stage.cuts(cluster)
+        return Picture(rows, bars, columns, _entry_of(event), cuts=cuts, is_from_log_files=self._is_from_log_files)
+
+    def _columns(self, cluster: Cluster, event: Event) -> tuple[int, ...]:
+        """Return the last columns. If a narrow screen would hide an entry of the event, end at the event's entries."""
+        columns, last = self._stage.columns(cluster), _entry_of(event)
+        first = event.entries[0].index if isinstance(event, e.EntriesAppended) and last else last
+        if not 0 < first < columns[-FEWEST_COLUMNS]:
+            return columns
+        start = max(1, last - len(columns) + 1)
+        return tuple(range(start, start + len(columns)))
+
+    def _rows(self, cluster: Cluster, position: int, event: Event, columns: tuple[int, ...]) -> tuple[Row, ...]:
+        """Return the rows with as much of each log as the trace knows."""
         unknown = {name for name, node in cluster.nodes.items() if node.log.last_index is UNKNOWN}
-        if is_from_log_files and "entries" not in self.timeline.header.knows:
+        if self._is_from_log_files and "entries" not in self.timeline.header.knows:
             # A snapshot alone would look like the whole log. So say only where each log ends.
             unknown |= {name for name, node in cluster.nodes.items() if node.log.last_term is UNKNOWN}
             if isinstance(event, e.SnapshotTaken):  # The log can go on after the snapshot.
                 unknown.add(str(event.node))
             rows = self._stage.rows(cluster, position, ())
             rows = tuple(replace(row, snapshot=0, last=None if row.name in unknown else row.last) for row in rows)
+        else:
+            rows = self._stage.rows(cluster, position, columns)
         if Picture(rows).has_logs:  # Beside other logs, an unknown log without a label would look empty.
             rows = tuple(replace(row, last=UNTOLD) if row.name in unknown and not row.snapshot else row for row in rows)
-        if is_from_log_files:
-            if all(node.config is UNKNOWN or not node.config.voters for node in cluster.nodes.values()):
-                bars = ()  # The number of voters is unknown, because no log line has listed them yet.
-            rows = self._with_membership(rows, cluster, position, removed)
-        about = {name for bar in bars for name in (bar.node, *bar.counted)} | _parties(event)
-        if about and not is_recording:
-            rows = tuple(replace(row, is_dim=row.name not in about) for row in rows)
-        # A screen shows each node's role beside this picture. So draw every candidate, even one that can't win.
-        roles = {it.name: it.role for it in cluster.nodes.values() if it.status is UP}
-        asking = {bar.node for bar in votes} | {name for name, it in roles.items() if it in (CANDIDATE, PRE_CANDIDATE)}
-        rows = tuple(
-            replace(row, role="candidate", is_role_unknown=False)
-            if row.name in asking and row.role == "follower"
-            else row
-            for row in rows
-        )
-        picture = Picture(rows, bars, columns, lit, cuts=self._stage.cuts(cluster), is_from_log_files=is_from_log_files)
-        return _still(sentence, reason, picture, _flying(event, picture))
+        return rows
 
     def _proof_picture(self, broken: e.InvariantBroken, cluster: Cluster, position: int) -> Picture:
         """Return the picture for an event that reports a broken rule, or helps to prove it."""
@@ -179,15 +183,28 @@ class Moments:
         """
         if isinstance(event, e.InvariantBroken):
             return event if event.proofs else None
-        return self._first[1] if self._first and position in dict(self._first[1].proofs) else None
+        if self._first_proven is None:
+            return None
+        _, broken = self._first_proven
+        return broken if position in dict(broken.proofs) else None
 
 
 def _still(sentence: str, reason: str, picture: Picture, flying: tuple[Flying, ...] = ()) -> Scene:
     return Scene(sentence, reason, picture, picture, 1.0, flying, (), 0, 0)
 
 
+def _with_all_candidates(rows: tuple[Row, ...], cluster: Cluster, votes: Sequence[Bar]) -> tuple[Row, ...]:
+    """Draw every candidate as a candidate, even one that can't win. A screen shows each role beside the picture."""
+    asking = {it.name for it in cluster.nodes.values() if it.status is UP and it.role in (CANDIDATE, PRE_CANDIDATE)}
+    asking |= {bar.node for bar in votes}
+    return tuple(
+        replace(row, role="candidate", is_role_unknown=False) if row.name in asking and row.role == "follower" else row
+        for row in rows
+    )
+
+
 def _votes(cluster: Cluster, event: Event, *, given: bool) -> tuple[Bar, ...]:
-    """Return a bar of votes for each candidate that can still win. A candidate in the event also gets a bar.
+    """Return a bar of votes for a new leader, and for each candidate that can still win or takes part in the event.
 
     If `given` is true, a bar also includes the votes that haven't reached the candidate yet.
     """
@@ -278,10 +295,10 @@ def _flying(event: Event, picture: Picture) -> tuple[Flying, ...]:
     if event.node not in there or event.to not in there:
         return ()
     kind, text = _look_of(event.message, str(event.node))
-    forward = {row.name for row in picture.rows if row.role != "follower"}
-    back = event.to in forward and event.node not in forward
+    in_front = {row.name for row in picture.rows if row.role != "follower"}
+    back = event.to in in_front and event.node not in in_front
     flight = Flight(kind, str(event.node), event.to, text, event.message.term or 1, back=back)
-    return (Flying(flight, ON_THE_WAY),)
+    return (Flying(flight, _HALFWAY),)
 
 
 def _look_of(message: m.Message, node: str) -> tuple[str, str]:

@@ -10,9 +10,11 @@ from msgspec.structs import replace
 from raftlab.core.log import UNKNOWN
 from raftlab.language import tr, tr_as
 from raftlab.scene.marks import Marks
+from raftlab.scene.reach import share_of
+from raftlab.view.quorum import majority
 
 if TYPE_CHECKING:
-    from collections.abc import Collection, Sequence
+    from collections.abc import Sequence
 
     from raftlab.core.model import Config
 
@@ -222,6 +224,21 @@ class Bar(Struct, frozen=True):
     has_votes: bool = False
     asked: tuple[str, ...] = ()
 
+    @property
+    def shows_success(self) -> bool:
+        """Return whether the bar shows in gold that its answers are enough."""
+        return len(self.counted) >= majority(len(self.voters)) and not (self.blocked or self.is_open or self.twice)
+
+    @property
+    def shows_block(self) -> bool:
+        """Return whether the bar shows that even a majority can't commit the entry."""
+        return bool(self.blocked) and not self.is_open
+
+    @property
+    def shown_label(self) -> str:
+        """Return the label. An open bar only counts nodes if its own label would reveal that it is blocked."""
+        return share_of(len(self.counted), len(self.voters), "nodes") if self.is_open and self.blocked else self.label
+
 
 class Arrow(Struct, frozen=True):
     """A message of an election that stays in the picture. Its `text` is `ASK`, `YES` or `NO`."""
@@ -318,6 +335,22 @@ class Picture(Struct, frozen=True):
         return tr("proposer") if self.has_ballots else tr("candidate")
 
     @property
+    def names_terms(self) -> bool:
+        """Return whether an entry can have a label such as "term 2"."""
+        return not (self.without_terms or self.has_ballots)
+
+    @property
+    def clients(self) -> tuple[Client, ...]:
+        """Return `client`, if there is one, and the waiting clients."""
+        return (self.client, *self.waiting) if self.client else self.waiting
+
+    @property
+    def last_index(self) -> int:
+        """Return the highest index that is highlighted, or that has an entry, a deleted entry or a snapshot."""
+        ends = (row.log[-1].index if row.log else row.snapshot for row in self.rows)
+        return max(0, self.lit, *ends, *(cell.index for _, cell in self.deleted))
+
+    @property
     def has_logs(self) -> bool:
         """Return whether the picture shows anything about the log of a node."""
         return any(row.log or row.last or row.snapshot for row in self.rows)
@@ -349,43 +382,9 @@ class Picture(Struct, frozen=True):
         }
         return list(found.values())
 
-    def in_one_term(self) -> Picture:
-        """Return the picture without term numbers, and with the colour of term 1 everywhere."""
-        rows = tuple(replace(row, term=1, log=tuple(replace(it, term=1) for it in row.log)) for row in self.rows)
-        bars = tuple(replace(bar, term=1, blocked=min(1, bar.blocked)) for bar in self.bars)
-        deleted = tuple((name, replace(cell, term=1)) for name, cell in self.deleted)
-        return replace(self, rows=rows, bars=bars, deleted=deleted, without_terms=True)
-
     def without_pale_nodes(self) -> Picture:
         """Return the picture with all nodes in their full colours."""
         return replace(self, rows=tuple(replace(row, is_dim=False) for row in self.rows))
-
-    def without(self, hidden: Collection[str]) -> Picture:
-        """Return the picture without bars, and without the `hidden` things: "crowns", "terms" or "members"."""
-        rows, columns = self.rows, self.columns
-        if "crowns" in hidden:
-            rows = tuple(replace(row, role="follower") for row in rows)
-        if "members" in hidden:
-            # We keep only the entries of clients, and number them again from 1.
-            own = {it.index for row in rows for it in row.log if not it.command}
-            numbers = {index: place for place, index in enumerate((it for it in columns if it not in own), 1)}
-            rows = tuple(
-                replace(
-                    row,
-                    log=tuple(replace(it, index=numbers[it.index]) for it in row.log if it.index in numbers),
-                    is_learner=False,
-                )
-                for row in rows
-            )
-            columns = tuple(numbers.values())
-        return replace(
-            self,
-            rows=rows,
-            columns=columns,
-            bars=(),
-            without_terms="terms" in hidden,
-            without_roles="crowns" in hidden,
-        )
 
 
 def shortened(text: str) -> str:

@@ -14,29 +14,33 @@ if TYPE_CHECKING:
 
 HEIGHT: Final = 1080
 WIDTH: Final = 1920
+MARGIN: Final = 72
+TEXT_WIDTH: Final = WIDTH - 2 * MARGIN
 GAP: Final = 64
 """A partition adds this much space between two rows."""
 PILL: Final = (113, 58)
+"""A node has this width and height in a row that is too low for a circle."""
 
 
 class Places(Struct, frozen=True):
     """The layout for one size of picture. The rows share the height between `top` and `bottom`.
 
-    Followers are at `line_x`, and leaders and candidates are at `forward_x`. Messages fly between these two columns.
-    They begin and end about `fan` units away from a node.
+    Followers are at `follower_x`, and leaders and candidates are at `leader_x`. Messages fly between these two columns.
+    They begin and end about `message_gap` units away from a node. The logs begin at `log_x`. They have `columns`
+    entries, and each takes the width `column`. Only the layouts for a phone have their `bars_on_top`.
     """
 
     width: int
     margin: int
     bar_width: int
-    forward_x: float
-    line_x: float
+    leader_x: float
+    follower_x: float
     log_x: float
     column: float
     top: float
     bottom: float
     columns: int
-    fan: float = 44
+    message_gap: float = 44
     bars_on_top: bool = False
 
     @property
@@ -56,7 +60,14 @@ class Places(Struct, frozen=True):
         return height, found
 
 
-WIDE: Final = Places(WIDTH, 72, 448, 612, 1076, 1168, 136, 268, 938, 5)
+WIDE: Final = Places(
+    WIDTH, MARGIN, bar_width=448, leader_x=612, follower_x=1076, log_x=1168, column=136, top=268, bottom=938, columns=5
+)
+_PHONE: Final = replace(
+    WIDE, width=820, margin=12, bar_width=796, leader_x=84, top=470, message_gap=4, bars_on_top=True
+)
+_TO_LOG: Final = 92
+"""A log begins this far from the middle of a follower."""
 
 
 def wide(columns: int) -> Places:
@@ -65,7 +76,13 @@ def wide(columns: int) -> Places:
         return replace(WIDE, columns=columns, column=min(212, WIDE.column * WIDE.columns / max(3, columns)))
     left = 560
     return replace(
-        WIDE, bar_width=0, forward_x=196, line_x=440, log_x=left, column=(WIDTH - 72 - left) / columns, columns=columns
+        WIDE,
+        bar_width=0,
+        leader_x=196,
+        follower_x=440,
+        log_x=left,
+        column=(WIDTH - MARGIN - left) / columns,
+        columns=columns,
     )
 
 
@@ -75,14 +92,8 @@ def narrow(columns: int) -> Places:
     If a picture has more than five columns, all its entries appear, but they show only their terms.
     """
     if columns > WIDE.columns:
-        return replace(
-            WIDE, width=820, margin=12, bar_width=796, forward_x=84, line_x=210, log_x=276, column=532 / columns,
-            columns=columns, fan=4, bars_on_top=True, top=470,
-        )  # fmt: skip
-    return replace(
-        WIDE, width=820, margin=12, bar_width=796, forward_x=84, line_x=400, log_x=492, column=158, top=470,
-        columns=min(columns, 2), fan=4, bars_on_top=True,
-    )  # fmt: skip
+        return replace(_PHONE, follower_x=210, log_x=276, column=532 / columns, columns=columns)
+    return replace(_PHONE, follower_x=400, log_x=492, column=158, columns=min(columns, 2))
 
 
 def fitted(
@@ -101,31 +112,33 @@ def fitted(
     With `is_narrow` and `is_tall`, the rows are higher. Only one bar or one client fits above them.
     With `is_flat`, two wide pictures fit on a phone's screen.
     """
-    cells, columns = [cell for row in picture.rows for cell in row.log], len(picture.columns)
+    columns = len(picture.columns)
     only_terms = columns > WIDE.columns
-    places = narrow(columns) if is_narrow else wide(columns)
-    letters = max(3, picture.longest, *(widths.cells(cell.text) for cell in cells))
-    column = (52 if is_narrow else 72) if only_terms else min(wide(columns).column, 70 + 22 * letters)
-    last = max(picture.lit, 0, *(row.log[-1].index if row.log else row.snapshot for row in picture.rows))
-    last = max([last, *(cell.index for _, cell in picture.deleted)])
-    if is_still or not last:
-        columns = max(WIDE.columns + 1 if only_terms else 3, sum(index <= last for index in picture.columns))
-    if is_narrow:
-        gap = 126 if is_still or only_terms else 250
-        places = replace(places, top=310) if is_tall else places
-        if len(picture.rows) == 5:  # In lower rows, the nodes wouldn't be circles.
-            top = places.top + 40  # The first row's crown needs this room.
-            places = replace(places, top=top, bottom=max(places.bottom, top + 5 * 108 + GAP * len(picture.cuts)))
+    if only_terms:
+        column: float = 52 if is_narrow else 72
     else:
-        gap, height = 290 if columns > 3 or is_still else 400, 170 * max(3, len(picture.rows)) + GAP
-        if is_flat:
-            gap, height = 250, 124 * len(picture.rows) + GAP * len(picture.cuts)
+        letters = max(3, picture.longest, *(widths.cells(cell.text) for row in picture.rows for cell in row.log))
+        column = min(wide(columns).column, 70 + 22 * letters)
+    places = narrow(columns) if is_narrow else wide(columns)
+    if is_still or not picture.last_index:
+        columns = max(WIDE.columns + 1 if only_terms else 3, sum(it <= picture.last_index for it in picture.columns))
+    rows, cuts = len(picture.rows), len(picture.cuts)
+    if is_narrow:
+        message_room = 126 if is_still or only_terms else 250
+        places = replace(places, top=310) if is_tall else places
+        if rows == 5:  # In lower rows, the nodes wouldn't be circles.
+            top = places.top + 40  # The first row's crown needs this room.
+            places = replace(places, top=top, bottom=max(places.bottom, top + rows * 108 + GAP * cuts))
+    else:
+        message_room = 250 if is_flat else 290 if columns > 3 or is_still else 400
+        height = 124 * rows + GAP * cuts if is_flat else 170 * max(3, rows) + GAP
         places = replace(places, bottom=min(places.bottom, places.top + height))
         if is_still:
-            places = replace(places, forward_x=160)
-    line_x = places.forward_x + (400 if is_still and has_message else gap)
-    width = max(720 if is_tall else 820, round(line_x + 92 + max(3, columns) * column + places.margin))
+            places = replace(places, leader_x=160)
+    follower_x = places.leader_x + (400 if is_still and has_message else message_room)
+    log_x = follower_x + _TO_LOG
+    width = max(720 if is_tall else _PHONE.width, round(log_x + max(3, columns) * column + places.margin))
     return replace(
-        places, width=width, line_x=line_x, log_x=line_x + 92, column=column, columns=columns, fan=4,
-        bar_width=width - 2 * places.margin if is_narrow else places.bar_width,
+        places, width=width, follower_x=follower_x, log_x=log_x, column=column, columns=columns,
+        message_gap=_PHONE.message_gap, bar_width=width - 2 * places.margin if is_narrow else places.bar_width,
     )  # fmt: skip

@@ -13,6 +13,8 @@ if TYPE_CHECKING:
 
 STAYS_AT: Final = 0.8
 """A message that stays in the picture stops after this part of its way."""
+LETTERS: Final = "ABCDEFGHIJKLMNOPQRSTUVWXYZ"
+"""These letters label the options of a question."""
 _MOST_EARLIER: Final = 40
 """The progress bar keeps at most this many beats from before the teacher's last action."""
 
@@ -59,6 +61,11 @@ class Scene(Struct, frozen=True):
     def nearer(self) -> Picture:
         """Return `before` in the first half of the change, and `after` in the second half."""
         return self.after if self.change >= 0.5 else self.before
+
+    @property
+    def calls_for_hands(self) -> bool:
+        """Return whether the reason asks people to raise their hands for the option `lit`."""
+        return self.question is not None and self.lit is not None and not self.is_revealed
 
     @property
     def marks(self) -> tuple[int, ...]:

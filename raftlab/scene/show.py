@@ -16,10 +16,9 @@ from raftlab.scene import captions
 from raftlab.scene.beat_acts import COMMIT_KINDS, BeatActs, Detail
 from raftlab.scene.lecture_acts import LectureActs
 from raftlab.scene.movement import CHANGE_MS, Movement, ease
-from raftlab.scene.scene import STAYS_AT, Flying, Scene
+from raftlab.scene.scene import LETTERS, STAYS_AT, Flying, Scene
 from raftlab.scene.stage import Stage
 from raftlab.scene.story import recite, tell
-from raftlab.scene.story.beat import LETTERS
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Collection, Sequence
@@ -51,7 +50,7 @@ class Show:
         topic: The beats about this topic of a scenario are more important than others.
         teaches: The last beat shows this summary of a scenario.
         lines: An author has written these captions. With `only_lines`, the show has no other beats.
-        hidden: The pictures leave out these things. See `Picture.without`.
+        hidden: The pictures leave out these things. See `hiding.without`.
         beats: If there are any, these beats replace those that the story finds.
         cuts: Each pair is a node and the numbers of the beats that show a partition line below this node.
         is_lecture: If true, the pictures have more details, such as buyers. This implies `is_complete`.

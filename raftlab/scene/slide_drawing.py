@@ -3,16 +3,18 @@
 from __future__ import annotations
 
 from itertools import accumulate
-from typing import TYPE_CHECKING, Final
+from typing import TYPE_CHECKING, Final, NamedTuple
 
 from msgspec.structs import replace
 
 from raftlab.language import tr
-from raftlab.scene.drawing.frames import Drawing, Frame, options_top
+from raftlab.scene.drawing.caption import draw_caption, draw_progress
+from raftlab.scene.drawing.frames import Drawing, Frame
+from raftlab.scene.drawing.options import draw_options, draw_options_below, options_top
 from raftlab.scene.drawing.painting import Painting
 from raftlab.scene.measure import size_to_fit, wrapped
 from raftlab.scene.picture import COLUMNS
-from raftlab.scene.places import GAP, WIDTH, narrow, wide
+from raftlab.scene.places import GAP, MARGIN, TEXT_WIDTH, WIDTH, narrow, wide
 from raftlab.scene.shapes import Box, Circle, Shape, Text, moved
 from raftlab.scene.sheet_drawing import ROW, draw_table
 from raftlab.scene.slides import SlideScene
@@ -21,14 +23,13 @@ if TYPE_CHECKING:
     from collections.abc import Sequence
 
     from raftlab.scene.colours import Theme
-    from raftlab.scene.drawing.frames import Edges
+    from raftlab.scene.drawing.parts import Edges
     from raftlab.scene.picture import Picture
     from raftlab.scene.places import Places
     from raftlab.scene.scene import Scene
     from raftlab.scene.slides import Slide
     from raftlab.scene.story.beat import Question
 
-_ROOM: Final = WIDTH - 144
 _ABOVE: Final = 64
 """The first node needs this much room above it, for its crown and the indices of the entries."""
 _BELOW: Final = 48
@@ -52,6 +53,16 @@ _BOLD_WIDTH: Final = 1.06
 """A bold text is about this many times as wide as a regular text."""
 _READABLE: Final = 0.8
 """If the nodes and the table would shrink below this scale, a slide with a question hides its paragraphs."""
+
+
+class _Area(NamedTuple):
+    """The room for a slide's nodes, before they are scaled. The options are at its left, the values at its right."""
+
+    top: float
+    bottom: float
+    scale: float
+    options_width: float
+    values_width: float
 
 
 def _height(picture: Picture) -> float:
@@ -82,7 +93,7 @@ def _column(question: Question, top: float, bottom: float) -> tuple[list[Edges],
         if spare >= 0 and max(map(len, texts)) <= 3:
             break
     ys = accumulate((it + 16 for it in heights), initial=top + max(0, spare) / 2)
-    return [(72, y, width, height) for y, height in zip(ys, heights, strict=False)], texts, size
+    return [(MARGIN, y, width, height) for y, height in zip(ys, heights, strict=False)], texts, size
 
 
 class SlideDrawing(Drawing):
@@ -91,8 +102,7 @@ class SlideDrawing(Drawing):
     def __init__(self, theme: Theme) -> None:
         super().__init__(theme)
         self._nodes: Drawing | None = None
-        self._room = (0.0, 0.0, 1.0)  # These are the top, the bottom and the scale of the area for the nodes.
-        self._sides = (0.0, 0)  # These are the widths of the options and of the values.
+        self._area = _Area(0, 0, 1, 0, 0)
         self._still: tuple[object, list[Shape]] = (None, [])
 
     def frame(self, scene: Scene) -> Frame:
@@ -116,36 +126,36 @@ class SlideDrawing(Drawing):
         left = WIDTH * (1 - scale) / 2
         if self._still[0] != (slide, frame.still):
             still += moved([*frame.still, *self._values(scene)], left, 0, scale) + self._clusters(slide)
-            still += moved(draw_table(slide.sheet, self.theme, _ROOM, bottom - middle), 72, middle)
+            still += moved(draw_table(slide.sheet, self.theme, TEXT_WIDTH, bottom - middle), MARGIN, middle)
             self._still = (slide, frame.still), still
         words = self._caption(scene)
         if question and column:
             cover = Box("options", 1, 0, top + 28, 76 + width, middle - top - 40, 0, self.theme.ground)
-            words += [cover, *self._options(scene, question, *column)]  # The cover hides a partition line.
+            words += [cover, *draw_options(scene, question, self.theme, *column)]  # The cover hides a partition line.
         elif question and question.options:
-            words += self._question(scene, question, options_top(question))
+            words += draw_options_below(scene, question, self.theme)
         return Frame(self._still[1], words + moved(frame.moving, left, 0, scale))
 
     def _caption(self, scene: SlideScene) -> list[Shape]:
         """Draw the header and the progress bar. A call for hands replaces the bar, so that the situation stays."""
-        if scene.question and scene.lit is not None and not scene.is_revealed:
-            call = Text("reason hands", 1, 72, 1054, scene.reason, 54, self.theme.gold, bold=True)
-            return [*self._header(replace(scene, lit=None, reason=scene.slide.sheet.reason)), call]
+        if scene.calls_for_hands:
+            call = Text("reason hands", 1, MARGIN, 1054, scene.reason, 54, self.theme.gold, bold=True)
+            return [*draw_caption(replace(scene, lit=None, reason=scene.slide.sheet.reason), self.theme), call]
         has_clock = scene.slide.moment is not None and not scene.after.without_terms  # Beginners need no clock.
-        header, gold = self._header(scene), self.theme.gold
+        header, gold = draw_caption(scene, self.theme), self.theme.gold
         if scene.slide.is_bold:
             header = [replace(it, colour=gold) if it.key.startswith("sentence") else it for it in header]
-        return [*header, *self._foot(replace(scene, shows_time=has_clock))]
+        return [*header, *draw_progress(replace(scene, shows_time=has_clock), self.theme)]
 
     def row_of(self, picture: Picture, name: str) -> tuple[float, float]:
         if self._nodes is None:
             return super().row_of(picture, name)
         height, y = self._nodes.row_of(picture, name)
-        return height * self._room[2], y * self._room[2]
+        return height * self._area.scale, y * self._area.scale
 
     def x_of(self, picture: Picture, name: str) -> float:
         """Return the x of a node's centre."""
-        drawing, scale = (self, 1.0) if self._nodes is None else (self._nodes, self._room[2])
+        drawing, scale = (self, 1.0) if self._nodes is None else (self._nodes, self._area.scale)
         row = next(it for it in picture.rows if it.name == name)
         return WIDTH * (1 - scale) / 2 + drawing.painting(picture).x(row) * scale
 
@@ -161,13 +171,14 @@ class SlideDrawing(Drawing):
         def places(columns: int) -> Places:
             usual, left = wide(columns), shift * 0.7  # Narrower entries give the rest of the room.
             return replace(
-                usual, top=top, bottom=bottom, forward_x=options + _TO_LEADER if options else usual.forward_x,
-                width=usual.width - shift, line_x=usual.line_x - left, log_x=usual.log_x - left,
+                usual, top=top, bottom=bottom, leader_x=options + _TO_LEADER if options else usual.leader_x,
+                width=usual.width - shift, follower_x=usual.follower_x - left, log_x=usual.log_x - left,
                 column=usual.column - (shift - left) / max(3, columns),
             )  # fmt: skip
 
-        if self._nodes is None or (self._room, self._sides) != ((top, bottom, scale), (options, shift)):
-            self._room, self._sides, self._nodes = (top, bottom, scale), (options, shift), Drawing(self.theme, places)
+        area = _Area(top, bottom, scale, options, shift)
+        if self._nodes is None or self._area != area:
+            self._area, self._nodes = area, Drawing(self.theme, places)
         return self._nodes
 
     def _values(self, scene: SlideScene) -> list[Shape]:
@@ -177,7 +188,7 @@ class SlideDrawing(Drawing):
         x, room, theme = WIDTH - 56 - _VALUES / 2, _VALUES - 16, self.theme
         title = tr("`{key}` is", key=values.key)
         size = size_to_fit(title, 38, room + 24)
-        found: list[Shape] = [Text("values", 1, x, self._room[0] - 14, title, size, theme.gold, "middle")]
+        found: list[Shape] = [Text("values", 1, x, self._area.top - 14, title, size, theme.gold, "middle")]
         for name, y in self._nodes.painting(scene.after).y.items():
             text = values.of_node.get(name, "")
             size = size_to_fit(text, 68 if text.isdecimal() else 40, room, bold=True)
@@ -188,34 +199,38 @@ class SlideDrawing(Drawing):
         """Return the shapes of a slide's text and titles, and the y at which they end."""
         found, y = list[Shape](), 144.0 if text and not slide.question else 188.0
         is_alone = not (slide.sheet.act or slide.sheet.rows or slide.clusters or slide.question)
-        most, gap = (44, 30) if is_alone and sum(len(wrapped(it, 44, _ROOM)) + 0.6 for it in text) < 15 else (38, 10)
+        most, gap = (
+            (44, 30) if is_alone and sum(len(wrapped(it, 44, TEXT_WIDTH)) + 0.6 for it in text) < 15 else (38, 10)
+        )
         for paragraph in (*text, *slide.items):
             is_code = paragraph.startswith(" ")
             indent = most if paragraph.startswith("- ") else 0
             if indent:
                 found.append(Circle(f"dot {len(found)}", 1, 82, y + most * 0.64 + 10, 8, self.theme.gold))
-            for line in [paragraph] if is_code else wrapped(paragraph.removeprefix("- "), most, _ROOM - indent):
+            for line in [paragraph] if is_code else wrapped(paragraph.removeprefix("- "), most, TEXT_WIDTH - indent):
                 y += most + (4 if is_code else 10)
-                size = size_to_fit(line, most, _ROOM - indent, mono=is_code)
-                found.append(Text(f"text {len(found)}", 1, 72 + indent, y, line, size, self.theme.ink, mono=is_code))
+                size = size_to_fit(line, most, TEXT_WIDTH - indent, mono=is_code)
+                found.append(
+                    Text(f"text {len(found)}", 1, MARGIN + indent, y, line, size, self.theme.ink, mono=is_code)
+                )
             y += 0 if is_code else gap
         titles = [title for title, _ in slide.clusters] or [slide.title]
         y += 52 * any(titles)
         for place, title in enumerate(titles):
-            room = _ROOM / len(titles)
+            room = TEXT_WIDTH / len(titles)
             size = size_to_fit(title, 36, room - 32, bold=True)
-            found.append(Text(f"title {place}", 1, 72 + place * room, y, title, size, self.theme.muted, bold=True))
+            found.append(Text(f"title {place}", 1, MARGIN + place * room, y, title, size, self.theme.muted, bold=True))
         return found, y + 16
 
     def _clusters(self, slide: Slide) -> list[Shape]:
         """Draw clusters side by side, without their bars."""
-        found, (top, bottom, scale) = list[Shape](), self._room
+        found, area = list[Shape](), self._area
         for place, (_, whole) in enumerate(slide.clusters):
             picture = replace(whole, bars=(), client=None)
-            places = replace(narrow(len(picture.columns)), top=top, bottom=bottom)
+            places = replace(narrow(len(picture.columns)), top=area.top, bottom=area.bottom)
             if 2 < len(picture.columns) <= COLUMNS:  # This picture needs no room for messages, so one more entry fits.
-                places = replace(places, line_x=250, log_x=342, columns=3)
+                places = replace(places, follower_x=250, log_x=342, columns=3)
             shapes = Painting(self.theme, picture, picture, places).shapes()
             key = f"cluster {place} "  # not translated
-            found += moved(shapes, 72 + place * _ROOM / len(slide.clusters), 0, scale, key)
+            found += moved(shapes, MARGIN + place * TEXT_WIDTH / len(slide.clusters), 0, area.scale, key)
         return found

@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from typing import TYPE_CHECKING, Any, Final
 
-from raftlab.language import LANGUAGE, listed, tr
+from raftlab.language import LANGUAGE, listed, tr, tr_count
 
 if TYPE_CHECKING:
     from collections.abc import Sequence
@@ -52,6 +52,11 @@ def entry_name(entry: Entry) -> str:
     """Return the entry's command if it is short, such as "`x=5`". Otherwise return a name such as "entry 5"."""
     short = entry.kind == "normal" and 0 < len(entry.text) <= 10 and "bytes" not in entry.text
     return f"`{entry.text}`" if short else tr("entry {index}", index=entry.index)
+
+
+def off_screen(hidden: int) -> str:
+    """Say that the first `hidden` entries don't fit into the picture."""
+    return tr_count("Entry {count} is off screen.", "Entries 1 to {count} are off screen.", hidden)
 
 
 def is_person(client: str) -> bool:

@@ -10,17 +10,13 @@ from msgspec.structs import replace
 from raftlab.core.events import MessageSent
 from raftlab.core.messages import AppendEntries
 from raftlab.language import tr
-from raftlab.scene.log_details import (
-    with_broken_links,
-    with_check,
-    with_commit_indices,
-    with_commit_news,
-    with_conflict,
-    with_late_votes,
+from raftlab.scene.details.checks import with_check
+from raftlab.scene.details.commands import with_request_numbers, with_short_commands
+from raftlab.scene.details.commits import with_commit_indices, with_commit_news, with_conflict
+from raftlab.scene.details.links import with_broken_links, with_late_votes
+from raftlab.scene.details.nodes import (
     with_leases,
     with_removed_nodes,
-    with_request_numbers,
-    with_short_commands,
     with_snapshot_ends,
     with_snapshot_terms,
     with_unsaved_entries,

@@ -13,14 +13,14 @@ from raftlab.core.commands import Propose
 from raftlab.core.widths import words_to_read
 from raftlab.language import sentences, tr
 from raftlab.scene.acts.director import Act
-from raftlab.scene.drawing.frames import fits_one_line
-from raftlab.scene.log_details import with_check_answer
+from raftlab.scene.details.checks import with_check_answer
+from raftlab.scene.drawing.caption import fits_one_line
 from raftlab.scene.picture import COLUMNS
-from raftlab.scene.scene import STAYS_AT, Flying
+from raftlab.scene.scene import LETTERS, STAYS_AT, Flying
 from raftlab.scene.sheet import Box, Sheet
 from raftlab.scene.slides import Slide, Values
 from raftlab.scene.story import status
-from raftlab.scene.story.beat import LETTERS, Question
+from raftlab.scene.story.beat import Question
 from raftlab.scene.tables import of_each_node
 from raftlab.session.lesson_outlook import outcome
 from raftlab.session.lesson_show import LessonShow

@@ -13,7 +13,7 @@ from raftlab.core.scenario import StoryLine
 from raftlab.documents.lecture import read_lecture
 from raftlab.files import read_text_file
 from raftlab.language import sentences, tr
-from raftlab.scene.log_details import with_commit_news
+from raftlab.scene.details.commits import with_commit_news
 from raftlab.scene.show import Show
 from raftlab.session.lane import Lane
 from raftlab.session.opening import open_scenario, open_traces, scenario_names

@@ -11,6 +11,7 @@ from raftlab.language import tr
 from raftlab.scene.colours import Theme
 from raftlab.scene.drawing.frames import Frame
 from raftlab.scene.drawing.painting import Painting
+from raftlab.scene.hiding import in_one_term
 from raftlab.scene.picture import Bar, Cell, Picture, Row
 from raftlab.scene.places import Places
 from raftlab.tutor.lesson import Lesson
@@ -20,7 +21,16 @@ from raftlab.web.prose import inline
 from raftlab.web.stage import picture
 
 _PLACES: Final = Places(
-    width=280, margin=4, bar_width=272, forward_x=-200, line_x=-200, log_x=6, column=138, top=48, bottom=178, columns=2
+    width=280,
+    margin=4,
+    bar_width=272,
+    leader_x=-200,
+    follower_x=-200,
+    log_x=6,
+    column=138,
+    top=48,
+    bottom=178,
+    columns=2,
 )
 """This layout has room for two entries or one bar. The node in front of the entries is not visible."""
 _FIRST: Final = Cell(1, 1, "x=1", "committed")
@@ -117,11 +127,11 @@ def _drawn(theme: Theme, parts: tuple[Row | Cell | Bar, ...], without_terms: boo
         places = _PLACES
         if isinstance(part, Row):
             x = places.width * (place + 0.5) / len(parts)
-            shown, places = Picture((part,)), replace(places, forward_x=x, line_x=x)
+            shown, places = Picture((part,)), replace(places, leader_x=x, follower_x=x)
         elif isinstance(part, Cell):
             shown = Picture((Row("", log=(part,)),), columns=(1, 2)[: len(parts)])
         else:
             shown = Picture(bars=(part,))
-        shown = shown.in_one_term() if without_terms else shown
+        shown = in_one_term(shown) if without_terms else shown
         shapes += Painting(theme, shown, shown, places).shapes()
     return Frame([it for it in shapes if not it.key.endswith((" way", "columns"))], [])

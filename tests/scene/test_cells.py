@@ -13,7 +13,8 @@ from raftlab.core.commands import SetLink, SetTimer
 from raftlab.scene.acts.director import Flight
 from raftlab.scene.cells import BOLD, Canvas, CellDrawing, drawing
 from raftlab.scene.cells.canvas import CROWN, between
-from raftlab.scene.cells.painting import Painting, _wrapped
+from raftlab.scene.cells.entries import _wrapped
+from raftlab.scene.cells.painting import Painting
 from raftlab.scene.cells.palette import palette
 from raftlab.scene.cells.places import places
 from raftlab.scene.cells.ways import place_on, way

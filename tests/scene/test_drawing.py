@@ -154,7 +154,7 @@ def test_the_label_of_a_refused_message_covers_no_node() -> None:
         painting = drawing.painting(scene.after)
         labels = [it for it in drawing.nodes(scene).moving if isinstance(it, Box)]
         assert len(labels) == 2
-        assert max(it.x + it.width for it in labels) < painting.places.line_x - painting.radius
+        assert max(it.x + it.width for it in labels) < painting.places.follower_x - painting.radius
 
 
 @pytest.mark.parametrize("term", [411, 41100])

@@ -26,9 +26,10 @@ from raftlab.core.log import Log
 from raftlab.scene.acts.messages import look_of
 from raftlab.scene.cells import CellDrawing
 from raftlab.scene.colours import DARK
+from raftlab.scene.details.checks import with_check
 from raftlab.scene.drawing.frames import Drawing
+from raftlab.scene.drawing.messages import draw_message
 from raftlab.scene.drawing.painting import Painting
-from raftlab.scene.log_details import with_check
 from raftlab.scene.measure import width_of
 from raftlab.scene.places import WIDE, fitted
 from raftlab.scene.reach import sides
@@ -359,7 +360,7 @@ def test_a_message_with_a_committed_entry_is_not_dashed() -> None:
 
     in_cells = ("".join(CellDrawing(98, 38, DARK).draw(it).lines()).count("┆") for it in (scene, without_message))
     assert next(in_cells) <= next(in_cells)
-    assert Drawing(DARK).flyer(scene.flying[0].flight)[0].style == SOLID
+    assert draw_message(scene.flying[0].flight, DARK)[0].style == SOLID
 
 
 @pytest.mark.parametrize(

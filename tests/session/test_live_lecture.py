@@ -15,8 +15,8 @@ from raftlab.core.model import Workload
 from raftlab.core.scenario import StoryLine
 from raftlab.scene.colours import DARK
 from raftlab.scene.drawing.arrows import draw_refusal
+from raftlab.scene.drawing.deleted import draw_deleted
 from raftlab.scene.drawing.frames import Drawing
-from raftlab.scene.drawing.logs import draw_deleted
 from raftlab.scene.lecture_screens import Hall, View
 from raftlab.scene.picture import YES
 from raftlab.scene.shapes import Box, Path, Text

@@ -189,7 +189,7 @@ def test_a_wrong_leader_has_a_red_label_beside_it(number: int, label: str) -> No
 
     text = next(it for it in Drawing(DARK, lambda _: places).nodes(scene).still if getattr(it, "text", "") == label)
 
-    assert (text.colour, text.x < places.line_x) == (DARK.bad, True)
+    assert (text.colour, text.x < places.follower_x) == (DARK.bad, True)
 
 
 def test_an_old_leader_that_lacks_an_entry_has_no_red_label() -> None:

@@ -23,7 +23,7 @@ from raftlab.view.looks import Look, look_of, word_for
 from raftlab.view.node_words import log_words, machine_text, node_facts
 from raftlab.view.overview import Overview
 from raftlab.view.palette import DARK
-from raftlab.view.space_time.lanes import stations
+from raftlab.view.space_time.lanes import lane_names
 from tests.stories import NODES, state, timeline, told
 from tests.tui.screens import SMALL, WIDE, showing, words_in
 from tests.tutor.small import play
@@ -61,14 +61,14 @@ def test_a_node_that_will_join_has_its_place_from_the_start() -> None:
 
     assert tuple(overview.nodes) == (*NODES, "n4")
     before, after = state("writes"), state("joins")
-    assert stations(before, named) == stations(after, named) == (*NODES, "n4")
+    assert lane_names(before, named) == lane_names(after, named) == (*NODES, "n4")
 
 
 def test_who_has_left_is_gone_and_leaves_a_gap() -> None:
     cluster = state("goes")
 
     assert cluster.nodes["n3"].status is REMOVED
-    assert stations(cluster, NODES) == (*NODES, "n4")
+    assert lane_names(cluster, NODES) == (*NODES, "n4")
 
 
 def test_who_has_left_cant_be_chosen() -> None:

@@ -29,6 +29,8 @@ _SHARED_LABELS: Final = {
 
 
 class Bars:
+    """Paints the majority bars of one picture."""
+
     def __init__(self, canvas: Canvas, places: Places, picture: Picture, palette: Palette) -> None:
         self.canvas, self.places, self.picture, self.palette = canvas, places, picture, palette
         self.y = {row.name: y for row, y in zip(picture.rows, places.ys, strict=True)}
@@ -80,12 +82,12 @@ class Bars:
 
     def _bar(self, bar: Bar, y: int, title: str) -> None:
         canvas, high, count, term = self.canvas, self.places.high, len(bar.voters), hue(bar.term)
-        palette, blocked = self.palette, bool(bar.blocked) and not bar.is_open
+        palette, blocked = self.palette, bar.shows_block
         room = self.places.bar - 1
         need, step = majority(count), room / count if count > 5 else room // max(2, count)
         edges = [MARGIN + round(place * step) + (2 if place >= need else 0) for place in range(count + 1)]
         for place, (x, end) in enumerate(pairwise(edges)):
-            width = end - x - 1 - (2 if place == need - 1 and count > need - 1 else 0)
+            width = end - x - 1 - (2 if place == need - 1 else 0)
             name = short_name(bar.counted[place]) if place < len(bar.counted) else ""
             if name and bar.counted[place] == bar.twice:
                 canvas.frame(x, y, width, palette.bad, high=high)
@@ -98,7 +100,7 @@ class Bars:
             ink = palette.lines[term] if coming else palette.slot
             canvas.frame(x, y, width, ink, high=high, dashed=bool(name))
             canvas.text(x + (width - len(name)) // 2, y, name, palette.ink, style=BOLD)
-        full = len(bar.counted) >= need and not (bar.blocked or bar.is_open or bar.twice)
+        full = bar.shows_success
         colour = palette.gold if full else palette.lines[hue(bar.blocked)] if blocked else palette.ink
         x = edges[need] - 2
         for line in (y - 1, y, y + 1) if high else (y,):
@@ -123,9 +125,7 @@ def _label(bars: list[Bar], nearest: int, width: int) -> str:
     If their counts differ, the label has the count of `bars[nearest]` and the name of its node.
     If `_SHARED_LABELS` has no text for this kind of count, return the normal label of that bar.
     """
-    labels = [
-        share_of(len(it.counted), len(it.voters), "nodes") if it.is_open and it.blocked else it.label for it in bars
-    ]
+    labels = [it.shown_label for it in bars]
     if len(labels) == 1 or not all(labels):
         return labels[-1]
     bar, label = bars[nearest], labels[nearest]

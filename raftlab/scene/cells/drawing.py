@@ -7,9 +7,12 @@ from typing import TYPE_CHECKING, Final
 
 from raftlab.core.widths import cells, cut, wrap
 from raftlab.scene.cells.canvas import BOLD, Canvas, between
+from raftlab.scene.cells.logs import paint_groups
+from raftlab.scene.cells.nodes import paint_node
+from raftlab.scene.cells.options import paint_options
 from raftlab.scene.cells.painting import Painting
 from raftlab.scene.cells.palette import hue, palette
-from raftlab.scene.cells.places import MARGIN, places
+from raftlab.scene.cells.places import MARGIN, ROOMY, places
 from raftlab.scene.cells.ways import paint_arrows, paint_flights, paint_links
 
 if TYPE_CHECKING:
@@ -19,8 +22,10 @@ if TYPE_CHECKING:
     from raftlab.scene.picture import Picture
     from raftlab.scene.scene import Scene
 
-PAST: Final = 0.6
-GAP: Final = 3
+_PAST: Final = 0.6
+"""The marks of earlier beats keep this part of their colour."""
+_GAP: Final = 3
+"""This many columns separate the end of a sentence from a reason in the same line."""
 
 
 class CellDrawing:
@@ -40,20 +45,19 @@ class CellDrawing:
     def draw(self, scene: Scene) -> Canvas:
         """Return a new canvas with the scene on it. The result doesn't depend on earlier calls."""
         before, after, part = scene.before, scene.after, scene.change
-        nearer = after if part >= 0.5 else before
         if part in (0, 1) or before == after:
-            painting = self._painting(nearer)
+            painting = self._painting(scene.nearer)
             painting.paint()
         else:
-            painting = self._on_the_way(before, after, part)
-        is_walking = part not in (0, 1) and _walking(before, after)
-        if not (scene.flying or is_walking or scene.question):  # All of these would cover the lines.
-            painting.label_groups()
+            painting = self._on_the_way(scene)
+        is_sliding = part not in (0, 1) and _sliding(before, after)
+        if not (scene.flying or is_sliding or scene.question):  # All of these would cover the lines.
+            paint_groups(painting)
             paint_links(painting)
             paint_arrows(painting)
-        paint_flights(painting, [it for it in scene.flying if not (it.flight.stays and is_walking)])
+        paint_flights(painting, [it for it in scene.flying if not (it.flight.stays and is_sliding)])
         if scene.question is not None:
-            painting.question(scene.question, scene.lit, is_revealed=scene.is_revealed)
+            paint_options(painting, scene.question, scene.lit, is_revealed=scene.is_revealed)
         self._words(painting.canvas, scene)
         if self.ascii:
             painting.canvas.to_ascii()
@@ -63,21 +67,21 @@ class CellDrawing:
         canvas = canvas or Canvas(self.width, self.height, self.palette)
         return Painting(canvas, places(picture, self.width, self.height, flat=self.ascii), picture, self.palette)
 
-    def _on_the_way(self, before: Picture, after: Picture, part: float) -> Painting:
+    def _on_the_way(self, scene: Scene) -> Painting:
         """Paint a moment in the change between two pictures. Nodes slide to their new column, and the rest fades."""
-        walking = _walking(before, after)
-        nearer = after if part >= 0.5 else before
+        before, after, nearer, part = scene.before, scene.after, scene.nearer, scene.change
+        sliding = _sliding(before, after)
         if self.palette.mixes:
             one, other = self._painting(before), self._painting(after)
-            one.paint(walking)
-            other.paint(walking)
+            one.paint(sliding)
+            other.paint(sliding)
             painting = self._painting(nearer, between(one.canvas, other.canvas, part))
         else:
             painting = self._painting(nearer)
-            painting.paint(walking)
-        for name in walking:
+            painting.paint(sliding)
+        for name in sliding:
             start, end = (painting.x(row) for row in (*before.rows, *after.rows) if row.name == name)
-            painting.node(painting.rows[name], round(start + (end - start) * part))
+            paint_node(painting, painting.rows[name], round(start + (end - start) * part))
         return painting
 
     def _words(self, canvas: Canvas, scene: Scene) -> None:
@@ -85,12 +89,12 @@ class CellDrawing:
 
         On a canvas with fewer than 18 lines, the reason wraps only if the picture leaves room for it.
         """
-        width, roomy = self.width - 2 * MARGIN, self.height >= 18
+        width, roomy = self.width - 2 * MARGIN, self.height >= ROOMY
         sentence, reason_x = _fitting(scene.sentence, width, 1), MARGIN
         if sentence[0].endswith("…"):  # The sentence is too long. Its end and a short reason can share line 2.
             first, *rest = _fitting(scene.sentence, width, 2)
-            if rest and cells(rest[0]) + GAP + cells(scene.reason) <= width:
-                sentence, reason_x = [first, *rest], MARGIN + cells(rest[0]) + GAP
+            if rest and cells(rest[0]) + _GAP + cells(scene.reason) <= width:
+                sentence, reason_x = [first, *rest], MARGIN + cells(rest[0]) + _GAP
         for y, line in enumerate(sentence):
             canvas.text(MARGIN, y, line, self.palette.ink, style=BOLD)
         reason = _fitting(scene.reason, width, 2)
@@ -110,12 +114,12 @@ class CellDrawing:
             if place == scene.beat:
                 letter, ink = "█", palette.fills[hue(term)]
             elif place < scene.beat:
-                letter, ink = "━", palette.dim(PAST).lines[hue(term)]
+                letter, ink = "━", palette.dim(_PAST).lines[hue(term)]
             canvas.text(MARGIN + place * (width + 1), y, letter * width, ink)
         canvas.text(self.width - MARGIN - len(clock), y, clock, palette.muted)
 
 
-def _walking(before: Picture, after: Picture) -> Collection[str]:
+def _sliding(before: Picture, after: Picture) -> Collection[str]:
     """Return the nodes that become followers or stop being followers. These nodes move to the other column."""
     old = {row.name: row.role == "follower" for row in before.rows}
     return [row.name for row in after.rows if old.get(row.name, row.role == "follower") != (row.role == "follower")]

@@ -25,6 +25,9 @@ if TYPE_CHECKING:
 
 KINDS: Final = ("true", "256", "16", "none")
 
+DIM: Final = 0.42
+"""A pale node, and a wrong option of a question, keep this part of their colour."""
+
 
 class Palette(Struct, frozen=True):
     """All colours that a drawing uses.

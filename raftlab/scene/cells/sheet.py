@@ -8,7 +8,7 @@ from raftlab.core.widths import cells, cut, wrap
 from raftlab.language import tr
 from raftlab.scene.cells.canvas import BOLD, Canvas
 from raftlab.scene.cells.palette import hue
-from raftlab.scene.cells.places import MARGIN
+from raftlab.scene.cells.places import MARGIN, ROOMY
 from raftlab.scene.sheet import SHAPE_LOOKS
 
 if TYPE_CHECKING:
@@ -26,7 +26,7 @@ def draw_sheet(sheet: Sheet, width: int, height: int, palette: Palette, *, flat:
             top += 1
     if top:
         # This minimum keeps the table in the same place when the texts above it change.
-        top = max(top, 4 if height >= 18 or sheet.cursor is not None else 3)
+        top = max(top, 4 if height >= ROOMY or sheet.cursor is not None else 3)
     _Table(canvas, palette, sheet.rows).draw(top, sheet.cursor, flat=flat)
     return canvas
 

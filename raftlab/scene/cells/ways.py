@@ -9,7 +9,8 @@ from raftlab.core.widths import cells
 from raftlab.scene.acts.director import Flight
 from raftlab.scene.cells.bars import ballot
 from raftlab.scene.cells.canvas import BOLD
-from raftlab.scene.cells.painting import client_end
+from raftlab.scene.cells.client import client_end
+from raftlab.scene.cells.entries import paint_snapshot
 from raftlab.scene.cells.palette import hue
 from raftlab.scene.picture import ASK, NO
 from raftlab.scene.short_names import short_name
@@ -34,15 +35,15 @@ def way(painting: Painting, flight: Flight) -> list[Point]:
     """Return the cells on the path of a message, from the sender to the receiver."""
     places, picture = painting.places, painting.picture
     source, target = painting.y[flight.source], painting.y[flight.target]
-    first, last = places.fan
+    first, last = places.message_columns
     if flight.source == flight.target:
         row = painting.rows[flight.source]
         assert painting.client is not None
         points = [(x, source) for x in range(client_end(painting.client, high=places.high), painting.x(row) - 1)]
         return points[::-1] if flight.back else points
-    forward = {row.name for row in picture.rows if row.role != "follower"}
-    start = first if flight.source in forward else last
-    end = first if flight.target in forward else last
+    in_front = {row.name for row in picture.rows if row.role != "follower"}
+    start = first if flight.source in in_front else last
+    end = first if flight.target in in_front else last
     turn = last - TURN if flight.back else first + TURN
     return _bent(start, source, turn, end, target)
 
@@ -80,7 +81,7 @@ def paint_flights(painting: Painting, flying: Sequence[Flying]) -> None:
     """Draw all flying messages with their trails. If messages would overlap, draw only one of them."""
     lines: dict[Point, int] = {}
     inks: dict[Point, str] = {}
-    heads: list[tuple[Flight, Point, int, int]] = []
+    heads: list[tuple[Flight, Point, int, int]] = []  # A message, its cell, and its first and last allowed column.
     palette = painting.palette
     for it in flying:
         flight = it.flight
@@ -93,7 +94,7 @@ def paint_flights(painting: Painting, flying: Sequence[Flying]) -> None:
         ink = palette.muted if flight.kind in ("no", "value") else palette.lines[hue(flight.term)]
         _add_trail(lines, points[: place + 1])
         inks |= dict.fromkeys(points[: place + 1], ink)
-        xs = [x for x, _ in points] if flight.source == flight.target else painting.places.fan
+        xs = [x for x, _ in points] if flight.source == flight.target else painting.places.message_columns
         heads.append((flight, points[place], min(xs), max(xs)))
     for (x, y), sides in lines.items():
         if not painting.canvas.has_word_at(x, y):  # A trail goes behind a label.
@@ -110,7 +111,7 @@ def paint_flights(painting: Painting, flying: Sequence[Flying]) -> None:
 
 def paint_arrows(painting: Painting) -> None:
     """Draw the vote requests and answers that stay in the picture. Each candidate's lines turn in their own column."""
-    canvas, palette, (first, last) = painting.canvas, painting.palette, painting.places.fan
+    canvas, palette, (first, last) = painting.canvas, painting.palette, painting.places.message_columns
     arrows, lines, inks = painting.picture.arrows(), dict[Point, int](), dict[Point, str]()
     candidates = list(dict.fromkeys(it.candidate for it in arrows))
     for arrow in arrows:
@@ -129,21 +130,19 @@ def paint_arrows(painting: Painting) -> None:
 
 def paint_links(painting: Painting) -> None:
     """Draw the picture's working links, or its broken links. Each link goes up or down in its own column."""
-    picture, canvas, (first, last) = painting.picture, painting.canvas, painting.places.fan
+    picture, canvas, (first, last) = painting.picture, painting.canvas, painting.places.message_columns
     ends = {row.name: (last if row.role == "follower" else first, painting.y[row.name]) for row in picture.rows}
-    forward = next((it.name for it in picture.rows if it.role != "follower"), "")
-    broken = (*picture.broken, *((forward, it.name) for it in picture.rows if picture.is_cut(it) and not it.lost_way))
+    in_front = next((it.name for it in picture.rows if it.role != "follower"), "")
+    broken = (*picture.broken, *((in_front, it.name) for it in picture.rows if picture.is_cut(it) and not it.lost_way))
     # The longest link goes outside, so that it crosses no other link.
     links = sorted(picture.working or broken, key=lambda it: abs(ends[it[0]][1] - ends[it[1]][1]))
     lines, signs = dict[Point, int](), dict[Point, str]()
     for place, (one, other) in enumerate(links):
         turn = max(first + 1, last - (2 if picture.working else 6) - 2 * place)
         top, bottom = sorted((ends[one][1], ends[other][1]))
-        is_straight = (
-            not (picture.working or picture.one_way) and ends[one][0] == ends[other][0] == first and bottom - top > 7
-        )
-        if is_straight:  # Two leaders have free room between them.
-            turn = painting.places.forward_x + painting.places.forward_width // 2
+        joins_distant_leaders = ends[one][0] == ends[other][0] == first and bottom - top > 7
+        if joins_distant_leaders and not (picture.working or picture.one_way):  # A straight line fits between them.
+            turn = painting.places.leader_x + painting.places.leader_width // 2
             _add_trail(lines, [(turn, y) for y in range(top + 3, bottom - 2)])
         elif picture.arrows():
             continue  # The arrows need this room.
@@ -188,7 +187,7 @@ def _paint(painting: Painting, flight: Flight, x: int, y: int, width: int) -> No
     if flight.kind == "vote":
         ballot(canvas, x, y, width, short_name(flight.text), term, palette, high=high)
     elif flight.kind == "snapshot":
-        painting.snapshot(x, y, width, flight.text, term, palette)
+        paint_snapshot(painting, x, y, width, flight.text, term, palette)
     else:
         ink = palette.muted if flight.kind in ("no", "value") else palette.lines[term]
         canvas.fill(x, y, width, 1, palette.ground)

@@ -9,7 +9,7 @@ from raftlab.language import tr
 from raftlab.scene.colours import term_line
 from raftlab.scene.drawing.layout import CROWN_ROOM, Layout
 from raftlab.scene.drawing.parts import arrow_shapes, draw_tag, draw_tall_tag, points_of, tag_width
-from raftlab.scene.measure import size_to_fit, two_lines
+from raftlab.scene.measure import baseline, size_to_fit, two_lines
 from raftlab.scene.picture import ASK, NO, YES
 from raftlab.scene.shapes import DOTTED, Path, Shape, Text
 
@@ -33,17 +33,19 @@ def draw_link_head(layout: Layout, source: str, target: str) -> Path:
 
 def link_points(layout: Layout, one: str, other: str) -> tuple[float, ...]:
     """Return the points of a curve between two nodes. The farther apart they are, the wider it bends."""
-    (x1, out1), (x2, out2) = layout.door(layout.rows[one]), layout.door(layout.rows[other])
+    (x1, out1), (x2, out2) = layout.message_end(layout.rows[one]), layout.message_end(layout.rows[other])
     y1, y2 = layout.y[one], layout.y[other]
     top, bottom = sorted((y1, y2))
-    column = [it for it in layout.picture.rows if top <= layout.y[it.name] <= bottom and layout.door(it)[1] == out1]
+    column = [
+        it for it in layout.picture.rows if top <= layout.y[it.name] <= bottom and layout.message_end(it)[1] == out1
+    ]
     if out1 == out2 and len(column) == 2 and bottom - top > 300 and not layout.picture.working:
         x, crown = layout.x(column[0]), 60 * (out1 > 0)  # No node is in the way, so the line can be straight.
-        return x, top + layout.reach(column[0]) + 16, x, bottom - layout.reach(column[1]) - 16 - crown
+        return x, top + layout.half_width(column[0]) + 16, x, bottom - layout.half_width(column[1]) - 16 - crown
     bend = abs(x2 - x1) / 2 if out1 != out2 else min(abs(y2 - y1) * 0.6, x1 if out1 < 0 else 160)
     for row in layout.picture.rows:  # A curve that touches a leader would look like the leader's own link.
         if out1 == out2 < 0 and row.role != "follower" and min(y1, y2) < layout.y[row.name] < max(y1, y2):
-            bend = min(bend, (x1 - layout.door(row)[0]) / 2)
+            bend = min(bend, (x1 - layout.message_end(row)[0]) / 2)
     return points_of((x1, y1, x1 + out1 * bend, y1, x2 + out2 * bend, y2, x2, y2))
 
 
@@ -52,8 +54,8 @@ def draw_arrows(layout: Layout) -> list[Shape]:
     lines, labels, theme = list[Shape](), dict[str, list[Shape]](), layout.theme
     for arrow in layout.picture.arrows():
         voter, y = layout.rows[arrow.voter], layout.y[arrow.voter]
-        left = layout.places.forward_x + layout.reach(layout.rows[arrow.candidate]) + 20
-        right = layout.places.line_x - layout.reach(voter) - 20
+        left = layout.places.leader_x + layout.half_width(layout.rows[arrow.candidate]) + 20
+        right = layout.places.follower_x - layout.half_width(voter) - 20
         colour = theme.muted if arrow.text == NO else term_line(arrow.term, theme)
         key, width = f"{voter.name} {_TAGS[arrow.text]}", tag_width(arrow.text)  # not translated
         reason = dict(layout.picture.reasons).get(voter.name, NO)
@@ -69,7 +71,12 @@ def draw_arrows(layout: Layout) -> list[Shape]:
             lines += _arrow(layout, arrow, left, right, colour)
     for name in layout.picture.late_voters if labels and layout.row_height >= 100 else ():
         text, key = tr("yes (late)"), f"{name} late vote"  # not translated
-        x = layout.places.line_x - layout.reach(layout.rows[name]) - 20 - max(map(tag_width, two_lines(text))) / 2
+        x = (
+            layout.places.follower_x
+            - layout.half_width(layout.rows[name])
+            - 20
+            - max(map(tag_width, two_lines(text))) / 2
+        )
         labels[name] = draw_tall_tag(key, theme, x, layout.y[name], text, theme.faint)
     return lines + [shape for label in labels.values() for shape in label]
 
@@ -83,13 +90,13 @@ def _arrow(layout: Layout, arrow: Arrow, left: float, right: float, colour: str)
     return arrow_shapes(key, curve(left, one, right, other), (x, y), back, colour)
 
 
-def draw_way(layout: Layout, row: Row, y: float) -> Shape:
-    """Draw dots from a node to its log. Beside a timer, a candidate gets its label there instead."""
-    start, end = layout.places.forward_x + layout.size(row) + 26, layout.places.line_x + layout.radius
+def draw_dots_to_log(layout: Layout, row: Row, y: float) -> Shape:
+    """Draw dots from a node to its log. On a phone with timers, a candidate gets its label there instead."""
+    start, end = layout.places.leader_x + layout.size(row) + 26, layout.places.follower_x + layout.radius
     if row.is_real_candidate and row.time_left and layout.places.bars_on_top:
         label = layout.picture.candidate_label
         size = size_to_fit(label, 36, end - start)
-        return Text(f"{row.name} label", 1, start, y + size * 0.35, label, size, layout.theme.muted)
+        return Text(f"{row.name} label", 1, start, baseline(y, size), label, size, layout.theme.muted)
     colour = layout.theme.muted if row.log else layout.theme.faint
     return Path(f"{row.name} way", 1, (start, y, end, y), colour, 4, DOTTED)
 
@@ -106,8 +113,8 @@ def draw_rival_requests(layout: Layout) -> list[Shape]:
 def _rival_arrow(layout: Layout, sender: str, name: str, colour: str) -> list[Shape]:
     """Draw a straight arrow from a candidate to a rival. If there is no room between them, draw an arc."""
     key = f"rival {sender} {name}"  # not translated
-    x, one, other = layout.places.forward_x, layout.y[sender], layout.y[name]
-    reach, down = max(layout.reach(layout.rows[it]) for it in (sender, name)) + 18, 1 if one < other else -1
+    x, one, other = layout.places.leader_x, layout.y[sender], layout.y[name]
+    reach, down = max(layout.half_width(layout.rows[it]) for it in (sender, name)) + 18, 1 if one < other else -1
     hits_crown = one < other and layout.rows[name].role in ("leader", "old")
     if hits_crown or _has_node_between(layout, one, other) or abs(other - one) < 2 * reach + 56:
         x, start, end = x + reach, one + 28 * down, other - 28 * down
@@ -121,8 +128,8 @@ def _rival_arrow(layout: Layout, sender: str, name: str, colour: str) -> list[Sh
 
 def _has_node_between(layout: Layout, one: float, other: float) -> bool:
     """Return whether a leader or a candidate is between two values of y."""
-    forward = (layout.y[it.name] for it in layout.picture.rows if it.role != "follower")
-    return any(min(one, other) < y < max(one, other) for y in forward)
+    in_front = (layout.y[it.name] for it in layout.picture.rows if it.role != "follower")
+    return any(min(one, other) < y < max(one, other) for y in in_front)
 
 
 def curve(left: float, left_y: float, right: float, right_y: float) -> tuple[float, ...]:
@@ -132,7 +139,7 @@ def curve(left: float, left_y: float, right: float, right_y: float) -> tuple[flo
 
 def draw_refusal(layout: Layout, row: Row, y: float) -> list[Shape]:
     """Draw the answer "no" beside a node, on the side where its messages leave."""
-    x = layout.x(row) + layout.door(row)[1] * (layout.reach(row) + 62)
+    x = layout.x(row) + layout.message_end(row)[1] * (layout.half_width(row) + 62)
     key, colour = f"{row.name} refusal", layout.theme.muted  # not translated
     asking = [it for it in layout.picture.bars if it.has_votes and it.node in layout.y and it.node != row.name]
     arrow = list[Shape]()
@@ -140,5 +147,5 @@ def draw_refusal(layout: Layout, row: Row, y: float) -> list[Shape]:
         arrow = _rival_arrow(layout, row.name, asking[0].node, colour)
         other = layout.y[asking[0].node]
         if abs(other - y) > 2 * CROWN_ROOM and not _has_node_between(layout, y, other):  # The arrow has room.
-            x, y = layout.x(row), y + copysign(layout.reach(row) + 84, other - y)
+            x, y = layout.x(row), y + copysign(layout.half_width(row) + 84, other - y)
     return [*arrow, *draw_tag(key, layout.theme, x, y, min(60, layout.cell_height), NO, colour)]

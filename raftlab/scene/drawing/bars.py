@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from itertools import pairwise
+from math import inf
 from typing import TYPE_CHECKING
 
 from msgspec.structs import replace
@@ -12,7 +13,6 @@ from raftlab.scene.colours import mix, term_colour, term_line
 from raftlab.scene.drawing.layout import SMALLEST, Layout
 from raftlab.scene.drawing.parts import draw_ballot, draw_label, inner_edges
 from raftlab.scene.measure import size_to_fit, width_of
-from raftlab.scene.reach import share_of
 from raftlab.scene.shapes import DASHED, DOTTED, Box, Circle, Path, Shape, Text, faded, moved
 from raftlab.view.quorum import majority
 
@@ -21,25 +21,31 @@ if TYPE_CHECKING:
 
 
 def draw_bars(layout: Layout) -> list[Shape]:
-    """Draw all majority bars.
+    """Draw all majority bars."""
+    return _bars_on_top(layout) if layout.places.bars_on_top else _bars_at_left(layout)
 
-    They are thinner if two bars are close, or if the picture has a client and a partition or a second bar.
-    """
+
+def _bars_on_top(layout: Layout) -> list[Shape]:
+    """Draw the bars above the rows. More than two bars are thin, and have their labels at the right."""
     bars, found = layout.picture.bars, list[Shape]()
-    if layout.places.bars_on_top and len(bars) > 2:
+    if len(bars) > 2:
         step = min(100.0, 320 / len(bars))
         for place, bar in enumerate(sorted(bars, key=lambda it: layout.y.get(it.node, 0))):
             y, title = 80 + (place + 0.5) * step, "" if place else bar.title
             found += _bar(layout, bar, place, y, step * 0.76, title, beside=250)
         return found
-    if layout.places.bars_on_top:
-        for place, bar in enumerate(bars):
-            label = bar.label
-            if layout.has_rivals and label:  # A bar is far from its node, so name it.
-                label = tr("{node}: {quotation}", node=bar.node, quotation=label)
-            title = "" if place and bar.title == bars[0].title else bar.title  # It would touch the upper label.
-            found += _bar(layout, replace(bar, label=label), place, 130 + 200 * place, 84, title)
-        return found
+    for place, bar in enumerate(bars):
+        label = bar.label
+        if layout.has_rivals and label:  # A bar is far from its node, so name it.
+            label = tr("{node}: {quotation}", node=bar.node, quotation=label)
+        title = "" if place and bar.title == bars[0].title else bar.title  # It would touch the upper label.
+        found += _bar(layout, replace(bar, label=label), place, 130 + 200 * place, 84, title)
+    return found
+
+
+def _bars_at_left(layout: Layout) -> list[Shape]:
+    """Draw the bars beside their nodes. They are thinner if they are close to each other, or share a client's room."""
+    bars, found = layout.picture.bars, list[Shape]()
     if not layout.places.bar_width:
         return found
     middles = [layout.bar_y(bar) for bar in bars]
@@ -57,7 +63,7 @@ def draw_bars(layout: Layout) -> list[Shape]:
     height = 84.0 if apart >= 210 and not is_tight else 56.0
     for rank, place in enumerate(order):
         bar = bars[place]
-        above = middles[order[rank - 1]] if rank else -2000
+        above = middles[order[rank - 1]] if rank else -inf
         title = bar.title if middles[place] - above >= 250 and not is_tight else ""
         found += _bar(layout, bar, place, middles[place], height, title)
     return found
@@ -72,7 +78,7 @@ def _bar(layout: Layout, bar: Bar, number: int, y: float, height: float, title: 
     places = replace(layout.places, bar_width=layout.places.bar_width - beside)
     need, gap, line_gap = majority(count), 6, 22.4
     title = tr("majority") if bar.is_open and title else title
-    label = share_of(len(bar.counted), count, "nodes") if bar.is_open and bar.blocked else bar.label
+    label = bar.shown_label
     width = (places.bar_width - line_gap - (count - 2) * gap) / count if count > 1 else 120.0
     key, top, found = f"bar {bar.node} {number}", y - height / 2, list[Shape]()  # not translated
     later = next((it for it in layout.later.bars if it.node == bar.node and it.voters == bar.voters), None)
@@ -86,7 +92,7 @@ def _bar(layout: Layout, bar: Bar, number: int, y: float, height: float, title: 
         found.insert(place, Box(f"{key} slot {place}", 1, *slot, 11, theme.lane, rim, 4 if on_way else 3))
         if place < len(bar.counted):
             name = bar.counted[place]
-            found += _voice(layout, f"{key} {name}", x, top, width, height, bar, name)
+            found += _counted_answer(layout, f"{key} {name}", x, top, width, height, bar, name)
             if name == bar.twice:
                 found.append(Box(f"{key} gap", 1, *inner_edges(x, top, width, height, 4), 9, "", theme.lane, 7))
                 found.append(Box(f"{key} ring", 1, *inner_edges(x, top, width, height, -1), 13, "", theme.bad, 7))
@@ -94,11 +100,11 @@ def _bar(layout: Layout, bar: Bar, number: int, y: float, height: float, title: 
             # A vote that arrives later starts as an invisible shape beside the node.
             # From there, it slides into its slot.
             name = coming[place - len(bar.counted)]
-            start = _voice(layout, f"{key} {name}", x, top, width, height, bar, name)
-            found += [faded(shape, 0) for shape in moved(start, places.forward_x - 110 - x - width / 2, 0)]
+            start = _counted_answer(layout, f"{key} {name}", x, top, width, height, bar, name)
+            found += [faded(shape, 0) for shape in moved(start, places.leader_x - 110 - x - width / 2, 0)]
     line_x = places.margin + need * width + (need - 1) * gap + line_gap / 2
-    full = len(bar.counted) >= need and not (bar.blocked or bar.is_open or bar.twice)
-    blocked = bool(bar.blocked) and not bar.is_open
+    full = bar.shows_success
+    blocked = bar.shows_block
     colour = theme.gold if full else theme.bad if blocked else theme.ink
     over = height * 0.2
     found.append(Path(f"{key} line", 1, (line_x, top - over, line_x, top + height + over / 2), colour, 7))
@@ -121,10 +127,11 @@ def _bar(layout: Layout, bar: Bar, number: int, y: float, height: float, title: 
     return found
 
 
-def _voice(
+def _counted_answer(
     layout: Layout, key: str, x: float, y: float, width: float, height: float, bar: Bar, name: str
 ) -> list[Shape]:
-    if not bar.blocked or bar.is_open:
+    """Draw an answer in its slot. It is dashed if even a majority can't commit the entry."""
+    if not bar.shows_block:
         return draw_ballot(key, layout.theme, x, y, width, height, bar.term, name)
     theme = layout.theme
     fill = mix(theme.ground, term_colour(bar.term), 0.2)

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from itertools import accumulate, pairwise
 from math import inf
-from typing import TYPE_CHECKING, Final
+from typing import TYPE_CHECKING, Final, NamedTuple
 
 from msgspec.structs import replace
 
@@ -18,14 +18,30 @@ if TYPE_CHECKING:
 
 CROWN_ROOM: Final = 200
 """Two large nodes need this distance between their middles, so that a crown fits between their rings."""
+CLIENT_ROOM: Final = 170
+"""A client or a bar needs this vertical distance from the next thing at the left of the nodes."""
+ENTRY_GAP: Final = 8
 SMALLEST: Final = 36
 """Labels normally have at least this font size. The terms of entries and column numbers can be smaller."""
 WITH_BAND: Final = 78
 """An entry needs this height for the stripe and the command."""
 
 
+class Curve(NamedTuple):
+    """A Bézier curve. It leaves its start towards (`out_x`, `out_y`), and comes to its end from (`in_x`, `in_y`)."""
+
+    start_x: float
+    start_y: float
+    out_x: float
+    out_y: float
+    in_x: float
+    in_y: float
+    end_x: float
+    end_y: float
+
+
 class Layout:
-    """The positions and sizes of the parts of one picture."""
+    """The positions and sizes of the parts of one picture. `later` is the picture that it will change into."""
 
     def __init__(self, theme: Theme, picture: Picture, later: Picture, places: Places) -> None:
         alone = picture.rows[-1].name if len(picture.rows) - 1 in picture.cuts else None
@@ -43,7 +59,9 @@ class Layout:
         self.radius = min(52.0, self.row_height * 0.40)
         # A small circle has room for a name, but not for a term.
         self.has_pills = self.row_height < (65 if picture.without_terms else 100)
-        has_terms = not picture.without_terms and places.columns <= COLUMNS
+        self.entry_width = places.column - ENTRY_GAP
+        self.shows_only_terms = places.columns > COLUMNS  # So many entries have no room for their commands.
+        has_terms = not (picture.without_terms or self.shows_only_terms)
         self.cell_height = min(90.0 if has_terms else 80.0, self.row_height * 0.66)
         if has_terms and not self.has_pills:
             # A partition must not change the entries' look.
@@ -61,11 +79,9 @@ class Layout:
         nodes = [self.y[row.name] for row in self.picture.rows if row.role != "follower"]
         if beside_nodes:
             nodes = [self.y[row.name] for row in self.picture.rows if row.role == "candidate"]
-            nodes += (
-                self.y[it.node] for it in (self.picture.client, *self.picture.waiting) if it and it.node in self.y
-            )
+            nodes += (self.y[it.node] for it in self.picture.clients if it.node in self.y)
             nodes += map(self.bar_y, self.picture.bars)
-        lines = ((self.ys[it - 1] + self.ys[it]) / 2 for it in self.picture.cuts)
+        lines = map(self.cut_y, self.picture.cuts)
         busy = sorted([*((y - 120, y + below) for y in nodes), *((y - 4, y + 20) for y in lines)])
         tops = accumulate([self.places.top + 20, *(end for _, end in busy)], max)
         bottoms = [*(start for start, _ in busy), self.places.bottom - 30]
@@ -77,13 +93,13 @@ class Layout:
 
     def x(self, row: Row) -> float:
         """Return the x of a node. Followers share one column, and all other nodes are to the left of it."""
-        return self.places.line_x if row.role == "follower" else self.places.forward_x
+        return self.places.follower_x if row.role == "follower" else self.places.leader_x
 
     def size(self, row: Row) -> float:
         """Return a node's radius. A leader or candidate is larger than a follower, if there is room."""
         if row.role == "follower" or self.picture.frames:
             return self.radius
-        return self._neighbour_radius() if self._neighbours(row) else self.radius * 1.22
+        return self._neighbour_radius() if self._has_neighbour(row) else self.radius * 1.22
 
     def _neighbour_radius(self) -> float:
         """Return the radius of two neighbours that lead. They shrink a little, if a crown then fits between them."""
@@ -94,7 +110,7 @@ class Layout:
         )
         return fitting if is_tight and 40 <= fitting < self.radius else self.radius
 
-    def _neighbours(self, row: Row, *, above: bool = False) -> bool:
+    def _has_neighbour(self, row: Row, *, above: bool = False) -> bool:
         """Return whether another leader or candidate is close to this node. With `above`, look only upwards."""
         # A partition makes two rows no less close, because its line needs the room between them.
         rows, cuts = self.picture.rows, self.picture.cuts
@@ -102,16 +118,21 @@ class Layout:
         away = [y[row.name] - y[it.name] for it in rows if it.role != "follower"]
         return any(0 < it < CROWN_ROOM or (not above and -CROWN_ROOM < it < 0) for it in away)
 
-    def reach(self, row: Row) -> float:
+    def half_width(self, row: Row) -> float:
         """Return half the width of a node."""
         return PILL[0] / 2 if self.has_pills else self.size(row)
 
+    def cut_y(self, place: int) -> float:
+        """Return the y of the partition line above the row with the number `place`."""
+        return (self.ys[place - 1] + self.ys[place]) / 2
+
     def entry_x(self, index: int) -> float:
+        """Return the x of an entry's left edge."""
         return self.places.log_x + (index - self.columns[0]) * self.places.column
 
     def largest_crown(self, row: Row) -> float:
         """Return the size of the largest crown that fits below the ring or the partition line above a node."""
-        if not self._neighbours(row, above=True):
+        if not self._has_neighbour(row, above=True):
             return inf
         is_below_line = self.picture.rows.index(row) in self.picture.cuts
         radius = self._neighbour_radius()
@@ -133,35 +154,38 @@ class Layout:
                 return y + 110
             return y + 170 if y < 650 else y - 180
         if len(own) > 1:
-            side = {name: sum(cut <= place for cut in self.picture.cuts) for place, name in enumerate(self.y)}
+            side = self.picture.sides()
             rows = [self.y[name] for name in bar.voters if name in side and side[name] == side.get(bar.node, 0)]
             if rows:
                 return sum(rows) / len(rows)
         return y
 
-    def way(self, source: str, target: str, *, back: bool) -> tuple[float, ...]:
-        """Return the path of a message as the four points of a Bézier curve.
+    def way(self, source: str, target: str, *, back: bool) -> Curve:
+        """Return the path of a message. If `source` is also the `target`, it goes between this node and its client.
 
         Between two nodes, the curve begins and ends horizontally, so it crosses no other node. It bends near the
         sender, so a request and its answer take different paths.
         """
         one, other = self.rows[source], self.rows[target]
         if source == target:
-            y, end = self.y[source], self.x(one) - self.size(one) - 90
-            if self.places.bars_on_top and one.role == "follower":
-                return (end, y, end, y, 80, y, 80, y) if back else (80, y, 80, y, end, y, end, y)
-            if self.places.bars_on_top:
-                x, top, low = self.x(one), self.places.top - 100, y - self.size(one) - 70
-                return (x, low, x, low, x, top, x, top) if back else (x, top, x, top, x, low, x, low)
-            y -= 36  # The message passes above the client's words.
-            return (end, y, end, y, 380, y, 380, y) if back else (380, y, 380, y, end, y, end, y)
-        x1, out1 = self.door(one)
-        x2, out2 = self.door(other)
+            client, node = self._client_ends(one)
+            return Curve(*node, *node, *client, *client) if back else Curve(*client, *client, *node, *node)
+        x1, out1 = self.message_end(one)
+        x2, out2 = self.message_end(other)
         y1, y2, room = self.y[source], self.y[target], abs(x2 - x1) or 360
         early, late = 0.28, 0.95
         if out1 != out2 and any(bar.has_votes and bar.node == target for bar in self.picture.bars):
             early, late = 0.95, 0.4  # An answer to a candidate bends later, or it would cover the labels of the votes.
-        return x1, y1, x1 + out1 * room * early, y1, x2 + out2 * room * late, y2, x2, y2
+        return Curve(x1, y1, x1 + out1 * room * early, y1, x2 + out2 * room * late, y2, x2, y2)
+
+    def _client_ends(self, row: Row) -> tuple[tuple[float, float], tuple[float, float]]:
+        """Return the point at which a client's request begins, and the point at which it reaches the node."""
+        x, y, radius = self.x(row), self.y[row.name], self.size(row)
+        if not self.places.bars_on_top:  # The message passes above the client's words.
+            return (380, y - 36), (x - radius - 90, y - 36)
+        if row.role == "follower":
+            return (80, y), (x - radius - 90, y)
+        return (x, self.places.top - 100), (x, y - radius - 70)  # On a phone, a leader's client is above the rows.
 
     def label_x(self, flight: Flight, x: float, y: float, half: float) -> float:
         """Return the x of a request's or an answer's label, so that it covers no node and no arrow's head.
@@ -171,16 +195,16 @@ class Layout:
         front, follower = sorted((self.rows[flight.source], self.rows[flight.target]), key=self.x)
         gap, head, fade = 14, 30, 40  # An arrow's head is `head` long. The label leaves the node's side within `fade`.
         is_request = front.name == flight.source
-        right = self.x(follower) - self.reach(follower) - gap
+        right = self.x(follower) - self.half_width(follower) - gap
         if is_request:  # The answer's arrow is at the right of this one.
             right = min(right - head, x + gap + head)
         free = max(self.places.margin + half, min(x, right - half))
-        beside = max(free, self.x(front) + self.reach(front) + half + (20 if is_request else gap + head))
-        away = min(1, max(0, abs(y - self.y[front.name]) - self.reach(front) - fade) / fade)
+        beside = max(free, self.x(front) + self.half_width(front) + half + (20 if is_request else gap + head))
+        away = min(1, max(0, abs(y - self.y[front.name]) - self.half_width(front) - fade) / fade)
         return beside + (free - beside) * away
 
-    def door(self, row: Row) -> tuple[float, int]:
+    def message_end(self, row: Row) -> tuple[float, int]:
         """Return the x at which messages leave and reach a node, and the side: -1 for left, 1 for right."""
         if row.role == "follower":
-            return self.places.line_x - self.reach(row) - 8 - self.places.fan, -1
-        return self.places.forward_x + self.reach(row) + 14 + self.places.fan, 1
+            return self.places.follower_x - self.half_width(row) - 8 - self.places.message_gap, -1
+        return self.places.leader_x + self.half_width(row) + 14 + self.places.message_gap, 1

@@ -8,9 +8,9 @@ from typing import TYPE_CHECKING, Final
 
 from raftlab.language import tr
 from raftlab.scene.colours import term_colour, term_line, text_on_term
-from raftlab.scene.drawing.layout import Layout
+from raftlab.scene.drawing.layout import CLIENT_ROOM, Layout
 from raftlab.scene.drawing.parts import draw_label, inner_edges
-from raftlab.scene.measure import size_to_fit, width_of
+from raftlab.scene.measure import baseline, size_to_fit, width_of
 from raftlab.scene.picture import EMPTY_LOG
 from raftlab.scene.places import PILL
 from raftlab.scene.shapes import DASHED, DOTTED, SOLID, Box, Circle, Path, Shape, Text, faded, moved
@@ -20,20 +20,21 @@ if TYPE_CHECKING:
     from raftlab.scene.picture import Row
 
 _CROWN: Final = (-30, 0, -36, -34, -16, -18, 0, -42, 16, -18, 36, -34, 30, 0, -30, 0)
+"""These are the x and the y of each corner of a crown, for a node with the radius 62."""
 _SMALLEST_CROWN: Final = 30
 
 
 def draw_role(layout: Layout, row: Row, y: float) -> list[Shape]:
     """Write "candidate" at the left of a candidate, unless a bar, a client or a frame needs this room."""
-    picture, x = layout.picture, layout.places.forward_x - layout.reach(row) - 30
+    picture, x = layout.picture, layout.places.leader_x - layout.half_width(row) - 30
     label = picture.candidate_label
     if not row.is_real_candidate or picture.frames:
         return []
     if x - width_of(label, 36) < layout.places.margin:  # On a phone, the label goes to the right.
         is_free = picture.has_logs and not (picture.arrows() or row.fault or row.remark or row.time_left)
         return draw_beside(layout, row, "label", label, layout.theme.muted) if is_free else []
-    clients = (layout.y[it.node] for it in (picture.client, *picture.waiting) if it and it.node in layout.y)
-    if any(abs(it - y) < 170 for it in (*clients, *map(layout.bar_y, picture.bars))):
+    clients = (layout.y[it.node] for it in picture.clients if it.node in layout.y)
+    if any(abs(it - y) < CLIENT_ROOM for it in (*clients, *map(layout.bar_y, picture.bars))):
         return []
     return [Text(f"{row.name} label", 1, x, y + 13, label, 36, layout.theme.muted, "end")]
 
@@ -52,7 +53,7 @@ def draw_time_left(layout: Layout, row: Row, y: float) -> list[Shape]:
     x, text = layout.places.log_x + used * layout.places.column + 8, tr("timer: {time} left", time=row.time_left)
     x += 36 if used else 0  # The time must not look like a part of the words "empty log".
     if has_times_at_nodes(layout):
-        x = layout.x(row) + layout.reach(row) + 48
+        x = layout.x(row) + layout.half_width(row) + 48
     clock: list[Shape] = []
     if layout.has_pills:  # A low node has no room for its clock.
         clock, x = moved(_timer(layout, row, 0, 0), x + 16, y + 2, 0.8), x + 52
@@ -60,7 +61,7 @@ def draw_time_left(layout: Layout, row: Row, y: float) -> list[Shape]:
         text = tr("{left} left", left=row.time_left)
     size = size_to_fit(text, 40, layout.places.right - x, bold=row.runs_out_next)
     colour = layout.theme.muted if has_times_at_nodes(layout) and not row.runs_out_next else layout.theme.ink
-    timer = Text(f"{row.name} time left", 1, x, y + size * 0.35, text, size, colour, bold=row.runs_out_next)
+    timer = Text(f"{row.name} time left", 1, x, baseline(y, size), text, size, colour, bold=row.runs_out_next)
     is_empty = used and not row.log and row.name not in layout.picture.marked.compared
     return [*clock, timer, *(draw_compared(layout, row, y) if is_empty else ())]
 
@@ -70,15 +71,16 @@ def draw_beside(layout: Layout, row: Row, key: str, text: str, colour: str) -> l
     if not text:
         return []
     if row.role == "follower":  # A follower's log is directly at its right.
-        x = layout.x(row) - layout.reach(row) - 20
+        x = layout.x(row) - layout.half_width(row) - 20
         return [Text(f"{row.name} {key}", 1, x, layout.y[row.name] + 12, text, 34, colour, "end", bold=True)]
-    x = layout.x(row) + layout.reach(row) + 26
+    x = layout.x(row) + layout.half_width(row) + 26
     y = layout.y[row.name] + (54 if row.name == layout.picture.rows[-1].name else -28)
     size = size_to_fit(text, 36, layout.places.log_x - 20 - x, bold=True)
     return [Text(f"{row.name} {key}", 1, x, y, text, size, colour, bold=colour == layout.theme.bad)]
 
 
 def draw_node(layout: Layout, row: Row, x: float, y: float, radius: float) -> list[Shape]:
+    """Draw a node with its middle at (x, y). Its term is on a small dot at the lower right."""
     if layout.has_pills:
         return _draw_pill(layout, row, x, y)
     theme, key, crashed = layout.theme, row.name, row.status == "crashed"
@@ -90,16 +92,18 @@ def draw_node(layout: Layout, row: Row, x: float, y: float, radius: float) -> li
         disc = Circle(f"{key} disc", 1, x, y, radius - 2, theme.ground, rim, 4, SOLID if crashed else DASHED)
         ink = theme.muted if crashed else theme.ink
     size = max(34.0, radius * 0.8)
-    found: list[Shape] = [disc, draw_label(f"{key} name", x, y + size * 0.35, name, size, ink)]
+    found: list[Shape] = [disc, draw_label(f"{key} name", x, baseline(y, size), name, size, ink)]
     found += _ring(layout, row, x, y, radius) + _timer(layout, row, x - radius * 0.5 - 20, y - radius * 0.4 - 18)
-    dot, bx, by = 24.0, x + radius * 0.8 + 4, y + radius * 0.74
+    dot, dot_x, dot_y = 24.0, x + radius * 0.8 + 4, y + radius * 0.74
     if (digits := len(term_text(row.term))) > 1:  # A long term needs a wider shape.
         width = 23 * digits + 14
-        found.append(Box(f"{key} wide dot", 1, bx - dot, by - dot, width, 2 * dot, dot, theme.ground, rim, 3))
-        bx += width / 2 - dot
+        found.append(Box(f"{key} wide dot", 1, dot_x - dot, dot_y - dot, width, 2 * dot, dot, theme.ground, rim, 3))
+        dot_x += width / 2 - dot
     else:
-        found.append(Circle(f"{key} dot", 1, bx, by, dot, theme.ground, rim, 3))
-    found.append(draw_label(f"{key} term", bx, by + 13, term_text(row.term), 38, theme.muted if crashed else theme.ink))
+        found.append(Circle(f"{key} dot", 1, dot_x, dot_y, dot, theme.ground, rim, 3))
+    found.append(
+        draw_label(f"{key} term", dot_x, dot_y + 13, term_text(row.term), 38, theme.muted if crashed else theme.ink)
+    )
     return found + _badge(layout, row, x + radius * 0.74, y - radius * 0.7, radius * 0.35)
 
 
@@ -161,13 +165,15 @@ def _badge(layout: Layout, row: Row, x: float, y: float, radius: float) -> list[
     theme, key = layout.theme, f"{row.name} badge"  # not translated
     if row.status == "up" or row.never_ran:
         return []
-    k = radius * 0.42
+    arm = radius * 0.42
     if row.is_stopped:
-        return [Box(f"{key} square", 1, x - 2 * k, y - 2 * k, 4 * k, 4 * k, k / 2, theme.muted, theme.ground, 4)]
+        return [
+            Box(f"{key} square", 1, x - 2 * arm, y - 2 * arm, 4 * arm, 4 * arm, arm / 2, theme.muted, theme.ground, 4)
+        ]
     crashed = row.status == "crashed"
     ground = Circle(key, 1, x, y, radius, theme.bad if crashed else theme.ink, theme.ground, 4)
-    cross = ((-k, -k, k, k), (-k, k, k, -k))
-    bars = ((-k * 0.7, -k, -k * 0.7, k), (k * 0.7, -k, k * 0.7, k))
+    cross = ((-arm, -arm, arm, arm), (-arm, arm, arm, -arm))
+    bars = ((-arm * 0.7, -arm, -arm * 0.7, arm), (arm * 0.7, -arm, arm * 0.7, arm))
     lines = enumerate(cross if crashed else bars)
     sign = [Path(f"{key} {place}", 1, line, theme.ground, radius * 0.28) for place, line in lines]
     return [ground, *moved(sign, x, y)]
@@ -215,10 +221,10 @@ def draw_compared(layout: Layout, row: Row, y: float) -> list[Shape]:
     index = row.log[-1].index if row.log else 1
     if index not in layout.columns or (not row.log and (row.last or row.snapshot)):
         return []
-    key, x, width = f"{row.name} compared", layout.entry_x(index), layout.places.column - 8  # not translated
+    key, x, width = f"{row.name} compared", layout.entry_x(index), layout.entry_width  # not translated
     edges = inner_edges(x, y - layout.cell_height / 2, width, layout.cell_height, -4)
     if row.log:  # From far away, a solid frame would make a dashed entry look committed.
         return [Box(key, 1, *edges, 15, "", layout.theme.ink, 6, SOLID if row.log[-1].state == "committed" else DASHED)]
     # An empty frame would look like an entry. The words have more room without it.
     size = size_to_fit(str(EMPTY_LOG), 36, width if row.time_left else 1.5 * width)
-    return [Text(f"{key} text", 1, x, y + size * 0.35, str(EMPTY_LOG), size, layout.theme.ink)]
+    return [Text(f"{key} text", 1, x, baseline(y, size), str(EMPTY_LOG), size, layout.theme.ink)]

@@ -9,28 +9,18 @@ from raftlab.language import tr
 from raftlab.scene.drawing.arrows import (
     curve,
     draw_arrows,
+    draw_dots_to_log,
     draw_link_head,
     draw_refusal,
     draw_rival_requests,
-    draw_way,
     link_points,
 )
 from raftlab.scene.drawing.bars import draw_bars, draw_client
-from raftlab.scene.drawing.layout import Layout
-from raftlab.scene.drawing.logs import (
-    draw_cell,
-    draw_check,
-    draw_columns,
-    draw_commit_index,
-    draw_deleted,
-    draw_group,
-    draw_last_terms,
-    draw_mark,
-    draw_newer,
-    draw_older,
-    draw_remark,
-    draw_snapshot,
-)
+from raftlab.scene.drawing.checks import draw_check
+from raftlab.scene.drawing.deleted import draw_deleted
+from raftlab.scene.drawing.entries import draw_cell, draw_mark, draw_newer, draw_older, draw_snapshot
+from raftlab.scene.drawing.layout import CLIENT_ROOM, Layout
+from raftlab.scene.drawing.logs import draw_columns, draw_commit_index, draw_group, draw_last_terms, draw_remark
 from raftlab.scene.drawing.nodes import (
     draw_beside,
     draw_compared,
@@ -49,51 +39,65 @@ if TYPE_CHECKING:
     from raftlab.scene.picture import Row
 
 DIM: Final = 0.55
+"""A pale node, and a wrong option of a question, have this opacity."""
 _DIM_ENTRY: Final = 0.85
 """A pale node's entries keep this opacity, so that the last row of a hall can read them."""
 _DIGIT_WIDTH: Final = 23
 
 
-def _all_shapes(layout: Layout) -> list[Shape]:
-    found = _frames(layout) + draw_columns(layout)
-    for place in layout.picture.cuts:
-        y = (layout.ys[place - 1] + layout.ys[place]) / 2
-        # The partition line starts further right if it would cross a bar. It runs behind a crown.
-        left: float = layout.places.margin
-        near = 90 if layout.picture.client else 120  # With a client, the bars are thinner.
-        if layout.picture.rows[place].role != "follower":
+class Painting(Layout):
+    """A picture that is ready to be drawn."""
+
+    def shapes(self) -> list[Shape]:
+        """Return the shapes of the picture, from the background to the foreground."""
+        picture = self.picture
+        found = _frames(self) + draw_columns(self) + _partition_lines(self) + _links(self)
+        found += draw_rival_requests(self) + draw_arrows(self)
+        for row in picture.rows:
+            found += _row(self, row)
+        if picture.check is not None and picture.check.index in self.columns:
+            found += draw_check(self, picture.check)
+        found += _clients(self) + draw_bars(self) + draw_last_terms(self)
+        if picture.without_terms:  # A node's term is a text on a dot.
+            found = [it for it in found if not it.key.endswith((" dot", " term"))]
+        return found
+
+
+def _partition_lines(layout: Layout) -> list[Shape]:
+    """Draw each partition line, and label the first. A line starts further right if it would cross a bar."""
+    picture, places, red, found = layout.picture, layout.places, layout.theme.bad, list[Shape]()
+    for place in picture.cuts:
+        y, left, right = layout.cut_y(place), places.margin, float(places.right)
+        near = 90 if picture.client else 120  # With a client, the bars are thinner.
+        if picture.rows[place].role != "follower":
             near = 130  # The title of this node's bar reaches up to the line.
-        if not layout.places.bars_on_top and any(abs(layout.bar_y(bar) - y) < near for bar in layout.picture.bars):
-            left += layout.places.bar_width + 24
-        right = float(layout.places.right)
-        if place == layout.picture.cuts[0]:
-            found.append(Text("cut words", 1, right, y + 13, tr("no connection"), 36, layout.theme.bad, "end"))
+        if not places.bars_on_top and any(abs(layout.bar_y(bar) - y) < near for bar in picture.bars):
+            left += places.bar_width + 24
+        if place == picture.cuts[0]:
+            found.append(Text("cut words", 1, right, y + 13, tr("no connection"), 36, red, "end"))
             right -= width_of(tr("no connection"), 36) + 20
-        found.append(Path(f"cut {place}", 1, (left, y, right, y), layout.theme.bad, 5, DASHED))
-    found += [
-        Path(f"broken {a} {b}", 1, link_points(layout, a, b), layout.theme.bad, 5, DASHED)
-        for a, b in layout.picture.broken
+        found.append(Path(f"cut {place}", 1, (left, y, right, y), red, 5, DASHED))
+    return found
+
+
+def _links(layout: Layout) -> list[Shape]:
+    """Draw the links that the picture lists as broken or as working."""
+    picture, theme = layout.picture, layout.theme
+    return [
+        *(Path(f"broken {a} {b}", 1, link_points(layout, a, b), theme.bad, 5, DASHED) for a, b in picture.broken),
+        *(draw_link_head(layout, *it) for it in picture.one_way),
+        *(Path(f"link {a} {b}", 1, link_points(layout, a, b), theme.muted, 4) for a, b in picture.working),
     ]
-    found += [draw_link_head(layout, *it) for it in layout.picture.one_way]
-    found += [
-        Path(f"link {a} {b}", 1, link_points(layout, a, b), layout.theme.muted, 4) for a, b in layout.picture.working
-    ]
-    found += draw_rival_requests(layout) + draw_arrows(layout)
-    for row in layout.picture.rows:
-        found += _row(layout, row)
-    if layout.picture.check is not None and layout.picture.check.index in layout.columns:
-        found += draw_check(layout, layout.picture.check)
-    has_room = not (layout.places.bars_on_top and layout.picture.bars)
-    if layout.picture.client is not None and layout.picture.client.node in layout.y and has_room:
-        found += draw_client(layout, layout.picture.client)
-    for client in layout.picture.waiting:
-        if not layout.places.bars_on_top and all(
-            abs(layout.bar_y(it) - layout.y[client.node]) > 170 for it in layout.picture.bars
-        ):
+
+
+def _clients(layout: Layout) -> list[Shape]:
+    """Draw the clients that have room. On a phone, a bar takes the main client's place, and no other client fits."""
+    picture, is_phone, found = layout.picture, layout.places.bars_on_top, list[Shape]()
+    if picture.client and picture.client.node in layout.y and not (is_phone and picture.bars):
+        found += draw_client(layout, picture.client)
+    for client in () if is_phone else picture.waiting:
+        if all(abs(layout.bar_y(it) - layout.y[client.node]) > CLIENT_ROOM for it in picture.bars):
             found += draw_client(layout, client)
-    found += draw_bars(layout) + draw_last_terms(layout)
-    if layout.picture.without_terms:
-        found = [it for it in found if not it.key.endswith((" dot", " term"))]
     return found
 
 
@@ -183,7 +187,7 @@ def _instead_of_log(layout: Layout, row: Row, y: float) -> list[Shape]:
     has_arrows = not row.log and any(it.candidate == row.name for it in layout.picture.arrows())
     has_text = layout.picture.has_logs or (row.time_left and not has_times_at_nodes(layout))
     if has_text and row.role != "follower" and not (has_arrows or is_blank):
-        found.append(draw_way(layout, row, y))
+        found.append(draw_dots_to_log(layout, row, y))
     return found
 
 
@@ -194,7 +198,10 @@ def _cut_and_refusal(layout: Layout, row: Row, y: float) -> list[Shape]:
     # Dashes across a request would say that it is lost.
     if layout.picture.is_cut(row) and not (is_asked or layout.picture.working):
         other = next(it for it in layout.picture.rows if it.role != "follower")
-        left, right = layout.places.forward_x + layout.reach(other) + 20, layout.places.line_x - layout.radius - 20
+        left, right = (
+            layout.places.leader_x + layout.half_width(other) + 20,
+            layout.places.follower_x - layout.radius - 20,
+        )
         points = points_of(curve(left, layout.y[other.name], right, y))
         found.append(Path(f"{row.name} cut", 1, points, layout.theme.bad, 5, DASHED))
         if row.lost_way:
@@ -204,10 +211,3 @@ def _cut_and_refusal(layout: Layout, row: Row, y: float) -> list[Shape]:
     if row.name in layout.picture.refused and not is_asked:
         found += draw_refusal(layout, row, y)
     return found
-
-
-class Painting(Layout):
-    """A picture that is ready to be drawn."""
-
-    def shapes(self) -> list[Shape]:
-        return _all_shapes(self)

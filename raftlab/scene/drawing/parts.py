@@ -15,6 +15,9 @@ from raftlab.scene.short_names import short_name
 if TYPE_CHECKING:
     from raftlab.scene.colours import Theme
 
+Edges = tuple[float, float, float, float]
+"""The x, the y, the width and the height of a box."""
+
 
 def paler(layout: Layout, shapes: list[Shape], part: float) -> list[Shape]:
     """Return the shapes with less opacity. Texts get the main text colour, so that they stay readable."""
@@ -26,9 +29,9 @@ def draw_label(key: str, x: float, y: float, text: str, size: float, colour: str
     return Text(key, 1, x, y, text, size, colour, "middle", bold=True)
 
 
-def points_of(way: tuple[float, ...]) -> tuple[float, ...]:
-    """Return the points of a line that follows a Bézier curve."""
-    return tuple(it for step in range(25) for it in point_on(way, step / 24))
+def points_of(way: tuple[float, ...], part: float = 1) -> tuple[float, ...]:
+    """Return the points of a line that follows the first `part` (0 to 1) of a Bézier curve."""
+    return tuple(it for step in range(25) for it in point_on(way, part * step / 24))
 
 
 def arrow_shapes(key: str, way: tuple[float, ...], tip: tuple[float, float], back: float, colour: str) -> list[Shape]:
@@ -52,7 +55,7 @@ def draw_tag(key: str, theme: Theme, x: float, y: float, height: float, text: st
 
 
 def draw_tall_tag(key: str, theme: Theme, x: float, y: float, text: str, colour: str) -> list[Shape]:
-    """Draw an answer in two lines. Its middle is at (x, y)."""
+    """Draw a box like `draw_tag`, with the text in two lines. Its middle is at (x, y)."""
     lines = two_lines(text)
     width = max(map(tag_width, lines))
     box = Box(key, 1, x - width / 2, y - 46, width, 92, 11, theme.ground, colour, 4)
@@ -62,7 +65,8 @@ def draw_tall_tag(key: str, theme: Theme, x: float, y: float, text: str, colour:
     ]
 
 
-def inner_edges(x: float, y: float, width: float, height: float, edge: float) -> tuple[float, float, float, float]:
+def inner_edges(x: float, y: float, width: float, height: float, edge: float) -> Edges:
+    """Return a box that is `edge` smaller on each side. With a negative `edge`, it is larger."""
     return x + edge, y + edge, width - 2 * edge, height - 2 * edge
 
 
@@ -78,7 +82,7 @@ def draw_ballot(
     ]
 
 
-def draw_pressed(key: str, x: float, y: float, height: float) -> list[Shape]:
+def draw_snapshot_lines(key: str, x: float, y: float, height: float) -> list[Shape]:
     """Draw three thin lines, which mark a box as a snapshot."""
     xs = (x + 12 + place * 9 for place in range(3))
     top, bottom = y + 10, y + height - 10

@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING
 from raftlab.core.events import ClientAsked
 from raftlab.language import listed, sentences, tr, tr_count
 from raftlab.scene.reach import config_of, members, reached, runs, share_in_words
-from raftlab.scene.words import is_person, tight
+from raftlab.scene.words import is_person, off_screen, tight
 from raftlab.view.quorum import configuration, is_quorum
 
 if TYPE_CHECKING:
@@ -37,11 +37,6 @@ def nothing_missing(hidden: int) -> str:
     """Say that no committed entry is lost. `hidden` is the number of old entries that don't fit into the picture."""
     safe = tr("The cluster has lost no committed entry.")
     return sentences(safe, off_screen(hidden)) if hidden > 0 else safe
-
-
-def off_screen(hidden: int) -> str:
-    """Say that the first `hidden` entries don't fit into the picture."""
-    return tr_count("Entry {count} is off screen.", "Entries 1 to {count} are off screen.", hidden)
 
 
 def who_caught_up(before: Picture, after: Picture) -> str:

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Final
+from typing import TYPE_CHECKING
 
 from msgspec import Struct
 from msgspec.structs import asdict
@@ -18,9 +18,6 @@ if TYPE_CHECKING:
     from raftlab.core.log import Entry
     from raftlab.scene.acts.director import Flight
     from raftlab.scene.picture import Bar, Check
-
-LETTERS: Final = "ABCDEFGHIJKLMNOPQRSTUVWXYZ"
-"""These letters label the options of a question."""
 
 
 class Question(Struct, frozen=True):

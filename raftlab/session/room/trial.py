@@ -15,7 +15,7 @@ from raftlab.explore.result import ABOUT_STATES
 from raftlab.explore.two_runs import two_runs, without_mistake
 from raftlab.language import sentences, shown, tr, tr_count
 from raftlab.scene.acts.director import Act
-from raftlab.scene.log_details import with_own_commits
+from raftlab.scene.details.commits import with_own_commits
 from raftlab.scene.picture import WRONG_COMMIT, Picture, Row
 from raftlab.scene.show import Show
 from raftlab.scene.story import Beat

@@ -15,8 +15,8 @@ from raftlab.scene.colours import DARK, LIGHT
 from raftlab.scene.drawing.frames import Frame
 from raftlab.scene.lecture_screens import Hall, View, scene_corner
 from raftlab.scene.places import HEIGHT, WIDTH
+from raftlab.scene.scene import LETTERS
 from raftlab.scene.shapes import Text
-from raftlab.scene.story.beat import LETTERS
 from raftlab.session.experiment import Experiment, Replay, act_within_limits, moment_options, number_in
 from raftlab.session.opening import scenario_names
 from raftlab.session.part import Part

@@ -9,8 +9,7 @@ from urllib.parse import urlencode
 
 from raftlab.language import tr
 from raftlab.scene.colours import term_colour
-from raftlab.scene.scene import Scene
-from raftlab.scene.story.beat import LETTERS
+from raftlab.scene.scene import LETTERS, Scene
 from raftlab.session.experiment import VARIANTS, Experiment, Replay, act_within_limits
 from raftlab.session.questions import Choice, Field, Option
 from raftlab.view.modified import modified_label

@@ -1,0 +1,128 @@
+"""Paint a log entry or a snapshot with character cells."""
+
+from __future__ import annotations
+
+import re
+from functools import lru_cache
+from typing import TYPE_CHECKING, Final
+
+from raftlab.core.widths import cells, cut, wrap
+from raftlab.language import tr, tr_as
+from raftlab.scene.cells.canvas import BOLD
+from raftlab.scene.cells.palette import hue
+from raftlab.scene.picture import JOINT, LEARNER, LONGEST, MEMBERS
+
+if TYPE_CHECKING:
+    from raftlab.scene.cells.painting import Painting
+    from raftlab.scene.cells.palette import Palette
+    from raftlab.scene.cells.places import Places
+    from raftlab.scene.picture import Cell
+
+_SHORTER: Final = {
+    JOINT: tr_as("entry", "joint"),
+    MEMBERS: tr_as("entry", "list"),
+    LEARNER: tr_as("entry", "learn"),
+}
+"""A narrow membership entry gets these labels."""
+_MOST_LINES: Final = 4
+
+
+def paint_entry(painting: Painting, cell: Cell, x: int, y: int, palette: Palette) -> None:
+    """Draw an entry: filled if it is committed, dashed if it isn't, and with a cross if it will be deleted."""
+    canvas, term, high, width = painting.canvas, hue(cell.term), painting.places.high, painting.places.column - 1
+    is_filled, is_lost = cell.state == "committed", cell.state == "lost"
+    text = str(cell.term) if painting.shows_only_terms else cell.command or cell.text
+    heading = _heading(painting, cell, width)
+    tag = "" if heading else _tag(painting, cell, text, width)
+    start = len(tag) + 1 if tag else int(not is_filled)  # The text begins after the tag, or after the frame.
+    if cells(text) > width - start and not cell.command:
+        text = _SHORTER.get(text, text)
+    most = min(_lines_at(painting.places, it) for it in painting.places.ys)  # Equal entries must look equal.
+    lines = _wrapped(text, width - start, most)
+    if lines[-1].endswith("…") and not cell.text.endswith("…"):  # A short label is better than half a command.
+        lines = _wrapped(cell.text, width - start, most)
+    rim = palette.lines[term]
+    if is_filled:
+        canvas.block(x, y, width, palette.fills[term], high=high, lines=len(lines))
+        canvas.block(x, y, len(tag), palette.ends[term], high=high, lines=len(lines))
+    else:
+        # If the text fills the entry, its frame extends into the gap after the entry.
+        needs_gap = (not high or cell.text in _SHORTER or not text.isascii()) and cells(text) == width - start
+        canvas.frame(x, y, width + needs_gap, rim, high=high, dashed=True, lines=len(lines))
+        if needs_gap and cells(heading) == width:  # The frame's corner would join this heading to the next one.
+            heading += " "
+    canvas.text(x, y, tag, palette.on_ends[term] if is_filled else rim, style=BOLD)
+    if heading and is_filled:
+        canvas.fill(x, y - 1, width, 1, palette.ends[term])
+    heading_x = x + max(0, width - cells(heading)) // 2
+    canvas.text(heading_x, y - 1, heading, palette.on_ends[term] if is_filled else rim)
+    ink = palette.on_fills[term] if is_filled else palette.muted if is_lost else palette.ink
+    for down, line in enumerate(lines):
+        canvas.text(x + max(start, (width - max(map(cells, lines)) + 1) // 2), y + down, line, ink)
+    if is_lost:
+        # If the text fills the entry, the cross goes into the gap after the entry.
+        is_full = cells(lines[0]) >= width - max(start, 1)
+        canvas.text(x + width - (2 if high else int(not is_full)), y - int(high), "×", palette.bad, style=BOLD)
+
+
+def _heading(painting: Painting, cell: Cell, width: int) -> str:
+    """Return the words above an entry's text, such as "term 2". Return "" if the entry has no room for them.
+
+    We prefer this heading to a tag, because people take a number without the word "term" for the entry's index.
+    """
+    if not (painting.places.high and painting.picture.names_terms) or painting.shows_only_terms or cell.state == "lost":
+        return ""
+    headings = (tr("term {term}", term=cell.term), f"t{cell.term}")  # not translated
+    return next((it for it in headings if cells(it) <= width), "")
+
+
+def _tag(painting: Painting, cell: Cell, text: str, width: int) -> str:
+    """Return the term that appears before an entry's text, such as "2" or "t2". Return "" if the entry shows none."""
+    if painting.picture.without_terms or painting.shows_only_terms:
+        return ""
+    tag = str(cell.term)[-2:]
+    is_term_at_left = not cell.starts_term and cell.index != painting.columns[0]
+    if is_term_at_left and len(tag) + 1 + cells(text) > width:
+        return ""  # The text needs the room.
+    if painting.picture.names_terms and len(tag) + 2 + max(cells(text), painting.picture.longest) <= width:
+        tag = f"t{tag}"  # not translated
+    is_list_of_voters = text in _SHORTER and not cell.command
+    return "" if is_list_of_voters and len(tag) + 1 + cells(_SHORTER[text]) > width else tag
+
+
+def _lines_at(places: Places, y: int) -> int:
+    """Return how many lines of text the entries of the row at `y` have room for."""
+    ends = (*(it - 1 for it in places.ys), *places.cuts, places.bottom + 1)
+    return max(1, min([_MOST_LINES, *(end - y - 1 for end in ends if end > y)])) if places.high else 1
+
+
+def paint_snapshot(painting: Painting, x: int, y: int, width: int, text: str, term: int, palette: Palette) -> None:
+    """Draw a snapshot as a block with thin lines at its left. Logs and messages both use this block."""
+    edges = max(0, min(3, width - cells(text) - 1))
+    painting.canvas.block(x, y, width, palette.fills[term], high=painting.places.high)
+    if edges:
+        painting.canvas.block(x, y, edges, palette.ends[term], high=painting.places.high)
+        painting.canvas.text(x, y, "│" * edges, palette.fills[term])
+    text_x = x + edges + max(0, width - edges - cells(text)) // 2
+    painting.canvas.text(text_x, y, cut(text, width - edges, ""), palette.on_fills[term], style=BOLD)
+
+
+@lru_cache(maxsize=1024)
+def _wrapped(text: str, width: int, most: int) -> list[str]:
+    """Wrap a command into at most `most` lines. If a word is too long, break it after its "="."""
+    if most == 1 and width < len(text) <= LONGEST and text.isascii() and " " not in text:
+        return ["…" + text[1 - width :]]  # Keep the end, because "x=10" and "x=11" differ only there.
+    if most > 1:
+        text = " ".join(re.sub("(=+)", r"\1 ", word) if cells(word) > width else word for word in text.split())
+        text = " ".join(_with_number_apart(word, width) for word in text.split())
+    lines = wrap(text, width) or [""]
+    return [*lines[: most - 1], cut(" ".join(lines[most - 1 :]) + "…", width)] if lines[most:] else lines
+
+
+def _with_number_apart(word: str, width: int) -> str:
+    """If a word is too long, put a space before its final number. This prevents a line break inside the number."""
+    start = word.rstrip("0123456789")
+    number = word[len(start) :]
+    if cells(word) <= width or not number:
+        return word
+    return f"{start} {number if len(number) <= width else '…' + number[1 - width :]}".lstrip()

@@ -1,0 +1,160 @@
+"""Paint the logs with character cells: the indices of the columns, the entries, and the labels about them."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+from raftlab.core.log import UNKNOWN
+from raftlab.core.widths import cells, cut, wrap
+from raftlab.language import tr
+from raftlab.scene.cells.canvas import BOLD
+from raftlab.scene.cells.entries import paint_entry, paint_snapshot
+from raftlab.scene.cells.palette import hue
+from raftlab.scene.cells.places import BAR
+from raftlab.scene.picture import snapshot_text
+
+if TYPE_CHECKING:
+    from raftlab.scene.cells.painting import Painting
+    from raftlab.scene.cells.palette import Palette
+    from raftlab.scene.picture import Check, LogEnd, Row
+
+
+def paint_columns(painting: Painting) -> None:
+    """Write the index above each column of entries, and highlight the column that the beat is about."""
+    picture, places, palette = painting.picture, painting.places, painting.palette
+    if picture.columns == (1,) or not any(row.log or row.snapshot for row in picture.rows):
+        return
+    top, bottom = places.ys[0] - (2 if places.high else 1), places.ys[-1] + int(places.high)
+    width = places.column - 1
+    for place, index in enumerate(painting.columns):
+        x, lit = places.log_x + place * places.column, index in (picture.lit, *picture.also_lit)
+        if lit:
+            painting.canvas.fill(x, top, width, bottom - top + 1, palette.lit)
+        ink = palette.ink if lit else palette.muted
+        title = tr("entry {index}", index=index)
+        title = title if place == 0 and cells(title) <= width else str(index)
+        painting.canvas.text(x, top, title.center(width).rstrip(), ink, style=BOLD if lit else 0)
+        if place == 0 and index > 1:
+            painting.canvas.text(x - 1, top, "…", palette.muted)
+
+
+def paint_log(painting: Painting, row: Row) -> None:
+    """Draw everything at the right of a node: its entries, its snapshot, its deleted entries and its labels."""
+    canvas, places, columns, y = painting.canvas, painting.places, painting.columns, painting.y[row.name]
+    palette, muted = painting.palette_of(row), painting.palette.muted
+    if row.role != "follower" and painting.picture.has_logs:  # Dots lead from the node to its log.
+        start = places.message_columns[0] + 1
+        canvas.text(start, y, ("· " * BAR)[: places.log_x - 2 - start], palette.faint)
+    if row.never_ran:
+        canvas.text(places.log_x, y, tr("not started"), muted)
+    if row.is_removed or (row.label and not (row.log or row.never_ran)):
+        canvas.text(places.log_x, y, row.label, muted)
+    elif row.last:
+        _last_entry(painting, row.last, y, palette)
+    for cell in row.log:
+        if cell.index in columns:
+            paint_entry(painting, cell, painting.entry_x(cell.index), y, palette)
+    if label := row.remark or row.fault or _group_after_log(painting, row):
+        _after_log(painting, row, label, palette)
+    elif columns and row.log and (row.has_newer or row.log[-1].index > columns[-1]):
+        canvas.text(min(places.log_x + len(columns) * places.column, places.width - 1), y, "…", palette.muted)
+    if columns and row.snapshot >= columns[0]:
+        _snapshot(painting, row, y, palette)
+    elif columns and row.log and row.log[-1].index < columns[0]:
+        end = tr("ends at {index}", index=row.log[-1].index)
+        canvas.text(places.log_x, y, end if places.log_x + cells(end) <= places.width else "…", muted)
+    _deleted(painting, row, palette)
+
+
+def _after_log(painting: Painting, row: Row, label: str, palette: Palette) -> None:
+    """Write a label after a row's last entry, in up to 3 lines. If it doesn't fit, try below the snapshot."""
+    places, y = painting.places, painting.y[row.name]
+    x = places.log_x + row.filled(painting.columns) * places.column
+    lines = wrap(label, max(2, places.width - x)) if places.high else []
+    if len(lines) not in (2, 3):  # Half of a label would only confuse the reader.
+        lines = [label] if cells(label) <= places.width - x else []
+    is_free_below = all(not 0 < it - y < 5 for it in places.ys)
+    if not lines and row.snapshot and is_free_below:
+        painting.canvas.text(places.log_x, y + 1 + places.high, label, palette.ink)
+    for down, line in enumerate(lines, -1 if len(lines) == 3 else 0):
+        painting.canvas.text(x, y + down, line, palette.bad if label == row.fault else palette.ink)
+
+
+def _group_after_log(painting: Painting, row: Row) -> str:
+    """Return a node's group in brackets, or "" if the log leaves no room. A bare word would look like an entry."""
+    room = painting.places.width - painting.places.log_x - row.filled(painting.columns) * painting.places.column
+    return f"({row.group})" if row.group and cells(row.group) + 2 <= room else ""
+
+
+def paint_groups(painting: Painting) -> None:
+    """If a node's group has no room after its log, write it beside the node, where messages fly at other times."""
+    for row in () if painting.picture.arrows() else painting.picture.rows:
+        x, y = painting.places.follower_x - 1 - cells(row.group), painting.y[row.name]
+        if row.group and not _group_after_log(painting, row):
+            painting.canvas.text(
+                x if row.role == "follower" else painting.places.message_columns[0] + 1,
+                y,
+                row.group,
+                painting.palette.muted,
+            )
+
+
+def paint_check(painting: Painting, check: Check) -> None:
+    """Write the leader's question above or below the entry that the follower compares, if a line is free there."""
+    places, y = painting.places, painting.y[check.node]
+    x = painting.entry_x(check.index) + (places.column - 1) // 2
+    ink = painting.palette.bad if check.matches is False else painting.palette.ink
+    line, arrow = y - 1 - places.high, "↓"
+    if places.has_row_at(line) or y == places.ys[0]:
+        line, arrow = y + 1 + places.high, "↑"
+    if not places.has_row_at(line):
+        fits = line < y and x + 2 + cells(check.words) <= places.width  # Deleted entries are below, at the right.
+        painting.canvas.text(x, line, arrow, ink, style=BOLD)
+        painting.canvas.text(x + 2 if fits else x - 1 - cells(check.words), line, check.words, ink, style=BOLD)
+
+
+def _deleted(painting: Painting, row: Row, palette: Palette) -> None:
+    """Write each deleted entry below its old place. Without a free line there, use the place if it is empty."""
+    places = painting.places
+    y = painting.y[row.name] + 1 + places.high
+    if y > places.bottom or y in places.cuts or places.has_row_at(y):
+        y = painting.y[row.name]
+    for name, cell in painting.picture.deleted:
+        if name == row.name and cell.index in painting.columns:
+            x = painting.entry_x(cell.index)
+            if y == painting.y[name] and not painting.canvas.is_free(x, y, places.column - 1):
+                continue
+            left = x - 1 - cells(tr("deleted"))  # Below a node, the word would seem to be about this node.
+            has_room = painting.picture.check is None and painting.canvas.is_free(left, y, x - left)
+            if left >= places.log_x and y != painting.y[name] and has_room:
+                painting.canvas.text(left, y, tr("deleted"), palette.bad)
+            text = str(cell.term) if painting.shows_only_terms else cell.text
+            painting.canvas.text(x, y, "×", palette.bad, style=BOLD)
+            painting.canvas.text(x + 1, y, cut(" " + text, places.column - 2), palette.lines[hue(cell.term)])
+
+
+def _last_entry(painting: Painting, end: LogEnd, y: int, palette: Palette) -> None:
+    """Show where a log ends. If no row shows any entries, draw the last entry as a box under a heading."""
+    canvas, x = painting.canvas, painting.places.log_x
+    is_known = end.is_entry and end.term is not UNKNOWN
+    if not is_known or painting.picture.only_ends or any(other.log for other in painting.picture.rows):
+        canvas.text(x, y, tr("last {last}", last=end) if is_known else str(end), palette.muted)
+        return
+    index, term = str(end.index), end.term
+    width = len(index) + cells(str(term)) + 4
+    canvas.frame(x, y, width, palette.lines[hue(term)], high=painting.places.high)
+    canvas.text(x, y, str(term), palette.lines[hue(term)], style=BOLD)
+    canvas.text(x + width - len(index) - 2, y, index, palette.ink)
+    canvas.text(x, painting.places.ys[0] - (3 if painting.places.high else 1), tr("last entry"), painting.palette.muted)
+
+
+def _snapshot(painting: Painting, row: Row, y: int, palette: Palette) -> None:
+    """Draw one block for all entries that a snapshot replaces."""
+    places = painting.places
+    count = sum(index <= row.snapshot for index in painting.columns)
+    term = row.snapshot_term
+    width, text = count * places.column - 1, snapshot_text(row.snapshot)
+    if row.shows_snapshot_term:
+        text = tr("term {term}", term=term)
+        text = text if cells(text) <= width else str(term)
+    paint_snapshot(painting, places.log_x, y, width, text, hue(term), palette)

@@ -1,0 +1,68 @@
+"""Change the labels of the clients' entries."""
+
+from __future__ import annotations
+
+import re
+from typing import TYPE_CHECKING, Final
+
+from msgspec.structs import replace
+
+from raftlab.core.events import EntryApplied
+from raftlab.core.widths import cut
+from raftlab.language import tr
+from raftlab.scene.acts.director import Act
+from raftlab.scene.picture import Picture
+
+if TYPE_CHECKING:
+    from collections.abc import Callable
+
+    from raftlab.scene.picture import Cell
+    from raftlab.scene.story import Beat
+    from raftlab.trace import Timeline
+
+_LONGEST_LABEL: Final = 11
+
+
+def with_request_numbers(act: Act, beat: Beat, timeline: Timeline) -> Act:
+    """Return the animation in which each entry of a session begins with its request number, such as "#1"."""
+    nodes = (node for it in (act.start, act.end) for node in timeline.state(it.position).nodes.values())
+    numbers = {(it.index, it.term): f"#{it.sequence} " for node in nodes for it in node.log if it.client}
+
+    def labelled(cell: Cell) -> Cell:
+        text = numbers.get((cell.index, cell.term), "") + cell.command
+        return replace(cell, text=cut(text, _LONGEST_LABEL), command=text)
+
+    return _with_labels(act, labelled)
+
+
+def with_short_commands(act: Act, beat: Beat, timeline: Timeline) -> Act:
+    """Return the animation in which a small box shows a command's effect.
+
+    "if x==1 then x=2" becomes "x=2?". After the commit, it becomes "x=2" or "check fails".
+    """
+    applied = map(timeline.event, timeline.postings("EntryApplied"))
+    failed = {it.index for it in applied if isinstance(it, EntryApplied) and it.result.outcome == "else"}
+
+    def labelled(cell: Cell) -> Cell:
+        text, is_committed = re.sub(r"^lease | @\w+$", "", cell.command), cell.state == "committed"  # not translated
+        if is_committed and cell.index in failed:
+            text = tr("check fails")
+            return replace(cell, text=text, command=f"{text}: {cell.command}")
+        if found := re.fullmatch(r"if .*? then (.*; )?(.*)", text):  # not translated
+            earlier_effects, last_effect = found.groups()
+            text = ("…" if earlier_effects else "") + last_effect + ("" if is_committed else "?")
+        return replace(cell, text=cut(text, _LONGEST_LABEL))
+
+    return _with_labels(act, labelled)
+
+
+def _with_labels(act: Act, labelled: Callable[[Cell], Cell]) -> Act:
+    """Return the animation with new labels for the entries of clients, and with wide boxes."""
+
+    def marked(picture: Picture) -> Picture:
+        rows = tuple(
+            replace(row, log=tuple(labelled(it) if it.command else it for it in row.log)) for row in picture.rows
+        )
+        return replace(picture, rows=rows, longest=_LONGEST_LABEL)
+
+    return act.changed(marked)

@@ -1,0 +1,54 @@
+"""Show the broken links between nodes, and the votes that are still on their way."""
+
+from __future__ import annotations
+
+from itertools import combinations
+from math import comb
+from typing import TYPE_CHECKING
+
+from msgspec.structs import replace
+
+from raftlab.scene.acts.director import Act
+from raftlab.scene.picture import Picture
+from raftlab.view.quorum import uncounted_voters
+
+if TYPE_CHECKING:
+    from raftlab.core.model import Cluster
+    from raftlab.scene.story import Beat
+    from raftlab.trace import Timeline
+
+
+def with_broken_links(act: Act, beat: Beat, timeline: Timeline) -> Act:
+    """Return the animation with the broken links inside each part of the network."""
+    return act.changed(lambda it: _with_links(it, timeline.state(it.position)))
+
+
+def _with_links(picture: Picture, cluster: Cluster) -> Picture:
+    """Return the picture with its broken links. If most links are broken both ways, show the working ones instead."""
+    is_cut, side = cluster.is_cut, picture.sides()
+    links = [(a, b) for a, b in combinations([row.name for row in picture.rows], 2) if side[a] == side[b]]
+    broken = [(a, b) for a, b in links if is_cut(a, b) or is_cut(b, a)]
+    working = tuple(it for it in links if it not in broken)
+    are_broken_both_ways = broken and all(is_cut(a, b) and is_cut(b, a) for a, b in broken)
+    if are_broken_both_ways and len(working) < comb(len(picture.rows), 2) / 2 and not picture.arrows():
+        return replace(picture, working=working)
+    # A single leader or candidate already shows its own broken links.
+    in_front = [it for it in picture.rows if it.role != "follower"]
+    single = in_front[0] if len(in_front) == 1 else None
+    others = tuple(it for it in broken if single is None or single.name not in it)
+    # From a middle row, its links go up and down. Several curves across them would look like more of its links.
+    has_links_from_middle = single in picture.rows[1:-1] and len(others) < len(broken)
+    if len(others) > 1 and (has_links_from_middle or picture.arrows()):  # An election leaves room for only one link.
+        return picture
+    one_way = tuple((a, b) for it in others for a, b in (it, it[::-1]) if not is_cut(b, a))
+    return replace(picture, broken=others, one_way=one_way)
+
+
+def with_late_votes(act: Act, beat: Beat, timeline: Timeline) -> Act:
+    """Return the animation of a win, with a label for each vote that the winner hasn't counted."""
+    if not beat.is_about("elect.win") or not act.end.arrows():
+        return act
+    name, cluster = beat.node, timeline.state(act.end.position)
+    uncounted = [it for it in uncounted_voters(cluster, name) if not cluster.is_cut(it, name)]
+    late = tuple(it.name for it in act.end.rows if it.status == "up" and it.name in uncounted)
+    return replace(act, end=replace(act.end, late_voters=late))

@@ -1,0 +1,127 @@
+"""Label the nodes: their part in a membership change, their leases, their disks and their snapshots."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING, Final
+
+from msgspec.structs import replace
+
+from raftlab.language import tr
+from raftlab.scene.acts.director import Act
+from raftlab.scene.picture import Picture
+from raftlab.view.quorum import lease_age_us, voters_of
+
+if TYPE_CHECKING:
+    from collections.abc import Callable
+
+    from raftlab.core.model import Cluster, Config, Node
+    from raftlab.scene.picture import Row
+    from raftlab.scene.story import Beat
+    from raftlab.trace import Timeline
+
+_JOINT_LABELS: Final = {
+    (True, False): tr("old voter"),
+    (False, True): tr("new voter"),
+    (True, True): tr("old and new"),
+}
+"""The key says whether a node is among the old voters, and whether it is among the new voters."""
+
+
+def with_removed_nodes(act: Act, beat: Beat, timeline: Timeline) -> Act:
+    """Label each node that a committed list of members has just removed."""
+
+    def labelled(picture: Picture) -> Picture:
+        nodes = timeline.state(picture.position).nodes.values()
+        with_committed_list = [it for it in nodes if 0 < it.config_index <= it.commit_index]
+        removed = {node.name for node in nodes if any(_is_removed_by(node, it) for it in with_committed_list)}
+        rows = (replace(it, group=tr("removed")) if it.name in removed and it.log else it for it in picture.rows)
+        return replace(picture, rows=tuple(rows))
+
+    return act.changed(labelled)
+
+
+def _is_removed_by(node: Node, owner: Node) -> bool:
+    """Return whether the owner's list lacks a node: the owner itself, or a voter whose log ends before this list."""
+    is_uninformed_voter = node.name in voters_of(node.config) and node.log.last_index < owner.config_index
+    is_listed = node.name in (*voters_of(owner.config), *owner.config.learners)
+    return (node is owner or is_uninformed_voter) and not is_listed
+
+
+def with_voter_roles(act: Act, beat: Beat, timeline: Timeline) -> Act:
+    """Label the old and the new voters during joint consensus. At other times, label the nodes that have no vote."""
+
+    def label(row: Row, config: Config | None) -> str:
+        if row.is_learner:
+            return tr("not a voter")
+        if config is None or not config.outgoing:
+            return ""
+        return _JOINT_LABELS.get((row.name in config.outgoing, row.name in config.voters), "")
+
+    def labelled(picture: Picture) -> Picture:
+        return replace(
+            picture, rows=tuple(replace(it, group=it.group or label(it, picture.config)) for it in picture.rows)
+        )
+
+    return act.changed(labelled)
+
+
+def without_pale_nodes(act: Act, beat: Beat, timeline: Timeline) -> Act:
+    """Show all nodes in their full colours. A pale node can look broken."""
+    return act.changed(Picture.without_pale_nodes)
+
+
+def with_leases(act: Act, beat: Beat, timeline: Timeline) -> Act:
+    """Label the leader of the lowest term with the rest of its read lease, on its own clock."""
+
+    def remark(node: Node, cluster: Cluster) -> str:
+        parameters = cluster.parameters
+        oldest = min(cluster.leaders(), key=lambda it: it.current_term, default=None)
+        is_whole = "lease-without-drift" in cluster.off
+        lease_us = parameters.election_timeout_min_us if is_whole else parameters.read_lease_us
+        left_us = lease_us - lease_age_us(node, cluster)
+        return tr("lease: {time} ms left", time=round(left_us / 1000)) if node is oldest and left_us > 0 else ""
+
+    return _with_remarks(act, timeline, remark)
+
+
+def with_snapshot_terms(act: Act, beat: Beat, timeline: Timeline) -> Act:
+    """Label a snapshot with its term if another log has a different term at the snapshot's last index."""
+
+    def labelled(picture: Picture) -> Picture:
+        entries = {(it.index, it.term) for row in picture.rows for it in row.log}
+        rows = (
+            replace(row, shows_snapshot_term=True)
+            if any(index == row.snapshot and term != row.snapshot_term for index, term in entries)
+            else row
+            for row in picture.rows
+        )
+        return replace(picture, rows=tuple(rows))
+
+    return act.changed(labelled)
+
+
+def with_unsaved_entries(act: Act, beat: Beat, timeline: Timeline) -> Act:
+    """Label each node whose disk lacks the last entry."""
+    text = tr("not on disk yet")
+    return _with_remarks(act, timeline, lambda node, _: text if node.durable_index < node.log.last_index else "")
+
+
+def with_snapshot_ends(act: Act, beat: Beat, timeline: Timeline) -> Act:
+    """Label each node whose snapshot goes further than the block of its deleted entries."""
+
+    def remark(node: Node, _: Cluster) -> str:
+        end = node.snapshot.index if node.snapshot else 0
+        return tr("{node}'s snapshot: 1–{index}", node=node.name, index=end) if end > node.log.snapshot_index else ""
+
+    return _with_remarks(act, timeline, remark)
+
+
+def _with_remarks(act: Act, timeline: Timeline, remark: Callable[[Node, Cluster], str]) -> Act:
+    def labelled(picture: Picture) -> Picture:
+        cluster = timeline.state(picture.position)
+        return replace(
+            picture,
+            rows=tuple(replace(it, remark=it.remark or remark(cluster.nodes[it.name], cluster)) for it in picture.rows),
+        )
+
+    return act.changed(labelled)

@@ -1,0 +1,82 @@
+"""Draw the entries that a node has just deleted."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+from msgspec.structs import replace
+
+from raftlab.language import tr
+from raftlab.scene.drawing.entries import draw_crossed_out
+from raftlab.scene.drawing.layout import SMALLEST, WITH_BAND, Layout
+from raftlab.scene.measure import width_of
+from raftlab.scene.shapes import Box, Shape, Text
+
+if TYPE_CHECKING:
+    from raftlab.scene.picture import Cell, Row
+
+
+def draw_deleted(layout: Layout, row: Row, y: float) -> list[Shape]:
+    """If a node has just deleted entries, draw them crossed out, beside the node or below their places.
+
+    If there is no room for them, draw nothing.
+    """
+    every = [cell for name, cell in layout.picture.deleted if name == row.name]
+    cells = [cell for cell in every if cell.index in layout.columns]
+    if not cells:
+        return []
+    # Between two rows, whose entry would it be? If one row has this problem, all rows use the same place.
+    is_tight = layout.are_rows_close or any(name != layout.picture.rows[-1].name for name, _ in layout.picture.deleted)
+    has_check = layout.picture.check is not None and row is layout.picture.rows[-1]  # The columns matter.
+    beside = _deleted_beside(layout, row, every, y) or _deleted_beside(layout, row, cells, y)
+    if is_tight and not has_check and beside:
+        return beside
+    if layout.gap < 40:
+        return []
+    is_lowest = row is layout.picture.rows[-1] and layout.cell_height >= WITH_BAND  # No other row needs the room.
+    height = WITH_BAND if is_lowest else min(50.0, layout.gap - 8)
+    y += layout.cell_height / 2 + 4 + height / 2
+    found: list[Shape] = []
+    for cell in cells:
+        key = f"{row.name} deleted {cell.index}"  # not translated
+        found += draw_crossed_out(layout, key, cell, layout.entry_x(cell.index), y, height)
+    # Below an entry that stays, the word would seem to be about that entry.
+    x, is_last = layout.entry_x(cells[-1].index + 1) + 6, all(it.index <= cells[-1].index for it in row.log)
+    labels = (tr("deleted"),) if is_lowest else (tr("deleted on {node}", node=row.name), tr("deleted"))
+    if is_last and (label := next((it for it in labels if x + width_of(it, 32) <= layout.places.right), "")):
+        found.append(Text(f"{row.name} deleted", 1, x, y + 11, label, 32, layout.theme.bad))
+    elif is_lowest and not has_check and cells[0].index > layout.columns[0]:
+        x = layout.entry_x(cells[0].index) - 12
+        found.append(Text(f"{row.name} deleted", 1, x, y + 11, f"{tr('deleted')} →", 32, layout.theme.bad, "end"))
+    return found
+
+
+def has_deleted_below(layout: Layout, row: Row) -> bool:
+    """Return whether `draw_deleted` uses the room below a row's log."""
+    y = layout.y[row.name]
+    return any(isinstance(it, Box) and it.y > y for it in draw_deleted(layout, row, y))
+
+
+def _deleted_beside(layout: Layout, row: Row, cells: list[Cell], y: float) -> list[Shape]:
+    """Draw deleted entries in their full size, at the left of a follower. Return nothing if there is no room."""
+    picture, places, word = layout.picture, layout.places, tr("deleted")
+    left = places.follower_x - layout.radius - 16 - len(cells) * places.column
+    start = left - 12 - width_of(word, SMALLEST)
+    # A leader's crown reaches into the row above the leader.
+    is_near = any(it.role != "follower" and 0 <= layout.y[it.name] - y < 170 for it in picture.rows)
+    free = places.leader_x + 40 if is_near else places.margin
+    is_taken = picture.bars or picture.is_asked or picture.arrows() or picture.is_cut(row)
+    has_client = any(it.node == row.name for it in picture.clients)
+    fits = start >= places.margin and left >= free
+    if not fits or is_taken or has_client:
+        return []
+    label = Text(f"{row.name} deleted", 1, start, y + 13, word, SMALLEST, layout.theme.bad)
+    found: list[Shape] = [label] if start >= free else []
+    if found and len(cells) == 1 and layout.cell_height >= WITH_BAND:  # The entry is far from its column.
+        words = tr("entry {index}", index=cells[0].index)
+        index = Text(f"{row.name} deleted index", 1, left - 12, y + 32, words, SMALLEST, layout.theme.bad, "end")
+        found = [replace(label, y=y - 6), index]
+    for place, cell in enumerate(cells):
+        key = f"{row.name} deleted {cell.index}"  # not translated
+        found += draw_crossed_out(layout, key, cell, left + place * places.column, y, layout.cell_height)
+    return found

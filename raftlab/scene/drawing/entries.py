@@ -1,0 +1,155 @@
+"""Draw the entries and the snapshot of a log."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING, Final
+
+from msgspec.structs import replace
+
+from raftlab.language import tr
+from raftlab.scene.colours import contrast, mix, term_colour, term_line, text_on_term
+from raftlab.scene.drawing.layout import ENTRY_GAP, WITH_BAND, Layout
+from raftlab.scene.drawing.parts import draw_label, draw_snapshot_lines, inner_edges
+from raftlab.scene.measure import baseline, size_to_fit, width_of
+from raftlab.scene.picture import JOINT, snapshot_text
+from raftlab.scene.shapes import DASHED, SOLID, Box, Path, Shape, Text
+
+if TYPE_CHECKING:
+    from raftlab.scene.picture import Cell, Row
+
+_BAND: Final = 36
+"""The stripe that names an entry's term has this height."""
+_TEXT_SIZE: Final = 36
+
+
+def draw_cell(layout: Layout, row: Row, cell: Cell, y: float) -> list[Shape]:
+    """Draw a log entry: filled if it is committed, dashed if it isn't, and crossed out if it will be deleted."""
+    theme, term = layout.theme, cell.term
+    x = layout.entry_x(cell.index)
+    width, height = layout.entry_width, layout.cell_height
+    key = f"{row.name} entry {cell.index} {term}"  # not translated
+    top = y - height / 2
+    if cell.state == "lost":
+        return draw_crossed_out(layout, key, cell, x, y, height)
+    if cell.state == "committed":
+        ink = text_on_term(term)
+        fill = term_colour(term)
+        line = term_line(term, theme) if theme.name == "light" else fill
+        box = Box(key, 1, *inner_edges(x, top, width, height, 1.5), 11, fill, line, 3)
+    else:
+        ink = theme.ink
+        fill = mix(theme.ground, term_colour(term), 0.2)
+        box = Box(key, 1, *inner_edges(x, top, width, height, 2), 11, fill, term_line(term, theme), 4, DASHED)
+    if layout.shows_only_terms:
+        return [box, draw_label(f"{key} text", x + width / 2, y + 12, str(term), 34, ink)]
+    found: list[Shape] = [box]
+    notch, inset = 0.0, 0 if cell.state == "committed" else 4
+    has_room = height >= WITH_BAND and (cell.text != JOINT or size_to_fit(JOINT, 36, width - 26, mono=True) >= 30)
+    if has_room and layout.picture.names_terms:
+        found += _draw_band(layout, key, term, x, top, inset, ink)
+        return [*found, *_cell_text(layout, key, cell, x, y + _BAND / 2 - 2, width, ink)]
+    is_checked = layout.picture.check is not None and layout.picture.check.index == cell.index
+    is_first = cell.starts_term or cell.index == layout.columns[0]
+    is_short = layout.places.bars_on_top and 0 < len(cell.command) <= 3  # A phone has room for this entry's term.
+    # Without room for the stripe, the term goes into a dark notch at the left.
+    if not layout.picture.without_terms and (is_first or is_checked or is_short):
+        notch = 36.0 if term < 10 else 56.0
+        found.append(Box(f"{key} notch", 0.2, x + inset, top + inset, notch - inset, height - 2 * inset, 10, "#000000"))
+        found.append(draw_label(f"{key} term", x + notch / 2 + 1, y + 13, str(term), 36, ink))
+    return [*found, *_cell_text(layout, key, cell, x + notch, y, width - notch, ink)]
+
+
+def draw_crossed_out(layout: Layout, key: str, cell: Cell, x: float, y: float, height: float) -> list[Shape]:
+    """Draw an entry that is crossed out. It stays filled or dashed, and its text stays readable."""
+    theme, width = layout.theme, layout.entry_width
+    fill, line = mix(theme.ground, term_colour(cell.term), 0.2), term_line(cell.term, theme)
+    style, ink = DASHED, theme.ink
+    if cell.was_committed:
+        fill, line, style, ink = term_colour(cell.term), theme.bad, SOLID, text_on_term(cell.term)
+    box = Box(key, 1, *inner_edges(x, y - height / 2, width, height, 2), 11, fill, line, 4, style)
+    band = list[Shape]()
+    if layout.picture.names_terms and height >= WITH_BAND and not layout.shows_only_terms:
+        band = _draw_band(layout, key, cell.term, x, y - height / 2, 4, ink)
+        y, height = y + _BAND / 2 - 2, height - _BAND + 4
+    slope = height / 2 - 6
+    strike = [Path(f"{key} strike", 1, (x + 6, y + slope, x + width - 6, y - slope), theme.bad, 5)]
+    if cell.was_committed:  # On a term's full colour, a red line needs an edge and more width.
+        ends = (x - 2, y + slope + 4, x + width + 2, y - slope - 4)
+        strike = [Path(f"{key} edge", 1, ends, theme.ground, 19), Path(f"{key} strike", 1, ends, theme.bad, 10)]
+    shown = replace(cell, text=str(cell.term)) if layout.shows_only_terms else cell
+    size = min(_TEXT_SIZE, height * 0.8)
+    hole = min(width - 28, width_of(shown.text, size, mono=True) + 8)  # The line stops at the text.
+    gap = Box(f"{key} gap", 1, x + (width - hole) / 2, y - slope, hole, 2 * slope, 0, fill)
+    return [box, *band, *strike, gap, *_cell_text(layout, key, shown, x, y, width, ink, size)]
+
+
+def _draw_band(layout: Layout, key: str, term: int, x: float, top: float, inset: float, ink: str) -> list[Shape]:
+    """Draw the stripe that names an entry's term. People take a number without the word "term" for the index."""
+    words, width = tr("term {term}", term=term), layout.entry_width
+    size = size_to_fit(words, 32, width - 22, bold=True)
+    shade = "#000000" if contrast(ink, "#000000") > 7 else "#FFFFFF"
+    return [
+        Box(f"{key} notch", 0.25, x + inset, top + inset, width - 2 * inset, _BAND - inset, 9, shade),
+        Text(f"{key} term", 1, x + width / 2, top + 32, words, size, ink, "middle", bold=True),
+    ]
+
+
+def _cell_text(
+    layout: Layout, key: str, cell: Cell, x: float, y: float, room: float, colour: str, most: float = _TEXT_SIZE
+) -> list[Shape]:
+    """Draw the text of an entry, in a size that fits into the width `room`."""
+    borders = 26 if room == layout.entry_width else 14  # Beside a term, the text has only one border.
+    size = size_to_fit(cell.text, most, room - borders, mono=True)
+    has_full_size = most == _TEXT_SIZE and layout.cell_height >= 70
+    if cell.text == JOINT and size < 30 and has_full_size:  # In two lines, the letters can be larger.
+        size, (old, new) = size_to_fit("+new", 34, room - 14, mono=True), JOINT.split("+")
+        return [
+            Text(f"{key} text {line}", 1, x + room / 2, y + down * size, line, size, colour, "middle", mono=True)
+            for line, down in ((old, -0.08), (f"+{new}", 0.76))
+        ]
+    return [Text(f"{key} text", 1, x + room / 2, baseline(y, size), cell.text, size, colour, "middle", mono=True)]
+
+
+def draw_mark(layout: Layout, row: Row, cell: Cell, y: float) -> list[Shape]:
+    """Draw a red frame around an entry. A thin gap keeps the frame visible beside an orange entry."""
+    entry = (layout.entry_x(cell.index), y - layout.cell_height / 2, layout.entry_width, layout.cell_height)
+    return [
+        Box(f"{row.name} mark {cell.index} gap", 1, *inner_edges(*entry, 2), 10, "", layout.theme.ground, 5),
+        Box(f"{row.name} mark {cell.index}", 1, *inner_edges(*entry, -3), 14, "", layout.theme.bad, 7),
+    ]
+
+
+def draw_snapshot(layout: Layout, row: Row, y: float) -> list[Shape]:
+    """Draw one block for all entries that a snapshot replaces."""
+    places, height = layout.places, layout.cell_height
+    last = min(row.snapshot, layout.columns[-1])
+    term = row.snapshot_term
+    width = (last - layout.columns[0] + 1) * places.column - ENTRY_GAP
+    key, x = f"{row.name} snapshot", places.log_x  # not translated
+    text = tr("term {term}", term=term) if row.shows_snapshot_term else snapshot_text(row.snapshot)
+    size = size_to_fit(text, 36, width - 48, bold=True)
+    return [
+        Box(key, 1, x, y - height / 2, width, height, 12, term_colour(term)),
+        *draw_snapshot_lines(key, x, y - height / 2, height),
+        draw_label(f"{key} text", x + width / 2 + 14, baseline(y, size), text, size, text_on_term(term)),
+    ]
+
+
+def draw_older(layout: Layout, row: Row, y: float) -> list[Shape]:
+    """Draw two thin stripes at the left of a log, to show that it has older entries."""
+    term = row.log[0].term if row.log else row.term or 1
+    x, top, height = layout.places.log_x, y - layout.cell_height / 2, layout.cell_height
+    return [
+        Box(f"{row.name} older 0", 0.75, x - 12, top + 4, 5, height - 8, 2, term_colour(term)),
+        Box(f"{row.name} older 1", 0.45, x - 21, top + 10, 5, height - 20, 2, term_colour(term)),
+    ]
+
+
+def draw_newer(layout: Layout, row: Row, y: float) -> list[Shape]:
+    """Draw two thin stripes at the right of a log, to show that it has newer entries."""
+    x, height = layout.places.log_x + len(layout.columns) * layout.places.column, layout.cell_height
+    top, colour = y - height / 2, term_colour(row.log[-1].term)
+    return [
+        Box(f"{row.name} newer 0", 0.75, x - 3, top + 4, 5, height - 8, 2, colour),
+        Box(f"{row.name} newer 1", 0.45, x + 6, top + 10, 5, height - 20, 2, colour),
+    ]

@@ -1,0 +1,143 @@
+"""Draw the messages that fly between nodes, with their trails."""
+
+from __future__ import annotations
+
+from math import copysign, inf
+from typing import TYPE_CHECKING, Final
+
+from msgspec.structs import replace
+
+from raftlab.language import tr
+from raftlab.scene.colours import term_colour, term_line, text_on_term
+from raftlab.scene.drawing.layout import Curve
+from raftlab.scene.drawing.parts import (
+    arrow_shapes,
+    draw_ballot,
+    draw_label,
+    draw_snapshot_lines,
+    draw_tag,
+    draw_tall_tag,
+    point_on,
+    points_of,
+    tag_width,
+)
+from raftlab.scene.measure import width_of
+from raftlab.scene.picture import NO, YES
+from raftlab.scene.scene import STAYS_AT, Flying
+from raftlab.scene.shapes import Box, Path, Shape, Text, moved
+
+if TYPE_CHECKING:
+    from raftlab.scene.acts.director import Flight
+    from raftlab.scene.colours import Theme
+    from raftlab.scene.drawing.layout import Layout
+
+_LANE: Final = 24
+"""A request and its answer begin and end this far above or below the middle of a node."""
+_HAS_IT: Final = tr("I have it")
+
+
+def way_of(layout: Layout, flight: Flight) -> Curve | None:
+    """Return a message's path, or None if its nodes aren't both visible."""
+    if flight.source not in layout.y or flight.target not in layout.y:
+        return None
+    way = layout.way(flight.source, flight.target, back=flight.back)
+    if not flight.is_paired:
+        return way
+    side, down = copysign(1, way.out_x - way.start_x), copysign(1, way.end_y - way.start_y)
+    if side == copysign(1, way.in_x - way.end_x):
+        # Both nodes are in one column. The answer goes around the request, so that the arrows don't cross.
+        room = layout.places.follower_x - layout.places.leader_x
+        bend, lane = (0.68 * room, -_LANE) if flight.after_ms else (0.2 * room, _LANE)
+        x1, y1, x2, y2 = way.start_x, way.start_y + lane * down, way.end_x, way.end_y - lane * down
+        return Curve(x1, y1, x1 + side * bend, y1, x2 + side * bend, y2, x2, y2)
+    shift = _LANE * down  # Two arrows with the same ends would look like one loop.
+    return way._replace(
+        start_y=way.start_y + shift, out_y=way.out_y + shift, in_y=way.in_y + shift, end_y=way.end_y + shift
+    )
+
+
+def trail_colour(flight: Flight, theme: Theme) -> str:
+    """Return the colour of the trail behind a message."""
+    return theme.muted if flight.kind in ("no", "value") else term_line(flight.term, theme)
+
+
+def is_trail(shape: Shape) -> bool:
+    """Return whether a shape from `draw_flying` is a part of the trail, and not of the message itself."""
+    return " way" in shape.key
+
+
+def draw_flying(layout: Layout, flying: Flying) -> list[Shape]:
+    """Draw a flying message and the trail behind it. A message that stays in the picture gets a whole arrow."""
+    flight = flying.flight
+    way = way_of(layout, flight)
+    if way is None:
+        return []
+    key, colour = f"{flight.name} way", trail_colour(flight, layout.theme)  # not translated
+    if flight.stays and not flight.is_slow and flight.source != flight.target:
+        back = 20 if way.in_x > way.end_x else -20
+        x = way.end_x - copysign(layout.places.message_gap - 10, back)
+        trail = arrow_shapes(key, way._replace(end_x=x + back), (x, way.end_y), back, colour)
+    else:
+        trail = [Path(key, 0.85 if flight.back else 0.5, points_of(way, flying.progress), colour, 6)]
+    if flight.is_slow and way.start_x < way.end_x:  # Without an arrow's head, the message could be an answer.
+        flight = replace(flight, text=f"{flight.text} →")
+    message = draw_message(flight, layout.theme)
+    box = message[0]
+    assert isinstance(box, Box)
+    return [*trail, *moved(message, *_place(layout, flying, way, box.width / 2))]
+
+
+def _place(layout: Layout, flying: Flying, way: Curve, half_width: float) -> tuple[float, float]:
+    """Return the middle of a message. It leaves its way if it would cover a node or an arrow."""
+    flight, places = flying.flight, layout.places
+    is_request = flight.is_paired and not flight.after_ms
+    # A follower's request stops near the middle, where it is far from the answer.
+    # But if a node's row is in the middle, the request would seem to belong to this node.
+    rows = [place for place, row in enumerate(layout.picture.rows) if row.name in (flight.source, flight.target)]
+    stops_early = is_request and way.start_x >= way.end_x and rows[-1] - rows[0] == 1
+    x, y = point_on(way, flying.progress * (0.6 if stops_early else 1))
+    if way.in_x < way.end_x:  # The node and an arrow's head must stay visible.
+        x = min(x, way.end_x + places.message_gap - (40 if flight.stays else 12) - half_width)
+    if not flight.is_paired or way.start_x == way.end_x:
+        return x, y
+    right = inf
+    if is_request and way.start_x > way.end_x and not stops_early:
+        # The request goes past its arrow, or it would cover the start of the answer's arrow.
+        is_tight = places.follower_x - places.leader_x < 400 and not layout.has_pills
+        last_y = way.end_y + copysign(86 if is_tight else _LANE, way.end_y - way.start_y)
+        y += (last_y - point_on(way, STAYS_AT)[1]) * flying.progress / STAYS_AT
+        right = way.start_x - 14 - half_width
+    return min(right, layout.label_x(flight, x, y, half_width)), y
+
+
+def draw_arrived(layout: Layout, flight: Flight) -> list[Shape]:
+    """Draw the arrow of a message that has arrived. A confirmation also gets words at its sender, if they fit."""
+    found = [it for it in draw_flying(layout, Flying(replace(flight, stays=True), 1)) if is_trail(it)]
+    if flight.kind == "vote" and (way := way_of(layout, flight)) and way.start_x - way.end_x > 200:
+        key = f"{flight.name} answer"  # not translated
+        x = way.start_x - tag_width(_HAS_IT) / 2 + layout.places.message_gap - 4
+        found += draw_tag(key, layout.theme, x, way.start_y, 56, _HAS_IT, trail_colour(flight, layout.theme))
+    return found
+
+
+def draw_message(flight: Flight, theme: Theme) -> list[Shape]:
+    """Return the shapes of a message, centred on the point (0, 0). The first shape is its box."""
+    key, kind, text, term = flight.name, flight.kind, flight.text, flight.term
+    colour = trail_colour(flight, theme)
+    if kind == "vote":
+        return draw_ballot(key, theme, -42, -40, 84, 80, term, text)
+    if kind == "ask" and tag_width(text) > 300:  # One line wouldn't fit between the leader and its followers.
+        return draw_tall_tag(key, theme, 0, 0, text, colour)
+    if flight.is_paired and text in (YES, NO):  # This label stops near the receiver, so it must name its sender.
+        text = f"{flight.source}: {text}"
+    if kind in ("ask", "no", "term"):
+        return draw_tag(key, theme, 0, 0, 76, text, colour)
+    width = max(124, width_of(text, 34, mono=True) + 32)
+    if kind == "snapshot":
+        block = Box(key, 1, -width / 2, -38, width, 76, 12, term_colour(term))
+        name = draw_label(f"{key} text", 10, 12, text, 34, text_on_term(term))
+        return [block, *draw_snapshot_lines(key, -width / 2, -38, 76), name]
+    # A message is never dashed or filled, because these looks say whether an entry is committed.
+    box = Box(key, 1, -width / 2, -38, width, 76, 11, theme.ground, colour, 4)
+    mono = kind in ("entry", "value")
+    return [box, Text(f"{key} text", 1, 0, 12, text, 34, theme.ink, "middle", bold=not mono, mono=mono)]
