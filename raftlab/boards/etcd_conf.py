@@ -74,17 +74,14 @@ class EtcdConf(Board, frozen=True):
 
     def controls(self) -> list[Key]:
         line = self.configs[self.shown].lines[self.cursor]
+        files = [
+            Key("left", "left", button=tr("previous file")),
+            Key("right", "right", tr("file"), button=tr("next file")),
+        ]
         return [
             Key("up", "up", button=tr_as("direction", "up")),
             Key("down", "down", tr_as("cursor", "line"), button=tr_as("direction", "down")),
-            *(
-                [
-                    Key("left", "left", button=tr("previous file")),
-                    Key("right", "right", tr("file"), button=tr("next file")),
-                ]
-                if len(self.configs) > 1
-                else []
-            ),
+            *(files if len(self.configs) > 1 else ()),
             Key("e", "set " + line.name, tr("edit"), line.name, text=line.value),
             Key("#", "comment " + line.name, tr("line on/off")),
             Key("r", "start", tr_as("a program", "start")),
@@ -138,9 +135,10 @@ class EtcdConf(Board, frozen=True):
             same = [it for it in connected if it.listed() == config.listed()] if len(config.nodes()) > 1 else [config]
             joining = [it for it in same if it.value("initial-cluster-state") == "existing"]
             token = config.value("initial-cluster-token")
-            first = [it for it in same if it not in joining and it.value("initial-cluster-token") == token]
-            if first[:1] == [config] and 2 * len(first) > len(config.nodes()):
-                clusters.append([it.value("name") for it in same if it in first or it in joining])
+            founders = [it for it in same if it not in joining and it.value("initial-cluster-token") == token]
+            are_majority = 2 * len(founders) > len(config.nodes())
+            if are_majority and founders[0] == config:  # Only the first founder adds the cluster to the list.
+                clusters.append([it.value("name") for it in same if it in founders or it in joining])
         return clusters
 
 

@@ -21,6 +21,7 @@ _REFUSED: Final = tr("`put` fails: `database space exceeded`.")
 class EtcdQuota(Board, frozen=True):
     """A full database file. In lesson.yaml, write its sizes in MB: `etcd-quota: {needed: 300, junk: 1748}`.
 
+    The file has `needed` and `junk` keys, `old` values that wait for a compaction, and `free` space.
     `alarms` counts how often the alarm came back after the learner turned it off.
     """
 

@@ -110,14 +110,11 @@ class Recording(Board, frozen=True):
     def read(cls, reader: Reader, folder: Path) -> Self:
         fields = reader.fields(("files",), ("from", "to", "beats", "cuts"))
         files = fields["files"].items() if "files" in fields else []
+        is_built_in = folder.parent == data_path("lessons")  # Some installers replace these files with links.
         for file in files:
             if not os.path.isfile(folder / file.text()):  # Path.is_file would raise an error for a very long name.
                 file.wrong(tr("there is no file {text!r} in the lesson's folder", text=file.text()))
-            elif (
-                folder.resolve() not in (folder / file.text()).resolve().parents
-                and data_path("lessons") != folder.parent
-            ):
-                # raftlab's own lessons skip this check, because some installers replace their files with links.
+            elif not is_built_in and folder.resolve() not in (folder / file.text()).resolve().parents:
                 file.wrong(
                     tr(
                         "{text!r} is outside the lesson's folder. Copy the file into the lesson's folder",

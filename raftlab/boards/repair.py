@@ -62,6 +62,7 @@ class Repair(Board, frozen=True):
         return Sheet(sentences[min(self.sent, 2)], self.answer, rows)
 
     def facts(self) -> dict[str, object]:
+        # `jumped` says that the follower has accepted the last entry, and has confirmed no later entry before.
         jumped = self.sent not in (0, *self.refused) and self.confirmed <= self.sent
         return {"confirmed": self.confirmed, "jumped": jumped, "repeats": len(self.refused) - len(set(self.refused))}
 

@@ -131,7 +131,7 @@ def command(
         raise click.UsageError(tr("-n, --test and --output need a test command. For a recording, leave them out"))
     _refuse_traces(files)
     _check_report_names(gradescope, html, files)
-    pages = [it for it in files if os.path.isfile(it) and porcupine.recognises(Source(it).head)]
+    pages = [it for it in files if _is_porcupine_page(it)]
     files = tuple(it for it in files if it not in pages)
     students, interrupted = None, False
     try:
@@ -139,7 +139,8 @@ def command(
             runs, interrupted = run_command(test_command, names, times or 1, jobs, timeout, output, bool(gradescope))
         elif any(map(os.path.isdir, files)):
             students = check_class(files, jobs or cores())
-            if gradescope and sum(Path(files[0] if len(files) == 1 else "", it).is_dir() for it in students) > 1:
+            class_folder = files[0] if len(files) == 1 else ""
+            if gradescope and sum(Path(class_folder, it).is_dir() for it in students) > 1:
                 raise click.UsageError(
                     tr("--gradescope writes the points of one student. Name only that student's folder.")
                 )
@@ -172,6 +173,10 @@ def command(
     _exit(runs, has_run_tests=bool(test_command), has_wrong_history=any(wrong.values()))
 
 
+def _is_porcupine_page(file: str) -> bool:
+    return os.path.isfile(file) and porcupine.recognises(Source(file).head)
+
+
 def _exit(runs: list[Run], *, has_run_tests: bool, has_wrong_history: bool) -> None:
     """Exit with the code for the worst result. If all is well, return."""
     if has_run_tests and not any(it.answer or it.error for it in runs):
@@ -197,11 +202,7 @@ def _refuse_traces(files: tuple[str, ...]) -> None:
 def _check_report_names(gradescope: Path | None, html: Path | None, files: tuple[str, ...]) -> None:
     for report in (gradescope, html):
         refuse_input(report, [it for it in files if os.path.isfile(it)])
-        if (
-            report
-            and report.is_file()
-            and (report.suffix == RECORDING or porcupine.recognises(Source(str(report)).head))
-        ):
+        if report and report.is_file() and (report.suffix == RECORDING or _is_porcupine_page(str(report))):
             # Without this check, `--gradescope *.jsonl` would overwrite the first recording.
             refuse_input(report, [report])
     if gradescope:

@@ -68,7 +68,8 @@ def run_command(
                 for run in running:
                     runs.append(run)
                     _progress(runs, total)
-                    if not grades and not any(it.answer for it in runs) and {it.test for it in runs} == set(tests):
+                    has_each_test_run = {it.test for it in runs} == set(tests)
+                    if has_each_test_run and not grades and not any(it.answer for it in runs):
                         break
         except KeyboardInterrupt:
             if not runs:

@@ -39,11 +39,11 @@ def in_one_message() -> Iterator[None]:
     sys.stderr = sys.stderr or open(os.devnull, "w", encoding="utf-8")  # noqa: SIM115
     _accept_every_letter()
     try:
-        with _terminated_as_interrupted():
+        with _signals_as_exit():
             yield
             sys.stdout.flush()  # A closed pipe or a full disk must raise its error here, where we handle it.
     except BrokenPipeError:
-        _forget_output()
+        _discard_output()
         raise SystemExit(0) from None
     except (KeyboardInterrupt, click.Abort):
         raise SystemExit(INTERRUPTED) from None
@@ -65,7 +65,7 @@ def in_one_message() -> Iterator[None]:
     except OSError as error:
         from raftlab.files import problem_text
 
-        _forget_output()
+        _discard_output()
         _say(problem_text(error))
         raise SystemExit(MISTAKE) from None
     finally:  # Without this, Ctrl+C during Python's own clean-up would print a traceback.
@@ -78,7 +78,7 @@ def with_verdict() -> Iterator[None]:
     try:
         yield
     except BrokenPipeError:
-        _forget_output()
+        _discard_output()
         raise SystemExit(PIPE_CLOSED) from None
 
 
@@ -98,9 +98,9 @@ def _accept_every_letter() -> None:
 
 
 @contextmanager
-def _terminated_as_interrupted() -> Iterator[None]:
+def _signals_as_exit() -> Iterator[None]:
     """Turn the ending signals into SystemExit, so that a command can clean up its files and the terminal."""
-    if threading.current_thread() is not threading.main_thread():
+    if threading.current_thread() is not threading.main_thread():  # Only the main thread can handle signals.
         yield
         return
 
@@ -123,7 +123,7 @@ def _say(message: str) -> None:
     say(*f"raftlab: {message}".split("\n"), err=True)  # not translated
 
 
-def _forget_output() -> None:
+def _discard_output() -> None:
     """Discard the buffered output, so that Python's last flush doesn't fail."""
     try:
         output = sys.stdout.fileno()

@@ -23,12 +23,13 @@ if TYPE_CHECKING:
     from raftlab.lab.bench.prediction import Hardware
 
 _FILE = click.Path(exists=True, dir_okay=False)
-_OWN, _GIVEN = {"nodes", "etcd"}, {"cacert", "cert", "key", "yes", "cpus"}
-_TABLE = {"endpoints", "seconds", "total", *_OWN, *_GIVEN}
+_FOR_NEW_CLUSTER = {"nodes", "etcd"}
+_FOR_ENDPOINTS = {"cacert", "cert", "key", "yes", "cpus"}
+_FOR_ANY_LOAD = {"endpoints", "seconds", "total", *_FOR_NEW_CLUSTER, *_FOR_ENDPOINTS}
 _OPTIONS = {
-    "all": _TABLE,
-    "put": {*_TABLE, "conns", "clients", "target_leader", "key_size", "val_size", "sequential_keys"},
-    "range": {*_TABLE, "conns", "clients", "target_leader", "consistency", "name"},
+    "all": _FOR_ANY_LOAD,
+    "put": {*_FOR_ANY_LOAD, "conns", "clients", "target_leader", "key_size", "val_size", "sequential_keys"},
+    "range": {*_FOR_ANY_LOAD, "conns", "clients", "target_leader", "consistency", "name"},
     "plot": {"seconds", "etcd", "name"},
     "article": set(),
 }
@@ -142,9 +143,9 @@ def _refuse_unused(what: str, options: dict[str, Any]) -> None:
                     flag=flag,
                 )
             )
-        if name in _OWN and options["endpoints"] is not None:
+        if name in _FOR_NEW_CLUSTER and options["endpoints"] is not None:
             raise click.UsageError(tr("{flag} doesn't work with --endpoints. Remove one of the two options", flag=flag))
-        if name in _GIVEN and options["endpoints"] is None:
+        if name in _FOR_ENDPOINTS and options["endpoints"] is None:
             raise click.UsageError(tr("{flag} needs --endpoints", flag=flag))
 
 
@@ -154,7 +155,7 @@ def _loads(what: str, options: dict[str, Any]) -> list[Load]:
     if what == "all":
         return [replace(row.load, total=options["total"] or row.load.total) for row in ARTICLE]
     kind = PUT if what == "put" else LINEARIZABLE if options["consistency"] == "l" else SERIALIZABLE
-    chosen = {name: options[name] for name in _OPTIONS["put"] - _TABLE}
+    chosen = {name: options[name] for name in _OPTIONS["put"] - _FOR_ANY_LOAD}
     return with_single_clients(Load(kind, options["total"] or 100_000, key=options["name"], **chosen))
 
 

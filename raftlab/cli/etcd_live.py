@@ -140,7 +140,7 @@ def attach(
         paths = (str(attached.file), *files)
         following = Following(paths, None, open_traces(paths))
         kinds = {report.kind for report in following.opened.files}
-        unseen = [*attached.unseen, *(text for kind, text in _WITHOUT.items() if kind not in kinds)]
+        unseen = [*attached.unseen, *(text for kind, text in _UNSEEN_WITHOUT.items() if kind not in kinds)]
         say(*unseen, err=True)
         printed_us = 0
         warnings: set[str] = set()
@@ -170,7 +170,7 @@ def attach(
                 _print_events(news, seconds, form)
 
 
-_WITHOUT = {
+_UNSEEN_WITHOUT = {
     "etcd-wire": tr("raftlab can't see the network between the nodes."),
     "etcd-log": tr("Without log files, raftlab can't see why an election began. raftlab can also miss some elections."),
     "etcd-wal": tr("Without data folders, raftlab can't see the entries."),
@@ -178,6 +178,7 @@ _WITHOUT = {
 
 
 def _has_screen(seconds: int | None, form: str) -> bool:
+    """Return whether to open a screen instead of printing text. Raise an error if the terminal is too small."""
     from raftlab.tui.terminal import has_terminal, require_size
 
     if seconds is not None or form == "json" or not has_terminal():

@@ -130,7 +130,7 @@ def command(
     if checkpoint and is_stream(checkpoint):
         raise click.UsageError(tr("--checkpoint needs a normal file. Use a name such as saved.search"))
     if graph:
-        _keep_other_than_graph(Path(graph))
+        _refuse_other_than_graph(Path(graph))
     if trace:
         keep_others(trace, is_simulation=True)
     failure = work(exploration, question, Means(max_seconds, max_memory, checkpoint, jobs, dask))
@@ -157,7 +157,7 @@ def command(
         sys.exit(1)
 
 
-def _keep_other_than_graph(path: Path) -> None:
+def _refuse_other_than_graph(path: Path) -> None:
     refuse_other_kind(path, r'<svg [^>]* font-family="sans-serif" font-size="14">\n<rect')  # not translated
 
 
@@ -173,7 +173,7 @@ def _draw(runs: AllRuns, path: str) -> None:
             err=True,
         )
         return
-    with whole_file(path, _keep_other_than_graph) as file:
+    with whole_file(path, _refuse_other_than_graph) as file:
         file.write(picture(runs).encode())
 
 
@@ -196,7 +196,7 @@ def _print_document(result: Result, trace: str | None) -> None:
 
 
 def _about_cluster(created: Event) -> Iterator[str]:
-    """Yield a line about the nodes at the start of a run, unless they are at most 3 voters."""
+    """Yield a line for each unusual thing at the start of a run: learners or more than 3 nodes, and pipelining."""
     from raftlab.core.events import ClusterCreated
 
     assert isinstance(created, ClusterCreated)

@@ -134,6 +134,7 @@ def _save(search: SharedSearch, question: Question, path: str) -> None:
 
 
 def _advance(exploration: Exploration, search: SharedSearch | None, means: Means, stops: list[int]) -> None:
+    """Search until the end, the time limit or the memory limit, or until a signal appears in `stops`."""
     begin = shown = time.monotonic()
     known = exploration.progress().distinct
     thresholds = gc.get_threshold()

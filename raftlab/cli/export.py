@@ -31,8 +31,8 @@ from raftlab.view.modified import incomplete_note, modified_label, variants_of
 class Format(NamedTuple):
     """One format of `raftlab export`.
 
-    The pattern `beginning` recognises raftlab's own exports. An export overwrites only files that match.
-    `pieces` returns the content of the file, as pieces of text to write in order.
+    `words` describes it in the help and in errors. The pattern `beginning` recognises raftlab's own exports.
+    An export overwrites only files that match. `pieces` returns the content of the file, as texts to write in order.
     """
 
     words: str
@@ -82,14 +82,18 @@ FORMATS: Final = {
     ".shiviz": Format(
         tr("a log for ShiViz"), re.escape(PATTERN) + r"\n\n", lambda opened, asked, _: shiviz(opened.timeline, asked)
     ),
-    ".json": Format(tr("states and events"), r'\{"source":"[^"]*","unit":', _json),
-    ".html": Format(tr("a web page that shows the run"), EXPORTED_PAGE, _html),
+    ".json": Format(tr("the chosen events, and the state before them"), r'\{"source":"[^"]*","unit":', _json),
+    ".html": Format(tr("a web page that shows the run in pictures, even offline"), EXPORTED_PAGE, _html),
 }
 
 
-@click.command(
-    epilog=examples("raftlab export figure-8 -o story.html", "raftlab export n1.log n2.log n3.log -o story.html")
+_ENDINGS: Final = "\n".join(["\b", *(f"{ending:<9}{it.words}" for ending, it in FORMATS.items())])
+_EXAMPLES: Final = examples(
+    "raftlab export figure-8 -o story.html", "raftlab export n1.log n2.log n3.log -o story.html"
 )
+
+
+@click.command(epilog=f"{_ENDINGS}\n\n{_EXAMPLES}")
 @click.argument("traces", nargs=-1, callback=named, metavar="TRACE | LOG... | SCENARIO")
 @click.option(
     "-o",
@@ -103,15 +107,7 @@ FORMATS: Final = {
 @to_option
 @kind_option
 def command(traces: tuple[str, ...], output: str, first: str | None, last: str | None, kind: str | None) -> None:
-    """Write a trace, or the run of a scenario, to a file that you can share. The ending of FILE chooses the format.
-
-    \b
-    .mmd     a Mermaid sequence diagram
-    .svg     a space-time diagram
-    .shiviz  a log for ShiViz
-    .json    the chosen events, and the state before them
-    .html    one web page that shows the run in pictures. It works offline
-    """
+    """Write a trace, or the run of a scenario, to a file that you can share. The ending of FILE chooses the format."""
     path = Path(output)
     ending = path.suffix.lower()
     if ending not in FORMATS:

@@ -89,7 +89,7 @@ def json_time(time_us: int, unit: str) -> int | str | None:
 
 
 def shown_time(time_us: int, unit: str) -> str:
-    """Return a time as text: a duration for a simulation, ISO 8601 for a real clock, or a step number."""
+    """Return a time as text: a duration for a simulation, the date and the time for a real clock, or a step number."""
     if unit == "us":
         return format_us(time_us)
     if unit == "clock":

@@ -91,7 +91,7 @@ def command(
         presenter.show_title()
         if what is None:
             presenter.press("s")
-        Window(presenter, THEMES[theme], pixels, full=fullscreen, told=print_notes).run()
+        Window(presenter, THEMES[theme], pixels, full=fullscreen, on_new_scene=print_notes).run()
         return
     from raftlab.window.film import ENDINGS, STORYBOARDS, check_export, export, storyboard
 

@@ -22,7 +22,7 @@ from raftlab.files import locked, whole_file
 from raftlab.language import tr, tr_count
 
 _CHUNK = 20
-
+"""A worker gets this many seeds at a time."""
 _BUDGET = 400
 """raftlab tries at most this many runs to make one failing scenario smaller. About 100 are usually enough."""
 
@@ -185,12 +185,11 @@ def play_seeds(seeds: Sequence[int], off: tuple[str, ...], shrink: bool) -> list
     """Play a run for each seed, with the rules in `off` broken. With `shrink`, make each failing scenario smaller."""
     import gc
 
-    gc.set_threshold(100_000, 50, 1000)
+    gc.set_threshold(100_000, 50, 1000)  # Rare garbage collections make the runs faster.
     return [_play(seed, off, shrink) for seed in seeds]
 
 
 def _play(seed: int, off: tuple[str, ...], shrink: bool) -> SeedResult:
-
     from raftlab.documents.writing import write_scenario
     from raftlab.sim.campaign import play
     from raftlab.sim.chaos import campaign

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from typing import Any
+from typing import Any, TextIO
 
 import click
 
@@ -21,6 +21,8 @@ from raftlab.view.node_words import without_guesses
 
 _MOST_OF_A_LINE = 200
 """Read at most this many characters of a line in `--times`. Otherwise /dev/zero would be one endless line."""
+_MOST_ENTRIES = 12
+"""The table shows at most this many entries of each log."""
 _STATUS = {"up": tr_as("status", "up"), "crashed": tr("crashed"), "paused": tr("paused"), "removed": tr("removed")}
 _HEADINGS = (
     tr("node"),
@@ -63,7 +65,7 @@ def command(
     traces: tuple[str, ...],
     events: tuple[int, ...],
     times: tuple[str, ...],
-    times_file: Any,
+    times_file: TextIO | None,
     log: int | None,
     kind: str | None,
     form: str,
@@ -107,7 +109,10 @@ def _checked(position: int, length: int) -> int:
 def show(opened: Opened, position: int, log: int | None, form: str, more: dict[str, Any]) -> None:
     """Print the state after the event with the number `position`. `more` has extra fields for the JSON."""
     found = {**document(opened, position, log), **more}
-    print_json(found) if form == "json" else _print_text(found, opened)
+    if form == "json":
+        print_json(found)
+    else:
+        _print_text(found, opened)
 
 
 def document(opened: Opened, position: int, log: int | None) -> dict[str, Any]:
@@ -192,8 +197,8 @@ def _print_text(found: dict[str, Any], opened: Opened) -> None:
     rows = [list(_HEADINGS)]
     for name, node in found["nodes"].items():
         last = f"{node['last_index']}:{node.get('last_term', '?')}" if "last_index" in node else ""
-        entries = " ".join(f"{index}:{term}{'' if kind == 'normal' else kind[:1]}" for index, term, kind, _ in
-                           node.get("log", [])[-12:])  # fmt: skip
+        newest = node.get("log", [])[-_MOST_ENTRIES:]
+        entries = " ".join(f"{index}:{term}{'' if kind == 'normal' else kind[:1]}" for index, term, kind, _ in newest)
         status, role = _STATUS.get(_word(node, "status"), ""), role_word(_word(node, "role"))
         values = [_word(node, field) for field in ("term", "vote", "leader", "commit")]
         rows.append([name, status, role, *values, last, _log_start(node) + entries])
@@ -216,7 +221,7 @@ def _members(config: dict[str, Any]) -> str:
 
 def _log_start(node: dict[str, Any]) -> str:
     """Return the text before a node's entries: "…" if older entries are hidden, or else a note about its snapshot."""
-    if len(node.get("log", [])) > 12:
+    if len(node.get("log", [])) > _MOST_ENTRIES:
         return "… "
     return (
         tr("[snapshot up to {snapshot_index}] ", snapshot_index=node["snapshot_index"])

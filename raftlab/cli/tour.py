@@ -91,7 +91,7 @@ def home() -> None:
 
 
 def tour() -> Iterator[str]:
-    """Yield the text of the tour, line by line."""
+    """Yield the text of the tour in pieces. A piece can have several lines."""
     lane = Lane.begin(open_scenario(SCENARIO))
     yield tr("raftlab: learn, teach and debug Raft. This is a short tour of a live cluster.")
     for chapter in CHAPTERS:

@@ -11,7 +11,7 @@ from base64 import b64encode
 from collections.abc import Callable, Sequence
 from html import escape
 from pathlib import Path
-from typing import Any, Final
+from typing import Any, Final, NamedTuple
 
 import msgspec
 
@@ -20,6 +20,7 @@ from raftlab.core.screen_text import screen_text
 from raftlab.language import LANGUAGE, tr
 from raftlab.scene.colours import DARK, LIGHT, term_line
 from raftlab.scene.drawing.frames import Drawing
+from raftlab.scene.drawing.messages import draw_message, trail_colour, way_of
 from raftlab.scene.movement import CHANGE_MS, FLIGHT_MS
 from raftlab.scene.picture import Picture
 from raftlab.scene.places import Places, narrow, wide
@@ -28,8 +29,6 @@ from raftlab.scene.show import Show
 
 _PAGE: Final = Path(__file__).parent / "page"
 _COLOURS: Final = ("fill", "line", "colour")
-_LAYOUTS: Final = {"wide": (wide, 1920, 190, 790), "narrow": (narrow, 820, 10, 960)}
-"""Each layout has a drawing function and three numbers: the width, top and height of the visible area."""
 _WORDS: Final = {
     "ANSWERS": tr("Answers"),
     "STEPS": tr("Steps"),
@@ -41,6 +40,18 @@ _WORDS: Final = {
     "WRONG": tr("Not quite."),
     "NO_SCRIPT": tr("The text above tells the whole story. The pictures need JavaScript."),
 }
+
+
+class _Size(NamedTuple):
+    """One size of the page: the layout of its pictures, and the area of a picture that is visible."""
+
+    places: Callable[[int], Places]
+    width: int
+    top: int
+    height: int
+
+
+_SIZES: Final = {"wide": _Size(wide, 1920, top=190, height=790), "narrow": _Size(narrow, 820, top=10, height=960)}
 
 
 def page(
@@ -60,7 +71,7 @@ def page(
         opens_at_end: If this is set, the page first shows the last beat.
     """
     colours = _Colours()
-    layouts = {name: _layout(show, colours, *size) for name, size in _LAYOUTS.items()}
+    layouts = {name: _layout(show, colours, size) for name, size in _SIZES.items()}
     clocks = [_clock(show, show.clock_us(number), when) for number in range(len(show.beats))]
     beats = [_beat(show, number, colours, clocks[number]) for number in range(len(show.beats))]
     data = {
@@ -140,11 +151,9 @@ class _Shapes:
         return found
 
 
-def _layout(
-    show: Show, colours: _Colours, places: Callable[[int], Places], width: int, top: int, height: int
-) -> dict[str, Any]:
+def _layout(show: Show, colours: _Colours, size: _Size) -> dict[str, Any]:
     """Return all pictures for one size of the page."""
-    shapes, dark, light = _Shapes(colours), Drawing(DARK, places), Drawing(LIGHT, places)
+    shapes, dark, light = _Shapes(colours), Drawing(DARK, size.places), Drawing(LIGHT, size.places)
 
     def picture(shown: Picture, later: Picture) -> list[int]:
         return shapes.places(dark.painting(shown, later).shapes(), light.painting(shown, later).shapes())
@@ -154,15 +163,15 @@ def _layout(
         act, before = show.act(number), show.shown_before(number)
         flights = []
         for flight in act.flights:
-            way = dark.way(flight, act.start)
+            way = way_of(dark.painting(act.start), flight)
             if way is not None:
-                colour = colours.place(dark.way_colour(flight), light.way_colour(flight))
-                flyer = shapes.places(dark.flyer(flight), light.flyer(flight))
-                way = tuple(round(it, 1) for it in way)
-                flights.append({"way": way, "after": flight.after_ms, "colour": colour, "shapes": flyer})
+                colour = colours.place(trail_colour(flight, DARK), trail_colour(flight, LIGHT))
+                message = shapes.places(draw_message(flight, DARK), draw_message(flight, LIGHT))
+                points = tuple(round(it, 1) for it in way)
+                flights.append({"way": points, "after": flight.after_ms, "colour": colour, "shapes": message})
         pairs = ((before, act.start), (act.start, act.start), (act.start, act.end), (act.end, act.end))
         beats.append({"pictures": [picture(*pair) for pair in pairs], "flights": flights})
-    return {"width": width, "top": top, "height": height, "shapes": shapes.all, "beats": beats}
+    return {"width": size.width, "top": size.top, "height": size.height, "shapes": shapes.all, "beats": beats}
 
 
 def _beat(show: Show, number: int, colours: _Colours, clock: str) -> dict[str, Any]:

@@ -48,7 +48,7 @@ def mermaid(timeline: Timeline, asked: range) -> str:
         diagram.take(position, event)
     text = diagram.text()
     if len(text) > MOST_CHARACTERS:
-        most = max(1, len(asked) * MOST_CHARACTERS // len(text) * 9 // 10)
+        most = max(1, len(asked) * MOST_CHARACTERS // len(text) * 9 // 10)  # 90% of the estimate is a safe advice.
         raise RaftlabError(
             tr(
                 "the diagram of {count:,} events has {length:,} characters, but Mermaid accepts only "
@@ -74,7 +74,7 @@ class _Diagram:
 
     def __init__(self, timeline: Timeline, asked: range) -> None:
         self._timeline = timeline
-        self._people = {name: f"p{number}" for number, name in enumerate(_participants(timeline, asked))}
+        self._ids = {name: f"p{number}" for number, name in enumerate(_participants(timeline, asked))}
         self._lines: list[str] = []
         self._under_way: dict[int, e.MessageSent | e.MessageDuplicated] = {}
         self._hidden = 0
@@ -102,15 +102,15 @@ class _Diagram:
     ) -> None:
         if sent is not None:
             self._under_way.pop(sent, None)
-        if self._is_chatter(message, sent):
+        if self._is_heartbeat_or_its_answer(message, sent):
             self._hidden += 1
             return
         end = ")" if fate == _UNSEEN else "x" if fate else ">>"
         line = ("--" if is_reply(message) else "-") + end
         label = escaped(message_label(message)) + (f" ({fate})" if fate else "")
-        self._lines.append(f"{self._people[source]}{line}{self._people[str(target)]}: {label}")
+        self._lines.append(f"{self._ids[source]}{line}{self._ids[str(target)]}: {label}")
 
-    def _is_chatter(self, message: m.AnyMessage | None, sent: int | None) -> bool:
+    def _is_heartbeat_or_its_answer(self, message: m.AnyMessage | None, sent: int | None) -> bool:
         """Return whether a message is a heartbeat, or a successful answer to a heartbeat."""
         if is_heartbeat(message) or isinstance(message, m.HeartbeatReply):
             return True
@@ -125,24 +125,25 @@ class _Diagram:
         return False
 
     def _note_line(self, node: str | None, text: str) -> str:
-        over = self._people.get(node or "") or self._everybody()
+        over = self._ids.get(node or "") or self._all_nodes()
         return f"Note over {over}: {escaped(text)}"  # not translated
 
-    def _everybody(self) -> str:
-        names = list(self._people.values())
+    def _all_nodes(self) -> str:
+        """Return Mermaid's range from the first participant to the last one."""
+        names = list(self._ids.values())
         return names[0] if len(names) == 1 else f"{names[0]},{names[-1]}"
 
     def text(self) -> str:
         """Return the text of the whole diagram."""
         lines = ["sequenceDiagram"]
-        lines += [f"participant {it} as {escaped(name)}" for name, it in self._people.items()]  # not translated
+        lines += [f"participant {it} as {escaped(name)}" for name, it in self._ids.items()]  # not translated
         warnings = modified_label(variants_of(self._timeline)), incomplete_note(self._timeline)
         lines += [self._note_line(None, it) for it in warnings if it]
         lines += self._lines
         for sent in self._under_way.values():
             if not is_heartbeat(sent.message):
                 label = tr("{message} (on its way)", message=escaped(message_label(sent.message)))
-                lines.append(f"{self._people[str(sent.node)]}-){self._people[sent.to]}: {label}")
+                lines.append(f"{self._ids[str(sent.node)]}-){self._ids[sent.to]}: {label}")
         if self._hidden:
             hidden = tr_count(
                 "{count} message isn't drawn: a heartbeat or its answer",

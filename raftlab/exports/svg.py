@@ -8,12 +8,10 @@ milliseconds and minutes fit on one page.
 
 from __future__ import annotations
 
-import re
 from bisect import bisect_right
 from datetime import UTC, datetime, timedelta
-from math import atan2, degrees, log2
+from math import log2
 from typing import Final
-from xml.sax.saxutils import escape
 
 from raftlab.core import events as e
 from raftlab.core.errors import TraceError
@@ -21,7 +19,8 @@ from raftlab.core.events import ALARM, TURN
 from raftlab.core.log import UNKNOWN
 from raftlab.core.times import format_us
 from raftlab.core.widths import cells, cut
-from raftlab.exports.svg_shapes import LEGEND, PATTERN, STYLE, shape
+from raftlab.exports import svg_arrows, svg_shapes
+from raftlab.exports.svg_shapes import LEGEND, PATTERN, STYLE, Ends, safe
 from raftlab.language import tr, tr_count
 from raftlab.scene.colours import mix, term_colour, text_on_term
 from raftlab.trace import Timeline
@@ -31,7 +30,7 @@ from raftlab.view.message_words import message_label
 from raftlab.view.modified import incomplete_note, modified_label, variants_of
 from raftlab.view.palette import LIGHT
 from raftlab.view.space_time.arrows import Arrow, Fate
-from raftlab.view.space_time.lanes import ABSENT, LaneState, stations
+from raftlab.view.space_time.lanes import ABSENT, LaneState, lane_names
 from raftlab.view.space_time.window import Row, Window, window_between
 from raftlab.view.space_time.words import moment_sign, moment_words
 
@@ -45,14 +44,10 @@ _NOTES: Final = 450.0  # the width of the sentences
 _HEAD: Final = 104.0  # the height of the heading
 _ROW: Final = 24.0  # the smallest distance between two rows
 _MOST_GAP: Final = 46.0  # A long time adds at most this much to that distance.
-_LOST_AT: Final = 0.62  # A lost message ends after this part of its way.
-_STUB: Final = 34.0  # the length of an arrow with an unknown end
 _SENTENCE: Final = 68
 _WORDS: Final = 16
 """`_SENTENCE` and `_WORDS` are the maximum lengths of a sentence and of a mark's label, in characters."""
-
-Ends = tuple[float, float, float, float]
-"""The coordinates of a line: x1, y1, x2, y2."""
+_AT_END: Final = "text-anchor:end"
 
 
 def space_time_svg(timeline: Timeline, start: int, stop: int) -> str:
@@ -86,26 +81,26 @@ def space_time_svg(timeline: Timeline, start: int, stop: int) -> str:
                 last=rows[MOST_ROWS - 1].moment.last,
             )
         )
-    return _Sheet(timeline, window, rows).text()
+    return _Diagram(timeline, window, rows).text()
 
 
-class _Sheet:
+class _Diagram:
     """Collects the SVG elements of one diagram, from the background to the foreground."""
 
     def __init__(self, timeline: Timeline, window: Window, rows: list[Row]) -> None:
         self.timeline, self.window, self.rows = timeline, window, rows
         end = timeline.state(window.last)
-        names = stations(end, timeline.header.nodes)
+        names = lane_names(end, timeline.header.nodes)
         self.x = {name: _LEFT + _PITCH * (place + 0.5) for place, name in enumerate(names)}
-        self.notes = _LEFT + _PITCH * len(names) + 54
-        self.width = self.notes + _NOTES
+        self.notes_x = _LEFT + _PITCH * len(names) + 54
+        self.width = self.notes_x + _NOTES
         self.y = self._heights()
         self.foot = (self.y[-1] if self.y else _HEAD) + _ROW
-        self.label = modified_label(variants_of(timeline, end))
+        self.warning = modified_label(variants_of(timeline, end))
         self.title = timeline.header.scenario or tr("{source} recording", source=timeline.header.source)
-        self.pieces: list[str] = []
+        self.elements: list[str] = []
         self.arrows = window.arrows()
-        self.taken: set[tuple[int, int]] = set()  # Each (row, side) where an arrow begins or ends.
+        self.arrow_sides: set[tuple[int, int]] = set()  # the row and the side (1 or -1) of each arrow's end
 
     def _heights(self) -> list[float]:
         """Return the y of each row. The gap between two rows grows with the logarithm of their time difference."""
@@ -127,7 +122,7 @@ class _Sheet:
             self.arrow(arrow)
         for place in range(len(self.rows)):
             self.row(place)
-        self.head()
+        self.heading()
         self.legend()
         name = tr("Space-time diagram: {title}", title=self.title)
         return "\n".join(
@@ -135,43 +130,20 @@ class _Sheet:
                 '<?xml version="1.0" encoding="UTF-8"?>',  # not translated
                 f'<svg xmlns="http://www.w3.org/2000/svg" width="{self.width:.0f}" height="{height:.0f}" '
                 f'viewBox="0 0 {self.width:.0f} {height:.0f}" role="img">',
-                f"<title>{_safe(name)}</title>",
+                f"<title>{safe(name)}</title>",
                 f"<style>{STYLE}</style>",
                 f"<defs>{PATTERN}</defs>",
                 f'<rect width="100%" height="100%" fill="{LIGHT.ground}"/>',
-                *self.pieces,
+                *self.elements,
                 "</svg>",
                 "",
             ]
         )
 
-    # -- pieces ------------------------------------------------------------------------------------------------------
+    def write(self, x: float, y: float, words: str, classes: str = "", style: str = "") -> None:
+        self.elements.append(svg_shapes.text(x, y, words, classes, style))
 
-    def put(self, piece: str) -> None:
-        """Add an SVG element in front of all earlier elements."""
-        self.pieces.append(piece)
-
-    def write(self, x: float, y: float, text: str, classes: str = "", more: str = "") -> None:
-        """Add a text element. `more` can have extra XML attributes."""
-        self.put(f'<text x="{x:.1f}" y="{y:.1f}" class="{classes}"{more}>{_safe(text)}</text>')
-
-    def line(self, ends: Ends, stroke: str, width: float, dash: str = "") -> None:
-        """Add a straight line."""
-        x1, y1, x2, y2 = ends
-        dashed = f' stroke-dasharray="{dash}"' if dash else ""
-        self.put(
-            f'<line x1="{x1:.1f}" y1="{y1:.1f}" x2="{x2:.1f}" y2="{y2:.1f}" stroke="{stroke}" '
-            f'stroke-width="{width}"{dashed}/>'
-        )
-
-    def chip(self, x: float, y: float, term: int) -> None:
-        """Add a small box with the number of a term, in the colour of this term."""
-        colour, text = term_colour(term), str(term)
-        width = 10 + 6.5 * len(text)
-        self.put(f'<rect x="{x:.1f}" y="{y - 7:.1f}" width="{width:.1f}" height="14" rx="4" fill="{colour}"/>')
-        self.write(x + width / 2, y + 3.6, text, "chip", f' style="fill:{text_on_term(term)}"')
-
-    # -- lanes -------------------------------------------------------------------------------------------------------
+    # -- bands -------------------------------------------------------------------------------------------------------
 
     def bands(self) -> None:
         """Draw the vertical band of each node. A new section begins when the node's role, status or term changes."""
@@ -190,13 +162,15 @@ class _Sheet:
         if state.look is Look.REMOVED or bottom <= top:
             return
         if state.look in (Look.CRASHED, Look.PAUSED, Look.UNKNOWN):
-            self.line((x, top, x, bottom), LIGHT.line, 2, "2 6" if state.look is Look.CRASHED else "7 5")
+            self.elements.append(
+                svg_shapes.line(Ends(x, top, x, bottom), LIGHT.line, 2, "2 6" if state.look is Look.CRASHED else "7 5")
+            )
             return
         half = 8.0 if state.look in (Look.LEADER, Look.OLD_LEADER) else 3.5
         shape = f'x="{x - half:.1f}" y="{top:.1f}" width="{2 * half:.1f}" height="{bottom - top:.1f}"'
-        self.put(f'<rect {shape} fill="{mix(colour, LIGHT.ground, 0.25)}"/>')
+        self.elements.append(f'<rect {shape} fill="{mix(colour, LIGHT.ground, 0.25)}"/>')
         if state.look in (Look.CANDIDATE, Look.PRE_CANDIDATE):
-            self.put(f'<rect {shape} fill="url(#standing)"/>')
+            self.elements.append(f'<rect {shape} fill="url(#standing)"/>')
 
     # -- arrows ------------------------------------------------------------------------------------------------------
 
@@ -213,64 +187,27 @@ class _Sheet:
             return
         term = None if arrow.message is None else arrow.message.term
         colour = LIGHT.muted if term is None or term is UNKNOWN else mix(term_colour(term), LIGHT.ink, 0.2)
-        step = 1 if self.x[arrow.target] > self.x[arrow.source] else -1
-        x1, x2 = self.x[arrow.source] + 6 * step, self.x[arrow.target] - 9 * step
+        way = 1 if self.x[arrow.target] > self.x[arrow.source] else -1
+        x1, x2 = self.x[arrow.source] + 6 * way, self.x[arrow.target] - 9 * way
         sent, ends = self.row_of(arrow.sent), self.row_of(arrow.ends)
         if sent is not None:
-            self.taken.add((sent, step))
+            self.arrow_sides.add((sent, way))
         if ends is not None and arrow.fate in (Fate.ARRIVES, Fate.UNSENT):
-            self.taken.add((ends, -step))
+            self.arrow_sides.add((ends, -way))
         label = message_label(arrow.message)
         if arrow.fate is Fate.UNSEEN and sent is not None:
-            self.stub(x1, self.y[sent], step, colour, label)
+            self.elements += svg_arrows.without_arrival(x1, self.y[sent], way, colour, label)
         elif arrow.fate is Fate.UNSENT and ends is not None:
-            self.shaft((x2 - step * _STUB, self.y[ends] - 9, x2, self.y[ends]), colour, label, dashed=True)
-            self.write(x2 - step * (_STUB + 6), self.y[ends] - 6, "?", classes="label muted")
+            self.elements += svg_arrows.without_start(x2, self.y[ends], way, colour, label)
         elif arrow.fate is Fate.LOST and ends is not None:
             y1 = self.y[sent] if sent is not None else self.y[ends] - _ROW
-            # We put the cross between two rows, where it covers no text.
-            y2 = max(self.y[ends] + _ROW / 2, y1 + _ROW / 2)
-            self.lost((x1, y1, x1 + (x2 - x1) * _LOST_AT, y2), colour, label)
+            y2 = max(self.y[ends], y1) + _ROW / 2  # Between two rows, the cross covers no text.
+            self.elements += svg_arrows.lost(Ends(x1, y1, x2, y2), colour, label)
         elif arrow.fate is Fate.UNDER_WAY and sent is not None:
-            self.shaft((x1, self.y[sent], x1 + (x2 - x1) * 0.7, self.foot), colour, label, head=False)
+            self.elements += svg_arrows.under_way(Ends(x1, self.y[sent], x2, self.foot), colour, label)
         elif ends is not None:
             y1 = self.y[sent] if sent is not None else _HEAD
-            self.shaft((x1, y1, x2, self.y[ends]), colour, label)
-
-    def shaft(self, ends: Ends, colour: str, label: str, *, dashed: bool = False, head: bool = True) -> None:
-        """Draw a line with a label and, if `head` is true, with an arrowhead."""
-        x1, y1, x2, y2 = ends
-        self.line(ends, colour, 1.5, "4 3" if dashed else "")
-        if head:
-            turn = degrees(atan2(y2 - y1, x2 - x1))
-            self.put(
-                f'<path d="M0 0 L-9 -4 L-9 4 Z" fill="{colour}" transform="translate({x2:.1f} {y2:.1f}) '
-                f'rotate({turn:.1f})"/>'
-            )
-        self.beside(ends, 0.5 if dashed else 0.7, label, colour)
-
-    def beside(self, ends: Ends, part: float, label: str, colour: str) -> None:
-        """Write a label along a line, never upside down. `part` is its position, from 0 (start) to 1 (end)."""
-        x1, y1, x2, y2 = ends
-        turn = degrees(atan2(y2 - y1, x2 - x1))
-        turn += 180 if abs(turn) > 90 else 0
-        x, y = x1 + (x2 - x1) * part, y1 + (y2 - y1) * part
-        place = f' transform="translate({x:.1f} {y:.1f}) rotate({turn:.1f})" style="fill:{mix(colour, LIGHT.ink, 0.4)}"'
-        self.put(f'<text y="-4" class="label halo"{place}>{_safe(label)}</text>')  # not translated
-
-    def stub(self, x: float, y: float, step: int, colour: str, label: str) -> None:
-        """Draw a message whose arrival is unknown."""
-        self.line((x, y, x + step * _STUB, y + 10), colour, 1.5, "4 3")
-        self.write(
-            x + step * (_STUB + 8), y + 14, f"{label} ?" if step > 0 else f"? {label}", classes="label muted halo"
-        )
-
-    def lost(self, ends: Ends, colour: str, label: str) -> None:
-        """Draw a lost message."""
-        _, _, x, y = ends
-        self.line(ends, colour, 1.5)
-        self.put(f'<path class="cross" d="M{x - 5:.1f} {y - 5:.1f} l10 10 m0 -10 l-10 10"/>')
-        self.beside(ends, 0.6, label, colour)
+            self.elements += svg_arrows.arrived(Ends(x1, y1, x2, self.y[ends]), colour, label)
 
     # -- rows --------------------------------------------------------------------------------------------------------
 
@@ -287,9 +224,9 @@ class _Sheet:
         else:
             self.across(place, text, level)
         classes = "bad turn" if level >= ALARM else "turn" if level >= TURN else "muted"  # not translated
-        tip = f"<title>{_safe(tr('event {position:,}: {sentence}', position=moment.main, sentence=text))}</title>"
-        self.put(
-            f'<text x="{self.notes:.1f}" y="{y + 4:.1f}" class="{classes}">{_safe(_cut(text, _SENTENCE))}{tip}</text>'
+        tip = f"<title>{safe(tr('event {position:,}: {sentence}', position=moment.main, sentence=text))}</title>"
+        self.elements.append(
+            f'<text x="{self.notes_x:.1f}" y="{y + 4:.1f}" class="{classes}">{safe(_cut(text, _SENTENCE))}{tip}</text>'
         )
 
     def mark(self, place: int) -> None:
@@ -298,20 +235,28 @@ class _Sheet:
         name = str(row.moment.lane)
         x, state = self.x[name], row.states.get(name, ABSENT)
         before = (self.rows[place - 1].states if place else self.window.before).get(name, ABSENT)
-        self.put(shape(moment_sign(row.moment), x, y))
+        self.elements.append(svg_shapes.mark(moment_sign(row.moment), x, y))
         # The label goes to the right (1), unless an arrow is there and the left (-1) is free.
-        side = -1 if (place, 1) in self.taken and (place, -1) not in self.taken else 1
+        side = -1 if (place, 1) in self.arrow_sides and (place, -1) not in self.arrow_sides else 1
         at = x + 14 * side
         if state.term is not None and state.term != before.term:
             width = 10 + 6.5 * len(str(state.term))
-            self.chip(min(at, at + side * width), y, state.term)
+            self.term_box(min(at, at + side * width), y, width, state.term)
             at += side * (width + 6)
         words = moment_words(row.moment, received=False)
         if words:
             bad = any(isinstance(event, e.NodeCrashed | e.InvariantBroken) for event in row.moment.events)
             turn = max(event.importance() for event in row.moment.events) >= TURN
             classes = f"halo{' bad' * bad}{' turn' * turn}"
-            self.write(at, y + 4, _cut(words[0], _WORDS), classes, ' style="text-anchor:end"' if side < 0 else "")
+            self.write(at, y + 4, _cut(words[0], _WORDS), classes, _AT_END if side < 0 else "")
+
+    def term_box(self, x: float, y: float, width: float, term: int) -> None:
+        """Draw a small box with the number of a term, in the colour of this term."""
+        colour = term_colour(term)
+        self.elements.append(
+            f'<rect x="{x:.1f}" y="{y - 7:.1f}" width="{width:.1f}" height="14" rx="4" fill="{colour}"/>'
+        )
+        self.write(x + width / 2, y + 3.6, str(term), "chip", f"fill:{text_on_term(term)}")
 
     def across(self, place: int, text: str, level: int) -> None:
         """Draw an event of the whole cluster as a line across all nodes. Skip lost and duplicated messages."""
@@ -319,7 +264,7 @@ class _Sheet:
         if isinstance(row.moment.events[0], e.MessageDropped | e.MessageDuplicated):
             return
         colour = LIGHT.bad if level >= ALARM else LIGHT.muted
-        self.line((_LEFT, y, self.notes - 8, y), colour, 1.2, "8 4")
+        self.elements.append(svg_shapes.line(Ends(_LEFT, y, self.notes_x - 8, y), colour, 1.2, "8 4"))
         words = moment_words(row.moment)
         self.write(
             _LEFT + 6, y - 5, words[0] if words else text, classes=f"halo turn{' bad' if level >= ALARM else ''}"
@@ -327,7 +272,7 @@ class _Sheet:
 
     # -- heading and legend ------------------------------------------------------------------------------------------
 
-    def head(self) -> None:
+    def heading(self) -> None:
         """Write the title, the range of events, a warning if Raft was modified, and the names of the nodes."""
         window, header = self.window, self.timeline.header
         self.write(20, 32, self.title, "title")
@@ -341,7 +286,7 @@ class _Sheet:
             end=last,
         )
         if header.unit == "clock":
-            shows += f" · {_moment(self.timeline.time_of(window.first)):%Y-%m-%d} UTC"
+            shows += f" · {_date(self.timeline.time_of(window.first)):%Y-%m-%d} UTC"
         if hidden:
             shows += " · " + tr_count(
                 "{count:,} routine event hidden (timers, heartbeats)",
@@ -351,8 +296,8 @@ class _Sheet:
         self.write(20, 52, shows, "muted")
         if note := incomplete_note(self.timeline):
             self.write(20, 14, note, "bad")
-        if self.label:
-            self.write(self.width - 20, 32, self.label, classes="title bad", more=' style="text-anchor:end"')
+        if self.warning:
+            self.write(self.width - 20, 32, self.warning, classes="title bad", style=_AT_END)
         for name, x in self.x.items():
             for y in (_HEAD - 10, self.foot + 20):
                 self.write(x, y, name, "name")
@@ -361,7 +306,7 @@ class _Sheet:
         """Draw the legend, which explains the marks and the bands."""
         y, x = self.foot + 56, 24.0
         for sign, words in LEGEND:
-            self.put(shape(sign, x, y))
+            self.elements.append(svg_shapes.mark(sign, x, y))
             self.write(x + 12, y + 4, words, "muted")
             x += 30 + 7.2 * cells(words)
         text = tr(
@@ -374,22 +319,14 @@ class _Sheet:
 def _stamp(time_us: int, unit: str) -> str:
     """Format a time as a time of day, a step number or a duration, depending on `unit`."""
     if unit == "clock":
-        time = f"{_moment(time_us):%H:%M:%S.%f}"
+        time = f"{_date(time_us):%H:%M:%S.%f}"
         return time if time_us % 1_000 else time[:-3]  # Show microseconds only if the time has any.
     return tr("step {number}", number=time_us) if unit == "step" else format_us(time_us)
 
 
-def _moment(time_us: int) -> datetime:
+def _date(time_us: int) -> datetime:
     return datetime(1970, 1, 1, tzinfo=UTC) + timedelta(microseconds=time_us)
 
 
 def _cut(text: str, most: int) -> str:
     return text if cells(text) <= most else cut(text, most, "").rstrip() + "…"
-
-
-def _safe(text: str) -> str:
-    """Escape a text for XML, and replace the characters that XML doesn't allow."""
-    return escape(_UNFIT.sub("\ufffd", text))
-
-
-_UNFIT: Final = re.compile("[\x00-\x1f\ud800-\udfff\ufffe\uffff]")

@@ -1,8 +1,10 @@
-"""Define the marks and styles of an SVG space-time diagram. Marks are paths, because few fonts have a crown."""
+"""Write the elements of an SVG space-time diagram. Marks are paths, because few fonts have a crown."""
 
 from __future__ import annotations
 
-from typing import Final
+import re
+from typing import Final, NamedTuple
+from xml.sax.saxutils import escape
 
 from raftlab.language import tr
 from raftlab.view.palette import LIGHT
@@ -37,9 +39,40 @@ _PATHS: Final = {
     "◇": "M0 -8 L8 0 L0 8 L-8 0 Z", "↑": "M0 -8 L7 6 L-7 6 Z", "▸": "M-5 -7 L7 0 L-5 7 Z",
     "‖": "M-5 -6 H-1 V6 H-5 Z M1 -6 H5 V6 H1 Z",
 }  # fmt: skip
+_NOT_IN_XML: Final = re.compile("[\x00-\x1f\ud800-\udfff\ufffe\uffff]")
 
 
-def shape(sign: str, x: float, y: float) -> str:
+class Ends(NamedTuple):
+    """The two ends of a straight line, in pixels."""
+
+    x1: float
+    y1: float
+    x2: float
+    y2: float
+
+
+def safe(words: str) -> str:
+    """Escape a text for XML, and replace the characters that XML doesn't allow."""
+    return escape(_NOT_IN_XML.sub("\ufffd", words))
+
+
+def text(x: float, y: float, words: str, classes: str = "", style: str = "") -> str:
+    """Return a text element. `classes` names classes from `STYLE`, and `style` can have more CSS."""
+    more = f' style="{style}"' if style else ""
+    return f'<text x="{x:.1f}" y="{y:.1f}" class="{classes}"{more}>{safe(words)}</text>'
+
+
+def line(ends: Ends, colour: str, width: float, dash: str = "") -> str:
+    """Return a straight line. `dash` can have the lengths of its dashes and its gaps, such as "4 3"."""
+    x1, y1, x2, y2 = ends
+    dashed = f' stroke-dasharray="{dash}"' if dash else ""
+    return (
+        f'<line x1="{x1:.1f}" y1="{y1:.1f}" x2="{x2:.1f}" y2="{y2:.1f}" stroke="{colour}" '
+        f'stroke-width="{width}"{dashed}/>'
+    )
+
+
+def mark(sign: str, x: float, y: float) -> str:
     """Return the SVG element for a mark at (x, y), in pixels. `sign` is a result of `moment_sign`, such as "♛"."""
     place = f'transform="translate({x:.1f} {y:.1f})"'
     if sign == "✕":

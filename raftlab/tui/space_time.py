@@ -16,7 +16,7 @@ from raftlab.session.clock import row_time, short_time
 from raftlab.tui.cells import Cells
 from raftlab.tui.fitting import top_with
 from raftlab.tui.space_time_art import Diagram, Plan, Words
-from raftlab.view.space_time.lanes import lanes_that_fit, states_of, stations
+from raftlab.view.space_time.lanes import lane_names, lanes_that_fit, states_of
 from raftlab.view.space_time.order import relations
 from raftlab.view.space_time.window import REACH, WITHOUT_NOISE, taking_part, window_at
 
@@ -64,7 +64,7 @@ class SpaceTime(Cells):
             self._window = None
         self._timeline, self._position = timeline, position
         self._state = timeline.state(position)
-        self._names = stations(self._state, named or timeline.header.nodes)
+        self._names = lane_names(self._state, named or timeline.header.nodes)
         self._look()
         self.redraw()
 

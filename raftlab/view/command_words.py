@@ -114,7 +114,7 @@ _DISK_COMMANDS = (
 
 
 def disk_text(node: str, model: DiskModel | c.SetDisk) -> str:
-    """Return how a disk behaves, or how a command changes it: "n1's disk now needs 10 us to write an entry and ..."."""
+    """Return how a disk behaves, or how a command changes it: "n1's disk now has no delay"."""
     varying, constant, instant = _DISK_COMMANDS if isinstance(model, c.SetDisk) else _DISKS
     words = varying if model.jitter_us else constant if model.write_us or model.fsync_us else instant
     write, fsync, most = (format_span(it) for it in (model.write_us, model.fsync_us, model.fsync_us + model.jitter_us))
@@ -219,7 +219,7 @@ def _read(command: c.Read) -> str:
     else:
         yours, theirs = tr("read {key} from {node}"), tr("let client {client} read {key} from {node}")
     words = yours if command.client == "you" else theirs
-    return words.format(client=command.client, key=code(command.key), node=_asked(command))
+    return words.format(client=command.client, key=code(command.key), node=_receiver(command))
 
 
 def _propose(command: c.Propose) -> str:
@@ -229,15 +229,15 @@ def _propose(command: c.Propose) -> str:
         yours = tr("send {text} to {node}, and try again after {retry} without an answer")
         theirs = tr("let client {client} send {text} to {node}, and try again after {retry} without an answer")
     words, retry = yours if command.client == "you" else theirs, format_span(command.retry_us or 0)
-    return words.format(client=command.client, text=code(command.text), node=_asked(command), retry=retry)
+    return words.format(client=command.client, text=code(command.text), node=_receiver(command), retry=retry)
 
 
 def _watch(command: c.Watch) -> str:
     words = tr("watch {key} at {node}") if command.client == "you" else tr("let client {client} watch {key} at {node}")
-    return words.format(client=command.client, key=keys_text(command.key), node=_asked(command))
+    return words.format(client=command.client, key=keys_text(command.key), node=_receiver(command))
 
 
-def _asked(command: Any) -> str:
+def _receiver(command: c.Read | c.Propose | c.Watch) -> str:
     return command.node or tr("the leader")
 
 

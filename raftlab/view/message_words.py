@@ -20,7 +20,7 @@ if TYPE_CHECKING:
     from raftlab.core.log import Entry
 
 HEART = "\u2665"
-AN_ANSWER = tr("an answer")
+_AN_ANSWER = tr("an answer")
 _REPLIES = (
     m.RequestVoteReply,
     m.PreVoteReply,
@@ -59,7 +59,7 @@ def message_parts(message: m.Message | None) -> tuple[str, str]:
     if message is None:
         return tr("a message"), ""
     parts = _PARTS[type(message)](message)
-    name, words = parts if isinstance(parts, tuple) else (AN_ANSWER, parts) if is_reply(message) else (parts, "")
+    name, words = (_AN_ANSWER, parts) if isinstance(parts, str) else parts
     if words and not isinstance(message, m.Proposal | m.OtherMessage):
         words = tr_as("message", '"{words}"', words=words)
     return name, words
@@ -120,7 +120,7 @@ def _place(index: Any, term: Any) -> str:
     return by_term(term, tr("entry {index} of term {term}"), tr("entry {index}"), index=index)
 
 
-def _or_mark(value: Any) -> str:
+def _or_question_mark(value: Any) -> str:
     return "?" if value is UNKNOWN or value is None else str(value)
 
 
@@ -136,8 +136,8 @@ def _entries_label(entries: tuple[Entry, ...]) -> str:
 
 def _append_reply_label(message: m.AppendEntriesReply) -> str:
     if message.success:
-        return tr("ok {match_index}", match_index=_or_mark(message.match_index))
-    return tr("no {rejected_index}", rejected_index=_or_mark(message.rejected_index))
+        return tr("ok {match_index}", match_index=_or_question_mark(message.match_index))
+    return tr("no {rejected_index}", rejected_index=_or_question_mark(message.rejected_index))
 
 
 def _append_parts(message: m.AppendEntries) -> tuple[str, str]:
@@ -170,7 +170,7 @@ def _append_answer(message: m.AppendEntriesReply) -> str:
 def _snapshot_label(message: m.InstallSnapshot) -> str:
     """Return "snap 12" for a whole snapshot, or "snap 12+400" for the piece that begins at offset 400."""
     piece = f"+{message.offset}" if message.offset else ""
-    index = _or_mark(message.last_index) + (piece or ("" if message.done else "+0"))
+    index = _or_question_mark(message.last_index) + (piece or ("" if message.done else "+0"))
     return tr("snap {index}", index=index)
 
 
@@ -190,7 +190,7 @@ def _snapshot_parts(message: m.InstallSnapshot) -> tuple[str, str]:
 
 def _snapshot_reply_label(message: m.InstallSnapshotReply) -> str:
     return (
-        tr("snap ok {match_index}", match_index=_or_mark(message.match_index))
+        tr("snap ok {match_index}", match_index=_or_question_mark(message.match_index))
         if message.match_index
         else tr_as("message", "snap +{stored}", stored=message.stored)
     )
@@ -244,9 +244,9 @@ def _vote_parts(message: m.RequestVote | m.PreVote) -> tuple[str, str]:
 
 
 _LABELS: dict[type[m.Message], Callable[[Any], str]] = {
-    m.RequestVote: lambda message: tr_as("message", "vote? {term}", term=_or_mark(message.term)),
+    m.RequestVote: lambda message: tr_as("message", "vote? {term}", term=_or_question_mark(message.term)),
     m.RequestVoteReply: lambda message: tr("vote yes") if message.granted else tr("vote no"),
-    m.PreVote: lambda message: tr_as("message", "pre? {term}", term=_or_mark(message.term)),
+    m.PreVote: lambda message: tr_as("message", "pre? {term}", term=_or_question_mark(message.term)),
     m.PreVoteReply: lambda message: tr("pre yes") if message.granted else tr("pre no"),
     m.AppendEntries: lambda message: f"AE {HEART if is_heartbeat(message) else _entries_label(message.entries)}",
     m.AppendEntriesReply: _append_reply_label,
@@ -256,7 +256,7 @@ _LABELS: dict[type[m.Message], Callable[[Any], str]] = {
     m.Heartbeat: lambda message: HEART,
     m.HeartbeatReply: lambda message: tr("ok {heart}", heart=HEART),
     m.ReadIndex: lambda message: tr_as("message", "read?"),
-    m.ReadIndexReply: lambda message: tr("read {read_index}", read_index=_or_mark(message.read_index)),
+    m.ReadIndexReply: lambda message: tr("read {read_index}", read_index=_or_question_mark(message.read_index)),
     m.Proposal: lambda message: (
         tr("prop {text}", text=message.entries[0].text[:8]) if message.entries else tr_as("message", "prop")
     ),
@@ -275,7 +275,7 @@ _PARTS: dict[type[m.Message], Callable[[Any], str | tuple[str, str]]] = {
     m.InstallSnapshot: _snapshot_parts,
     m.InstallSnapshotReply: _snapshot_answer,
     m.TimeoutNow: lambda message: ("TimeoutNow", tr("start an election now")),
-    m.Heartbeat: lambda message: tr("a heartbeat"),
+    m.Heartbeat: lambda message: (tr("a heartbeat"), ""),
     m.HeartbeatReply: lambda message: by_term(
         message.term or None, tr("I got your heartbeat (my term is {term})"), tr("I got your heartbeat")
     ),
@@ -287,4 +287,4 @@ _PARTS: dict[type[m.Message], Callable[[Any], str | tuple[str, str]]] = {
         tr("raftlab knows only the name of this message"),
     ),
 }
-"""Each function returns the name of a message, its content, or both. For an answer, it returns only the content."""
+"""Each function returns the name of a message and its content. For an answer, it returns only the content."""

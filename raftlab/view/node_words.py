@@ -85,12 +85,7 @@ def unknown_fields(node: Node) -> list[str]:
 def _main_values(node: Node, cluster: Cluster | None = None) -> dict[str, object]:
     return {
         "id": node.id or (node.name if is_etcd_id(node.name) else UNKNOWN),
-        # Don't say "crashed", because a real node also has the status CRASHED after a clean stop.
-        tr_as("field", "status"): node.status
-        if node.status is UNKNOWN
-        else tr_as("field", "down")
-        if node.status is CRASHED
-        else state_word(node.status),
+        tr_as("field", "status"): _status(node),
         tr_as("field", "role"): _role(node, cluster),
         tr_as("field", "term"): node.current_term,
         tr_as("field", "voted for"): node.voted_for,
@@ -98,6 +93,12 @@ def _main_values(node: Node, cluster: Cluster | None = None) -> dict[str, object
         tr("commit index"): node.commit_index,
         tr("last applied"): node.last_applied,
     }
+
+
+def _status(node: Node) -> object:
+    if node.status is CRASHED:  # Don't say "crashed", because a real node also has this status after a clean stop.
+        return tr_as("field", "down")
+    return UNKNOWN if node.status is UNKNOWN else state_word(node.status)
 
 
 def _role(node: Node, cluster: Cluster | None) -> object:

@@ -18,7 +18,7 @@ from raftlab.core import events as e
 from raftlab.core.events import TURN
 from raftlab.core.log import UNKNOWN
 from raftlab.core.model import CRASHED, LEADER, REMOVED
-from raftlab.view.space_time.lanes import awaited
+from raftlab.view.space_time.lanes import scripted_members
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterable
@@ -53,7 +53,7 @@ class Overview:
         self.nodes: dict[str, None] = {}  # The keys are all nodes, in their order on the screen.
         self._closed: list[Span] = []
         self._since_us = 0
-        self._led: tuple[int | None, str | None] = (None, None)
+        self._led: tuple[int | None, str | None] = (None, None)  # the term and the leader of the open span
         self._terms: dict[str, int] = {}
         self._leading: dict[str, int] = {}  # This dict has the term of each node that leads.
 
@@ -64,11 +64,11 @@ class Overview:
                 self.start_us = self._since_us = event.at_us
             self.end_us = event.at_us
             if type(event) not in _ROUTINE:
-                led = event.node in self._leading
+                was_leading = event.node in self._leading
                 self._mark(event)
-                for look in _LOOKS.get(type(event), ()):
-                    look(self, event)
-                if _is_turn(event, self._leading) or (led and event.node not in self._leading):
+                for handle in _HANDLERS.get(type(event), ()):
+                    handle(self, event)
+                if _is_important(event, self._leading) or (was_leading and event.node not in self._leading):
                     self.turns.append(self.length)
             self.length += 1
 
@@ -81,7 +81,7 @@ class Overview:
 
     def _create(self, event: e.ClusterCreated) -> None:
         self._terms.update({name: history.term for name, history in event.histories.items()})
-        self.nodes.update(dict.fromkeys([*event.nodes, *awaited(event.script)]))
+        self.nodes.update(dict.fromkeys([*event.nodes, *scripted_members(event.script)]))
 
     def _join(self, event: e.NodeJoined) -> None:
         self.nodes[str(event.node)] = None
@@ -93,13 +93,13 @@ class Overview:
     def _lead(self, event: e.Event) -> None:
         name = str(event.node)
         self._leading[name] = self._terms.get(name, 0)
-        self._settle(event)
+        self._update_span(event)
 
-    def _stop(self, event: e.Event) -> None:
+    def _stop_leading(self, event: e.Event) -> None:
         if self._leading.pop(str(event.node), None) is not None:
-            self._settle(event)
+            self._update_span(event)
 
-    def _settle(self, event: e.Event) -> None:
+    def _update_span(self, event: e.Event) -> None:
         """Begin a new span if the leader or its term has changed, or if there is no leader now."""
         led = max(((term, name) for name, term in self._leading.items()), default=(None, None))
         if led != self._led:
@@ -111,7 +111,7 @@ class Overview:
         if event.term is not UNKNOWN:
             self._terms[str(event.node)] = event.term
         if event.status in (CRASHED, REMOVED) or event.role not in (UNKNOWN, LEADER):
-            self._stop(event)
+            self._stop_leading(event)
         elif event.role is LEADER or (event.term is not UNKNOWN and event.node in self._leading):
             self._lead(event)
 
@@ -127,7 +127,7 @@ class Overview:
         return event.cut and not is_known
 
 
-def _is_turn(event: e.Event, leading: dict[str, int]) -> bool:
+def _is_important(event: e.Event, leading: dict[str, int]) -> bool:
     """Return whether an event is important. A commit or a new configuration is important only on a leader."""
     if type(event) is e.CommitAdvanced or type(event) is e.ConfigChanged:
         return event.node in leading
@@ -147,15 +147,15 @@ _MARKS: Final[dict[type[Any], str]] = {
     e.LinkChanged: "cut",
     e.InvariantBroken: "broken",
 }
-_LOOKS: Final[dict[type[e.Event], tuple[Callable[[Overview, Any], None], ...]]] = {
+_HANDLERS: Final[dict[type[e.Event], tuple[Callable[[Overview, Any], None], ...]]] = {
     e.ClusterCreated: (Overview._create,),
     e.NodeJoined: (Overview._join,),
-    e.TermAdvanced: (Overview._learn_term, Overview._stop),  # A node can't lead a term that it has just entered.
-    e.BecameFollower: (Overview._learn_term, Overview._stop),
-    e.BecameCandidate: (Overview._learn_term, Overview._stop),
+    e.TermAdvanced: (Overview._learn_term, Overview._stop_leading),  # A node can't lead its new term yet.
+    e.BecameFollower: (Overview._learn_term, Overview._stop_leading),
+    e.BecameCandidate: (Overview._learn_term, Overview._stop_leading),
     e.BecameLeader: (Overview._learn_term, Overview._lead),
-    e.NodeCrashed: (Overview._stop,),
-    e.NodeRestarted: (Overview._stop,),
-    e.NodeRemoved: (Overview._stop,),
+    e.NodeCrashed: (Overview._stop_leading,),
+    e.NodeRestarted: (Overview._stop_leading,),
+    e.NodeRemoved: (Overview._stop_leading,),
     e.NodeObserved: (Overview._observe,),
 }

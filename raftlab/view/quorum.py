@@ -5,7 +5,6 @@ The engine counts its own majorities. The code here only explains what a picture
 
 from __future__ import annotations
 
-from statistics import median_low
 from typing import TYPE_CHECKING
 
 from raftlab.core.model import CRASHED, LEADER, PAUSED, UNKNOWN, UP, Config
@@ -30,7 +29,7 @@ def configuration(cluster: Cluster, side: Collection[str] = ()) -> Config:
     If that node has missed a committed change and no `side` is given, use the committed configuration.
     """
     nodes = [node for name, node in cluster.nodes.items() if name in side or not side]
-    for node in sorted(nodes, key=_authority, reverse=True):
+    for node in sorted(nodes, key=_rank, reverse=True):
         if node.config is not UNKNOWN and node.config.voters:
             return node.config if side or node.role is LEADER else missed_configuration(cluster, node) or node.config
     return configuration(cluster) if side else Config(voters=tuple(cluster.nodes))
@@ -47,7 +46,7 @@ def missed_configuration(cluster: Cluster, node: Node) -> Config | None:
     return found
 
 
-def _authority(node: Node) -> tuple[int, ...]:
+def _rank(node: Node) -> tuple[int, ...]:
     """Return a key that sorts nodes first by whether they run, then by whether they lead, then by their logs."""
     runs, leads = node.status in (UP, PAUSED), node.role is LEADER
     term = node.current_term if leads else node.log.last_term
@@ -121,4 +120,5 @@ def _share(config: Config, new: int, old: int) -> str:
 def lease_age_us(leader: Node, cluster: Cluster) -> int:
     """Return the age of the newest message that a majority has answered, on the leader's clock."""
     now_us = leader.clock(cluster.now_us)
-    return now_us - median_low(now_us if it == leader.name else leader.acked.get(it, 0) for it in leader.config.voters)
+    answered_us = sorted(now_us if it == leader.name else leader.acked.get(it, 0) for it in leader.config.voters)
+    return now_us - answered_us[-majority(len(answered_us))]

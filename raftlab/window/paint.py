@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import re
 from collections import OrderedDict
+from functools import partial
 from itertools import pairwise
 from math import ceil, hypot
 from typing import TYPE_CHECKING, Any, Final
@@ -32,7 +33,8 @@ if TYPE_CHECKING:
 
 FINE: Final = 4
 """A shape is drawn this many times larger and then scaled down, so that its edges are smooth."""
-KEPT: Final = 3_000
+_MOST_PIECES: Final = 3_000
+"""The cache keeps the images of this many shapes and words."""
 _CHINESE: Final = re.compile(f"({CHINESE}+)")
 
 
@@ -64,22 +66,23 @@ class Painter:
         self.top = (size[1] - HEIGHT * self.scale) / 2
         self._pieces: OrderedDict[tuple[Any, ...], pygame.Surface] = OrderedDict()
         self._fonts: dict[tuple[str, int], pygame.font.Font] = {}
-        self._still: list[Shape] | None = None
-        self._again: list[Shape] | None = None
+        self._in_background: list[Shape] | None = None  # `_background` has the image of these shapes.
+        self._last_still: list[Shape] | None = None
         self._background = pygame.Surface(size)
 
     def paint(self, frame: Frame, surface: pygame.Surface) -> None:
-        if frame.still is self._again and frame.still is not self._still:
+        """Fill the surface with the background colour, and paint a frame on it."""
+        if frame.still is self._last_still and frame.still is not self._in_background:
             # These shapes are the same as in the last frame, so we cache their image.
             self._background.fill(rgb(self.ground))
             self._shapes(frame.still, self._background)
-            self._still = frame.still
-        if frame.still is self._still:
+            self._in_background = frame.still
+        if frame.still is self._in_background:
             surface.blit(self._background, (0, 0))
         else:
             surface.fill(rgb(self.ground))
             self._shapes(frame.still, surface)
-        self._again = frame.still
+        self._last_still = frame.still
         self._shapes(frame.moving, surface)
 
     def _shapes(self, shapes: Sequence[Shape], surface: pygame.Surface) -> None:
@@ -92,11 +95,11 @@ class Painter:
         piece.set_alpha(round(255 * opacity))
         surface.blit(piece, (round(self.left + x * self.scale), round(self.top + y * self.scale)))
 
-    def _kept(self, key: tuple[Any, ...], draw: Callable[[], pygame.Surface]) -> pygame.Surface:
+    def _cached(self, key: tuple[Any, ...], draw: Callable[[], pygame.Surface]) -> pygame.Surface:
         found = self._pieces.get(key)
         if found is None:
             found = self._pieces[key] = draw()
-            if len(self._pieces) > KEPT:
+            if len(self._pieces) > _MOST_PIECES:
                 self._pieces.popitem(last=False)
         return found
 
@@ -122,7 +125,7 @@ class Painter:
                     big.blit(frame, (0, 0))
             return pygame.transform.smoothscale(big, (width, height))
 
-        self._put(surface, self._kept(key, draw), box.x, box.y, box.opacity)
+        self._put(surface, self._cached(key, draw), box.x, box.y, box.opacity)
 
     def _circle(self, circle: Circle, surface: pygame.Surface) -> None:
         reach = circle.radius + circle.line_width / 2
@@ -139,7 +142,7 @@ class Painter:
                 self._ring(big, middle, radius, line, circle)
             return pygame.transform.smoothscale(big, (side, side))
 
-        piece = self._kept(key, draw)
+        piece = self._cached(key, draw)
         half = side / 2 / self.scale
         self._put(surface, piece, circle.x - half, circle.y - half, circle.opacity)
 
@@ -149,9 +152,9 @@ class Painter:
         if circle.style == SOLID:
             pygame.draw.circle(big, colour, (middle, middle), radius + line / 2, line)
             return
-        way = 6.2832 * radius
+        circumference = 6.2832 * radius
         dotted = circle.style == DOTTED
-        count = max(4, round(way / (line * 2.1 if dotted else 19 * self.scale * FINE)))
+        count = max(4, round(circumference / (line * 2.1 if dotted else 19 * self.scale * FINE)))
         turn = pygame.Vector2(0, -radius)
         for place in range(count):
             spot = turn.rotate(360 * place / count)
@@ -181,6 +184,7 @@ class Painter:
                 pygame.draw.aaline(surface, colour, one, other, width)
             return
         dash, gap = (26 * self.scale, 18 * self.scale) if path.style == DASHED else (0.0, 14 * self.scale)
+        # This could be better: a dashed or dotted curve becomes a straight line between its ends.
         (x1, y1), (x2, y2) = points[0], points[-1]
         length = hypot(x2 - x1, y2 - y1)
         at = 0.0
@@ -211,7 +215,7 @@ class Painter:
                 pygame.draw.circle(big, rgb(path.line), one, line / 2)
             return pygame.transform.smoothscale(big, size)
 
-        piece = self._kept(("area", shape, path.fill, path.line, line), draw)
+        piece = self._cached(("area", shape, path.fill, path.line, line), draw)
         piece.set_alpha(round(255 * path.opacity))
         surface.blit(piece, (round(left), round(top)))
 
@@ -239,7 +243,7 @@ class Painter:
                     # We use the regular font if the bold font lacks a character.
                     font = self._font("NotoSansSC-Regular.otf", part_size)
                 key = ("text", part, text.bold, code, round(part_size * self.scale * FINE), text.colour)
-                pieces.append((self._kept(key, lambda font=font, part=part: _word(font, part, text.colour)), font))  # type: ignore[misc]
+                pieces.append((self._cached(key, partial(_word, font, part, text.colour)), font))
         width = sum(piece.get_width() for piece, _ in pieces)
         x = self.left + text.x * self.scale - {"start": 0.0, "middle": width / 2, "end": width}[text.align]
         for piece, font in pieces:

@@ -61,7 +61,7 @@ class Window:
     """The lecture window and its event loop.
 
     Args:
-        told: When a scene begins, the window calls this function with its number, to show the teacher's notes.
+        on_new_scene: When a scene begins, the window calls this function with its number, to show the teacher's notes.
     """
 
     def __init__(
@@ -71,13 +71,13 @@ class Window:
         size: tuple[int, int] = (1920, 1080),
         *,
         full: bool = False,
-        told: Callable[[int], None] | None = None,
+        on_new_scene: Callable[[int], None] | None = None,
     ) -> None:
         self.presenter = presenter
         self.open = True
         self.frames = 0
         self._hall = Hall(theme)
-        self._told = told
+        self._on_new_scene = on_new_scene
         self._part = -1
         pygame.display.init()
         pygame.display.set_caption("raftlab")
@@ -134,8 +134,8 @@ class Window:
         self.frames += 1
         if self.presenter.at != self._part:
             self._part = self.presenter.at
-            if self._told is not None:
-                self._told(self._part)
+            if self._on_new_scene is not None:
+                self._on_new_scene(self._part)
 
     def handle(self, event: pygame.event.Event) -> bool:
         """Handle one pygame event. Return whether the window must be drawn again."""

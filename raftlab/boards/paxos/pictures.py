@@ -44,9 +44,9 @@ def _row(paxos: Paxos, node: Node) -> Row:
     log = tuple(Cell(1, *it, "committed" if it.value in paxos.chosen else "waiting") for it in node.history[-1:])
     proposers = [it for it in paxos.nodes if it.wants]
     # If there is only one proposer, it looks like a candidate from the start. That makes its cut links visible.
-    forward = [it.name for it in proposers if it.round or (it.is_up and len(proposers) == 1)]
-    is_cut = any(paxos.is_cut(it, node.name) for it in forward)
-    role: Role = "candidate" if node.name in forward else "follower"
+    in_front = [it.name for it in proposers if it.round or (it.is_up and len(proposers) == 1)]
+    is_cut = any(paxos.is_cut(it, node.name) for it in in_front)
+    role: Role = "candidate" if node.name in in_front else "follower"
     status: Status = "up" if node.is_up else "crashed"
     return Row(node.name, role, status, node.promised, log, is_cut=is_cut, words=_in_words(node))
 

@@ -9,7 +9,7 @@ from raftlab.core.log import UNKNOWN
 from raftlab.language import listed, shown, tr, tr_count
 from raftlab.view.clauses import followed_by
 from raftlab.view.command_words import CLOCK_EVENT, clock_text, describe_command, parameter_name, parameter_value
-from raftlab.view.describe.phrases import Words, capital, recorded_reason, short
+from raftlab.view.describe.phrases import Words, capital, recorded_reason, typed
 from raftlab.view.message_words import config_text
 
 
@@ -185,18 +185,16 @@ def _removed(event: e.NodeRemoved) -> str:
 WORDS: Words = {
     e.ClusterCreated: _created, e.ParameterSet: _parameter, e.NodeCrashed: _crashed, e.ConfigChanged: _config,
     e.ConfigRefused: _change_refused, e.CatchUpStarted: _catch_up, e.CatchUpRound: _catch_up_round,
-    e.CatchUpEnded: _catch_up_ended,
+    e.CatchUpEnded: _catch_up_ended, e.CommandGiven: _command, e.NodeRemoved: _removed,
 }  # fmt: skip
 WORDS |= (
-    short(e.CommandGiven, _command),
-    short(
+    typed(
         e.CommandLeftOut,
         lambda event: tr("This run skips an action: {command}", command=describe_command(event.command)),
     ),
-    short(e.NodeRestarted, lambda event: tr("{node} restarts as a follower", node=event.node)),
-    short(e.NodePaused, lambda event: tr("{node} pauses. Messages to {node} have to wait", node=event.node)),
-    short(e.NodeResumed, lambda event: tr("{node} runs again and can receive messages", node=event.node)),
-    short(e.ClockChanged, lambda event: clock_text(CLOCK_EVENT, str(event.node), event.rate_ppm)),
-    short(e.NodeJoined, lambda event: tr("{node} joins with an empty log", node=event.node)),
-    short(e.NodeRemoved, _removed),
+    typed(e.NodeRestarted, lambda event: tr("{node} restarts as a follower", node=event.node)),
+    typed(e.NodePaused, lambda event: tr("{node} pauses. Messages to {node} have to wait", node=event.node)),
+    typed(e.NodeResumed, lambda event: tr("{node} runs again and can receive messages", node=event.node)),
+    typed(e.ClockChanged, lambda event: clock_text(CLOCK_EVENT, str(event.node), event.rate_ppm)),
+    typed(e.NodeJoined, lambda event: tr("{node} joins with an empty log", node=event.node)),
 )

@@ -9,7 +9,7 @@ from raftlab.core import events as e
 from raftlab.core.log import UNKNOWN
 from raftlab.language import tr
 from raftlab.view.clauses import by_term, followed_by
-from raftlab.view.describe.phrases import Words, recorded_reason, short
+from raftlab.view.describe.phrases import Words, recorded_reason, typed
 
 _NEW_TERMS: Final = {
     "take_over": tr("{node} is now in term {term}, because the leader asked {node} to start an election"),
@@ -231,11 +231,11 @@ WORDS: Words = {
     e.VoteGranted: _granted, e.VoteRefused: _refused, e.VoteCounted: _counted, e.TransferStarted: _transfer,
 }  # fmt: skip
 WORDS |= (
-    short(
+    typed(
         e.BecamePreCandidate,
         lambda event: tr("{node} checks whether it could win an election (PreVote)", node=event.node),
     ),
-    short(
+    typed(
         e.BecameLeader,
         lambda event: by_term(
             event.term, tr("{node} becomes the leader of term {term}"), tr("{node} becomes the leader"), node=event.node

@@ -10,8 +10,8 @@ from raftlab.core.times import format_span
 from raftlab.language import fast, listed, tr
 from raftlab.view.clauses import followed_by, one_after_another
 from raftlab.view.command_words import disk_text, timer_name
-from raftlab.view.describe.phrases import Words, short
-from raftlab.view.message_words import AN_ANSWER, is_reply, message_parts
+from raftlab.view.describe.phrases import Words, typed
+from raftlab.view.message_words import is_reply, message_parts
 
 if TYPE_CHECKING:
     from raftlab.core.model import LinkModel
@@ -33,22 +33,16 @@ _SETS_TIMER: Final = fast(tr("{node} sets its {timer} to {time}"))
 
 def _sent(event: e.MessageSent) -> str:
     node, to, (message, quotation) = event.node, event.to, message_parts(event.message)
-    if message != AN_ANSWER:
-        words = (
-            _SENDS_WORDS(node=node, message=message, to=to, quotation=quotation)
-            if quotation
-            else _SENDS(node=node, message=message, to=to)
-        )
+    if is_reply(event.message):
+        words = _ANSWERS(node=node, to=to, quotation=quotation)
+    elif quotation:
+        words = _SENDS_WORDS(node=node, message=message, to=to, quotation=quotation)
     else:
-        words = (
-            _ANSWERS(node=node, to=to, quotation=quotation)
-            if quotation
-            else tr("{node} answers {to}", node=node, to=to)
-        )
+        words = _SENDS(node=node, message=message, to=to)
     return followed_by(words, _FATES[event.fate]) if event.fate in _FATES else words
 
 
-def _doubled(event: e.MessageDuplicated) -> str:
+def _duplicated(event: e.MessageDuplicated) -> str:
     message, quotation = message_parts(event.message)
     if quotation:
         words = tr("The network sends another copy of {message} from {node} to {to}: {quotation}")
@@ -155,28 +149,27 @@ def _disk_changed(event: e.DiskChanged) -> str:
 
 
 WORDS: Words = {
-    e.MessageDuplicated: _doubled, e.MessageReceived: _received, e.MessageDropped: _dropped, e.LinkChanged: _link,
-    e.TimerSet: _timer_set, e.MessageHeld: _held, e.DiskChanged: _disk_changed,
+    e.MessageDuplicated: _duplicated, e.MessageReceived: _received, e.MessageDropped: _dropped, e.LinkChanged: _link,
+    e.MessageSent: _sent, e.TimerSet: _timer_set, e.MessageHeld: _held, e.DiskChanged: _disk_changed,
 }  # fmt: skip
 WORDS |= (
-    short(
+    typed(
         e.FsyncStarted,
         lambda event: tr("{node} starts an fsync to save {data}", node=event.node, data=_written(event)),
     ),
-    short(e.MessageSent, _sent),
-    short(e.TimerFired, lambda event: tr("{node}'s {timer} runs out", node=event.node, timer=timer_name(event.timer))),
-    short(
+    typed(e.TimerFired, lambda event: tr("{node}'s {timer} runs out", node=event.node, timer=timer_name(event.timer))),
+    typed(
         e.TimerCancelled, lambda event: tr("{node} stops its {timer}", node=event.node, timer=timer_name(event.timer))
     ),
-    short(
+    typed(
         e.FsyncDone,
         lambda event: tr("{node} finishes an fsync. It has now saved {data}", node=event.node, data=_written(event)),
     ),
-    short(
+    typed(
         e.DiskFoundTorn,
         lambda event: tr("{node} does not start, because its disk has lost saved data", node=event.node),
     ),
-    short(
+    typed(
         e.HeldReleased,
         lambda event: tr(
             "The fsync is done, so {node} checks whether it can send the messages that were waiting", node=event.node

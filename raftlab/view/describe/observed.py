@@ -61,6 +61,10 @@ def _observed(event: e.NodeObserved) -> str:
 
 
 def _noted(event: e.SourceNoted) -> str:
+    """Return a sentence for a note from a log file.
+
+    This could be better: a note has no field for its kind, so we recognise the common notes by the importer's words.
+    """
     if event.node and event.text.startswith("fatal: "):  # The log line itself can have another level.
         return tr(
             "{node} stops with an error: {quotation}", node=event.node, quotation=event.text.removeprefix("fatal: ")

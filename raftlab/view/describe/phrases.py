@@ -20,7 +20,7 @@ Words: TypeAlias = dict[type[Event], Describe]
 """This table has one function for each kind of event. The function returns the event's sentence."""
 
 
-def short(kind: type[Kind], describe: Callable[[Kind], str]) -> tuple[type[Event], Describe]:
+def typed(kind: type[Kind], describe: Callable[[Kind], str]) -> tuple[type[Event], Describe]:
     """Return a (kind, function) pair for a `Words` table. The call lets mypy check the event type of a lambda."""
     return kind, describe
 

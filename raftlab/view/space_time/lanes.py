@@ -72,15 +72,15 @@ def lanes_that_fit(names: Sequence[str], most: int, taking_part: Iterable[str]) 
     return [name for name in names if name in wanted], [name for name in names if name not in wanted]
 
 
-def stations(cluster: Cluster, named: Iterable[str] = ()) -> tuple[str, ...]:
+def lane_names(cluster: Cluster, named: Iterable[str] = ()) -> tuple[str, ...]:
     """Return all nodes that the diagram has a line for. The nodes in `named` come first."""
     configured = [
         name for node in cluster.nodes.values() if node.config is not UNKNOWN for name in node.config.members()
     ]
-    return tuple(dict.fromkeys([*named, *awaited(cluster.script), *cluster.nodes, *configured]))
+    return tuple(dict.fromkeys([*named, *scripted_members(cluster.script), *cluster.nodes, *configured]))
 
 
-def awaited(script: Sequence[Scheduled]) -> list[str]:
+def scripted_members(script: Sequence[Scheduled]) -> list[str]:
     """Return all voters and learners that the membership changes in a script name."""
     changes = [it.command for it in script if isinstance(it.command, ChangeMembers)]
     return [name for command in changes for name in (*command.voters, *command.learners)]

@@ -15,7 +15,7 @@ from raftlab.core import events as e
 if TYPE_CHECKING:
     from collections.abc import Sequence
 
-NETWORKS_OWN: Final = frozenset({e.MessageDropped, e.MessageDuplicated, e.InvariantBroken})
+_NOT_ON_A_LANE: Final = frozenset({e.MessageDropped, e.MessageDuplicated, e.InvariantBroken})
 """These events name a node, but this node doesn't notice them. So they aren't drawn on the node's line."""
 
 
@@ -55,7 +55,7 @@ class Moment(Struct, frozen=True, gc=False):
 
 def lane_of(event: e.Event) -> str | None:
     """Return the node on whose line the diagram draws an event, or None."""
-    return None if type(event) in NETWORKS_OWN else event.node
+    return None if type(event) in _NOT_ON_A_LANE else event.node
 
 
 def group(events: Sequence[e.Event], first: int) -> list[Moment]:
@@ -66,23 +66,21 @@ def group(events: Sequence[e.Event], first: int) -> list[Moment]:
     found: list[Moment] = []
     start = 0
     for place in range(1, len(events) + 1):
-        if place == len(events) or begins(events[place], events[place - 1], first + start, events, first):
+        if place == len(events) or begins_moment(events, first, first + place, since=first + start):
             inside = tuple(events[start:place])
             found.append(Moment(first + start, inside, lane_of(inside[0])))
             start = place
     return found
 
 
-def begins(event: e.Event, before: e.Event, since: int, events: Sequence[e.Event], first: int) -> bool:
-    """Return whether a new moment begins with an event.
+def begins_moment(events: Sequence[e.Event], first: int, position: int, *, since: int) -> bool:
+    """Return whether a new moment begins at `position`, if the current moment began at `since`.
 
-    Args:
-        before: This event comes just before `event`.
-        since: The current moment began at this position.
-        events, first: The function looks up causes in `events`. These events begin at position `first`.
+    `events` begin at the position `first`, which must be before `position`.
     """
+    before, event = events[position - first - 1], events[position - first]
     lane = lane_of(event)
-    if event.at_us != before.at_us or lane != lane_of(before) or event.starts_step or type(event) in NETWORKS_OWN:
+    if event.at_us != before.at_us or lane != lane_of(before) or event.starts_step or type(event) in _NOT_ON_A_LANE:
         return True
     cause = event.cause
     # If another node caused the event, a new moment begins, even if the trace shows no message from that node.

@@ -15,7 +15,7 @@ from raftlab.core import events as e
 from raftlab.core.messages import AppendEntriesReply
 from raftlab.view.space_time.arrows import Arrow, Ending, Fate, Sending, find_arrows
 from raftlab.view.space_time.lanes import LaneState, states_after, states_of
-from raftlab.view.space_time.moments import Moment, begins, group
+from raftlab.view.space_time.moments import Moment, begins_moment, group
 from raftlab.view.space_time.words import is_quiet
 
 if TYPE_CHECKING:
@@ -137,7 +137,7 @@ def moment_start(timeline: Timeline, position: int) -> int:
     start = max(0, position - _LONGEST_MOMENT)
     nearby = timeline.events(start, position + 1)
     for at in range(position, start, -1):
-        if begins(nearby[at - start], nearby[at - start - 1], at, nearby, start):
+        if begins_moment(nearby, start, at, since=at):
             return at
     return start
 

@@ -67,6 +67,14 @@ def _vote(event: e.VoteGranted) -> str:
     )
 
 
+def _counted(event: e.VoteCounted) -> str:
+    if event.voter == event.node:
+        return ""
+    if not event.granted:
+        return tr("no vote: {voter}", voter=event.voter)
+    return tr("pre-vote: {voter}", voter=event.voter) if event.pre else tr("vote: {voter}", voter=event.voter)
+
+
 def _commanded(event: e.CommandGiven) -> str:
     """Return a command in a few words. Return "" for a command to one node, because the next event shows its effect."""
     command = event.command
@@ -123,15 +131,7 @@ _WORDS: Final[dict[type[e.Event], Callable[[Any], str]]] = {
     e.LeaderLearned: lambda event: tr("follows {leader}", leader=event.leader) if event.leader else tr("no leader"),
     e.VoteGranted: _vote,
     e.VoteRefused: lambda event: _REFUSALS.get(event.reason, tr_as("mark", "no vote")),
-    e.VoteCounted: lambda event: (
-        ""
-        if event.voter == event.node
-        else tr("pre-vote: {voter}", voter=event.voter)
-        if event.granted and event.pre
-        else tr("vote: {voter}", voter=event.voter)
-        if event.granted
-        else tr("no vote: {voter}", voter=event.voter)
-    ),
+    e.VoteCounted: _counted,
     e.TransferStarted: lambda event: (
         tr("transfer → {target}", target=event.target) if event.target else tr("no transfer")
     ),
