@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import os
 import re
+from functools import partial
 from itertools import chain
 from pathlib import Path
 from shutil import get_terminal_size
@@ -14,6 +15,7 @@ import click
 from raftlab.cli.help import examples
 from raftlab.cli.options import Number, from_option, kind_option, lessons_option, to_option
 from raftlab.cli.output import progress_bar, say, say_note
+from raftlab.cli.start_up import without_garbage_collection
 from raftlab.content import data_path
 from raftlab.core.errors import RaftlabError, ScenarioError
 from raftlab.core.widths import wrap
@@ -23,6 +25,7 @@ from raftlab.scene.colours import THEMES
 
 if TYPE_CHECKING:
     from raftlab.session.part import Part
+    from raftlab.session.presenter import Presenter
 
 
 @click.command(epilog=examples("raftlab show lecture", "raftlab show figure-8 --export figure-8.mp4"))
@@ -69,29 +72,14 @@ def command(
     PageDown plays the next step, and PageUp goes back. Press `?` to see the main keys of the current scene. If you give
     no name, you can choose from a list in the window.
     """
-    from raftlab.session import parts
-    from raftlab.session.presenter import Presenter
-
     pixels = _size(size)
     if target is None and board is None:
-        from raftlab.window.window import Window, check_display
+        with without_garbage_collection():
+            from raftlab.window.window import Window, check_display
 
-        check_display()  # If no window can open, fail before the slow work starts.
-        found = find_parts(what, kind, first, last, short=short)
-        if what and first is None and last is None:
-            found += parts.sequel_of(what)
-
-        def print_notes(number: int) -> None:
-            if (part := presenter.parts[number]).notes:  # The teacher can add scenes to this list.
-                width = min(100, get_terminal_size().columns)
-                notes = (wrap(it, width, initial_indent="- ", subsequent_indent="  ") for it in part.notes.splitlines())
-                say("", f"{number + 1}. {part.title}", *chain.from_iterable(notes))
-
-        presenter = Presenter(found, parts.other_parts())
-        presenter.show_title()
-        if what is None:
-            presenter.press("s")
-        Window(presenter, THEMES[theme], pixels, full=fullscreen, on_new_scene=print_notes).run()
+            check_display()  # If no window can open, fail before the slow work starts.
+            presenter = _presenter(what, kind, first, last, short=short)
+        Window(presenter, THEMES[theme], pixels, full=fullscreen, on_new_scene=partial(_print_notes, presenter)).run()
         return
     from raftlab.window.film import ENDINGS, STORYBOARDS, check_export, export, storyboard
 
@@ -118,6 +106,29 @@ def command(
     if board is not None:
         storyboard(shows, Path(board), THEMES[theme], [part.rule for part in found if part.rule])
         say(tr("written to {file}", file=board))
+
+
+def _presenter(what: str | None, kind: str | None, first: str | None, last: str | None, *, short: bool) -> Presenter:
+    """Return a presenter that begins with the first scene, or with the list of scenes if `what` is None."""
+    from raftlab.session import parts
+    from raftlab.session.presenter import Presenter
+
+    found = find_parts(what, kind, first, last, short=short)
+    if what and first is None and last is None:
+        found += parts.sequel_of(what)
+    presenter = Presenter(found, parts.other_parts())
+    presenter.show_title()
+    if what is None:
+        presenter.press("s")
+    return presenter
+
+
+def _print_notes(presenter: Presenter, number: int) -> None:
+    """Print the teacher's notes for a scene in the terminal, if it has any."""
+    if (part := presenter.parts[number]).notes:
+        width = min(100, get_terminal_size().columns)
+        notes = (wrap(it, width, initial_indent="- ", subsequent_indent="  ") for it in part.notes.splitlines())
+        say("", f"{number + 1}. {part.title}", *chain.from_iterable(notes))
 
 
 def find_parts(what: str | None, kind: str | None, first: str | None, last: str | None, *, short: bool) -> list[Part]:

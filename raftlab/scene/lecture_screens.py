@@ -69,7 +69,7 @@ def scene_corner(place: int) -> tuple[int, int]:
     return MARGIN + place % 3 * 604, 176 + place // 3 * 384
 
 
-class Hall:
+class LectureDrawing:
     """Draws the content of the lecture window as shapes."""
 
     def __init__(self, theme: Theme) -> None:

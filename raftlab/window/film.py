@@ -16,7 +16,7 @@ from typing import IO, TYPE_CHECKING, Final
 from raftlab.core.errors import RaftlabError
 from raftlab.files import refuse_unmarked, whole_file
 from raftlab.language import tr
-from raftlab.scene.lecture_screens import Hall, View
+from raftlab.scene.lecture_screens import LectureDrawing, View
 from raftlab.scene.slide_drawing import SlideDrawing
 from raftlab.window.paint import Painter
 
@@ -216,14 +216,18 @@ def storyboard(shows: Sequence[Show], path: Path, theme: Theme, rules: Sequence[
         for is_revealed in ((False, True) if beat.question and beat.question.options else (None,))
     ]
     views += [View(rules=tuple(rules))] if rules else []
-    hall, painter, surface = Hall(theme), Painter((width, height), theme.ground), pygame.Surface((width, height))
+    drawing, painter, surface = (
+        LectureDrawing(theme),
+        Painter((width, height), theme.ground),
+        pygame.Surface((width, height)),
+    )
     pages, count = [], len(views)
     on_a_page = _ON_A_PAGE if path.suffix.lower() == ".pdf" else count + count % 2
     for first in range(0, count, on_a_page):
         rows = (min(on_a_page, count - first) + 1) // 2 if path.suffix.lower() == ".png" else _ON_A_PAGE // 2
         page = Image.new("RGB", (2 * width + 3 * gap, rows * (height + gap) + gap), "white")
         for place, view in enumerate(views[first : first + on_a_page]):
-            painter.paint(hall.frame(view), surface)
+            painter.paint(drawing.frame(view), surface)
             page.paste(_image(surface), (gap + place % 2 * (width + gap), gap + place // 2 * (height + gap)))
         pages.append(page)
     with _new_file(path) as file:

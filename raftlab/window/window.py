@@ -15,7 +15,7 @@ import pygame
 
 from raftlab.core.errors import RaftlabError
 from raftlab.language import tr
-from raftlab.scene.lecture_screens import Hall
+from raftlab.scene.lecture_screens import LectureDrawing
 from raftlab.window.paint import Painter, check_pygame
 
 if TYPE_CHECKING:
@@ -76,7 +76,7 @@ class Window:
         self.presenter = presenter
         self.open = True
         self.frames = 0
-        self._hall = Hall(theme)
+        self._drawing = LectureDrawing(theme)
         self._on_new_scene = on_new_scene
         self._part = -1
         pygame.display.init()
@@ -92,7 +92,7 @@ class Window:
         flags = pygame.FULLSCREEN if self._full else pygame.RESIZABLE
         self._surface = pygame.display.set_mode((0, 0) if self._full else self._windowed, flags)
         pygame.mouse.set_visible(not self._full)
-        self._painter = Painter(self._surface.get_size(), self._hall.theme.ground)
+        self._painter = Painter(self._surface.get_size(), self._drawing.theme.ground)
 
     def run(self) -> None:
         """Show the lecture until the window is closed."""
@@ -124,12 +124,12 @@ class Window:
     def draw(self) -> None:
         """Paint the presenter's current view."""
         if self._surface.get_size() != self._painter.size:
-            self._painter = Painter(self._surface.get_size(), self._hall.theme.ground)
+            self._painter = Painter(self._surface.get_size(), self._drawing.theme.ground)
         view = self.presenter.view()
         if view.black:
             self._surface.fill("#000000")
         else:
-            self._painter.paint(self._hall.frame(view), self._surface)
+            self._painter.paint(self._drawing.frame(view), self._surface)
         pygame.display.flip()
         self.frames += 1
         if self.presenter.at != self._part:

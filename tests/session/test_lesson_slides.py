@@ -10,7 +10,7 @@ from msgspec.structs import replace
 
 from raftlab.scene.colours import DARK
 from raftlab.scene.drawing.painting import Painting
-from raftlab.scene.lecture_screens import Hall, View
+from raftlab.scene.lecture_screens import LectureDrawing, View
 from raftlab.scene.picture import Picture, Row
 from raftlab.scene.places import WIDE
 from raftlab.scene.scene import Scene, Show
@@ -25,7 +25,7 @@ parts_of = cache(lesson_parts)
 
 
 def texts(view: View) -> list[Text]:
-    frame = Hall(DARK).frame(view)
+    frame = LectureDrawing(DARK).frame(view)
     return [it for it in (*frame.still, *frame.moving) if isinstance(it, Text) and it.text.strip() and it.opacity > 0.2]
 
 
@@ -140,7 +140,7 @@ def test_a_slide_has_no_marks_for_emphasis() -> None:
 
 
 def test_a_small_old_leader_keeps_its_crown() -> None:
-    frame = Hall(DARK).frame(View(question_of(parts_of("elections")[4].open().show)))
+    frame = LectureDrawing(DARK).frame(View(question_of(parts_of("elections")[4].open().show)))
 
     assert sum(it.key.endswith("crown") for it in (*frame.still, *frame.moving)) == 2
 

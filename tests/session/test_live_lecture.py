@@ -17,7 +17,7 @@ from raftlab.scene.colours import DARK
 from raftlab.scene.drawing.arrows import draw_refusal
 from raftlab.scene.drawing.deleted import draw_deleted
 from raftlab.scene.drawing.frames import Drawing
-from raftlab.scene.lecture_screens import Hall, View
+from raftlab.scene.lecture_screens import LectureDrawing, View
 from raftlab.scene.picture import YES
 from raftlab.scene.shapes import Box, Path, Text
 from raftlab.scene.show import Show
@@ -442,7 +442,7 @@ def test_a_deleted_request_does_not_look_lost_if_the_leader_has_another_copy() -
 
 
 def test_two_deleted_entries_stay_crossed_out_beside_their_node() -> None:
-    frame = Hall(DARK).frame(View(after_a_lost_entry()))
+    frame = LectureDrawing(DARK).frame(View(after_a_lost_entry()))
     assert sum(it.key.endswith("strike") for it in (*frame.still, *frame.moving)) == 2
 
 
@@ -495,7 +495,7 @@ def test_at_each_step_the_first_caption_after_w_is_about_your_entry(name: str) -
 
 
 def test_a_deleted_entry_is_as_large_as_the_entry_that_replaces_it() -> None:
-    frame = Hall(DARK).frame(at_first("two-leaders", "log.drop").view())
+    frame = LectureDrawing(DARK).frame(at_first("two-leaders", "log.drop").view())
     shapes = {it.key: it for it in frame.still}
 
     assert shapes["n2 deleted 2"].height >= shapes["n2 entry 2 2"].height - 1
@@ -511,7 +511,7 @@ def test_the_live_question_does_not_shrink_the_picture_if_the_leader_is_in_the_m
     scene = replace(scene, after=replace(scene.after, rows=rows, bars=()))
     question = next(beat.question for beat in at_first("crash-any-node", "own").player.show.beats if beat.question)
 
-    frames = [Hall(DARK).frame(View(replace(scene, question=asked))) for asked in (None, question)]
+    frames = [LectureDrawing(DARK).frame(View(replace(scene, question=asked))) for asked in (None, question)]
 
     assert frames[0].still == frames[1].still
 
@@ -520,7 +520,7 @@ def test_the_progress_bar_continues_after_an_action() -> None:
     it = at_first("crash-any-node", "elect.win")
     press(it, *"2c")
 
-    marks = [shape for shape in Hall(DARK).frame(it.view()).moving if shape.key.startswith("beat")]
+    marks = [shape for shape in LectureDrawing(DARK).frame(it.view()).moving if shape.key.startswith("beat")]
     assert max(marks, key=lambda mark: mark.height).key == "beat 4"
 
 
@@ -713,7 +713,7 @@ def test_a_node_with_a_short_log_gets_the_entry_while_the_others_replace_theirs(
 def test_only_the_rule_of_a_scene_has_a_frame() -> None:
     part = parts()["3-ann-buys"]
     steps = range(len(part.begin().show.beats))
-    frames = [Hall(DARK).frame(at_step(part, step).view()) for step in steps]
+    frames = [LectureDrawing(DARK).frame(at_step(part, step).view()) for step in steps]
 
     assert [step for step in steps if any(it.key == "title frame" for it in frames[step].moving)] == [steps[-1]]
 
@@ -722,7 +722,7 @@ def test_only_the_rule_of_a_scene_has_a_frame() -> None:
 def test_the_help_lists_the_keys_of_a_remote_control_in_large_letters(name: str) -> None:
     it = at_step(parts()[name], 1)
     it.press("?")
-    shapes = Hall(DARK).frame(it.view()).moving
+    shapes = LectureDrawing(DARK).frame(it.view()).moving
     sizes = {shape.text: shape.size for shape in shapes if isinstance(shape, Text) and shape.key.startswith("key")}
 
     assert {"PageDown", "PageUp", "F5", "End"} <= set(sizes)
@@ -732,7 +732,7 @@ def test_the_help_lists_the_keys_of_a_remote_control_in_large_letters(name: str)
 def test_the_highlight_of_a_chosen_node_does_not_touch_the_options() -> None:
     it = at_first("crash-any-node", "ask")
     it.press("2")
-    frame = Hall(DARK).frame(it.view())
+    frame = LectureDrawing(DARK).frame(it.view())
     boxes = {shape.key: shape for shape in (*frame.still, *frame.moving) if isinstance(shape, Box)}
 
     assert boxes["row"].x > boxes["option 0"].x + boxes["option 0"].width
@@ -777,7 +777,7 @@ def test_a_label_names_the_entries_that_have_left_the_picture() -> None:
     it = at_first("crash-any-node", "own")
     labels = []
     for _ in range(5):
-        labels += [shape.text for shape in Hall(DARK).frame(it.view()).still if shape.key == "columns"]
+        labels += [shape.text for shape in LectureDrawing(DARK).frame(it.view()).still if shape.key == "columns"]
         press(it, "w")
 
     assert (labels[0], labels[-1]) == ("entry", "Entry 1 is off screen.")
@@ -884,7 +884,7 @@ def test_a_caption_says_why_a_buyer_must_ask_again(scene: int, step: int, keys: 
     [("1c..w4/..w", []), ("1c..w4/..w..", ["Kim"]), ("1c..w4/..w...x.", ["Kim"]), ("4c....", [])],
 )
 def test_a_committed_entry_without_an_answer_counts_as_an_uncollected_ticket(keys: str, uncollected: list[str]) -> None:
-    frame = Hall(DARK).frame(acted(5, 1, keys).view())
+    frame = LectureDrawing(DARK).frame(acted(5, 1, keys).view())
 
     labels = [it.text for it in frame.moving if isinstance(it, Text) and it.text.endswith(" (not told)")]
     assert labels == [f"{name} (not told)" for name in uncollected]
@@ -1033,14 +1033,14 @@ def test_without_a_majority_the_keys_that_help_appear_at_once(scene: int, step: 
 
 def test_the_picture_and_the_sentence_name_the_nodes_in_both_majorities() -> None:
     view = acted(4, 14, "").view()
-    labels = [it.text for it in Hall(DARK).frame(view).still if isinstance(it, Text) and "both" in it.text]
+    labels = [it.text for it in LectureDrawing(DARK).frame(view).still if isinstance(it, Text) and "both" in it.text]
 
     assert view.scene.sentence == "n2 and n3 are in both majorities."
     assert labels == ["n2 is in both groups.", "n3 is in both groups."]
 
 
 def lines_at(scene: str, step: int) -> dict[str, Path]:
-    frame = Hall(DARK).frame(at_step(parts()[scene], step - 1).view())
+    frame = LectureDrawing(DARK).frame(at_step(parts()[scene], step - 1).view())
     return {it.key: it for it in (*frame.still, *frame.moving) if isinstance(it, Path)}
 
 

@@ -12,7 +12,7 @@ from raftlab.content import data_path
 from raftlab.core.commands import Crash, Heal, Partition, Pause, Propose, Restart, Resume
 from raftlab.core.events import CommandGiven
 from raftlab.scene.colours import DARK
-from raftlab.scene.lecture_screens import Hall, View
+from raftlab.scene.lecture_screens import LectureDrawing, View
 from raftlab.scene.scene import Scene
 from raftlab.session import open_scenario, parts
 from raftlab.session.part import Part
@@ -477,7 +477,9 @@ def test_the_rules_at_the_end_stay_until_somebody_goes_back() -> None:
 def test_the_rules_at_the_end_have_a_help() -> None:
     it = lecture()
     press(it, "end", "?")
-    assert "PageUp" in [shape.text for shape in Hall(DARK).frame(it.view()).moving if shape.key.endswith("text")]
+    assert "PageUp" in [
+        shape.text for shape in LectureDrawing(DARK).frame(it.view()).moving if shape.key.endswith("text")
+    ]
 
 
 def test_nothing_is_written_without_a_leader() -> None:
@@ -881,7 +883,7 @@ def test_the_lecture_ends_before_its_extra_scenes_which_the_list_offers() -> Non
 
 def test_a_scene_without_a_title_slide_shows_its_title_in_its_first_step() -> None:
     it = lecture()
-    assert Hall(DARK).frame(it.view()).moving[0].text == "One"
+    assert LectureDrawing(DARK).frame(it.view()).moving[0].text == "One"
 
     press(it, "pagedown", "pagedown")
     assert not it.view().heading
@@ -896,7 +898,7 @@ def test_a_live_scene_shows_its_keys_outside_of_the_text_for_the_handout() -> No
 
 def test_a_new_crown_stays_below_the_caption() -> None:
     show = scenario_at("figure-8", 1).player.show
-    frames = (Hall(DARK).frame(View(show.scene(0, at_ms))) for at_ms in range(0, show.result_ms(0), 20))
+    frames = (LectureDrawing(DARK).frame(View(show.scene(0, at_ms))) for at_ms in range(0, show.result_ms(0), 20))
     crowns: list[Any] = [it for frame in frames for it in frame.still if it.key == "s1 crown"]
 
     assert min(y for crown in crowns for y in crown.points[1::2]) > 176
@@ -951,7 +953,7 @@ def test_the_message_that_makes_a_leader_step_down_stays_in_the_picture() -> Non
 
 def test_the_label_of_a_refused_request_does_not_cover_the_arrow_of_the_answer() -> None:
     shapes: dict[str, Any] = {
-        it.key: it for it in Hall(DARK).frame(scenario_at("symmetric-partition", 13).view()).moving
+        it.key: it for it in LectureDrawing(DARK).frame(scenario_at("symmetric-partition", 13).view()).moving
     }
 
     assert max(shapes["term n4 n1 way"].points[1::2]) < shapes["term n1 n4"].y - 10
@@ -967,7 +969,7 @@ def test_a_split_vote_shows_who_refuses_each_candidate(step: int, candidate: str
 
 def test_each_time_is_beside_its_node_and_the_shortest_time_is_highlighted() -> None:
     view = scenario_at("split-vote", 7).view()
-    shapes = {it.key: it for it in Hall(DARK).frame(view).still}
+    shapes = {it.key: it for it in LectureDrawing(DARK).frame(view).still}
 
     assert not view.scene.after.arrows()
     for name in ("n1", "n2", "n3", "n4"):
@@ -1001,7 +1003,7 @@ def test_the_help_leaves_the_nodes_free() -> None:
     it = scenario_at("figure-8", 17)
     press(it, "?")
 
-    keys = [shape for shape in Hall(DARK).frame(it.view()).moving if shape.key.startswith("key")]
+    keys = [shape for shape in LectureDrawing(DARK).frame(it.view()).moving if shape.key.startswith("key")]
     assert keys
     assert not [shape for shape in keys if 200 < shape.y < 1000]
 
@@ -1091,7 +1093,7 @@ def test_a_long_reason_takes_two_lines_that_the_last_row_can_read() -> None:
         it.player.beat
     ].reason += " This sentence makes the reason so long that it is too wide for one line of text."
 
-    lines = [shape for shape in Hall(DARK).frame(it.view()).moving if shape.key.startswith("reason")]
+    lines = [shape for shape in LectureDrawing(DARK).frame(it.view()).moving if shape.key.startswith("reason")]
     assert [line.size for line in lines] == [34, 34]
     assert " ".join(line.text for line in lines) == scene_of(it).reason
 
@@ -1129,7 +1131,7 @@ def test_page_down_after_the_last_step_says_that_this_is_the_end() -> None:
 
 
 def test_a_leader_that_steps_down_never_moves_behind_a_label() -> None:
-    it, hall = presenter("symmetric-partition"), Hall(DARK)
+    it, hall = presenter("symmetric-partition"), LectureDrawing(DARK)
     it.player.go(12)
     for change in (0.3, 0.5, 0.7):
         scene = replace(scene_of(it), before=it.player.show.act(12).start, change=change)

@@ -13,7 +13,7 @@ from raftlab.content import data_path
 from raftlab.language import tr, tr_as
 from raftlab.scene.colours import DARK, LIGHT
 from raftlab.scene.drawing.frames import Frame
-from raftlab.scene.lecture_screens import Hall, View, scene_corner
+from raftlab.scene.lecture_screens import LectureDrawing, View, scene_corner
 from raftlab.scene.places import HEIGHT, WIDTH
 from raftlab.scene.scene import LETTERS
 from raftlab.scene.shapes import Text
@@ -62,7 +62,7 @@ class Lecture(Page):
     def __init__(self, browser: Browser, address: Address, parts: list[Part], back: Callable[[], str]) -> None:
         self._browser, self._address, self._parts, self._back = browser, address, parts, back
         self._presenter = Presenter(parts, act=act_within_limits)
-        self._hall = Hall(LIGHT if address.options.get("light") else DARK)
+        self._hall = LectureDrawing(LIGHT if address.options.get("light") else DARK)
         self._presenter.go(max(1, min(len(parts), number_in(address.options, "scene", 1))) - 1)
         if "without" in address.options:
             self._presenter.press("o")
@@ -128,7 +128,7 @@ class Lecture(Page):
         self._click()
 
     def _change_colours(self) -> None:
-        self._hall = Hall(DARK if self._hall.theme is LIGHT else LIGHT)
+        self._hall = LectureDrawing(DARK if self._hall.theme is LIGHT else LIGHT)
         self._click()
 
     def _confirm_copy(self) -> None:
