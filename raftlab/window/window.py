@@ -61,7 +61,7 @@ class Window:
     """The lecture window and its event loop.
 
     Args:
-        on_new_scene: When a scene begins, the window calls this function with its number, to show the teacher's notes.
+        on_new_scene: After the first frame of a scene, the window calls this function with the scene's number.
     """
 
     def __init__(
