@@ -29,7 +29,7 @@ Key = tuple[str, str]
 """The name of a key and what the key does. Such hints appear at the bottom of the picture."""
 
 
-class View(Struct, frozen=True):
+class LectureScreen(Struct, frozen=True):
     """The content of the lecture window: a black screen, a title slide, a `scene`, a list of scenes, or the summary.
 
     Attributes:
@@ -75,9 +75,9 @@ class LectureDrawing:
     def __init__(self, theme: Theme) -> None:
         self.theme = theme
         self._drawing = SlideDrawing(theme)
-        self._list: tuple[View, Frame] | None = None
+        self._list: tuple[LectureScreen, Frame] | None = None
 
-    def frame(self, view: View) -> Frame:
+    def frame(self, view: LectureScreen) -> Frame:
         """Return the shapes of a view. A black view has no shapes, because the window fills itself with black."""
         if view.black:
             return Frame([], [])
@@ -139,7 +139,7 @@ class LectureDrawing:
             Text("title modified text", 1, 1852, 43, text, 40, self.theme.ground, "end", bold=True),
         ]
 
-    def _keys(self, view: View) -> list[Shape]:
+    def _keys(self, view: LectureScreen) -> list[Shape]:
         """Draw the hints for keys below the picture. If there are many, draw the first ones above the picture."""
         if view.node is not None:
             name = Text("keys node", 1, MARGIN, 1051, view.node, 40, self.theme.ink, bold=True)
@@ -162,7 +162,7 @@ class LectureDrawing:
             x += width + (width_of(words, 38) + 46) * scale
         return found
 
-    def _cut(self, view: View, scene: Scene, place: int) -> Frame:
+    def _cut(self, view: LectureScreen, scene: Scene, place: int) -> Frame:
         """Draw a line at the partition that the teacher plans. Show the number of running nodes on each side."""
         picture = replace(scene.after, cuts=(place,), bars=(), lit=0, waiting=())
         leader = next((row.name for row in picture.rows if row.role == "leader"), None)
@@ -185,7 +185,7 @@ class LectureDrawing:
         kept = [shape for shape in frame.moving if not shape.key.startswith(("beat", "clock"))]
         return Frame(frame.still, [*kept, *words, *self._keys(view)])
 
-    def _titles(self, view: View) -> list[Shape]:
+    def _titles(self, view: LectureScreen) -> list[Shape]:
         """Draw the scenes to choose from, each with its most important picture."""
         theme = self.theme
         title = tr("Scenes with “{typed}”", typed=view.typed) if view.typed else tr("Choose a scene")
@@ -214,7 +214,7 @@ class LectureDrawing:
             ("enter F5", tr("show this scene")),
             ("a–z", tr("search more scenarios")),
         )
-        return [*found, *self._keys(View(keys=(*keys, ("esc", tr("back")))))]
+        return [*found, *self._keys(LectureScreen(keys=(*keys, ("esc", tr("back")))))]
 
     def _title_slide(self, title: str, above: str) -> list[Shape]:
         theme = self.theme

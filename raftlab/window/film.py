@@ -16,7 +16,7 @@ from typing import IO, TYPE_CHECKING, Final
 from raftlab.core.errors import RaftlabError
 from raftlab.files import refuse_unmarked, whole_file
 from raftlab.language import tr
-from raftlab.scene.lecture_screens import LectureDrawing, View
+from raftlab.scene.lecture_screens import LectureDrawing, LectureScreen
 from raftlab.scene.slide_drawing import SlideDrawing
 from raftlab.window.paint import Painter
 
@@ -210,12 +210,12 @@ def storyboard(shows: Sequence[Show], path: Path, theme: Theme, rules: Sequence[
     check_export(path, STORYBOARDS)
     width, height, gap = 960, 540, 40
     views = [
-        View(show.scene(number, show.result_ms(number), is_revealed=is_revealed))
+        LectureScreen(show.scene(number, show.result_ms(number), is_revealed=is_revealed))
         for show in shows
         for number, beat in enumerate(show.beats)
         for is_revealed in ((False, True) if beat.question and beat.question.options else (None,))
     ]
-    views += [View(rules=tuple(rules))] if rules else []
+    views += [LectureScreen(rules=tuple(rules))] if rules else []
     drawing, painter, surface = (
         LectureDrawing(theme),
         Painter((width, height), theme.ground),

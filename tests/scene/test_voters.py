@@ -8,7 +8,7 @@ from msgspec.structs import replace
 from raftlab.core.events import CatchUpRound
 from raftlab.core.model import Config
 from raftlab.scene.colours import DARK
-from raftlab.scene.lecture_screens import LectureDrawing, View
+from raftlab.scene.lecture_screens import LectureDrawing, LectureScreen
 from raftlab.scene.show import Show
 from raftlab.session.lesson_show import LessonShow
 from raftlab.view.describe import describe
@@ -81,7 +81,7 @@ def test_the_preview_of_a_cut_counts_old_and_new_voters_apart(monkeypatch: pytes
     monkeypatch.setattr(type(show.timeline), "state", lambda *_: cluster)
     scene = replace(show.scene(0, 0), after=show._acts.director.show(0))
 
-    frames = [LectureDrawing(DARK).frame(View(scene, cut=cut)) for cut in (1, 3)]
+    frames = [LectureDrawing(DARK).frame(LectureScreen(scene, cut=cut)) for cut in (1, 3)]
 
     assert ["3 nodes run, a majority" in str(it.moving) for it in frames] == [False, True]
 

@@ -10,7 +10,7 @@ from msgspec.structs import replace
 
 from raftlab.scene.colours import DARK
 from raftlab.scene.drawing.painting import Painting
-from raftlab.scene.lecture_screens import LectureDrawing, View
+from raftlab.scene.lecture_screens import LectureDrawing, LectureScreen
 from raftlab.scene.picture import Picture, Row
 from raftlab.scene.places import WIDE
 from raftlab.scene.scene import Scene, Show
@@ -24,7 +24,7 @@ from tests.scene.test_drawing import box, covers
 parts_of = cache(lesson_parts)
 
 
-def texts(view: View) -> list[Text]:
+def texts(view: LectureScreen) -> list[Text]:
     frame = LectureDrawing(DARK).frame(view)
     return [it for it in (*frame.still, *frame.moving) if isinstance(it, Text) and it.text.strip() and it.opacity > 0.2]
 
@@ -37,7 +37,7 @@ def question_of(show: Show) -> Scene:
     return show.scene(next(at for at, it in enumerate(show.beats) if it.question), 0)
 
 
-def words_on(view: View) -> str:
+def words_on(view: LectureScreen) -> str:
     return " ".join(it.text for it in texts(view))
 
 
@@ -49,7 +49,7 @@ def test_each_question_comes_after_its_situation_and_before_its_whole_reason(nam
 
     for step in (it for it in lesson.steps if it.answer):
         show, own = shows[step.id], words.steps[step.id]
-        asked = words_on(View(question_of(show)))
+        asked = words_on(LectureScreen(question_of(show)))
         assert all(paragraphs(it)[0] in asked for it in (own.goal, *own.options.values()))
         at = question_of(show).beat
         for text, slides in ((own.text, show.slides[:at]), (own.right, show.slides[at + 1 :])):
@@ -64,7 +64,7 @@ def test_no_text_leaves_a_slide_or_covers_another_one(name: str) -> None:
     for part in parts_of(name):
         show = part.open().show
         for beat in range(len(show.beats)):
-            found = texts(View(show.scene(beat, show.duration_ms(beat))))
+            found = texts(LectureScreen(show.scene(beat, show.duration_ms(beat))))
             near = ((a, b) for a, b in combinations(found, 2) if abs(a.y - b.y) < 50)
             wrong += [(part.name, beat, a.text, b.text) for a, b in near if covers(a, b)]
             wrong += [(part.name, it.text) for it in found if min(box(it)) < 0 or box(it)[2] > 1920 or it.y > 1060]
@@ -116,7 +116,7 @@ def test_a_hall_reads_no_sentence_that_only_explains_a_key() -> None:
 def test_logs_that_decide_an_election_are_large() -> None:
     show = next(it for it in parts_of("vote-rule") if it.name == "exam-count-votes").open().show
 
-    assert min(it.size for it in texts(View(question_of(show)))) >= 24
+    assert min(it.size for it in texts(LectureScreen(question_of(show)))) >= 24
 
 
 def test_the_explanation_comes_directly_after_the_last_thing_that_happens() -> None:
@@ -140,7 +140,7 @@ def test_a_slide_has_no_marks_for_emphasis() -> None:
 
 
 def test_a_small_old_leader_keeps_its_crown() -> None:
-    frame = LectureDrawing(DARK).frame(View(question_of(parts_of("elections")[4].open().show)))
+    frame = LectureDrawing(DARK).frame(LectureScreen(question_of(parts_of("elections")[4].open().show)))
 
     assert sum(it.key.endswith("crown") for it in (*frame.still, *frame.moving)) == 2
 
@@ -187,7 +187,7 @@ def test_a_crown_below_a_partition_is_between_its_node_and_the_line() -> None:
 def test_the_next_leader_has_the_shortest_timer_during_the_question() -> None:
     show = parts_of("elections")[2].open().show
 
-    timers = [it.text for it in texts(View(question_of(show))) if it.text.endswith(" ms")]
+    timers = [it.text for it in texts(LectureScreen(question_of(show))) if it.text.endswith(" ms")]
 
     assert timers.index(min(timers)) == 2  # n1 has no timer, so this is n4.
     assert "n4 becomes the leader of term 2." in [it.sentence for it in show.beats]
@@ -228,13 +228,13 @@ def test_no_letter_has_more_than_60_percent_of_the_right_answers(name: str) -> N
 def test_each_entry_names_its_term_on_all_slides_of_a_question_about_terms() -> None:
     show = next(it for it in parts_of("log-replication") if it.name == "wrong-term").open().show
     for beat in range(len(show.beats)):
-        found = {it.key: it.text for it in texts(View(show.scene(beat, show.duration_ms(beat))))}
+        found = {it.key: it.text for it in texts(LectureScreen(show.scene(beat, show.duration_ms(beat))))}
         assert found["n5 entry 2 1 term"] == "term 1"
 
 
 def test_the_logs_stay_in_their_place_on_all_slides_of_a_step() -> None:
     show = next(it for it in parts_of("log-replication") if it.name == "wrong-term").open().show
-    slides = (texts(View(show.scene(beat, show.duration_ms(beat)))) for beat in range(len(show.beats)))
+    slides = (texts(LectureScreen(show.scene(beat, show.duration_ms(beat)))) for beat in range(len(show.beats)))
 
     assert len({(it.x, it.y, it.size) for found in slides for it in found if it.key == "n5 entry 2 1 term"}) == 1
 
@@ -294,7 +294,7 @@ def test_no_key_after_a_teachers_action_breaks_a_lesson(name: str) -> None:
 def test_a_slide_shows_each_price_in_its_row_and_no_commit_before_the_majority() -> None:
     show = next(it for it in parts_of("why-logs") if it.name == "broken-cable").open().show
     commit = next(at for at, it in enumerate(show.beats) if it.sentence == "n1 commits `tea=6`.")
-    found = {it.key: it for it in texts(View(show.scene(commit, show.duration_ms(commit))))}
+    found = {it.key: it for it in texts(LectureScreen(show.scene(commit, show.duration_ms(commit))))}
 
     assert [found[f"n{it} value"].text for it in (1, 2, 3)] == ["6", "4", "4"]
     assert "commits" not in show.scene(commit, 0).sentence
@@ -308,7 +308,7 @@ def test_a_teachers_notes_have_the_answer_and_its_reason() -> None:
 
 def test_the_situation_stays_while_the_class_votes() -> None:
     show = next(it for it in parts_of("why-logs") if it.name == "broken-cable").open().show
-    words = words_on(View(show.scene(question_of(show).beat, 0, lit=0, is_revealed=False)))
+    words = words_on(LectureScreen(show.scene(question_of(show).beat, 0, lit=0, is_revealed=False)))
 
     assert "Alice will change the price to 6." in words
     assert "Hands up for A!" in words

@@ -17,7 +17,7 @@ from raftlab.scene.colours import DARK
 from raftlab.scene.drawing.arrows import draw_refusal
 from raftlab.scene.drawing.deleted import draw_deleted
 from raftlab.scene.drawing.frames import Drawing
-from raftlab.scene.lecture_screens import LectureDrawing, View
+from raftlab.scene.lecture_screens import LectureDrawing, LectureScreen
 from raftlab.scene.picture import YES
 from raftlab.scene.shapes import Box, Path, Text
 from raftlab.scene.show import Show
@@ -442,7 +442,7 @@ def test_a_deleted_request_does_not_look_lost_if_the_leader_has_another_copy() -
 
 
 def test_two_deleted_entries_stay_crossed_out_beside_their_node() -> None:
-    frame = LectureDrawing(DARK).frame(View(after_a_lost_entry()))
+    frame = LectureDrawing(DARK).frame(LectureScreen(after_a_lost_entry()))
     assert sum(it.key.endswith("strike") for it in (*frame.still, *frame.moving)) == 2
 
 
@@ -511,7 +511,7 @@ def test_the_live_question_does_not_shrink_the_picture_if_the_leader_is_in_the_m
     scene = replace(scene, after=replace(scene.after, rows=rows, bars=()))
     question = next(beat.question for beat in at_first("crash-any-node", "own").player.show.beats if beat.question)
 
-    frames = [LectureDrawing(DARK).frame(View(replace(scene, question=asked))) for asked in (None, question)]
+    frames = [LectureDrawing(DARK).frame(LectureScreen(replace(scene, question=asked))) for asked in (None, question)]
 
     assert frames[0].still == frames[1].still
 

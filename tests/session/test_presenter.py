@@ -12,7 +12,7 @@ from raftlab.content import data_path
 from raftlab.core.commands import Crash, Heal, Partition, Pause, Propose, Restart, Resume
 from raftlab.core.events import CommandGiven
 from raftlab.scene.colours import DARK
-from raftlab.scene.lecture_screens import LectureDrawing, View
+from raftlab.scene.lecture_screens import LectureDrawing, LectureScreen
 from raftlab.scene.scene import Scene
 from raftlab.session import open_scenario, parts
 from raftlab.session.part import Part
@@ -898,7 +898,9 @@ def test_a_live_scene_shows_its_keys_outside_of_the_text_for_the_handout() -> No
 
 def test_a_new_crown_stays_below_the_caption() -> None:
     show = scenario_at("figure-8", 1).player.show
-    frames = (LectureDrawing(DARK).frame(View(show.scene(0, at_ms))) for at_ms in range(0, show.result_ms(0), 20))
+    frames = (
+        LectureDrawing(DARK).frame(LectureScreen(show.scene(0, at_ms))) for at_ms in range(0, show.result_ms(0), 20)
+    )
     crowns: list[Any] = [it for frame in frames for it in frame.still if it.key == "s1 crown"]
 
     assert min(y for crown in crowns for y in crown.points[1::2]) > 176
@@ -1135,7 +1137,9 @@ def test_a_leader_that_steps_down_never_moves_behind_a_label() -> None:
     it.player.go(12)
     for change in (0.3, 0.5, 0.7):
         scene = replace(scene_of(it), before=it.player.show.act(12).start, change=change)
-        labels = [shape for shape in hall.frame(View(scene)).moving if getattr(shape, "text", "") == "no: term 2"]
+        labels = [
+            shape for shape in hall.frame(LectureScreen(scene)).moving if getattr(shape, "text", "") == "no: term 2"
+        ]
 
         assert not any(label.opacity for label in labels)
 

@@ -13,7 +13,7 @@ from raftlab.content import data_path
 from raftlab.language import tr, tr_as
 from raftlab.scene.colours import DARK, LIGHT
 from raftlab.scene.drawing.frames import Frame
-from raftlab.scene.lecture_screens import LectureDrawing, View, scene_corner
+from raftlab.scene.lecture_screens import LectureDrawing, LectureScreen, scene_corner
 from raftlab.scene.places import HEIGHT, WIDTH
 from raftlab.scene.scene import LETTERS
 from raftlab.scene.shapes import Text
@@ -150,7 +150,7 @@ class Lecture(Page):
         self._has_teacher = True
         self._click()
 
-    def _teacher(self, view: View) -> Element:
+    def _teacher(self, view: LectureScreen) -> Element:
         """Return the content of the teacher's window. `teacher.js` copies it there, with the time and the picture."""
         presenter = self._presenter
         part = next((it for it in self._parts if it.without is presenter.part), presenter.part)
@@ -212,7 +212,7 @@ class Lecture(Page):
             id="hall", style=colours, data_black=view.black, data_clicker=True, data_leave=keys,
         )  # fmt: skip
 
-    def _nodes(self, view: View) -> list[Element]:
+    def _nodes(self, view: LectureScreen) -> list[Element]:
         """Return a button on each node, if the teacher can choose a node now."""
         if not view.scene or view.rules or view.cut is not None or not self._presenter.player.can_act:
             return []
@@ -224,7 +224,7 @@ class Lecture(Page):
             for row in view.scene.after.rows
         ]  # fmt: skip
 
-    def _leaving_keys(self, view: View) -> str | None:
+    def _leaving_keys(self, view: LectureScreen) -> str | None:
         if view.rules:
             return "pagedown"
         if not view.scene:
@@ -233,7 +233,7 @@ class Lecture(Page):
         is_last = presenter.part is presenter.parts[-1] and not any(it.rule for it in self._parts)
         return leaving_keys(presenter.player, is_first=not presenter.at and not presenter.part.lecture, is_last=is_last)
 
-    def _words(self, view: View) -> Element:
+    def _words(self, view: LectureScreen) -> Element:
         """Return the texts of the picture for a screen reader. The nodes are described separately."""
         if view.titles:
             texts = [view.titles[min(view.chosen - view.first, len(view.titles) - 1)]]
