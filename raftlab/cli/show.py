@@ -79,9 +79,7 @@ def command(
 
             check_display()  # If no window can open, fail before the slow work starts.
             presenter = _presenter(what, kind, first, last, short=short)
-        Window(
-            presenter, THEMES[theme], pixels, full=fullscreen, on_new_scene=partial(_after_first_frame, presenter)
-        ).run()
+        Window(presenter, THEMES[theme], pixels, full=fullscreen, on_new_scene=partial(_print_notes, presenter)).run()
         return
     from raftlab.window.film import ENDINGS, STORYBOARDS, check_export, export, storyboard
 
@@ -118,18 +116,15 @@ def _presenter(what: str | None, kind: str | None, first: str | None, last: str 
     found = find_parts(what, kind, first, last, short=short)
     if what and first is None and last is None:
         found += parts.sequel_of(what)
-    presenter = Presenter(found, parts.other_parts() if what is None else ())
+    presenter = Presenter(found, parts.other_parts)
     presenter.show_title()
     if what is None:
         presenter.press("s")
     return presenter
 
 
-def _after_first_frame(presenter: Presenter, number: int) -> None:
-    """Print the teacher's notes for a scene. The first time, also read all scenarios, for the search in the list."""
-    from raftlab.session.parts import other_parts
-
-    presenter.others = presenter.others or other_parts()  # This is slow, so the first frame must not wait for it.
+def _print_notes(presenter: Presenter, number: int) -> None:
+    """Print the teacher's notes for a scene in the terminal, if it has any."""
     if (part := presenter.parts[number]).notes:
         width = min(100, get_terminal_size().columns)
         notes = (wrap(it, width, initial_indent="- ", subsequent_indent="  ") for it in part.notes.splitlines())

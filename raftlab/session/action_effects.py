@@ -8,8 +8,8 @@ from msgspec import Struct
 
 from raftlab.core.commands import Propose
 from raftlab.language import sentences, tr
-from raftlab.scene.log_details import with_commit_news
-from raftlab.scene.scene import Show
+from raftlab.scene.details.commits import with_commit_news
+from raftlab.scene.show import Show
 from raftlab.scene.story.after_action import (
     name_buyers,
     name_other_client,

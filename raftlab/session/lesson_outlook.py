@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, Final, NamedTuple
 
 from raftlab.scene.reach import has_majority
-from raftlab.scene.scene import Show
+from raftlab.scene.show import Show
 from raftlab.session.lane import Lane
 from raftlab.session.played_step import fold_in_order
 from raftlab.tutor.goals import WatchedGoal

@@ -9,7 +9,7 @@ from msgspec import Struct
 from raftlab.scene.reach import longer_logs
 
 if TYPE_CHECKING:
-    from raftlab.scene.scene import Show
+    from raftlab.scene.show import Show
     from raftlab.session.lesson_play import LessonPlay
 
 

@@ -12,8 +12,8 @@ from msgspec.structs import replace
 
 from raftlab.core.errors import ScenarioError
 from raftlab.documents.commands import word_of
-from raftlab.scene.scene import Show
 from raftlab.scene.sheet import Box
+from raftlab.scene.show import Show
 from raftlab.scene.words import RING
 from raftlab.session.board_show import BoardShow
 from raftlab.session.lesson_details import add_details

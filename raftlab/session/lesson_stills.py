@@ -11,10 +11,11 @@ from raftlab.core.model import CANDIDATE
 from raftlab.core.scenario import StoryLine
 from raftlab.language import sentences, tr
 from raftlab.scene.acts.messages import look_of
-from raftlab.scene.log_details import check_in, with_failed_checks
+from raftlab.scene.details.checks import check_in, with_failed_checks
 from raftlab.scene.picture import YES
 from raftlab.scene.reach import runs
-from raftlab.scene.scene import STAYS_AT, Flying, Show
+from raftlab.scene.scene import STAYS_AT, Flying
+from raftlab.scene.show import Show
 from raftlab.scene.story import status
 from raftlab.scene.words import as_sentence
 from raftlab.session.lesson_details import check_and_entry, with_open_check

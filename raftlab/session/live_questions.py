@@ -13,7 +13,7 @@ if TYPE_CHECKING:
     from collections.abc import Sequence
 
     from raftlab.core.commands import AnyCommand
-    from raftlab.scene.scene import Show
+    from raftlab.scene.show import Show
     from raftlab.scene.story.beat import Beat
 
 

@@ -18,7 +18,8 @@ from raftlab.session.live_questions import crashed_count, open_questions, questi
 if TYPE_CHECKING:
     from raftlab.core.commands import AnyCommand
     from raftlab.core.model import Cluster
-    from raftlab.scene.scene import Scene, Show
+    from raftlab.scene.scene import Scene
+    from raftlab.scene.show import Show
     from raftlab.scene.story.beat import Beat
     from raftlab.session.lane import Lane
     from raftlab.trace import Timeline

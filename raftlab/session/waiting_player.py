@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING
 
 from raftlab.core.scenario import StoryLine
 from raftlab.language import tr
-from raftlab.scene.scene import Show
+from raftlab.scene.show import Show
 from raftlab.session.player import Player
 
 if TYPE_CHECKING:

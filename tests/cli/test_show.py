@@ -20,11 +20,20 @@ from tests.cli.test_contract import raftlab
 class FirstSceneBegins:
     """In place of a window: the first scene begins, and the teacher closes the window."""
 
-    def __init__(self, *_: Any, told: Callable[[int], None], **__: Any) -> None:
-        told(0)
+    def __init__(self, *_: Any, on_new_scene: Callable[[int], None], **__: Any) -> None:
+        on_new_scene(0)
 
     def run(self) -> None:
         pass
+
+
+def test_the_first_frame_does_not_wait_for_all_other_scenarios(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setenv("SDL_VIDEODRIVER", "dummy")
+    monkeypatch.setattr(window, "check_display", lambda: None)
+    monkeypatch.setattr(window.Window, "run", window.Window.draw)
+    monkeypatch.setattr("raftlab.session.parts.other_parts", lambda: pytest.fail("all scenarios were read"))
+
+    assert CliRunner().invoke(main, ["show", "healthy-cluster"]).exit_code == 0
 
 
 def test_the_notes_of_a_scene_are_printed_line_by_line(monkeypatch: pytest.MonkeyPatch) -> None:

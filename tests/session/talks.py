@@ -27,7 +27,7 @@ def lecture() -> Presenter:
     """Two scenes, of which the second one can be shown without its rule, and two more to be found by their titles."""
     broken = Part("broken", "Broken", player)
     scenes = [Part("one", "One", player, "Rule one."), Part("two", "Two", player, "Rule two.", without=broken)]
-    return Presenter(scenes, [Part("three", "Three", player), Part("thirty", "Thirty", player)])
+    return Presenter(scenes, lambda: [Part("three", "Three", player), Part("thirty", "Thirty", player)])
 
 
 def seen(it: Presenter) -> str:

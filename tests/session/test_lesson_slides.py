@@ -13,8 +13,9 @@ from raftlab.scene.drawing.painting import Painting
 from raftlab.scene.lecture_screens import LectureDrawing, LectureScreen
 from raftlab.scene.picture import Picture, Row
 from raftlab.scene.places import WIDE
-from raftlab.scene.scene import Scene, Show
+from raftlab.scene.scene import Scene
 from raftlab.scene.shapes import Text
+from raftlab.scene.show import Show
 from raftlab.session.parts import lesson_parts
 from raftlab.session.presenter import Presenter
 from raftlab.session.slide_texts import paragraphs, plain

@@ -1204,7 +1204,7 @@ def test_a_reader_hears_what_happens_if_the_old_leader_steps_down() -> None:
 
 @pytest.mark.parametrize("key", ["pageup", "pagedown"])
 def test_a_scenario_in_the_middle_of_the_lecture_leads_back_to_the_same_step(key: str) -> None:
-    it = Presenter(list(parts().values()), [scenario_part("leader-crash")])
+    it = Presenter(list(parts().values()), lambda: [scenario_part("leader-crash")])
     it.go(5)
     it.player.go(3)
     press(it, "s", *"leader-cr", "enter")

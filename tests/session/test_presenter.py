@@ -26,7 +26,9 @@ from tests.session.talks import lecture, played, player
 
 
 def presenter(*names: str) -> Presenter:
-    return Presenter([scenario_part(name) for name in names or ("healthy-cluster",)], [scenario_part("split-vote")])
+    return Presenter(
+        [scenario_part(name) for name in names or ("healthy-cluster",)], lambda: [scenario_part("split-vote")]
+    )
 
 
 def press(it: Presenter, *keys: str) -> None:
@@ -836,7 +838,7 @@ def test_a_clicker_moves_both_ways_in_the_list_of_scenes(key: str, scene: str) -
 
 
 def test_small_letters_find_a_title_with_a_capital_letter() -> None:
-    it = Presenter([Part("one", "One", player)], [Part("two", "Crash", player)])
+    it = Presenter([Part("one", "One", player)], lambda: [Part("two", "Crash", player)])
     press(it, "s", "c", "r")
 
     assert it.view().titles == ("Crash",)

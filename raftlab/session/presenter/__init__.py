@@ -9,12 +9,13 @@ The screen is a stack of layers, and each layer has its own `press` and `view`. 
 
 from __future__ import annotations
 
+from functools import cached_property
 from typing import TYPE_CHECKING, Final
 
 from msgspec.structs import replace
 
 from raftlab.language import tr
-from raftlab.scene.story.beat import LETTERS
+from raftlab.scene.scene import LETTERS
 from raftlab.session.presenter.acting import Action, ChosenNode
 from raftlab.session.presenter.keys import BACK, BLACK, GENERAL_HINTS, GO_ON, HELP, NEXT
 from raftlab.session.presenter.layer import Layer, Reply
@@ -28,7 +29,7 @@ if TYPE_CHECKING:
     from collections.abc import Callable, Sequence
 
     from raftlab.core.commands import AnyCommand
-    from raftlab.scene.lecture_screens import Key, View
+    from raftlab.scene.lecture_screens import Key, LectureScreen
     from raftlab.session.part import Part
     from raftlab.session.player import Player
 
@@ -52,16 +53,21 @@ class Presenter:
     def __init__(
         self,
         parts: Sequence[Part],
-        others: Sequence[Part] = (),
+        find_others: Callable[[], Sequence[Part]] = list,
         act: Callable[[Player, AnyCommand], None] = lambda player, command: player.act(command),
     ) -> None:
-        self.planned, self.parts, self.others, self.act = tuple(parts), list(parts), list(others), act
+        self.planned, self.parts, self._find_others, self.act = tuple(parts), list(parts), find_others, act
         self.at = 0
         self.story = Story(self)
         self.layers: list[Layer] = [self.story]
         self.reply = Reply()
         self._before_detour: list[Layer] = []  # The layers above the story, which return after a detour.
         self._reaction_left_ms = 0.0  # While this is above 0, a click counts as too early.
+
+    @cached_property
+    def others(self) -> Sequence[Part]:
+        """Return the other scenes that a search can find. Reading them is slow, so it waits for the first search."""
+        return self._find_others()
 
     @property
     def part(self) -> Part:
@@ -90,7 +96,7 @@ class Presenter:
     @property
     def _is_detour(self) -> bool:
         """Return whether the teacher has opened one of the `others` in the middle of a lecture."""
-        return self.part in self.others and self.part not in self.planned and bool(self.planned[0].lecture)
+        return bool(self.planned[0].lecture) and self.part not in self.planned and self.part in self.others
 
     # -- the layers -----------------------------------------------------------------------------------------------
 
@@ -265,7 +271,7 @@ class Presenter:
         """Return the hints for the keys that don't change the cluster."""
         return (("End", tr("rules")), GO_ON, *GENERAL_HINTS) if self.rules else (GO_ON, *GENERAL_HINTS)
 
-    def view(self) -> View:
+    def view(self) -> LectureScreen:
         """Return what the screen shows now."""
         view = self.top.view()
         if view.scene is None or view.rules or not self.player.lane.timeline.header.modified:

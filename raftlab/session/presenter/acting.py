@@ -10,7 +10,7 @@ from raftlab.core.commands import Crash, Heal, Partition, Pause, Restart, Resume
 from raftlab.core.errors import CommandError
 from raftlab.core.model import CRASHED, LEADER, PAUSED, UP
 from raftlab.language import listed, sentences, tr, tr_as
-from raftlab.scene.lecture_screens import Key, View
+from raftlab.scene.lecture_screens import Key, LectureScreen
 from raftlab.scene.reach import sides
 from raftlab.session.presenter.layer import Layer
 
@@ -105,10 +105,10 @@ class ChosenNode(Layer):
         elif key in ("u", "w", "?") or key.isdecimal():
             presenter.story.press(key)
 
-    def view(self) -> View:
+    def view(self) -> LectureScreen:
         presenter = self.presenter
         hints = presenter.offers.node_hints(self._name)
-        return View(presenter.story.scene(), node=self._name, keys=hints, message=presenter.reply.message)
+        return LectureScreen(presenter.story.scene(), node=self._name, keys=hints, message=presenter.reply.message)
 
 
 class PlannedCut(Layer):
@@ -137,7 +137,7 @@ class PlannedCut(Layer):
         elif key == "enter":
             self._action.give(offers.partition(self._chosen or names[: self._above_line]))
 
-    def view(self) -> View:
+    def view(self) -> LectureScreen:
         scene, offers = self.presenter.story.scene(), self.presenter.offers
         hints: tuple[Key, ...]
         if self._chosen:
@@ -145,8 +145,8 @@ class PlannedCut(Layer):
             sentence = tr("We will cut off {nodes}.", nodes=nodes)
             reason = tr("If necessary, the rows will move to their side of the cut.")
             hints = (("enter", tr("cut off {nodes}", nodes=nodes)), (digits, tr("add or remove a node")))
-            return View(replace(scene, sentence=sentence, reason=reason), keys=hints)
+            return LectureScreen(replace(scene, sentence=sentence, reason=reason), keys=hints)
         hints = (("↑ ↓", tr("move the line")), offers.digits_hint(), ("enter", tr_as("action", "cut")))
         if leader := offers.leader():
             hints += (("L", tr("cut off only {leader}", leader=leader)),)
-        return View(scene, cut=self._above_line, keys=hints)
+        return LectureScreen(scene, cut=self._above_line, keys=hints)

@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING, ClassVar
 from msgspec import Struct
 
 if TYPE_CHECKING:
-    from raftlab.scene.lecture_screens import View
+    from raftlab.scene.lecture_screens import LectureScreen
     from raftlab.session.part import Part
     from raftlab.session.presenter import Presenter
 
@@ -25,7 +25,7 @@ class Layer:
     def press(self, key: str) -> None:
         raise NotImplementedError
 
-    def view(self) -> View:
+    def view(self) -> LectureScreen:
         raise NotImplementedError
 
     def close(self) -> None:

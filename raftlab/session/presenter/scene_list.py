@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from raftlab.language import tr
-from raftlab.scene.lecture_screens import PLACES, View
+from raftlab.scene.lecture_screens import PLACES, LectureScreen
 from raftlab.session.presenter.keys import BLACK
 from raftlab.session.presenter.layer import Layer
 
@@ -25,7 +25,6 @@ class SceneList(Layer):
         without_rule = [it.without for it in parts]
         added = [it for it in parts if it not in planned and it not in without_rule]
         self._listed = [*planned, *added]  # Added scenes come last, so that the planned scenes keep their numbers.
-        self._searched = [*parts, *(it for it in presenter.others if it not in parts)]
         self._typed = ""
         self._marked = self._listed.index(presenter.part_with_rule or presenter.part)
 
@@ -34,7 +33,9 @@ class SceneList(Layer):
         """Return the scenes that the list shows now."""
         if not self._typed:
             return self._listed
-        return [it for it in self._searched if self._typed in f"{it.title} {it.name}".casefold()]
+        parts = self.presenter.parts
+        searched = [*parts, *(it for it in self.presenter.others if it not in parts)]
+        return [it for it in searched if self._typed in f"{it.title} {it.name}".casefold()]
 
     def press(self, key: str) -> None:
         numbered = {str(number): part for number, part in enumerate(self._found, 1)}
@@ -82,12 +83,12 @@ class SceneList(Layer):
         if 0 <= first < len(self._found):
             self._marked = first
 
-    def view(self) -> View:
+    def view(self) -> LectureScreen:
         """Return the page that has the marked scene."""
         found, first = self._found, self._marked // PLACES * PLACES
         shown = found[first : first + PLACES]
         pictures = tuple(part.begin().show.best_scene() for part in shown)
         titles = tuple(tr("Extra: {title}", title=it.title) if it.is_extra else it.title for it in shown)
-        return View(
+        return LectureScreen(
             titles=titles, pictures=pictures, first=first, total=len(found), chosen=self._marked, typed=self._typed
         )

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from raftlab.language import tr, tr_as
-from raftlab.scene.lecture_screens import Key, View
+from raftlab.scene.lecture_screens import Key, LectureScreen
 from raftlab.session.presenter.keys import BACK, COMMAND_HINTS, GENERAL_HINTS, GO_ON, HELP, NEXT
 from raftlab.session.presenter.layer import Layer
 
@@ -16,8 +16,8 @@ class BlackScreen(Layer):
     def press(self, key: str) -> None:
         self.close()
 
-    def view(self) -> View:
-        return View(black=True)
+    def view(self) -> LectureScreen:
+        return LectureScreen(black=True)
 
 
 class TitleSlide(Layer):
@@ -54,21 +54,23 @@ class LectureTitle(TitleSlide):
     def _go_on(self) -> None:
         self.presenter.layers.append(SceneTitle(self.presenter))
 
-    def view(self) -> View:
-        return View(slide=self.presenter.part.lecture, keys=self._hints() or (GO_ON, ("?", tr_as("keyboard", "Keys"))))
+    def view(self) -> LectureScreen:
+        return LectureScreen(
+            slide=self.presenter.part.lecture, keys=self._hints() or (GO_ON, ("?", tr_as("keyboard", "Keys")))
+        )
 
 
 class SceneTitle(TitleSlide):
     def _go_on(self) -> None:
         self.presenter.player.start()
 
-    def view(self) -> View:
+    def view(self) -> LectureScreen:
         part, planned = self.presenter.part, self.presenter.planned
         if part.is_extra:
-            return View(slide=(part.title, tr("Extra scene")), keys=self._hints())
+            return LectureScreen(slide=(part.title, tr("Extra scene")), keys=self._hints())
         number, count = planned.index(part) + 1, sum(not it.is_extra for it in planned)
         place = tr("Scene {number} of {count}", number=number, count=count)
-        return View(slide=(part.title, place), keys=self._hints())
+        return LectureScreen(slide=(part.title, place), keys=self._hints())
 
 
 class RuleList(Layer):
@@ -83,8 +85,8 @@ class RuleList(Layer):
         elif key in ("s", *HELP):
             self.presenter.story.press(key)
 
-    def view(self) -> View:
+    def view(self) -> LectureScreen:
         presenter = self.presenter
         taught = tuple(part.rule for part in presenter.parts[: presenter.at + 1] if part.rule)
         hints = GENERAL_HINTS if presenter.reply.shows_help else ()
-        return View(rules=taught or presenter.rules, scene=presenter.player.scene(), keys=hints)
+        return LectureScreen(rules=taught or presenter.rules, scene=presenter.player.scene(), keys=hints)

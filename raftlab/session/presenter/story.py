@@ -12,8 +12,8 @@ from msgspec.structs import replace
 
 from raftlab.core.commands import Propose
 from raftlab.language import sentences, tr
-from raftlab.scene.lecture_screens import Key, View
-from raftlab.scene.scene import OLD_ENTRY
+from raftlab.scene.captions import OLD_ENTRY
+from raftlab.scene.lecture_screens import Key, LectureScreen
 from raftlab.session.presenter.acting import Action, PlannedCut
 from raftlab.session.presenter.keys import BACK, COMMAND_HINTS, CRASH, HELP, NEXT, UNDO, WRITE
 from raftlab.session.presenter.layer import Layer
@@ -157,7 +157,7 @@ class Story(Layer):
         player = self.presenter.player
         return replace(player.scene(), earlier_terms=player.earlier_terms)
 
-    def view(self) -> View:
+    def view(self) -> LectureScreen:
         presenter, player = self.presenter, self.presenter.player
         if presenter.reply.shows_help:
             return self._help_view()
@@ -179,7 +179,7 @@ class Story(Layer):
                     return replace(scene, reason=sentences(OLD_ENTRY, tr("See scene {number}.", number=number)))
         return scene
 
-    def _help_view(self) -> View:
+    def _help_view(self) -> LectureScreen:
         presenter, player = self.presenter, self.presenter.player
         hints = presenter.watching_hints
         if presenter.part_with_rule:
@@ -187,25 +187,25 @@ class Story(Layer):
         elif presenter.part.without is not None:
             hints = (("o", tr("rule off")), *hints)
         if not player.can_act:
-            return View(self.scene(), keys=hints, message=_ONLY_WATCH)
+            return LectureScreen(self.scene(), keys=hints, message=_ONLY_WATCH)
         undo = (UNDO,) if player.lane.can_fork else ()
         hints = (presenter.offers.digits_hint(), *COMMAND_HINTS.values(), *undo, *hints)
-        return View(self.scene(), keys=hints, message=_HELP)
+        return LectureScreen(self.scene(), keys=hints, message=_HELP)
 
-    def _first_view(self, scene: Scene) -> View:
+    def _first_view(self, scene: Scene) -> LectureScreen:
         """Return the first picture of a scene in a lecture."""
         presenter, part = self.presenter, self.presenter.part
         hints = (presenter.offers.digits_hint(), CRASH) if part.is_live else ()
         heading = "" if part.lecture else part.title  # A title slide has shown the title.
-        return View(scene, heading=heading, keys=hints, message=presenter.reply.message)
+        return LectureScreen(scene, heading=heading, keys=hints, message=presenter.reply.message)
 
-    def _task_view(self, scene: Scene, task: Task) -> View:
+    def _task_view(self, scene: Scene, task: Task) -> LectureScreen:
         presenter, player = self.presenter, self.presenter.player
         if player.has_acted and player.at_end and task.is_solved(player.lane.timeline, player.lane.position):
             scene = replace(scene, sentence=tr("You have reached the goal."), reason=scene.sentence)
-        return View(scene, keys=presenter.offers.task_hints(task), message=presenter.reply.message)
+        return LectureScreen(scene, keys=presenter.offers.task_hints(task), message=presenter.reply.message)
 
-    def _beat_view(self, scene: Scene) -> View:
+    def _beat_view(self, scene: Scene) -> LectureScreen:
         offers, reply, rule = self.presenter.offers, self.presenter.reply, self.presenter.part.rule
         hints: tuple[Key, ...] = (("u", tr("return to the prepared steps")),) if reply.has_left_steps else ()
         if offers.needs_new_entry(scene):
@@ -217,7 +217,7 @@ class Story(Layer):
             hints = offers.hints_without_majority()
         heading = tr("What if? (The Home key returns to the story.)") if self._is_what_if else ""
         is_rule = bool(rule) and scene.sentence == rule
-        return View(scene, heading=heading, keys=hints, message=reply.message, is_rule=is_rule)
+        return LectureScreen(scene, heading=heading, keys=hints, message=reply.message, is_rule=is_rule)
 
 
 class NextActionHints(Layer):
@@ -230,7 +230,7 @@ class NextActionHints(Layer):
         else:
             self.presenter.story.press(key)
 
-    def view(self) -> View:
+    def view(self) -> LectureScreen:
         presenter = self.presenter
         view, question = presenter.story.view(), presenter.part.before_buyer
         assert view.scene is not None
@@ -253,6 +253,6 @@ class SceneRule(Layer):
         elif key not in BACK:  # The rule is no beat of the player, so the player must not go back.
             self.presenter.story.press(key)
 
-    def view(self) -> View:
+    def view(self) -> LectureScreen:
         scene = self.presenter.story.scene()
-        return View(replace(scene, sentence=self.presenter.part.rule, reason="", question=None), is_rule=True)
+        return LectureScreen(replace(scene, sentence=self.presenter.part.rule, reason="", question=None), is_rule=True)

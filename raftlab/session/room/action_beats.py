@@ -21,7 +21,7 @@ from raftlab.core.messages import AppendEntries
 from raftlab.core.model import UP, Cluster
 from raftlab.language import listed, tr, tr_as
 from raftlab.scene.acts.messages import look_of
-from raftlab.scene.log_details import check_in
+from raftlab.scene.details.checks import check_in
 from raftlab.scene.picture import shortened
 from raftlab.scene.story import Beat
 from raftlab.scene.story.found.beats import step_beats

@@ -18,7 +18,7 @@ from raftlab.core.events import (
 from raftlab.language import listed, tr, tr_as
 from raftlab.scene.acts.director import Act, Flight, refusal_words
 from raftlab.scene.acts.messages import look_of
-from raftlab.scene.log_details import with_own_commits
+from raftlab.scene.details.commits import with_own_commits
 from raftlab.scene.picture import Picture, Row
 from raftlab.scene.story import Beat
 from raftlab.trace import Timeline

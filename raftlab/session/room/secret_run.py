@@ -13,7 +13,7 @@ from raftlab.core.errors import CommandError, ScenarioError
 from raftlab.core.scenario import Scenario
 from raftlab.core.settings import LinkModel, Parameters
 from raftlab.language import tr
-from raftlab.scene.scene import Show
+from raftlab.scene.show import Show
 from raftlab.scene.story import Beat
 from raftlab.session.lane import Lane
 from raftlab.session.player import Player

@@ -61,7 +61,7 @@ class Lecture(Page):
 
     def __init__(self, browser: Browser, address: Address, parts: list[Part], back: Callable[[], str]) -> None:
         self._browser, self._address, self._parts, self._back = browser, address, parts, back
-        self._presenter = Presenter(parts, act=act_within_limits)
+        self._presenter = Presenter(parts, other_parts, act=act_within_limits)
         self._hall = LectureDrawing(LIGHT if address.options.get("light") else DARK)
         self._presenter.go(max(1, min(len(parts), number_in(address.options, "scene", 1))) - 1)
         if "without" in address.options:
@@ -109,9 +109,6 @@ class Lecture(Page):
             self._replay.advance()
         presenter, self._note = self._presenter, ""
         presenter.press(key.lower())
-        # Reading the scenarios is slow, so wait until the teacher types a name.
-        if presenter.view().typed and not presenter.others:
-            presenter.others = other_parts()
         self.title = presenter.part.title
 
     def _click(self, key: str = "") -> None:
