@@ -11,8 +11,6 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from msgspec.structs import astuple
-
 from raftlab.core.events import CommitAdvanced, ProgressChanged
 from raftlab.core.messages import AppendEntriesReply
 from raftlab.core.model import LEADER, Log, Progress
@@ -137,9 +135,13 @@ def retry_from(step: Step, peer: str, next_index: int) -> None:
     step.rules.replicate(step, peer, "back_off")
 
 
-def set_progress(step: Step, rule: str, peer: str, progress: Progress) -> int:
+def set_progress(step: Step, rule: str, peer: str, new: Progress) -> int:
     """Record what the leader knows about a follower in a ProgressChanged event. Return the event's position."""
-    return step.emit(ProgressChanged(*step.stamp, rule, peer, *astuple(progress)))
+    changed = ProgressChanged(
+        step.now_us, step.node.name, step.cause, rule, peer,
+        new.match_index, new.next_index, new.sent_index, new.state, new.inflight, new.pending_snapshot,
+    )  # fmt: skip
+    return step.emit(changed)
 
 
 def advance_commit(step: Step) -> None:

@@ -330,8 +330,7 @@ class Simulation:
         now_us = due_us if due_us > cluster.now_us else cluster.now_us  # This is `_now_us`, without two slow calls.
         sender, to, fate = sent.node, sent.to, sent.fate
         assert sender is not None
-        link = cluster.links[sender].get(to) if sender in cluster.links else None
-        if link is not None and link.cut and fate == "deliver":
+        if cluster.links and fate == "deliver" and cluster.is_cut(sender, to):
             fate = "cut"  # The link was cut while the message was on its way.
         node = cluster.nodes.get(to)
         if fate != "deliver":
