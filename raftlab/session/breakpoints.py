@@ -30,11 +30,11 @@ if TYPE_CHECKING:
     from raftlab.trace import Timeline
     from raftlab.trace.postings import Alternatives
 
-_NOBODY: Final = frozenset[int]()
+_NOWHERE: Final = frozenset[int]()
 
 
 class Condition:
-    """A condition has criteria, a predicate, or both (`kind X if PREDICATE`). It implements `search.Looker`.
+    """A condition has criteria, a predicate, or both (`kind X if PREDICATE`). It implements `hit_search.HitTest`.
 
     Args:
         text: the condition as the user typed it.
@@ -52,28 +52,29 @@ class Condition:
         text: str,
         timeline: Timeline,
         nodes: Iterable[str] = (),
-        broken: Collection[int] = _NOBODY,
-        losses: Collection[int] = _NOBODY,
+        broken: Collection[int] = _NOWHERE,
+        losses: Collection[int] = _NOWHERE,
     ) -> None:
         self.text = text.strip()
         self._timeline, self._broken = timeline, broken
         known = tuple(dict.fromkeys(nodes))
-        self._meant = _spelled_out(self.text, known)
+        self._spelled_out = _spelled_out(self.text, known)
         # The typed predicate `leader is None` asks only about the state. The words "no leader" also mean the losses.
         self._means_loss = _says_no_leader(text)
-        self._losses = losses if self._means_loss else _NOBODY
-        criteria, predicate = _parts(self._meant, known)
+        self._losses = losses if self._means_loss else _NOWHERE
+        criteria, predicate = _parts(self._spelled_out, known)
         self._criteria = parse_criteria(criteria, known) if criteria else None
         self._query = checked_query(predicate, known) if predicate else None
         self.needs_state = self._query is not None and self._query.needs_state
-        self._each = (
-            self._criteria is not None or self._query is None or self._query.about_event or not self.needs_state
-        )
-        self.state_alone = not self._each and self._query is not None and self._query.about_state_alone
-        self.state_alone = self.state_alone and not self._losses
+        # `n1.term > 3` stays true for many events. So such a condition stops only where it becomes true.
+        about_state = self._query if self.needs_state and self._criteria is None else None
+        self._stops_at_each_match = about_state is None or about_state.about_event
+        self.state_alone = False
+        if about_state is not None and not self._stops_at_each_match:
+            self.state_alone = about_state.about_state_alone and not self._losses  # A loss can be at any event.
         self.required: Sequence[Alternatives] = [
             *(self._criteria.required(has_broken_events=not broken) if self._criteria is not None else ()),
-            *(self._query.required if self._query is not None and self._each else ()),
+            *(self._query.required if self._query is not None and self._stops_at_each_match else ()),
         ]
         self._ask = self._query.asker() if self._query is not None else None
         self._held = False
@@ -85,7 +86,7 @@ class Condition:
     @property
     def words(self) -> str:
         """Return the parsed condition as text. Plain words, such as "no leader", stay as the user typed them."""
-        if self._meant != self.text:
+        if self._spelled_out != self.text:
             return self.text
         parts = [self._criteria.words if self._criteria else "", self._query.text if self._query else ""]
         return " if ".join(part for part in parts if part)
@@ -97,14 +98,14 @@ class Condition:
             raise QueryError(self.problem)
 
     def begin(self, cluster: Cluster, event: Event | None) -> None:
-        self._held = not self._each and event is not None and self._holds(cluster, event)
+        self._held = not self._stops_at_each_match and event is not None and self._holds(cluster, event)
 
-    def sees(self, cluster: Cluster, event: Event, position: int) -> bool:
+    def is_hit(self, cluster: Cluster, event: Event, position: int) -> bool:
         if self._criteria is not None and not self._criteria.matches(event, position, self._timeline, self._broken):
             return False
         if self._query is None:
             return True
-        if self._each:
+        if self._stops_at_each_match:
             return self._holds(cluster, event)
         held, self._held = self._held, self._holds(cluster, event)
         held = held or (self._means_loss and position == 0)  # Before the first event, there was no leader to lose.
@@ -132,6 +133,10 @@ class Breakpoint:
         self.track = track
         self.enabled = True
 
+    def switch(self) -> None:
+        """Turn the breakpoint on or off."""
+        self.enabled = not self.enabled
+
     @property
     def words(self) -> str:
         return self.condition.words
@@ -148,13 +153,13 @@ class Breakpoints:
     As in gdb, a new breakpoint never gets an old number.
     """
 
-    def __init__(self, tracks: Tracks, nodes: Iterable[str] = (), broken: Collection[int] = _NOBODY) -> None:
+    def __init__(self, tracks: Tracks, nodes: Iterable[str] = (), broken: Collection[int] = _NOWHERE) -> None:
         self.tracks = tracks
         self.all: list[Breakpoint] = []
         self.nodes = tuple(nodes)
         self._broken = broken
-        self._losses: Collection[int] = _NOBODY
-        self._last = 0
+        self._losses: Collection[int] = _NOWHERE
+        self._last_number = 0
 
     def condition(self, text: str) -> Condition:
         """Parse a condition.
@@ -175,8 +180,8 @@ class Breakpoints:
             if old.words == condition.words:
                 old.enabled = True
                 return old
-        self._last += 1
-        found = Breakpoint(self._last, condition, self.tracks.add(condition))
+        self._last_number += 1
+        found = Breakpoint(self._last_number, condition, self.tracks.add(condition))
         self.all.append(found)
         return found
 

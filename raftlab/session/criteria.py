@@ -34,8 +34,14 @@ WORDS: Final = ("kind", "node", "term", "message", "text", "invariant")
 KINDS: Final = tuple(sorted(kind.__name__ for kind in Event.__subclasses__()))
 MESSAGES: Final = tuple(sorted(kind.__name__ for kind in Message.__subclasses__()))
 
-_TOKEN: Final = re.compile(r'"([^"]*)"|\'([^\']*)\'|([^\s,"\']+)|(,)|(["\'])')
+_EXAMPLES: Final = {
+    "kind": "kind BecameLeader", "node": "node n1", "term": "term 3", "message": "message AppendEntries",
+    "text": 'text "lease"', "invariant": "invariant",
+}  # fmt: skip
+
+_TOKEN: Final = re.compile(r"""(?P<quoted>"[^"]*"|'[^']*')|[^\s,"']+|(?P<comma>,)|(?P<lone_quote>["'])""")
 _WORD: Final = re.compile(r"[\w\"',]")
+_MOST_GUESSES: Final = 4
 _OPERATORS: Final = frozenset({"in", "is", "not", "and", "or", "if", "for"})
 
 
@@ -67,7 +73,7 @@ class Criteria(Struct, frozen=True):
             return False
         if self.messages and message_of(event, timeline) not in self.messages:
             return False
-        if self.broken and not self._is_break(event, position, broken):
+        if self.broken and not self._breaks_invariant(event, position, broken):
             return False
         return not self.texts or self._has_text(event)
 
@@ -92,7 +98,7 @@ class Criteria(Struct, frozen=True):
             found.append(("InvariantBroken",))
         return found
 
-    def _is_break(self, event: Event, position: int, broken: Collection[int]) -> bool:
+    def _breaks_invariant(self, event: Event, position: int, broken: Collection[int]) -> bool:
         if isinstance(event, InvariantBroken):
             return not self.invariants or event.invariant in self.invariants
         return not self.invariants and position in broken
@@ -127,7 +133,7 @@ def message_of(event: Event, timeline: Timeline) -> str | None:
 def is_criteria(text: str, nodes: Collection[str] = ()) -> bool:
     """Return whether a text begins with criteria, such as `kind X` or `n1`. `kind == "X"` gives False."""
     first, *rest = text.split(maxsplit=1)
-    if first not in WORDS and first not in nodes and not spelt(first.rstrip(","), KINDS + MESSAGES):
+    if first not in WORDS and first not in nodes and not _name_in(first.rstrip(","), KINDS + MESSAGES):
         return False
     return not rest or (rest[0].split()[0] not in _OPERATORS - {"if"} and _WORD.match(rest[0]) is not None)
 
@@ -143,42 +149,41 @@ def parse_criteria(text: str, nodes: Iterable[str]) -> Criteria:
     """
     known = list(dict.fromkeys(nodes))
     found: dict[str, list[str]] = {word: [] for word in WORDS}
-    word, comma = "", True
-    for match in _TOKEN.finditer(text):
-        quoted, value = match[1] if match[1] is not None else match[2], match[3]
-        if match[5]:
+    word, expects_value = "", True  # A value must follow after a criterion's word, and after a comma.
+    for token in _TOKEN.finditer(text):
+        if token.lastgroup == "lone_quote":
             raise QueryError(tr("a quotation mark is missing in {text!r}", text=text))
-        if match[4]:
-            comma = True
-        elif quoted is None and value.lower() in WORDS and not (word == "text" and comma):
-            if comma and word and not found[word]:
-                raise QueryError(
-                    tr("`{word}` needs a value. Write, for example, `{example}`", word=word, example=_EXAMPLES[word])
-                )
-            word, comma = value.lower(), True
+        if token.lastgroup == "comma":
+            expects_value = True
+            continue
+        is_quoted = token.lastgroup == "quoted"
+        value = token[0][1:-1] if is_quoted else token[0]
+        # In `text term`, the second word is the text to find.
+        if not is_quoted and value.lower() in WORDS and not (word == "text" and expects_value):
+            _require_value(word, found)
+            word, expects_value = value.lower(), True
             if word == "invariant":
-                found[word].append("")
-        elif quoted is None and word == "text" and not comma:
+                found[word].append("")  # This criterion needs no value.
+        elif not is_quoted and word == "text" and not expects_value:  # `text lost contact` is one text.
             found[word][-1] += f" {value}"
         else:
-            if not word or not comma:
-                word = _word_of(value if quoted is None else "", quoted, known, word)
-            found[word].append(_meant(word, value if quoted is None else quoted, known))
-            comma = False
-    if word and comma and not found[word]:
+            if not word or not expects_value:
+                word = "text" if is_quoted else _guessed_word(value, known, word)
+            found[word].append(_checked_value(word, value, known))
+            expects_value = False
+    _require_value(word, found)
+    return _criteria_of(found)
+
+
+def _require_value(word: str, found: dict[str, list[str]]) -> None:
+    """Raise QueryError if the criterion `word` ends without a value."""
+    if word and not found[word]:
         raise QueryError(
             tr("`{word}` needs a value. Write, for example, `{example}`", word=word, example=_EXAMPLES[word])
         )
-    return _made(found)
 
 
-_EXAMPLES: Final = {
-    "kind": "kind BecameLeader", "node": "node n1", "term": "term 3", "message": "message AppendEntries",
-    "text": 'text "lease"', "invariant": "invariant",
-}  # fmt: skip
-
-
-def _made(found: dict[str, list[str]]) -> Criteria:
+def _criteria_of(found: dict[str, list[str]]) -> Criteria:
     return Criteria(
         frozenset(found["kind"]),
         frozenset(found["node"]),
@@ -190,26 +195,27 @@ def _made(found: dict[str, list[str]]) -> Criteria:
     )
 
 
-def spelt(value: str, values: Iterable[str]) -> str | None:
+def _name_in(value: str, values: Iterable[str]) -> str | None:
     """Find `value` in `values`, or return None. The spelling can differ: "became-leader" finds "BecameLeader"."""
-    small = _small(value)
+    small = _simplified(value)
     return next((name for name in values if name.lower() == small), None)
 
 
-def _small(value: str) -> str:
+def _simplified(value: str) -> str:
     return re.sub(r"[-_]", "", value).lower()
 
 
-def _word_of(value: str, quoted: str | None, known: list[str], word: str) -> str:
-    """Guess the criterion if the user typed only a value. For example, "n1" gives "node"."""
-    if quoted is not None:
-        return "text"
+def _guessed_word(value: str, known: list[str], word: str) -> str:
+    """Guess the criterion if the user typed only a value. For example, "n1" gives "node".
+
+    `word` is the previous criterion.
+    """
     if word == "invariant" or (word == "term" and value.isdecimal()):
         return word
     if value in known:
         return "node"
     for name, values in (("kind", KINDS), ("message", MESSAGES)):
-        if spelt(value, values):
+        if _name_in(value, values):
             return name
     problem = tr(
         "raftlab doesn't know {value!r}. Put one of these words before it: {words}. For example, write `text {value!r}`"
@@ -217,30 +223,30 @@ def _word_of(value: str, quoted: str | None, known: list[str], word: str) -> str
     raise QueryError(problem.format(value=value, words=", ".join(WORDS)))
 
 
-def _meant(word: str, value: str, known: list[str]) -> str:
+def _checked_value(word: str, value: str, known: list[str]) -> str:
     """Return a criterion's value in its correct spelling. Raise QueryError if the value is not valid."""
     if word == "term":
         if not value.isdecimal():
             raise QueryError(tr("a term must be a number, not {value!r}", value=value))
         return value
     if word == "kind":
-        return _chosen(tr("there is no kind of event {value!r}.", value=value), value, KINDS)
+        return _checked_name(tr("there is no kind of event {value!r}.", value=value), value, KINDS)
     if word == "message":
-        return _chosen(tr("there is no kind of message {value!r}.", value=value), value, MESSAGES)
+        return _checked_name(tr("there is no kind of message {value!r}.", value=value), value, MESSAGES)
     if word == "node" and known and value not in known:
         raise QueryError(tr("there is no node {value!r}. The nodes are {known}", value=value, known=", ".join(known)))
     return value
 
 
-def _chosen(problem: str, value: str, values: tuple[str, ...]) -> str:
+def _checked_name(problem: str, value: str, values: tuple[str, ...]) -> str:
     """Return the name in `values` that `value` means, or raise a QueryError that suggests names."""
-    found = spelt(value, values)
+    found = _name_in(value, values)
     if found:
         return found
     plain = {name.lower(): name for name in values}
-    asked = _small(value)
+    asked = _simplified(value)
     close = get_close_matches(asked, plain, 1)
     within = [name for small, name in plain.items() if asked in small]
-    if guesses := within[:4] or [plain[it] for it in close]:
+    if guesses := within[:_MOST_GUESSES] or [plain[it] for it in close]:
         raise QueryError(sentences(problem, tr("Did you mean {names}?", names=tr_as("list", " or ").join(guesses))))
     raise QueryError(sentences(problem, tr("Choose one of {values}", values=", ".join(values))))

@@ -13,6 +13,7 @@ from raftlab.diagnose.filling import node_words
 from raftlab.diagnose.finding import Diagnosis
 from raftlab.diagnose.history import UNNAMED, ClusterHistory
 from raftlab.diagnose.periods import down_ranges, hidden_losses, periods, shown_at
+from raftlab.diagnose.playbook import kinds
 from raftlab.session.clock import short_time
 
 if TYPE_CHECKING:
@@ -70,6 +71,11 @@ class DiagnosedRun:
         """The periods in which a real node is down. Their kind says whether the node has crashed."""
         periods = () if self.history.simulated else self.periods
         return [it for it in periods if it.kind in ("stopped", "down", "crashed")]
+
+    @cached_property
+    def has_two_clusters(self) -> bool:
+        """Whether a finding says that a node belongs to another cluster."""
+        return any(kinds()[it.kind].sign == "other-cluster" for it in self.diagnosis.findings if it.kind in kinds())
 
     # -- nodes without log lines --------------------------------------------------------------------------------------
 

@@ -24,7 +24,11 @@ if TYPE_CHECKING:
 LEVELS: Final = 4
 """The event list has this many filter levels. Level n shows the events with an importance of at least n."""
 
+SHORT_SCAN_S: Final = 0.004
+"""A scan of this length doesn't delay the screen's answer to a key."""
+
 _SLICE: Final = 512
+"""A scan looks at the clock after this many events."""
 _JUMPS: Final[dict[str, Matcher]] = {
     "election": KeyMatcher(("BecameCandidate", "BecamePreCandidate")),
     "conflict": KeyMatcher(("LogTruncated", "AppendRefused")),
@@ -66,15 +70,15 @@ class EventIndex:
         """Return the positions of the scanned events that cut the network."""
         return [it.position for it in self.overview.marks if it.kind == "partition"]
 
-    def catch_up(self, budget_s: float = 0.004) -> None:
+    def catch_up(self, budget_s: float = SHORT_SCAN_S) -> None:
         """Scan more events for about `budget_s` seconds."""
         until = perf_counter() + budget_s
         while self.behind:
-            self._take(self.seen, min(self.seen + _SLICE, len(self.timeline)))
+            self._scan(self.seen, min(self.seen + _SLICE, len(self.timeline)))
             if perf_counter() >= until:
                 return
 
-    def _take(self, start: int, stop: int) -> None:
+    def _scan(self, start: int, stop: int) -> None:
         events = self.timeline.events(start, stop)
         for position, event in enumerate(events, start):
             for positions in self._levels[1 : event.importance() + 1]:

@@ -13,7 +13,6 @@ from time import monotonic
 from typing import TYPE_CHECKING, Final
 
 from raftlab.core.errors import TraceError
-from raftlab.core.origin import OWN_RAFT
 from raftlab.files import is_notes
 from raftlab.language import tr
 from raftlab.session.opening import open_traces
@@ -24,10 +23,13 @@ if TYPE_CHECKING:
     from raftlab.session.opening import Opened
     from raftlab.trace import Timeline
 
-    Sizes = dict[Path, tuple[int, int, int]]
+    FileStates = dict[Path, tuple[int, int, int]]  # the inode, the size and the time of the last change
 
 _REST: Final = 4
 """After reading the log files, raftlab rests. The rest takes `_REST` times as long as the reading."""
+_SEARCH_BEFORE: Final = 256
+_SEARCH_AFTER: Final = 64
+"""New lines can shift the times a little. So `same_place` checks this many events around an event's old time."""
 
 
 class Following:
@@ -48,13 +50,13 @@ class Following:
         if "-" in paths:
             raise TraceError(tr("--follow doesn't work with standard input. Name files instead"))
         self.paths, self.kind, self.opened = tuple(paths), kind, opened
-        self.ours = not opened.files
+        self.is_raftlab_trace = not opened.files
         header = opened.timeline.header
         # Only real systems rotate their log files. If another kind of file starts again, a new run has begun.
-        self._rotates = not self.ours and header.unit == "clock" and header.source != OWN_RAFT
+        self._rotates = not self.is_raftlab_trace and header.unit == "clock" and not header.is_recording
         self._kept = KeptLogs((Path(it.file) for it in opened.files if self._rotates and it.kind != "unknown"), kind)
         self._catch_up()
-        self._sizes = self._look_at_sizes()
+        self._states = self._file_states()
         self._rest_until = 0.0
 
     def look(self) -> Opened | None:
@@ -68,10 +70,10 @@ class Following:
         self._catch_up()
         if monotonic() < self._rest_until:
             return None
-        sizes = self._look_at_sizes()
-        if sizes == self._sizes:
+        states = self._file_states()
+        if states == self._states:
             return None
-        self._sizes = sizes
+        self._states = states
         begin = monotonic()
         try:
             found = self.read()
@@ -87,9 +89,11 @@ class Following:
         try:
             found = open_traces(self.paths, self.kind, copies=copies)
         except TraceError:
-            self._kept.doubt_others(Path(it.file) for it in self.opened.files)  # A new file may have caused the error.
+            self._kept.suspect_others(
+                Path(it.file) for it in self.opened.files
+            )  # A new file may have caused the error.
             raise
-        self._kept.doubt_others(copies)
+        self._kept.suspect_others(copies)
         return found
 
     def close(self) -> None:
@@ -100,8 +104,8 @@ class Following:
         if self._rotates:
             self._kept.catch_up(self._files())
 
-    def _look_at_sizes(self) -> Sizes:
-        found: Sizes = {}
+    def _file_states(self) -> FileStates:
+        found: FileStates = {}
         for path in filter(None, (*self._files(), *self._kept.copies().values())):
             try:
                 status = path.stat()
@@ -125,7 +129,7 @@ def same_place(position: int, old: Timeline, new: Timeline) -> int:
     near = new.index_at(at_us)
     if wanted is not None:
         # One line can give several events, so the kind must match too.
-        for other in range(min(near + 64, len(new) - 1), max(-1, near - 256), -1):
+        for other in range(min(near + _SEARCH_AFTER, len(new) - 1), max(-1, near - _SEARCH_BEFORE), -1):
             if new.origin(other) == wanted and type(new.event(other)) is kind:
                 return other
     if near >= position and type(new.event(position)) is kind and new.time_of(position) == at_us:

@@ -1,6 +1,6 @@
 """Find the positions in a timeline where a breakpoint matches or a watched value changes.
 
-Such a position is a hit. A `Looker` decides which events are hits, and its `Track` stores them. The search checks
+Such a position is a hit. A `HitTest` decides which events are hits, and its `Track` stores them. The search checks
 blocks of events, in any order. All tracks share the computed states of a block. A track checks each full block only
 once. The debugger's jumps and marks all use the stored hits.
 
@@ -11,8 +11,9 @@ from __future__ import annotations
 
 from array import array
 from bisect import bisect_left, bisect_right
+from math import ceil
 from time import perf_counter
-from typing import TYPE_CHECKING, Protocol
+from typing import TYPE_CHECKING, NamedTuple, Protocol
 
 from raftlab.core.model import Cluster
 from raftlab.trace.codec import BLOCK
@@ -25,11 +26,14 @@ if TYPE_CHECKING:
     from raftlab.trace import Timeline
     from raftlab.trace.postings import Alternatives
 
+Hit = tuple[int, int]
+"""The position and the time of a hit."""
 
-class Looker(Protocol):
+
+class HitTest(Protocol):
     """Decides which events are hits.
 
-    If `needs_state` is false, `sees` gets an empty cluster. If `state_alone` is true, the search can skip events that
+    If `needs_state` is false, `is_hit` gets an empty cluster. If `state_alone` is true, the search can skip events that
     don't change the state. `required` has groups of index keys (see `trace.postings`). A hit has one key of each group.
     """
 
@@ -40,34 +44,34 @@ class Looker(Protocol):
     def begin(self, cluster: Cluster, event: Event | None) -> None:
         """Prepare to check a block of events. `cluster` and `event` are the last state and event before the block."""
 
-    def sees(self, cluster: Cluster, event: Event, position: int) -> bool:
+    def is_hit(self, cluster: Cluster, event: Event, position: int) -> bool:
         """Return whether the next event is a hit. `cluster` is the state after this event."""
 
 
 class Track:
-    """Stores the hits (matching events) that a `Looker` has found so far.
+    """Stores the hits (matching events) that a `HitTest` has found so far.
 
     `blocks[number]` has the positions of the hits in one block, and `times[number]` has their times. `count` is the
-    number of hits, and `looked_at` is the number of checked events.
+    number of hits, and `checked` is the number of checked events.
     """
 
-    def __init__(self, looker: Looker) -> None:
-        self.looker = looker
+    def __init__(self, test: HitTest) -> None:
+        self.test = test
         self.count = 0
-        self.looked_at = 0
+        self.checked = 0
         self.blocks: dict[int, array[int]] = {}
         self.times: dict[int, array[int]] = {}
-        self.seen: dict[int, int] = {}  # This is the number of checked events in each block.
+        self._checked_in_block: dict[int, int] = {}
 
-    def knows(self, number: int, length: int) -> bool:
+    def has_checked(self, number: int, length: int) -> bool:
         """Return whether this track has checked all `length` events of a block."""
-        return self.seen.get(number) == length
+        return self._checked_in_block.get(number) == length
 
-    def put(self, number: int, length: int, found: list[tuple[int, int]]) -> None:
+    def put(self, number: int, length: int, found: list[Hit]) -> None:
         """Store the position and the time of each hit in a block."""
         self.count += len(found) - len(self.blocks.get(number, ()))
-        self.looked_at += length - self.seen.get(number, 0)
-        self.seen[number] = length
+        self.checked += length - self._checked_in_block.get(number, 0)
+        self._checked_in_block[number] = length
         if found:
             self.blocks[number] = array("q", (position for position, _ in found))
             self.times[number] = array("q", (time_us for _, time_us in found))
@@ -96,16 +100,14 @@ class Tracks:
         self.timeline = timeline
         self.tracks: list[Track] = []
         self.version = 0  # The version rises with each checked block, and with each new or removed track.
-        self.version_of_tracks = 0
-        # `catch_up` last ran with these values: the centre block, the number of events, and `version_of_tracks`.
-        self._around = (0, 0, 0)
+        self._centre, self._length = 0, 0  # `catch_up` last began at this block, in a timeline of this length.
         self._distance = 0  # `catch_up` has checked the blocks within this distance of the centre block.
 
-    def add(self, looker: Looker) -> Track:
-        """Return a new `Track` that collects the events that `looker` matches."""
-        track = Track(looker)
+    def add(self, test: HitTest) -> Track:
+        """Return a new `Track` that collects the events that `test` matches."""
+        track = Track(test)
         self.tracks.append(track)
-        self.version_of_tracks += 1
+        self._distance = 0
         self.version += 1
         return track
 
@@ -116,38 +118,33 @@ class Tracks:
     @property
     def behind(self) -> bool:
         """Return whether at least one breakpoint or watch still has events to check."""
-        return not all(self.whole(track) for track in self.tracks)
+        return not all(self.is_complete(track) for track in self.tracks)
 
-    def whole(self, track: Track) -> bool:
+    def is_complete(self, track: Track) -> bool:
         """Return whether this track has checked all events of the timeline."""
-        return track.looked_at >= len(self.timeline)
+        return track.checked >= len(self.timeline)
 
     def catch_up(self, budget_s: float, near: int = 0) -> None:
-        """Check more events for about `budget_s` seconds. Begin with the blocks closest to the position `near`.
-
-        Raises:
-            QueryError: a predicate uses a name that doesn't exist.
-        """
+        """Check more events for about `budget_s` seconds. Begin with the blocks closest to the position `near`."""
         until = perf_counter() + budget_s
         centre = max(0, near) // BLOCK
-        around = (centre, len(self.timeline), self.version_of_tracks)
-        if around != self._around:
-            self._around, self._distance = around, 0
+        if (centre, len(self.timeline)) != (self._centre, self._length):
+            self._centre, self._length, self._distance = centre, len(self.timeline), 0
         blocks = (len(self.timeline) + BLOCK - 1) // BLOCK
         while self._distance <= max(centre, blocks - centre):
             for number in dict.fromkeys((centre + self._distance, centre - self._distance)):
                 if 0 <= number < blocks:
-                    self.look(number, self.tracks)
+                    self.check(number, self.tracks)
             self._distance += 1
             if perf_counter() >= until:
                 return
 
-    def look(self, number: int, wanted: Sequence[Track]) -> None:
+    def check(self, number: int, wanted: Sequence[Track]) -> None:
         """Check the block with this `number` for each track in `wanted` that has not checked it yet."""
         length = self.length_of(number)
-        new = [track for track in wanted if not track.knows(number, length)]
+        new = [track for track in wanted if not track.has_checked(number, length)]
         if new:
-            look_through(self.timeline, number, length, new)
+            check_block(self.timeline, number, length, new)
             self.version += 1
 
     def length_of(self, number: int) -> int:
@@ -165,91 +162,81 @@ class Tracks:
             return None
         return track.in_block(min(later) if way > 0 else max(later), position, way)
 
-    def surely(self, track: Track, position: int, way: int) -> int | None:
+    def certain_nearest(self, track: Track, position: int, way: int) -> int | None:
         """Return the result of `nearest`. But if an unchecked block could have a nearer hit, return None."""
         found = self.nearest(track, position, way)
         if found is None:
             return None
         first, last = sorted((max(position, 0) // BLOCK, found // BLOCK))
         lengths = ((number, self.length_of(number)) for number in range(first, last + 1))
-        return found if all(track.knows(number, length) for number, length in lengths if length) else None
+        return found if all(track.has_checked(number, length) for number, length in lengths if length) else None
 
 
-Eye = tuple["Callable[[Cluster, Event, int], bool]", list[tuple[int, int]]]  # not translated
-"""This pair has the `sees` method of a `Looker`, and a list that collects the position and time of each hit."""
+class _Check(NamedTuple):
+    """The check of one block for one track. If `only` isn't None, only these positions can be hits."""
+
+    test: HitTest
+    only: list[int] | None
+    hits: list[Hit]
 
 
-def look_through(timeline: Timeline, number: int, length: int, tracks: Sequence[Track]) -> None:
+def check_block(timeline: Timeline, number: int, length: int, tracks: Sequence[Track]) -> None:
     """Check the first `length` events of a block, and store the hits in each of the `tracks`."""
-    start = number * BLOCK
-    places: dict[int, list[int]] = {}  # Some tracks need only a few positions. The key is the track's index.
-    for index, track in enumerate(tracks):
-        if track.looker.required:
-            places[index] = timeline.posted.within(track.looker.required, start, start + length)
-    found: list[list[tuple[int, int]]] = [[] for _ in tracks]
-    if len(places) < len(tracks) or any(places.values()):
-        events = timeline.events(start, start + length)
-        stateful = []
-        for index, (track, results) in enumerate(zip(tracks, found, strict=True)):
-            if track.looker.needs_state:
-                stateful.append((track.looker, results, places.get(index)))
-            else:
-                _look_at_events(track.looker, events, start, places.get(index), results)
-        if any(only is None or only for _, _, only in stateful):
-            _look_at_states(timeline, start, events, stateful)
-    for track, results in zip(tracks, found, strict=True):
-        track.put(number, length, results)
+    start, stop = number * BLOCK, number * BLOCK + length
+    checks = [
+        _Check(it.test, timeline.posted.within(it.test.required, start, stop) if it.test.required else None, [])
+        for it in tracks
+    ]
+    # If the trace's index shows that the block can't have a hit, don't even read its events.
+    if needed := [it for it in checks if it.only is None or it.only]:
+        events = timeline.events(start, stop)
+        for check in needed:
+            if not check.test.needs_state:
+                _check_events(events, start, check)
+        if with_state := [it for it in needed if it.test.needs_state]:
+            _check_states(timeline, events, start, with_state)
+    for track, check in zip(tracks, checks, strict=True):
+        track.put(number, length, check.hits)
 
 
-def _look_at_events(
-    looker: Looker, events: Sequence[Event], start: int, only: list[int] | None, found: list[tuple[int, int]]
-) -> None:
-    nothing, sees = Cluster.empty(), looker.sees
-    for position in range(start, start + len(events)) if only is None else only:
+def _check_events(events: Sequence[Event], start: int, check: _Check) -> None:
+    """Check a block for a test that needs no state."""
+    no_state, is_hit = Cluster.empty(), check.test.is_hit
+    for position in range(start, start + len(events)) if check.only is None else check.only:
         event = events[position - start]
-        if sees(nothing, event, position):
-            found.append((position, event.at_us))
+        if is_hit(no_state, event, position):
+            check.hits.append((position, event.at_us))
 
 
-def _look_at_states(
-    timeline: Timeline,
-    start: int,
-    events: Sequence[Event],
-    lookers: Sequence[tuple[Looker, list[tuple[int, int]], list[int] | None]],
-) -> None:
-    """Check a block for the lookers that need the cluster's state. Compute each needed state only once."""
-    cluster = timeline.state(start - 1)
-    before = timeline.event(start - 1) if start else None
-    alone: list[Eye] = []
-    always: list[Eye] = []
-    some: dict[int, list[Eye]] = {}
-    for looker, found, only in lookers:
-        looker.begin(cluster, before)
-        if only is not None:
-            for position in only:
-                some.setdefault(position, []).append((looker.sees, found))
-        else:
-            (alone if looker.state_alone else always).append((looker.sees, found))
-    each = alone + always
+def _check_states(timeline: Timeline, events: Sequence[Event], start: int, checks: Sequence[_Check]) -> None:
+    """Check a block for the tests that need the cluster's state. Compute each needed state only once."""
+    cluster, before = timeline.state(start - 1), timeline.event(start - 1) if start else None
+    at_position: dict[int, list[_Check]] = {}
+    for check in checks:
+        check.test.begin(cluster, before)
+        for position in check.only or ():
+            at_position.setdefault(position, []).append(check)
+    at_each_change = [it for it in checks if it.only is None]
+    at_each_event = [it for it in at_each_change if not it.test.state_alone]
     folded = 0
     for place, event in enumerate(events):
-        quiet = type(event) in UNASKED_KINDS and event.node in cluster.nodes
-        asking = always if quiet else each
-        asked = some.get(start + place) if some else None
-        if not asking and asked is None:
-            continue
-        cluster.fold(events[folded : place + 1])
-        folded = place + 1
-        for sees, found in asking if asked is None else asking + asked:
-            if sees(cluster, event, start + place):
-                found.append((start + place, event.at_us))
+        changes_nothing = type(event) in UNASKED_KINDS and event.node in cluster.nodes
+        due = at_each_event if changes_nothing else at_each_change
+        if at_position and start + place in at_position:
+            due = due + at_position[start + place]
+        if due:
+            cluster.fold(events[folded : place + 1])
+            folded = place + 1
+            for test, _, hits in due:
+                if test.is_hit(cluster, event, start + place):
+                    hits.append((start + place, event.at_us))
 
 
 class HitSearch:
     """A search finds the nearest hit of the `wanted` tracks after (`way` 1) or before (`way` -1) the position `start`.
 
     Each call of `step` works for a short time. `found` is the position of the hit. `over` means that the search has
-    ended. If the trace is still loading, the search waits.
+    ended. A forward search waits inside a block that is still loading.
     """
 
     def __init__(
@@ -271,17 +258,13 @@ class HitSearch:
         return self._status(part=abs(self._number - first) / max(1, whole))
 
     def step(self, budget_s: float = 0.02) -> None:
-        """Continue the search for about `budget_s` seconds.
-
-        Raises:
-            QueryError: a predicate uses a name that doesn't exist.
-        """
+        """Continue the search for about `budget_s` seconds."""
         until = perf_counter() + budget_s
         while not self.over:
             if self._number < 0 or self._number * BLOCK >= len(self._tracks.timeline):
                 self.over = True
                 return
-            self._tracks.look(self._number, self._wanted)
+            self._tracks.check(self._number, self._wanted)
             nearest = (track.in_block(self._number, self._start, self.way) for track in self._wanted)
             if found := [it for it in nearest if it is not None]:
                 self.found = min(found) if self.way > 0 else max(found)
@@ -297,7 +280,7 @@ class HitSearch:
 def times_of(tracks: Sequence[Track], most: int) -> list[int]:
     """Return the times of the tracks' hits. If there are more than `most` hits, return a sample of about that size."""
     whole = sum(track.count for track in tracks)
-    stride = max(1, -(-whole // most))
+    stride = max(1, ceil(whole / most))
     found: list[int] = []
     for track in tracks:
         for times in track.times.values():

@@ -31,7 +31,9 @@ if TYPE_CHECKING:
     from collections.abc import Callable, Iterable, Iterator
 
 _PIECE: Final = 1 << 20
-_SEAL: Final = 4096
+_TEXT_TEST_BYTES: Final = 64
+"""A file counts as binary if it has a zero byte among this many bytes, after the zeros at its beginning."""
+_TAIL_BYTES: Final = 4096
 """raftlab remembers the last bytes that it has read, up to this many.
 
 If these bytes change, a rotation has happened.
@@ -46,14 +48,14 @@ class KeptLogs:
     """
 
     def __init__(self, logs: Iterable[Path], kind: str | None) -> None:
-        self._first, self._kind = list(logs), kind
-        self._waiting = list(self._first)
+        self._first_logs, self._kind = list(logs), kind
+        self._waiting = list(self._first_logs)
         self._growing: dict[Path, _Copy] = {}
         self._rotated: dict[Path, Path] = {}
         self._ends: dict[bytes, Path] = {}  # This maps the last known line of each rotated file to its copy.
-        self._left_out: set[Path] = set()
-        self._judged: dict[Path, tuple[int, int, int]] = {}  # Files without a copy: inode, size and time.
-        self._doubted: set[Path] = set()
+        self._left_out: set[Path] = set()  # The copies of other files have all lines of these files.
+        self._seen_states: dict[Path, tuple[int, int, int]] = {}  # Files without a copy: inode, size and time.
+        self._suspects: set[Path] = set()  # These new files can have caused an error.
         self._folder: Path | None = None
         self._numbers = count()
         self._lock = RLock()
@@ -83,17 +85,17 @@ class KeptLogs:
             growing = {log: copy.path for log, copy in self._growing.items()}
             return {**dict.fromkeys(self._left_out), **self._rotated, **growing}
 
-    def doubt_others(self, good: Iterable[Path]) -> None:
+    def suspect_others(self, good: Iterable[Path]) -> None:
         """Mark the files that are not in `good`. If the user deletes a marked file, raftlab stops using its copy."""
         with self._lock:
-            self._doubted = self._growing.keys() - set(good)
+            self._suspects = self._growing.keys() - set(good)
 
     def close(self) -> None:
         """Delete the copies now."""
         self._cleanup.close()
 
     def _begin(self, log: Path) -> None:
-        if unrotated(log) != log and unrotated(log) in self._first:
+        if unrotated(log) != log and unrotated(log) in self._first_logs:
             # Copy this file only once, because the next rotation gives its name to another file.
             with suppress(FileNotFoundError, NotADirectoryError):  # A file in an archive needs no copy.
                 self._rotated[log] = Path(shutil.copy2(log, self._free_path()))
@@ -112,36 +114,38 @@ class KeptLogs:
         return self._folder / str(next(self._numbers))
 
     def _catch_up(self, present: list[Path]) -> None:
-        for path in self._doubted.difference(present):
+        for path in self._suspects.difference(present):
             self._growing.pop(path, None)
-        others = {path: _state(path) for path in present if path not in self._growing}
+        others = {path: _file_state(path) for path in present if path not in self._growing}
         # A node can add lines to a moved file. So read moved files before the copies, or a copy could be behind.
-        changed = {path: self._log_lines(path) for path, state in others.items() if state != self._judged.get(path)}
+        changed = {
+            path: self._log_lines(path) for path, state in others.items() if state != self._seen_states.get(path)
+        }
         for copy in self._growing.values():
             copy.read()  # A node can still write to a file after a rotation has moved it.
         for copy in self._growing.values():
             copy.open_new_file(self._growing.values())
         self._left_out &= others.keys() - changed.keys()
         for path, lines in sorted(changed.items()):
-            if lines and self._merge(lines):
+            if lines and self._merge_if_known(lines):
                 self._left_out.add(path)
             elif lines and path not in self._rotated:
                 self._keep(path)
                 if path in self._growing:
                     self._growing[path].read()
-        self._judged = others
+        self._seen_states = others
 
     def _log_lines(self, path: Path) -> list[bytes]:
         """Return the complete lines of a log file, which can be compressed. Return [] if it is not a log file."""
         with suppress(TraceError, OSError):
             if os.path.isfile(path) and not reason_to_skip(path):
                 head = Source(path).head.lstrip(b"\0")
-                if b"\0" not in head[:64] and (self._kind or detect(head)):
+                if b"\0" not in head[:_TEXT_TEST_BYTES] and (self._kind or detect(head)):
                     return list(_lines(path))
         return []
 
-    def _merge(self, lines: list[bytes]) -> bool:
-        """Return whether these lines repeat or continue a copy. If they continue a copy, add the new lines to it."""
+    def _merge_if_known(self, lines: list[bytes]) -> bool:
+        """If these lines continue a copy, add the new lines to it. Return whether the copies now have all lines."""
         known = self._copied_lines()
         repeated = list(takewhile(lambda it: hash(it) in known, lines))
         if len(repeated) == len(lines):
@@ -163,7 +167,7 @@ class KeptLogs:
         return {hash(line) for copy in copies for line in _lines(copy)}
 
 
-def _state(path: Path) -> tuple[int, int, int]:
+def _file_state(path: Path) -> tuple[int, int, int]:
     try:
         status = path.stat()
     except OSError:
@@ -193,7 +197,7 @@ def _insert(copy: Path, after: bytes, new: list[bytes]) -> None:
 def _is_text(path: Path) -> bool:
     with suppress(OSError), path.open("rb") as file:
         head = file.read(HEAD_BYTES)
-        return not head.startswith((GZIP_MAGIC, ZSTD_MAGIC)) and b"\0" not in head.lstrip(b"\0")[:64]
+        return not head.startswith((GZIP_MAGIC, ZSTD_MAGIC)) and b"\0" not in head.lstrip(b"\0")[:_TEXT_TEST_BYTES]
     return False
 
 
@@ -208,7 +212,7 @@ class _Copy:
     ) -> None:
         self.path, self._log, self._mark_end, self._copied_lines = path, log, mark_end, copied_lines
         self._file: IO[bytes] = log.open("rb", buffering=0)
-        self._offset, self._seal = 0, b""
+        self._offset, self._tail = 0, b""
         self._known: set[int] = set()  # From a rotation until the first new line: the hashes of the old lines.
         path.touch()
 
@@ -232,8 +236,8 @@ class _Copy:
     def read(self) -> None:
         """Copy the new lines."""
         file = self._file
-        file.seek(self._offset - len(self._seal))
-        if file.read(len(self._seal)) != self._seal:
+        file.seek(self._offset - len(self._tail))
+        if file.read(len(self._tail)) != self._tail:
             self._start_again()
         while piece := file.read(_PIECE):
             repeated = self._repeated(piece) if self._known else 0
@@ -242,15 +246,15 @@ class _Copy:
                 if not piece:
                     return
             self._append(piece[repeated:])
-            self._offset, self._seal = self._offset + len(piece), (self._seal + piece[-_SEAL:])[-_SEAL:]
+            self._offset, self._tail = self._offset + len(piece), (self._tail + piece[-_TAIL_BYTES:])[-_TAIL_BYTES:]
             file.seek(self._offset)
 
     def _start_again(self) -> None:
         self._mark_end(self.path)
         self._known = self._copied_lines()
-        if self._seal and not self._seal.endswith((b"\n", b"\0")):
+        if self._tail and not self._tail.endswith((b"\n", b"\0")):
             self._append(b"\n")
-        self._offset, self._seal = self._file.seek(0), b""
+        self._offset, self._tail = self._file.seek(0), b""
 
     def _repeated(self, piece: bytes) -> int:
         """Return how many bytes at the start of `piece` are old lines, or the zeros that `copytruncate` can leave."""

@@ -28,6 +28,7 @@ if TYPE_CHECKING:
     from raftlab.sim import Simulation
 
 _LONGEST_GAP_US = 60_000_000
+"""In a trace from a file, an event with a longer distance to the previous event counts as damaged."""
 
 
 @contextmanager
@@ -158,7 +159,7 @@ class Lane:
         """Drop the later events, and continue the simulation from here.
 
         Raises:
-            CommandError: the trace is imported, so it can't change.
+            CommandError: raftlab can't simulate this run, or its trace is damaged.
         """
         self.require_simulation()
         from raftlab.core.invariants import Checker

@@ -2,10 +2,8 @@
 
 from __future__ import annotations
 
-import errno
 import os
-import re
-from contextlib import contextmanager, suppress
+from contextlib import suppress
 from functools import cache
 from pathlib import Path
 from typing import TYPE_CHECKING, Final
@@ -14,14 +12,14 @@ from msgspec import Struct
 
 from raftlab.content import data_path
 from raftlab.core.errors import RaftlabError, ScenarioError, TraceError
-from raftlab.files import check_readable, is_notes, problem_text, read_text_file, temporary_folder
+from raftlab.files import check_readable, is_notes, problem_text, read_text_file
 from raftlab.language import tr
 from raftlab.trace import Timeline, TraceHeader, TraceLoader
 from raftlab.trace.codec import VERSION
 from raftlab.trace.writer import is_ours
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator, Sequence
+    from collections.abc import Callable, Sequence
 
     from raftlab.core.invariants import Broken
     from raftlab.core.scenario import Scenario
@@ -30,15 +28,6 @@ if TYPE_CHECKING:
 
 _FIRST_STEPS: Final = ("healthy-cluster", "leader-crash", "split-vote", "symmetric-partition", "lagging-follower")
 """These scenarios come first, in this order. The others are sorted by title within their topic."""
-
-_SAME_TIME_US: Final = 60_000_000
-"""Two sets of log files can show one cluster if the gap between them is at most this long."""
-_UNIQUE_NAME: Final = re.compile(r"[0-9a-f]{8}|.:\d|.@.")
-"""Matches a long ID, an address with a port, or a name such as "rabbit@host"."""
-_PIECE: Final = 1 << 20
-
-MOST_INPUT_BYTES: Final = 4 << 30
-"""raftlab reads at most this many bytes from standard input. An endless input would fill the disk."""
 
 
 class Opened(Struct):
@@ -53,44 +42,13 @@ class Opened(Struct):
     input_copy: str = ""
     """This is the path of the temporary copy of standard input. The copy is gone, but events still refer to it."""
     ids: tuple[str, ...] = ()
+    """The log files name these IDs of nodes."""
     loader: TraceLoader | None = None
     """Only a raftlab trace has a loader. It reads the rest of the file, and the lines that come later."""
 
     def name_of(self, file: str) -> str:
         """Return a file's path, but "stdin" for the copy of standard input."""
         return file.replace(self.input_copy, "stdin") if self.input_copy else file
-
-    def is_same_cluster(self, other: Opened) -> bool:
-        """Return whether these log files and those of `other` name a common node, and cover about the same time.
-
-        The time matters, because a new cluster at the same addresses gets the same IDs.
-        The files must also agree about the terms of each node.
-        """
-        both = self.timeline, other.timeline
-        if any(it.header.unit != "clock" or not len(it) for it in both) or not (self.files and other.files):
-            return False
-        gap_us = max(it.time_of(0) for it in both) - min(it.end_us for it in both)
-        if gap_us > _SAME_TIME_US or self._unique_names().isdisjoint(other._unique_names()):
-            return False
-        own, others = self._terms(), other._terms()
-        return not any(_contradict(own[node], others[node]) for node in own.keys() & others.keys())
-
-    def _terms(self) -> dict[str, list[tuple[int, int]]]:
-        """Return the known terms of each node, as pairs of a time and a term."""
-        found: dict[str, list[tuple[int, int]]] = {}
-        for kind in ("TermAdvanced", "BecameCandidate", "BecameLeader", "LeaderLearned"):
-            for event in map(self.timeline.event, self.timeline.postings(kind)):
-                node, term = getattr(event, "leader", event.node), getattr(event, "term", None)
-                if node and isinstance(term, int):
-                    found.setdefault(node, []).append((event.at_us, term))
-        return found
-
-    def _unique_names(self) -> set[str]:
-        """Return the long IDs and the addresses of the nodes. A name such as "n1" or "3" occurs in many clusters."""
-        names: set[object] = {*self.ids}
-        for event in () if "etcd" in self.timeline.header.source else self.timeline.events(0, len(self.timeline)):
-            names.update(getattr(event, it, None) for it in ("node", "to", "sender", "leader", "candidate"))
-        return {it for it in names if isinstance(it, str) and _UNIQUE_NAME.search(it)}
 
     def broken_until(self, position: int) -> list[Broken]:
         """Return the invariants that broke at or before `position`, according to the trace or the import."""
@@ -103,17 +61,6 @@ class Opened(Struct):
             assert isinstance(event, InvariantBroken)
             found.append(Broken(event.invariant, at, event.text))
         return [broken for broken in found if broken.position <= position]
-
-
-def _contradict(one: list[tuple[int, int]], other: list[tuple[int, int]]) -> bool:
-    """Return whether two lists of times and terms of one node overlap in time, but not in their terms."""
-
-    def overlap(first: Sequence[int], second: Sequence[int]) -> bool:
-        return min(first) <= max(second) and min(second) <= max(first)
-
-    times, terms = zip(*one, strict=True)
-    other_times, other_terms = zip(*other, strict=True)
-    return overlap(times, other_times) and not overlap(terms, other_terms)
 
 
 def open_traces(
@@ -156,7 +103,9 @@ def _open(
         check_readable(path, TraceError)
         refuse_scenario(path)
     if "-" in paths:
-        with _standard_input(kind) as file:
+        from raftlab.session.standard_input import copy_of_input
+
+        with copy_of_input(kind) as file:
             files = [file if path == "-" else path for path in paths]
             opened = open_traces(files, kind, progress, whole=whole, skip=skip)
         opened.input_copy = file
@@ -168,11 +117,22 @@ def _open(
         if whole:
             loader.load(progress)
         return Opened(loader.timeline, [], [], loader=loader)
+    return _import_logs(paths, kind, progress, skip, copies)
+
+
+def _import_logs(
+    paths: Sequence[str],
+    kind: str | None,
+    progress: Callable[[float], bool | None] | None,
+    skip: float,
+    copies: Copies | None,
+) -> Opened:
+    """Turn log files into a timeline, and check its events."""
     # Import these modules only now, because a raftlab trace needs neither of them and must open quickly.
     from raftlab.core.invariants import Checker
     from raftlab.importers import read
 
-    imported = read(paths, kind, None if progress is None else _parts(progress), skip, copies)
+    imported = read(paths, kind, None if progress is None else _with_two_counts(progress), skip, copies)
     skipped: dict[str, int] = {}
     for report in imported.files:
         for reason, count in report.skipped.items():
@@ -203,66 +163,6 @@ def _open(
         if not imported.checked:
             checker.observe(position, event)
     return Opened(timeline, imported.files, checker.broken, ids=imported.ids)
-
-
-@contextmanager
-def _standard_input(kind: str | None) -> Iterator[str]:
-    """Copy standard input to a temporary file, and yield its path. The importers must read their input twice."""
-    import tempfile
-
-    with temporary_folder("input") as folder:
-        copy = Path(folder, "stdin")
-        try:
-            _copy_input(copy, kind)
-        except OSError as error:
-            if error.errno in (errno.EBADF, errno.EISDIR):
-                text = tr("raftlab can't read standard input: {reason}. Give the name of a file instead of `-`")
-                raise TraceError(text.format(reason=error.strerror)) from None
-            raise TraceError(
-                tr(
-                    "raftlab can't copy standard input to {folder}: {reason}. Free some space there, or "
-                    "set TMPDIR to another folder",
-                    folder=tempfile.gettempdir(),
-                    reason=error.strerror,
-                )
-            ) from None
-        if copy.stat().st_size > MOST_INPUT_BYTES:
-            raise TraceError(
-                tr(
-                    "standard input has more than {most} GB of data. Save the important part in a file, and"
-                    " open this file",
-                    most=MOST_INPUT_BYTES >> 30,
-                )
-            )
-        try:
-            yield str(copy)
-        except TraceError as error:
-            raise TraceError(str(error).replace(str(copy), copy.name)) from None
-
-
-def _copy_input(copy: Path, kind: str | None) -> None:
-    """Copy standard input. Raise an OSError before the disk is full.
-
-    Stop early if the input is too long, or if raftlab will refuse the copy because of its beginning.
-    """
-    import shutil
-    import sys
-
-    room, written = shutil.disk_usage(copy.parent).free * 0.9, 0
-    with copy.open("wb") as file:
-        while file.tell() <= MOST_INPUT_BYTES and (piece := sys.stdin.buffer.read(_PIECE)):
-            if piece == bytes(len(piece)):  # A log file can begin with many zeros.
-                file.seek(len(piece), os.SEEK_CUR)  # On most disks, such a gap needs no space.
-                continue
-            if written + len(piece) > room:
-                raise OSError(errno.ENOSPC, os.strerror(errno.ENOSPC))
-            written += file.write(piece)
-            if kind is None and written == 2 * _PIECE:  # The first piece can be almost only zeros.
-                from raftlab.importers.registry import can_open
-
-                if not can_open(str(copy)):
-                    break
-        file.truncate()
 
 
 def refuse_scenario(name: str) -> None:
@@ -355,7 +255,7 @@ def open_scenario(name: str) -> Scenario:
     return read_scenario(text, path.stem, name)
 
 
-def _parts(progress: Callable[[float], bool | None]) -> Callable[[int, int], None]:
+def _with_two_counts(progress: Callable[[float], bool | None]) -> Callable[[int, int], None]:
     """Wrap `progress`, which takes a fraction, so that an importer can call it with `done` and `total`."""
 
     def show(done: int, total: int) -> None:

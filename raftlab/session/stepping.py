@@ -9,7 +9,7 @@ Positions count from 0; -1 is before the first event.
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, NamedTuple
 
 from raftlab.core.events import NodeObserved
 
@@ -19,7 +19,7 @@ if TYPE_CHECKING:
     from raftlab.trace import Timeline
 
 _WITHIN = 4096
-"""The search for the end of a step reads at most this many events."""
+"""A search for an effect, or for the end of a simulated step, reads at most this many events."""
 
 
 def over(timeline: Timeline, position: int) -> int | None:
@@ -29,9 +29,9 @@ def over(timeline: Timeline, position: int) -> int | None:
             if timeline.event(at).starts_step:
                 return at
         return None
-    group = _together(timeline, position)
+    group = _with_direct_causes(timeline, position)
     at = position + 1
-    while at < len(timeline) and _belongs(timeline, at, group):
+    while at < len(timeline) and _continues_step(timeline, at, group):
         group.add(at)
         at += 1
     return at if at < len(timeline) else None
@@ -41,15 +41,15 @@ def back_over(timeline: Timeline, position: int) -> int:
     """Return the last position before `position` at which a step begins, or -1 if there is none."""
     if position <= 0:
         return -1
-    begin = step_begin(timeline, position)
-    return begin if begin < position else step_begin(timeline, position - 1)
+    begin = _step_start(timeline, position)
+    return begin if begin < position else _step_start(timeline, position - 1)
 
 
-def step_begin(timeline: Timeline, position: int) -> int:
+def _step_start(timeline: Timeline, position: int) -> int:
     """Return the position of the first event in the step that contains `position`."""
     if timeline.header.is_simulation:
         return timeline.step_start(position)
-    return min(_together(timeline, position))
+    return min(_with_direct_causes(timeline, position))
 
 
 def into(timeline: Timeline, position: int) -> int | None:
@@ -68,49 +68,54 @@ def out(timeline: Timeline, position: int) -> int | None:
     return next((at for at, event in enumerate(nearby, position + 1) if event.cause == position), None)
 
 
+class _Jump(NamedTuple):
+    start: int
+    end: int
+
+
 class Trail:
     """Remembers each "step into", so that the user can go back the same way."""
 
     def __init__(self) -> None:
-        self._places: list[tuple[int, int]] = []
+        self._jumps: list[_Jump] = []
 
     def went(self, start: int, end: int) -> None:
         """Remember a step from the event at `start` into its cause at `end`."""
-        if self._places and self._places[-1][1] != start:
-            self._places.clear()
-        self._places.append((start, end))
+        if self._jumps and self._jumps[-1].end != start:
+            self._jumps.clear()
+        self._jumps.append(_Jump(start, end))
 
     def move(self, place: Callable[[int], int]) -> None:
         """Replace each remembered position with `place(position)`."""
-        self._places = [(place(start), place(end)) for start, end in self._places]
+        self._jumps = [_Jump(place(start), place(end)) for start, end in self._jumps]
 
     def back(self, position: int) -> int | None:
         """Undo the "step into" that led to `position`. Return its start, or None if there was no such step."""
-        if self._places and self._places[-1][1] == position:
-            return self._places.pop()[0]
-        self._places.clear()
+        if self._jumps and self._jumps[-1].end == position:
+            return self._jumps.pop().start
+        self._jumps.clear()
         return None
 
 
-def _together(timeline: Timeline, position: int) -> set[int]:
+def _with_direct_causes(timeline: Timeline, position: int) -> set[int]:
     """Return the positions of an event and its causes. Stop before a cause with another node or time."""
     found = {position}
     at = position
-    while (cause := into(timeline, at)) is not None and _same_place(timeline, cause, at):
+    while (cause := into(timeline, at)) is not None and _same_node_and_time(timeline, cause, at):
         found.add(cause)
         at = cause
     return found
 
 
-def _belongs(timeline: Timeline, position: int, group: set[int]) -> bool:
+def _continues_step(timeline: Timeline, position: int, group: set[int]) -> bool:
     """Return whether an event continues the step in `group`, as a direct effect or as a report of the node's state."""
     event = timeline.event(position)
     if isinstance(event, NodeObserved):
-        return _same_place(timeline, max(group), position)
+        return _same_node_and_time(timeline, max(group), position)
     cause = event.cause
-    return cause is not None and cause in group and _same_place(timeline, cause, position)
+    return cause is not None and cause in group and _same_node_and_time(timeline, cause, position)
 
 
-def _same_place(timeline: Timeline, one: int, other: int) -> bool:
+def _same_node_and_time(timeline: Timeline, one: int, other: int) -> bool:
     first, second = timeline.event(one), timeline.event(other)
     return first.node == second.node and first.at_us == second.at_us

@@ -46,7 +46,7 @@ class TextSearch:
     def __init__(
         self,
         timeline: Timeline,
-        what: str,
+        text: str,
         start: int,
         way: int,
         *,
@@ -54,23 +54,23 @@ class TextSearch:
         place: Callable[[str, int], str] | None = None,
         is_hidden: Callable[[int], bool] = lambda _: False,
     ) -> None:
-        self.what, self.query, self.way = what, query, way
+        self.text, self.way = text, way
         self.found: int | None = None
         self.over = False
         self._timeline, self._place, self._is_hidden = timeline, place, is_hidden
         self._lines: dict[str, set[int]] = {}
         self._matcher: Matcher = (
-            TextMatcher(what, timeline.sentences(describe)) if query is None else QueryMatcher(query, rising=True)
+            TextMatcher(text, timeline.sentences(describe)) if query is None else QueryMatcher(query, rising=True)
         )
         self._begin = self._at = start + 1 if way > 0 else start
-        self._sweep = self._go_on()
+        self._sweep = self._sweep_the_rest()
 
     @property
     def words(self) -> str:
         """Return a status line with the search text and the progress."""
         whole = len(self._timeline) - self._begin if self.way > 0 else self._begin
         part = abs(self._at - self._begin) / max(1, whole)
-        return tr("searching {what!r} {part:.0%} · esc stops", what=self.what, part=part)
+        return tr("searching {what!r} {part:.0%} · esc stops", what=self.text, part=part)
 
     def step(self, budget_s: float = 0.02) -> None:
         """Continue the search for about `budget_s` seconds.
@@ -84,7 +84,7 @@ class TextSearch:
             block = next(self._sweep, None)
             if block is None:
                 if self.way > 0 and (not self._timeline.complete or self._at < len(self._timeline)):
-                    self._sweep = self._go_on()
+                    self._sweep = self._sweep_the_rest()
                     return
                 self.over = True
                 return
@@ -102,7 +102,7 @@ class TextSearch:
     def lines_in(self, file: str) -> set[int]:
         """Return the numbers of all matching lines of a log file, including lines without an event."""
         if file not in self._lines:
-            self._lines[file] = _lines_with(self.what.lower(), file, self._place) if self._place else set()
+            self._lines[file] = _lines_with(self.text.lower(), file, self._place) if self._place else set()
         return self._lines[file]
 
     def _line_matches(self, position: int) -> bool:
@@ -114,8 +114,8 @@ class TextSearch:
         before = next(map(self._timeline.origin, earlier), None)
         return before is None or (before.file, before.line) != (origin.file, origin.line)
 
-    def _go_on(self) -> Iterator[tuple[int, list[int]]]:
-        """Continue the search through the loaded events."""
+    def _sweep_the_rest(self) -> Iterator[tuple[int, list[int]]]:
+        """Return an iterator over the remaining loaded blocks. It yields where each block ends, and its matches."""
         if self.way > 0:
             return sweep(self._timeline, self._matcher, self._at, len(self._timeline), 1)
         return sweep(self._timeline, self._matcher, 0, self._at, -1)

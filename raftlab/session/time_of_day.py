@@ -15,6 +15,8 @@ if TYPE_CHECKING:
 
 _EPOCH: Final = datetime(1970, 1, 1, tzinfo=UTC)
 _DAY_US: Final = 86_400_000_000
+_TOO_MANY_DIGITS: Final = 20
+"""No trace has so many events. `int` would also refuse a very long number."""
 _OF_DAY: Final = re.compile(r"(\d{1,2}):(\d{2})(?::(\d{2})(?:[.,](\d{1,6}))?)?\s*(?:Z|UTC)?", re.IGNORECASE)
 
 
@@ -37,9 +39,13 @@ def parse_time(text: str, timeline: Timeline) -> int:
         raise RaftlabError(sentences(tr("{text!r} isn't a time.", text=start), advice)) from None
 
 
+def _is_event_number(text: str) -> bool:
+    return text.removeprefix("-").isdecimal() and len(text) < _TOO_MANY_DIGITS
+
+
 def parse_position(text: str, timeline: Timeline) -> int:
     """Parse an event's number or a time. For a time, return the last event at or before this time."""
-    if text.removeprefix("-").isdecimal() and len(text) < 20:
+    if _is_event_number(text):
         return int(text)
     return timeline.index_at(parse_time(text, timeline))
 
@@ -56,7 +62,7 @@ def asked_range(timeline: Timeline, first: str | None, last: str | None) -> rang
 
 def _first_of(text: str, timeline: Timeline) -> int:
     """Return the event number for `--from`. If `text` is a time, choose the first event at or after that time."""
-    if text.removeprefix("-").isdecimal() and len(text) < 20:
+    if _is_event_number(text):
         return int(text)
     return timeline.index_at(parse_time(text, timeline) - 1) + 1
 
@@ -77,10 +83,10 @@ def typed_time_us(text: str, timeline: Timeline) -> int:
     try:
         return timeline.time_of(0) + parse_duration(text)
     except ValueError:
-        return moment_us(text, timeline)
+        return _date_and_time_us(text, timeline)
 
 
-def moment_us(text: str, timeline: Timeline) -> int:
+def _date_and_time_us(text: str, timeline: Timeline) -> int:
     """Parse an ISO 8601 date with a zone, or a time of day in UTC. Return the microseconds since 1970.
 
     Raises:

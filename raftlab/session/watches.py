@@ -1,13 +1,13 @@
 """A watch shows the value of an expression, and where this value last changed.
 
 A value can go up and down, so a binary search can't find its last change. The search checks every event
-instead (see `search`).
+instead (see `hit_search`).
 """
 
 from __future__ import annotations
 
 from functools import partial
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING
 
 from raftlab.core.errors import QueryError
 from raftlab.core.log import UNKNOWN
@@ -25,8 +25,8 @@ if TYPE_CHECKING:
     from raftlab.trace.postings import Alternatives
 
 
-class Changing:
-    """Finds where an expression's value changes. It implements `search.Looker`.
+class ValueChanges:
+    """Finds where an expression's value changes. It implements `hit_search.HitTest`.
 
     The value is unknown before the first event, so the first value counts as a change.
     """
@@ -37,19 +37,19 @@ class Changing:
     def __init__(self, expression: Expression) -> None:
         self._expression = expression
         self.state_alone = expression.about_state_alone
-        self._value: Any = UNKNOWN
+        self._value: object = UNKNOWN
 
     def begin(self, cluster: Cluster, event: Event | None) -> None:
-        self._value = UNKNOWN if event is None else self._ask(cluster, event)
+        self._value = UNKNOWN if event is None else self._value_at(cluster, event)
 
-    def sees(self, cluster: Cluster, event: Event, position: int) -> bool:
-        value = self._ask(cluster, event)
+    def is_hit(self, cluster: Cluster, event: Event, position: int) -> bool:
+        value = self._value_at(cluster, event)
         if value == self._value and type(value) is type(self._value):
             return False
         self._value = value
         return True
 
-    def _ask(self, cluster: Cluster, event: Event) -> Any:
+    def _value_at(self, cluster: Cluster, event: Event) -> object:
         try:
             return self._expression.value(cluster, event)
         except QueryError:
@@ -115,7 +115,7 @@ class Watches:
         for old in self.all:
             if old.words == expression.text:
                 return old
-        found = Watch(expression, self.tracks.add(Changing(expression)))
+        found = Watch(expression, self.tracks.add(ValueChanges(expression)))
         self.all.append(found)
         return found
 
@@ -127,7 +127,7 @@ class Watches:
         """
         expression = self.expression(text)
         self.tracks.remove(watch.track)
-        watch.expression, watch.track = expression, self.tracks.add(Changing(expression))
+        watch.expression, watch.track = expression, self.tracks.add(ValueChanges(expression))
 
     def remove(self, watch: Watch) -> None:
         self.all.remove(watch)
@@ -144,4 +144,4 @@ class Watches:
 
     def last_change(self, watch: Watch, position: int) -> int | None:
         """Return the position of the value's last change up to `position`, or None if no such change is known yet."""
-        return self.tracks.surely(watch.track, position + 1, -1)
+        return self.tracks.certain_nearest(watch.track, position + 1, -1)

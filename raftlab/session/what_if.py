@@ -11,7 +11,7 @@ from typing import TYPE_CHECKING
 from msgspec import Struct
 
 from raftlab.core.errors import CommandError
-from raftlab.core.events import CommandGiven, CommandLeftOut
+from raftlab.core.events import CommandGiven, CommandLeftOut, InvariantBroken
 from raftlab.language import tr, tr_as
 from raftlab.session.lane import Lane, continuing
 from raftlab.view.clock_words import span
@@ -24,7 +24,7 @@ if TYPE_CHECKING:
 
 
 class RunSummary(Struct, frozen=True):
-    """A summary has a run's elections, each term's leader, the time without a leader, and the highest commit index."""
+    """The results of a run. `leaders` has pairs of a term and its leader. `broken` names the broken invariants."""
 
     elections: int
     leaders: tuple[tuple[int, str], ...]
@@ -84,7 +84,7 @@ def first_difference(one: Timeline, other: Timeline) -> int | None:
     return next((place for place in range(shared) if one.event(place) != other.event(place)), None)
 
 
-def course(timeline: Timeline) -> RunSummary:
+def summary_of(timeline: Timeline) -> RunSummary:
     """Return the summary of a whole run."""
     overview = Overview()
     overview.extend(timeline)
@@ -98,7 +98,7 @@ def course(timeline: Timeline) -> RunSummary:
         tuple(dict.fromkeys(led)),
         sum(span.to_us - span.from_us for span in spans if span.term is None),
         max(commits, default=0),
-        tuple(dict.fromkeys(event.invariant for event in broken)),  # type: ignore[attr-defined]
+        tuple(dict.fromkeys(event.invariant for event in broken if isinstance(event, InvariantBroken))),
     )
 
 
@@ -114,7 +114,6 @@ def compared(was: RunSummary, would: RunSummary) -> list[tuple[str, str, str]]:
     ]
 
 
-def _leaders(course: RunSummary) -> str:
-    return ", ".join(tr("{leader} (term {term})", leader=leader, term=term) for term, leader in course.leaders) or tr(
-        "none"
-    )
+def _leaders(summary: RunSummary) -> str:
+    leaders = (tr("{leader} (term {term})", leader=leader, term=term) for term, leader in summary.leaders)
+    return ", ".join(leaders) or tr("none")

@@ -22,7 +22,12 @@ if TYPE_CHECKING:
     from raftlab.session.criteria import Criteria
     from raftlab.trace import Timeline
 
-_MOST_MARKS = 2000
+_MOST_BREAK_TIMES = 2000
+"""A time scale has far fewer columns than this, so a sample of this size is enough."""
+_NODE_FIELDS = (
+    "role", "term", "vote", "leader", "commit", "applied", "last_index", "last_term", "status", "up", "leads",
+)  # fmt: skip
+"""The fields that a condition can use after a node's name, as in `n1.term`."""
 
 
 class Workbench:
@@ -35,16 +40,17 @@ class Workbench:
         self, timeline: Timeline, nodes: Iterable[str] = (), broken: Collection[int] = (), notes: Notes | None = None
     ) -> None:
         self.notes = Notes(None) if notes is None else notes
-        self.mark: int | None = None
         self.criteria: Criteria | None = None
         self.trail = Trail()
         self._broken = frozenset(broken)
-        self._marks: tuple[tuple[int, ...], list[int]] = ((), [])
-        self._lay_out(timeline, tuple(dict.fromkeys(nodes)))
+        self._begin(timeline, tuple(dict.fromkeys(nodes)))
 
-    def _lay_out(self, timeline: Timeline, nodes: tuple[str, ...]) -> None:
+    def _begin(self, timeline: Timeline, nodes: tuple[str, ...]) -> None:
         self.timeline = timeline
+        self.mark: int | None = None
         self.tracks = Tracks(timeline)
+        self._break_times: list[int] = []
+        self._break_times_key: tuple[int, ...] = ()  # `_break_times` is valid while `break_times` computes this key.
         self.breakpoints = Breakpoints(self.tracks, nodes, self._broken)
         self.watches = Watches(self.tracks, nodes)
 
@@ -56,8 +62,7 @@ class Workbench:
         if broken is not None:
             self._broken = frozenset(broken)
         breakpoints, watches = self.breakpoints.all, self.watches.all
-        self._lay_out(timeline, tuple(dict.fromkeys(nodes)))
-        self.mark, self._marks = None, ((), [])
+        self._begin(timeline, tuple(dict.fromkeys(nodes)))
         # Drop a breakpoint or a watch that isn't valid in the new timeline, for example because a node is missing.
         for old in breakpoints:
             with suppress(QueryError):
@@ -66,7 +71,7 @@ class Workbench:
             with suppress(QueryError):
                 self.watches.add(watch.words)
 
-    def know(self, nodes: Iterable[str]) -> None:
+    def set_nodes(self, nodes: Iterable[str]) -> None:
         """Set the node names that breakpoints and watches can use."""
         self.breakpoints.nodes = self.watches.nodes = tuple(dict.fromkeys(nodes))
 
@@ -80,11 +85,15 @@ class Workbench:
         """Return the times of the events that match an enabled breakpoint. If there are many, return a sample."""
         enabled = self.breakpoints.enabled
         key = (self.tracks.version, *(it.number for it in enabled))
-        if self._marks[0] != key:
-            self._marks = (key, times_of([it.track for it in enabled], _MOST_MARKS))
-        return self._marks[1]
+        if self._break_times_key != key:
+            self._break_times, self._break_times_key = times_of([it.track for it in enabled], _MOST_BREAK_TIMES), key
+        return self._break_times
 
     def suggestions(self) -> dict[str, tuple[str, ...]]:
-        """Return a map from a typed word to the words that can follow it in a condition. "" maps to the first words."""
+        """Return a map from a typed word to the words that can follow it in a condition. "" maps to the first words.
+
+        A key such as "n1." maps to the fields of this node.
+        """
         nodes = self.breakpoints.nodes
-        return {"": (*WORDS, *nodes, *KINDS), "kind": KINDS, "node": nodes, "message": MESSAGES}
+        fields = {f"{node}.": tuple(f"{node}.{field}" for field in _NODE_FIELDS) for node in nodes}
+        return {"": (*WORDS, *nodes, *KINDS), "kind": KINDS, "node": nodes, "message": MESSAGES, **fields}

@@ -19,7 +19,7 @@ from msgspec.structs import replace
 
 from raftlab.core.errors import TraceError
 from raftlab.core.events import KINDS, Event
-from raftlab.core.origin import Origin
+from raftlab.core.origin import LIVE_ETCD, OWN_RAFT, Origin
 from raftlab.files import JSON_ERRORS
 from raftlab.language import tr
 
@@ -83,6 +83,26 @@ class TraceHeader(Struct, frozen=True, omit_defaults=True):
     def is_simulation(self) -> bool:
         """Return whether raftlab has simulated this run."""
         return self.source == "raftlab"
+
+    @property
+    def is_recording(self) -> bool:
+        """Return whether a recorder has written this run, in a user's own Raft."""
+        return self.source == OWN_RAFT
+
+    @property
+    def is_etcd(self) -> bool:
+        """Return whether the events come from etcd: from its files, or from a running cluster."""
+        return "etcd" in self.source
+
+    @property
+    def is_etcd_log(self) -> bool:
+        """Return whether all events come from etcd's log files, and none from its other files, such as a WAL."""
+        return self.source == "etcd-log"
+
+    @property
+    def is_live_etcd(self) -> bool:
+        """Return whether raftlab has recorded this run from a cluster of `raftlab etcd up`."""
+        return self.source == LIVE_ETCD
 
     @property
     def has_unreliable_times(self) -> bool:

@@ -167,7 +167,7 @@ class RaftlabApp(App[None]):
         """Run the action of a key. If a file can't be used, show a message and stay open."""
         is_done = True
         try:
-            with getattr(self.screen, "staying", nullcontext)():
+            with getattr(self.screen, "catching_trace_errors", nullcontext)():
                 is_done = await super().run_action(*arguments, **more)
         except OSError as error:
             self.notify(problem_text(error), severity="error", timeout=10)

@@ -18,9 +18,8 @@ from raftlab.language import tr, tr_as
 from raftlab.scene.cells import BOLD
 from raftlab.scene.moment import Moments
 from raftlab.session.clock import short_time
-from raftlab.session.debug_view import look
-from raftlab.session.event_index import EventIndex
-from raftlab.session.what_if import compared, course, first_difference
+from raftlab.session.scans import Scans
+from raftlab.session.what_if import compared, first_difference, summary_of
 from raftlab.session.workbench import Workbench
 from raftlab.tui.bars import TitleLine
 from raftlab.tui.debug.event_list import EventList
@@ -37,7 +36,7 @@ if TYPE_CHECKING:
     from raftlab.session import Session
     from raftlab.session.what_if import RunSummary
 
-LOOK_S: Final = 2.0
+_SCAN_S: Final = 2.0
 """The time limit for scanning a run, in seconds. The runs are short, so one scan usually reads all events."""
 
 
@@ -61,11 +60,10 @@ class CompareScreen(Screen[None]):
         super().__init__()
         self.session = session
         self.playing = Playing(self, session, self.update_views)
-        self._event_indexes = [EventIndex(lane.timeline) for lane in session.lanes]
-        self._benches = [Workbench(lane.timeline) for lane in session.lanes]
+        self._scans = [Scans(Workbench(lane.timeline)) for lane in session.lanes]
         self._moments = [Moments(lane.timeline) for lane in session.lanes]
-        self._parted = first_difference(session.lanes[0].timeline, session.lanes[1].timeline)
-        self._courses = [course(lane.timeline) for lane in session.lanes]
+        self._first_difference = first_difference(session.lanes[0].timeline, session.lanes[1].timeline)
+        self._summaries = [summary_of(lane.timeline) for lane in session.lanes]
 
     def compose(self) -> ComposeResult:
         yield TitleLine(id="title")
@@ -88,14 +86,14 @@ class CompareScreen(Screen[None]):
             return
         session = self.session
         notes = tr("both runs are the same")
-        if self._parted is not None:
-            when = short_time(session.lanes[0].timeline.time_of(self._parted), "us")
-            notes = tr("the first difference is at event {parted:,}, {when}", parted=self._parted, when=when)
+        if self._first_difference is not None:
+            when = short_time(session.lanes[0].timeline.time_of(self._first_difference), "us")
+            notes = tr("the first difference is at event {parted:,}, {when}", parted=self._first_difference, when=when)
         self.query_one(TitleLine).show(tr("what if"), notes, short_time(session.now_us, "us"))
-        for number, (lane, event_index) in enumerate(zip(session.lanes, self._event_indexes, strict=True)):
-            event_index.catch_up(LOOK_S)
+        for number, (lane, scans) in enumerate(zip(session.lanes, self._scans, strict=True)):
+            scans.follow(lane.timeline, _SCAN_S)
             self.query_one(f"#run-{number}").set_class(session.focus == number, "-chosen")
-            view = look(lane, event_index, self._benches[number])
+            view = scans.view_at(lane.timeline, lane.position)
             name = lane.title if number else tr("what happened")
             sentence = view.sentence
             place = f"{name}   " + tr(
@@ -105,7 +103,7 @@ class CompareScreen(Screen[None]):
                 self._moments[number].scene(lane.position, sentence, place)
             )
             self.query_one(f"#events-{number}", EventList).show(view)
-        self.query_one("#course", Pane).show_lines(_table(*self._courses))
+        self.query_one("#course", Pane).show_lines(_table(*self._summaries))
         self.playing.follow()
 
     def action_step(self, way: int) -> None:
@@ -130,7 +128,7 @@ class CompareScreen(Screen[None]):
             self.update_views()
 
     def action_difference(self) -> None:
-        self._seek(self._parted)
+        self._seek(self._first_difference)
 
     def action_end(self, way: int) -> None:
         self._seek(len(self.session.timeline) - 1 if way > 0 else 0)

@@ -43,20 +43,22 @@ class Follow:
         if self._looking or not screen.session.timeline.complete or screen.session.lane.live is not None:
             return
         self._looking, self._was_active = True, screen.is_active
-        if self._following.ours:
+        if self._following.is_raftlab_trace:
             self._take(self._read())
         else:
             screen.run_worker(self._read_beside(), exclusive=True, group="follow")
 
     def _read(self) -> Opened | None:
         try:
-            if self._following.ours and isinstance(failure := self._screen.session.timeline.failure, TraceError):
+            if self._following.is_raftlab_trace and isinstance(
+                failure := self._screen.session.timeline.failure, TraceError
+            ):
                 raise failure
             found = self._following.look()
         except TraceError as error:
             self.words = (
                 tr("no longer following: {error}", error=error)
-                if self._following.ours
+                if self._following.is_raftlab_trace
                 else tr("following (problem: {error})", error=error)
             )
             return None

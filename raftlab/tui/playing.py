@@ -29,18 +29,14 @@ class Clock:
     def __init__(self, owner: MessagePump, is_moving: Callable[[], bool], move: Callable[[float], None]) -> None:
         self._owner, self._is_moving, self._move = owner, is_moving, move
         self._timer: Timer | None = None
-        self._then = 0.0
-
-    @property
-    def is_ticking(self) -> bool:
-        return self._timer is not None
+        self._last_tick_s = 0.0
 
     def follow(self) -> None:
         """Start the timer if something moves. Otherwise stop it."""
         if not self._is_moving():
             self.stop()
         elif self._timer is None:
-            self._then = monotonic()
+            self._last_tick_s = monotonic()
             self._timer = self._owner.set_interval(1 / FRAMES, self.tick)
 
     def stop(self) -> None:
@@ -51,7 +47,7 @@ class Clock:
     def tick(self) -> None:
         """Call `move` with the time since the last tick."""
         now = monotonic()
-        elapsed_ms, self._then = min(LONGEST_MS, (now - self._then) * 1000), now
+        elapsed_ms, self._last_tick_s = min(LONGEST_MS, (now - self._last_tick_s) * 1000), now
         self._move(elapsed_ms)
         self.follow()
 
@@ -66,7 +62,7 @@ class Playing(Clock):
 
         super().__init__(owner, lambda: session.playing, move)
         self._session = session
-        self._owed = 0.0
+        self._due_events = 0.0  # In a trace without times, this part of an event is due, but has not played yet.
 
     @property
     def words(self) -> str:
@@ -84,8 +80,8 @@ class Playing(Clock):
         if session.timeline.header.unit != "step":
             session.advance(elapsed_us)
             return
-        self._owed += elapsed_us * session.speed * STEPS_PER_S / 1_000_000
-        while self._owed >= 1:
-            self._owed -= 1
+        self._due_events += elapsed_us * session.speed * STEPS_PER_S / 1_000_000
+        while self._due_events >= 1:
+            self._due_events -= 1
             if not session.step():
-                session.playing, self._owed = False, 0.0
+                session.playing, self._due_events = False, 0.0

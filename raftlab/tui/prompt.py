@@ -14,7 +14,7 @@ from textual.widgets import Input, Label
 
 from raftlab.core.errors import RaftlabError
 from raftlab.language import tr
-from raftlab.session.notes import JOINERS
+from raftlab.session.notes.note import JOINERS
 from raftlab.tui.keys import hidden
 from raftlab.tui.modal import Window
 

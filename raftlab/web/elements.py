@@ -78,6 +78,8 @@ def marked(text: str) -> list[Child]:
 
 def highlighted(element: Element, text: str) -> Element:
     """Return a copy of the element with a `<mark>` around each match of `text`. Ignore upper and lower case."""
+    if not text:
+        return element
 
     def parts(child: Element | str) -> Child:
         if isinstance(child, Element):

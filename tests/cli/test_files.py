@@ -153,7 +153,7 @@ def test_a_trace_replaces_only_a_trace(tmp_path: Path) -> None:
 
 
 def test_standard_input_without_an_end_is_refused(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr("raftlab.session.opening.MOST_INPUT_BYTES", 1 << 21)
+    monkeypatch.setattr("raftlab.session.standard_input.MOST_INPUT_BYTES", 1 << 21)
 
     said = raftlab("diagnose", "-", "--kind", "etcd-log", stdin="x\n" * (1 << 21), code=2).output
 

@@ -81,7 +81,7 @@ def test_the_debugger_prints_the_notes_that_it_cannot_save(monkeypatch):
 
     run, notes = RaftlabApp.run, Notes(Path("a.trace"))
     monkeypatch.setattr(RaftlabApp, "run", lambda app: run(app, headless=True, size=(80, 24), auto_pilot=leave))
-    monkeypatch.setattr("raftlab.session.notes.change_file", fail)
+    monkeypatch.setattr("raftlab.session.notes.file.change_file", fail)
     with pytest.raises(RaftlabError):
         notes.put(0, 0, "my idea")
     with pytest.raises(RaftlabError, match="my idea"):
@@ -150,7 +150,7 @@ def test_a_closed_terminal_saves_the_notes_that_a_full_disk_has_refused(monkeypa
 
     run, notes, saved = RaftlabApp.run, Notes(Path("a.trace")), []
     monkeypatch.setattr(RaftlabApp, "run", lambda app: run(app, headless=True, size=(80, 24), auto_pilot=hang_up))
-    with patch("raftlab.session.notes.change_file", side_effect=OSError(28, "full")), pytest.raises(RaftlabError):
+    with patch("raftlab.session.notes.file.change_file", side_effect=OSError(28, "full")), pytest.raises(RaftlabError):
         notes.put(0, 0, "my idea")
     with suppress(SystemExit):
         starting._run(lambda: DebugScreen(Session([Lane.begin(open_scenario("healthy-cluster"))]), notes=notes))

@@ -173,7 +173,7 @@
   new: del self._before[2:]
   why: After two actions of the teacher, the story goes back only to the moment before the second one.
 - file: raftlab/session/stepping.py
-  old: return cause is not None and cause in group and _same_place(timeline, cause, position)
+  old: return cause is not None and cause in group and _same_node_and_time(timeline, cause, position)
   new: return cause is not None and cause in group
   why: Step over in an imported trace also skips the arrival of a message that the step has sent, on another node and later.
 - file: raftlab/session/lesson_show.py
@@ -198,9 +198,9 @@
   new: self._seen[number] = position
   why: 'A learner goes back and acts in the past: the judge adds the new events to the old future''s state, so goals are judged wrongly.'
 - file: raftlab/session/event_list.py
-  old: event.importance() >= weight
-  new: event.importance() > weight
-  why: The list of events that is limited to a weight hides the events of exactly this weight.
+  old: event.importance() >= level
+  new: event.importance() > level
+  why: The list of events that is limited to an importance hides the events of exactly this importance.
 - file: raftlab/session/time_of_day.py
   old: stop = len(timeline) if last is None else parse_position(last, timeline) + 1
   new: stop = len(timeline) if last is None else parse_position(last, timeline)

@@ -14,7 +14,7 @@ from raftlab.core.model import Cluster
 from raftlab.session import open_traces
 from raftlab.session.breakpoints import Breakpoints, Condition, checked_query
 from raftlab.session.criteria import Criteria, is_criteria, message_of, parse_criteria
-from raftlab.session.hit_search import Track, Tracks, look_through, times_of
+from raftlab.session.hit_search import Track, Tracks, check_block, times_of
 from raftlab.trace import Timeline, TraceHeader
 from raftlab.trace.codec import BLOCK, VERSION
 from raftlab.trace.terms import event_terms
@@ -159,9 +159,9 @@ def test_a_search_goes_on_in_slices_and_folds_no_block_twice(monkeypatch: pytest
 
     def look(timeline: Timeline, number: int, length: int, tracks: Sequence[Track]) -> None:
         looked.append(number)
-        look_through(timeline, number, length, tracks)
+        check_block(timeline, number, length, tracks)
 
-    monkeypatch.setattr("raftlab.session.hit_search.look_through", look)
+    monkeypatch.setattr("raftlab.session.hit_search.check_block", look)
 
     search = found.search(-1, 1)
     slices = 0
@@ -198,7 +198,7 @@ def test_the_same_words_are_one_breakpoint_and_all_hits_are_counted() -> None:
         found.tracks.catch_up(0.05)
     assert behind
     assert first.track.count == 2
-    assert found.tracks.whole(first.track)
+    assert found.tracks.is_complete(first.track)
     assert [it.number for it in found.at(hits("kind BecameLeader")[1])] == [1]
     assert times_of([first.track], 100) == [recorded().time_of(at) for at in hits("kind BecameLeader")]
 
@@ -244,7 +244,7 @@ def test_a_breakpoint_is_looked_for_in_what_was_looked_at_before_it_was_set() ->
     later = found.add("kind BecameCandidate")
     found.tracks.catch_up(60.0)
 
-    assert found.tracks.whole(later.track)
+    assert found.tracks.is_complete(later.track)
 
 
 def test_a_search_waits_for_what_is_still_being_loaded() -> None:

@@ -11,7 +11,9 @@ from hypothesis import strategies as st
 
 from raftlab.core.errors import TraceError
 from raftlab.files import is_notes
-from raftlab.session.notes import Note, Notes, apart_of, beside_of, what_of
+from raftlab.session.notes import Note, Notes
+from raftlab.session.notes.file import path_beside, path_in_user_folder
+from raftlab.session.notes.placing import what_of
 from raftlab.trace import Timeline
 from tests import stories
 from tests.tui.screens import recorded
@@ -109,8 +111,8 @@ def test_a_deleted_bookmark_leaves_the_note_that_another_raftlab_wrote_there(tra
 
 def test_a_deleted_note_does_not_come_back_from_the_other_file(trace: Path) -> None:
     Notes(trace).put(5, 50, "five")
-    apart_of(trace).parent.mkdir(parents=True)
-    apart_of(trace).write_bytes(beside_of(trace).read_bytes())
+    path_in_user_folder(trace).parent.mkdir(parents=True)
+    path_in_user_folder(trace).write_bytes(path_beside(trace).read_bytes())
 
     Notes(trace).remove(5)
 
@@ -124,7 +126,7 @@ def test_a_note_does_not_move_to_an_event_that_has_one(trace: Path) -> None:
     notes.put(at, timeline.time_of(at), "is there")
     notes.put(at + 50, timeline.time_of(at), "belongs there")
 
-    assert notes.settle(timeline) == 0
+    assert notes.find_events(timeline) == 0
     assert [note.text for note in notes] == ["is there", "belongs there"]
 
 
@@ -136,10 +138,10 @@ def test_where_the_directory_takes_no_files_they_are_kept_apart_and_found_again(
 
     told = notes.put(3, 30, "kept")
 
-    assert str(apart_of(trace)) in told
+    assert str(path_in_user_folder(trace)) in told
     assert notes.put(4, 40) == "", "it is told once"
     assert [note.position for note in Notes(trace)] == [3, 4]
-    assert not beside_of(trace).exists()
+    assert not path_beside(trace).exists()
 
 
 def test_where_nothing_can_be_written_it_is_said(trace: Path, monkeypatch: pytest.MonkeyPatch) -> None:
@@ -154,7 +156,7 @@ def test_where_nothing_can_be_written_it_is_said(trace: Path, monkeypatch: pytes
         notes.put(3, 30, "new")
 
     assert notes.at(3) is not None
-    assert "old" in beside_of(trace).read_text("utf-8")
+    assert "old" in path_beside(trace).read_text("utf-8")
 
 
 @pytest.mark.parametrize(
@@ -167,7 +169,7 @@ def test_where_nothing_can_be_written_it_is_said(trace: Path, monkeypatch: pytes
     ],
 )
 def test_a_damaged_file_is_told_with_its_line_and_kept(trace: Path, text: str, says: str) -> None:
-    file = beside_of(trace)
+    file = path_beside(trace)
     file.write_text(text, "utf-8")
 
     notes = Notes(trace)
@@ -181,7 +183,7 @@ def test_a_damaged_file_is_told_with_its_line_and_kept(trace: Path, text: str, s
 
 
 def test_bytes_that_are_no_text_are_told_with_their_line(trace: Path) -> None:
-    beside_of(trace).write_bytes(b"notes:\n  - {event: 3, at: 30, text: \xff}\n")
+    path_beside(trace).write_bytes(b"notes:\n  - {event: 3, at: 30, text: \xff}\n")
 
     assert "n1.log.notes.yaml:2: this file isn't text" in Notes(trace).problem
 
@@ -193,7 +195,7 @@ def test_notes_are_found_again_by_their_time_when_the_trace_is_read_differently(
     notes.put(at - 20, timeline.time_of(at), "the leader")
     notes.put(10, timeline.time_of(10), "stays")
 
-    assert notes.settle(timeline) == 1
+    assert notes.find_events(timeline) == 1
     assert [(note.position, note.text) for note in notes] == [(10, "stays"), (at, "the leader")]
     notes.put(11, timeline.time_of(11), "more")
     assert [note.position for note in notes] == [10, 11, at]
@@ -210,7 +212,7 @@ def test_notes_ahead_of_what_is_loaded_wait(trace: Path) -> None:
     part.append(recorded().event(0))
     part.complete = False
 
-    assert notes.settle(part) == 0
+    assert notes.find_events(part) == 0
     assert notes.at(2_000) is not None
 
 
@@ -223,7 +225,7 @@ def test_notes_in_the_loaded_part_are_found_again_before_the_rest_is_loaded(trac
     notes = Notes(trace)
     notes.put(at - 20, part.time_of(at), "the leader")
 
-    assert notes.settle(part) == 1
+    assert notes.find_events(part) == 1
     assert notes.at(at) is not None
 
 
@@ -239,8 +241,8 @@ def test_a_run_without_a_file_says_so(trace: Path) -> None:
 def test_a_directory_has_its_notes_beside_it(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.chdir(tmp_path)
 
-    assert beside_of(tmp_path / "cluster").name == "cluster.notes.yaml"
-    assert beside_of(Path()).name == f"{tmp_path.name}.notes.yaml"
+    assert path_beside(tmp_path / "cluster").name == "cluster.notes.yaml"
+    assert path_beside(Path()).name == f"{tmp_path.name}.notes.yaml"
 
 
 @settings(max_examples=25)
@@ -282,17 +284,17 @@ def test_a_note_finds_its_event_among_those_of_the_same_moment(trace: Path) -> N
 
     notes = Notes(trace)
 
-    assert notes.settle(timeline) == 1
+    assert notes.find_events(timeline) == 1
     assert [(note.position, note.text) for note in notes] == [(at, "the reply")]
 
 
 def test_notes_that_were_merged_by_hand_stay_and_can_be_read_again(tmp_path: Path) -> None:
     trace = tmp_path / "run.trace"
-    beside_of(trace).write_text('notes: [{event: 1, at: 0, text: alice}, {event: 1, at: 0, text: "bob\\x9b"}]')
+    path_beside(trace).write_text('notes: [{event: 1, at: 0, text: alice}, {event: 1, at: 0, text: "bob\\x9b"}]')
 
     Notes(trace).put(5, 0, "")
 
-    assert '"alice / bob"' in beside_of(trace).read_text()
+    assert '"alice / bob"' in path_beside(trace).read_text()
 
 
 @pytest.mark.parametrize(
@@ -306,7 +308,7 @@ def test_neighbours_move_together_and_no_note_replaces_another(
         Notes(trace).put(old, timeline.time_of(new), text, what_of(timeline.event(new)))
     notes = Notes(trace)
 
-    notes.settle(timeline)
+    notes.find_events(timeline)
     notes.put(0, 0, "c")
 
     assert {note.text: note.position for note in notes} == {"a": places[0], "b": places[1], "c": 0}
@@ -328,8 +330,8 @@ def test_a_note_keeps_the_joiners_that_some_languages_need(trace: Path) -> None:
 
 def test_a_file_that_was_edited_by_hand_is_kept_as_a_copy(trace: Path) -> None:
     Notes(trace).put(1, 10, "first")
-    edited = "# Ask Bob.\n" + beside_of(trace).read_text()
-    beside_of(trace).write_text(edited)
+    edited = "# Ask Bob.\n" + path_beside(trace).read_text()
+    path_beside(trace).write_text(edited)
     notes = Notes(trace)
 
     assert "n1.log.notes.yaml.edited-1" in notes.put(2, 20, "second")
@@ -352,7 +354,7 @@ def test_a_note_from_outside_the_time_of_a_simulated_run_does_not_move(trace: Pa
     notes = Notes(trace)
     notes.put(10**6, at_us, "from another run", what)
 
-    assert notes.settle(recorded()) == 0
+    assert notes.find_events(recorded()) == 0
 
 
 @pytest.mark.parametrize(("after_us", "moved"), [(-1, 1), (0, 1), (1, 0)])
@@ -360,7 +362,7 @@ def test_a_note_belongs_to_a_simulated_run_up_to_its_last_microsecond(after_us: 
     timeline, notes = recorded(), Notes(None)
     notes.put(10**6, timeline.end_us + after_us)
 
-    assert notes.settle(timeline) == moved
+    assert notes.find_events(timeline) == moved
 
 
 @pytest.mark.parametrize(("is_complete", "after", "moved"), [(False, -1, 1), (False, 0, 0), (True, 0, 1)])
@@ -369,7 +371,7 @@ def test_a_note_after_the_last_loaded_event_waits_for_the_rest(is_complete: bool
     timeline.complete = is_complete
     notes.put(len(timeline) + after, timeline.time_of(3))
 
-    assert notes.settle(timeline) == moved
+    assert notes.find_events(timeline) == moved
 
 
 def test_notes_for_different_events_with_the_same_number_stay_apart(trace: Path) -> None:
@@ -390,7 +392,7 @@ def test_a_note_that_another_debugger_has_moved_is_still_one_note(trace: Path) -
     ann = Notes(trace)
     ann.put(3, at_us, "old", what)
     bob = Notes(trace)
-    bob.settle(timeline)
+    bob.find_events(timeline)
     bob.save_again()
 
     ann.put(3, at_us, "new", what)
@@ -404,7 +406,7 @@ def test_a_note_gets_its_event_back_from_a_note_of_another_run(trace: Path) -> N
     bob.put(20, timeline.time_of(20), "this run", what_of(timeline.event(20)))
     notes = Notes(trace)
 
-    notes.settle(timeline)
+    notes.find_events(timeline)
 
     assert [(it.position, it.text) for it in notes] == [(20, "this run"), (21, "another run")]
 
@@ -419,7 +421,7 @@ def protect(monkeypatch: pytest.MonkeyPatch, file: Path) -> None:
 def test_changes_win_over_an_older_read_only_file(trace: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     for position, text in enumerate(("old", "deleted", "stays")):
         Notes(trace).put(position, position, text)
-    protect(monkeypatch, beside_of(trace))
+    protect(monkeypatch, path_beside(trace))
     notes = Notes(trace)
 
     notes.put(0, 0, "NEW")
@@ -437,12 +439,12 @@ def test_a_note_that_the_owner_adds_to_a_read_only_file_is_not_hidden(
     trace: Path, monkeypatch: pytest.MonkeyPatch, is_open: bool
 ) -> None:
     Notes(trace).put(1, 10, "first")
-    protect(monkeypatch, beside_of(trace))
+    protect(monkeypatch, path_beside(trace))
     notes = Notes(trace)
     notes.put(2, 20, "mine")
-    os.utime(apart_of(trace), (2, 2))
-    beside_of(trace).write_text(beside_of(trace).read_text() + '  - {event: 3, at: 30, text: "theirs"}\n')
-    os.utime(beside_of(trace), (3, 3))
+    os.utime(path_in_user_folder(trace), (2, 2))
+    path_beside(trace).write_text(path_beside(trace).read_text() + '  - {event: 3, at: 30, text: "theirs"}\n')
+    os.utime(path_beside(trace), (3, 3))
 
     (notes if is_open else Notes(trace)).put(4, 40, "more")
 
@@ -464,7 +466,7 @@ def test_a_note_returns_if_another_debugger_has_replaced_a_damaged_file(trace: P
     first.put(1, 10, "from A")
     second.put(1, 10, "from B")
     second.put(2, 20, "only B")
-    beside_of(trace).write_text("notes: [ {{{", "utf-8")
+    path_beside(trace).write_text("notes: [ {{{", "utf-8")
 
     first.put(3, 30, "third")
     second.put(4, 40, "fourth")
@@ -476,7 +478,7 @@ def test_a_note_from_another_simulation_does_not_move(trace: Path) -> None:
     timeline, notes = stories.timeline(), Notes(trace)
     notes.put(3, timeline.time_of(30), "another run", "BecameLeader s1")
 
-    assert notes.settle(timeline) == 0
+    assert notes.find_events(timeline) == 0
 
 
 def test_a_new_note_does_not_replace_a_note_that_is_shown_elsewhere(trace: Path) -> None:
@@ -501,7 +503,7 @@ def test_only_a_text_that_its_user_could_see_disappears(actions: list[tuple[int,
         for number, (who, action, at) in enumerate(actions):
             notes, old = debuggers[who], debuggers[who].at(at + 18)
             if action == "settle":
-                notes.settle(timeline)
+                notes.find_events(timeline)
                 continue
             texts -= set(old.text.split(" / ") if old else ())
             if action == "put":
@@ -515,20 +517,20 @@ def test_only_a_text_that_its_user_could_see_disappears(actions: list[tuple[int,
 def test_a_text_that_has_disappeared_from_the_file_gets_a_backup(trace: Path) -> None:
     ann, bob = Notes(trace), Notes(trace)
     ann.put(1, 10, "one")
-    beside_of(trace).unlink()
+    path_beside(trace).unlink()
     bob.put(2, 20, "two")
 
     assert "n1.log.notes.yaml.deleted-1" in ann.put(3, 30, "three")
-    assert '"one"' in beside_of(trace).with_suffix(".yaml.deleted-1").read_text()
-    assert is_notes(beside_of(trace).with_suffix(".yaml.deleted-1"))
+    assert '"one"' in path_beside(trace).with_suffix(".yaml.deleted-1").read_text()
+    assert is_notes(path_beside(trace).with_suffix(".yaml.deleted-1"))
     assert ann.put(4, 40) == ""
 
 
 def test_a_text_in_the_users_directory_survives_a_newer_file_beside_the_trace(trace: Path) -> None:
     Notes(trace).put(1, 10, "old")
-    apart_of(trace).parent.mkdir(parents=True)
-    apart_of(trace).write_text(beside_of(trace).read_text().replace('"old"', '"mine"'))
-    os.utime(apart_of(trace), (1, 1))
+    path_in_user_folder(trace).parent.mkdir(parents=True)
+    path_in_user_folder(trace).write_text(path_beside(trace).read_text().replace('"old"', '"mine"'))
+    os.utime(path_in_user_folder(trace), (1, 1))
 
     Notes(trace).put(2, 20)
 
@@ -536,7 +538,7 @@ def test_a_text_in_the_users_directory_survives_a_newer_file_beside_the_trace(tr
 
 
 def test_a_renamed_file_is_named_even_if_the_disk_is_full(trace: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    beside_of(trace).write_text("notes: [")
+    path_beside(trace).write_text("notes: [")
     notes = Notes(trace)
     read_only(monkeypatch, trace.parent)
 
@@ -559,8 +561,8 @@ def test_a_text_gets_a_backup_if_another_debugger_writes_the_file_without_it(tmp
 
 
 def test_the_backup_of_private_notes_is_private(trace: Path) -> None:
-    beside_of(trace).write_text("# Ask Bob.\nnotes: []\n")
-    beside_of(trace).chmod(0o600)
+    path_beside(trace).write_text("# Ask Bob.\nnotes: []\n")
+    path_beside(trace).chmod(0o600)
 
     Notes(trace).put(1, 10, "first")
 

@@ -8,7 +8,7 @@ from raftlab.core.commands import Crash
 from raftlab.core.errors import CommandError
 from raftlab.core.events import BecameCandidate, BecameLeader, CommandGiven, CommandLeftOut, InvariantBroken
 from raftlab.session import Lane, open_scenario, open_traces
-from raftlab.session.what_if import RunSummary, course, first_difference, instead, without
+from raftlab.session.what_if import RunSummary, first_difference, instead, summary_of, without
 from raftlab.sim import Simulation
 from raftlab.trace import Timeline
 from tests.importers.recordings import COPY, logs
@@ -34,7 +34,7 @@ def test_without_the_crash_there_is_no_second_election() -> None:
 
     other = without(lane, place)
 
-    was, would = course(lane.timeline), course(other.timeline)
+    was, would = summary_of(lane.timeline), summary_of(other.timeline)
     assert len(was.leaders) == 2
     assert len(would.leaders) == 1
     assert would.leaderless_us < was.leaderless_us
@@ -60,7 +60,7 @@ def test_the_course_of_a_run_is_counted_event_by_event() -> None:
     ]
     leaders = [(event.term, event.node) for event in timeline if isinstance(event, BecameLeader)]
 
-    assert course(timeline) == RunSummary(
+    assert summary_of(timeline) == RunSummary(
         elections=sum(isinstance(event, BecameCandidate) for event in timeline),
         leaders=tuple(leaders),
         leaderless_us=sum(leaderless),
@@ -75,7 +75,7 @@ def test_a_broken_invariant_is_named_once() -> None:
     for invariant in ("Vote Once", "Own Term", "Vote Once"):
         timeline.append(InvariantBroken(1, "n1", 0, None, invariant, "so it is"))
 
-    assert course(timeline).broken == ("Vote Once", "Own Term")
+    assert summary_of(timeline).broken == ("Vote Once", "Own Term")
 
 
 def test_the_original_is_left_as_it_was() -> None:
@@ -106,7 +106,7 @@ def test_with_a_crash_that_was_not(tmp_path: object) -> None:
 
     other = instead(lane, place, Crash(leader.name))
 
-    assert len(course(other.timeline).leaders) > len(course(lane.timeline).leaders)
+    assert len(summary_of(other.timeline).leaders) > len(summary_of(lane.timeline).leaders)
     assert first_difference(lane.timeline, other.timeline) == place + 1
     assert other.title == f"with: crash {leader.name}"
     assert other.timeline.end_us >= lane.timeline.end_us - 200_000

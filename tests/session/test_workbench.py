@@ -2,12 +2,10 @@
 
 from __future__ import annotations
 
-from raftlab.session import Lane
 from raftlab.session.breakpoints import Breakpoint
 from raftlab.session.criteria import KINDS, MESSAGES, WORDS, parse_criteria
-from raftlab.session.debug_view import look
-from raftlab.session.event_index import EventIndex
 from raftlab.session.event_list import Listing
+from raftlab.session.scans import Scans
 from raftlab.session.workbench import Workbench
 from tests.session.searches import find_now
 from tests.tui.screens import recorded
@@ -71,7 +69,7 @@ def test_all_moves_to_another_timeline_but_what_cant_be_asked_there() -> None:
 
 def test_words_are_suggested_for_the_nodes_that_are_known() -> None:
     bench = Workbench(recorded())
-    bench.know(("n1", "n2", "n1"))
+    bench.set_nodes(("n1", "n2", "n1"))
 
     found = bench.suggestions()
 
@@ -94,7 +92,9 @@ def test_a_row_of_the_list_is_found_by_the_position_of_an_event() -> None:
         listing.catch_up(0.0)
     first, second = listing.positions
 
-    rows = look(Lane(listing.timeline), EventIndex(listing.timeline), Workbench(listing.timeline), listing=listing)
+    scans = Scans(Workbench(timeline))
+    scans.listing = listing
+    rows = scans.view_at(timeline, -1)
     assert [rows.row_of(at) for at in (first - 1, first, first + 1, second - 1, second, second + 1)] == [
         -1, 0, 0, 0, 1, 1,
     ]  # fmt: skip

@@ -217,7 +217,7 @@ async def test_the_pane_tells_hits_before_and_after_and_list_and_overview_show_t
         screen = screen_of(app)
         await type_in(pilot, "b", "kind BecameLeader")
         screen.seek(first + 3)
-        screen.bring("breaks")
+        screen.tabs.bring("breaks")
         while screen.workbench.tracks.behind:
             screen.workbench.tracks.catch_up(0.1)
         screen.update_views()
@@ -254,13 +254,13 @@ async def test_nothing_ticks_when_all_has_been_looked_at() -> None:
         screen = screen_of(app)
         await type_in(pilot, "b", "kind BecameLeader")
         for _ in range(60):
-            if screen._working is None:
+            if screen._background._timer is None:
                 break
             await pilot.pause(0.05)
 
         assert not screen.workbench.tracks.behind
-        assert screen._working is None
-        assert not screen.playing.is_ticking
+        assert screen._background._timer is None
+        assert screen.playing._timer is None
 
 
 async def test_a_foreign_trace_is_run_through_the_same_way() -> None:

@@ -86,7 +86,7 @@ async def test_a_large_trace_is_shown_before_its_diagnosis(
     keys: tuple[str, ...], front: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     timers = []
-    monkeypatch.setattr("raftlab.tui.debug.screen.DIAGNOSE_AT_ONCE", 10)
+    monkeypatch.setattr("raftlab.tui.debug.diagnosing.DIAGNOSE_AT_ONCE", 10)
     monkeypatch.setattr(DebugScreen, "set_timer", lambda _screen, _delay, call: timers.append(call))
     async with showing(etcd, WIDE) as (app, pilot):
         assert "diagnosis" not in words_in(app, "#tabs")
@@ -97,7 +97,7 @@ async def test_a_large_trace_is_shown_before_its_diagnosis(
         await pilot.pause()
 
         assert "diagnosis" in words_in(app, "#tabs")
-        assert app.screen.front == front  # type: ignore[attr-defined]
+        assert app.screen.tabs.front == front  # type: ignore[attr-defined]
 
 
 async def test_a_trace_that_is_too_large_for_a_diagnosis_says_so(monkeypatch: pytest.MonkeyPatch) -> None:
@@ -125,7 +125,7 @@ async def test_the_debugger_warns_if_a_process_has_the_id_of_another_node(outage
         return DebugScreen(Session([Lane(opened.timeline)], speed=1.0), opened, outage)
 
     async with showing(screen, WIDE) as (app, pilot):
-        app.screen.front = front  # type: ignore[attr-defined]
+        app.screen.tabs.front = front  # type: ignore[attr-defined]
         await pilot.press("right")
 
         assert ("the name of the wrong node" in " ".join(words_in(app, "#detail").split())) is warns
@@ -135,7 +135,7 @@ async def test_the_picture_shows_a_pause_that_the_diagnosis_has_found() -> None:
     opened = open_traces([str(it) for it in sorted((OUTAGES / "pause-34").iterdir())])
     screen = DebugScreen(Session([Lane(opened.timeline)], speed=1.0), opened, "logs")
     async with showing(lambda: screen, WIDE):
-        assert "NodePaused" in [type(event).__name__ for event, _ in screen.view.down]
+        assert "NodePaused" in [type(event).__name__ for event, _ in screen.view.corrections]
 
 
 async def test_in_a_narrow_window_down_scrolls_the_diagnosis() -> None:
@@ -143,3 +143,13 @@ async def test_in_a_narrow_window_down_scrolls_the_diagnosis() -> None:
         await pilot.press("down", "down")
 
         assert "↑" in words_in(app, "#detail")
+
+
+@pytest.mark.parametrize(("outage", "remark"), [("forcenew-35", "makes its own cluster"), ("swap-34", "'s ID")])
+async def test_the_picture_has_the_remarks_about_processes(outage: str, remark: str) -> None:
+    opened = open_traces([str(OUTAGES / outage)])
+    screen = DebugScreen(Session([Lane(opened.timeline)]), opened, "logs")
+    async with showing(lambda: screen, WIDE) as (app, _):
+        _, _, picture = words_in(app, "#scene").split("\n", 2)
+
+        assert remark in picture

@@ -166,7 +166,7 @@ async def test_the_list_is_limited_its_title_says_so_and_escape_lists_all() -> N
         await pilot.press("escape")
         await pilot.pause()
         assert words_in(app, "#events").split("\n")[0].strip() == ""
-        assert screen._listing is None
+        assert screen.scans.listing is None
 
 
 async def test_an_empty_answer_lists_all_and_a_mistake_is_told() -> None:
@@ -309,7 +309,7 @@ async def test_a_note_that_did_not_fit_on_the_disk_is_saved_at_the_end(
 
     async with showing(noted) as (app, pilot):
         with monkeypatch.context() as patch:
-            patch.setattr("raftlab.session.notes.change_file", full)
+            patch.setattr("raftlab.session.notes.file.change_file", full)
             await pilot.press("n", "k")
         assert "the disk is full" in words_in(app, "#keys")
 

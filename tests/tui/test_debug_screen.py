@@ -59,8 +59,9 @@ async def test_jumps_go_to_elections_commits_and_faults() -> None:
         assert session.position == len(session.timeline) - 1
 
 
+@pytest.mark.parametrize("keys", ["end t right g 9 0 0 enter", "H"])
 async def test_a_trace_that_is_cut_while_it_is_open_closes_nothing(
-    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+    keys: str, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr("raftlab.trace.file_store._KEPT_BLOCKS", 1)
     path = tmp_path / "a.trace"
@@ -71,7 +72,7 @@ async def test_a_trace_that_is_cut_while_it_is_open_closes_nothing(
 
     async with showing(lambda: debugger(opened.timeline, opened)) as (app, pilot):
         os.truncate(path, 5000)
-        for key in ("end", "t", "right", "g", "9", "0", "0", "enter"):
+        for key in keys.split():
             await pilot.press(key)
             await pilot.pause()
 
@@ -209,7 +210,7 @@ async def test_the_filter_hides_noise_and_rows_step_over_what_is_left() -> None:
         assert isinstance(app.screen, DebugScreen)
         await pilot.press("h", "h", "h", "home", "down", "down")
 
-        turns = app.screen.event_index.listed(3)
+        turns = app.screen.scans.event_index.listed(3)
         assert app.screen.session.position == turns[1]
         assert "elections, commits, faults" in words_in(app, "#events")
 
@@ -235,7 +236,7 @@ async def test_playing_moves_on_and_stops_its_clock(monkeypatch: pytest.MonkeyPa
         await pilot.press("space")
 
         assert app.screen.session.position > 5
-        assert not app.screen.playing.is_ticking
+        assert app.screen.playing._timer is None
 
 
 async def test_a_source_without_a_clock_plays_at_an_even_pace() -> None:
@@ -382,7 +383,7 @@ async def test_the_pages_of_the_list_show_each_sentence_whole_and_skip_none(size
             assert "…" not in page
             assert "".join(words_of(screen.session.timeline.event(screen.session.position)).split()) in page
             seen, last = seen + page, screen.session.position
-            screen.action_page(1)
+            screen.moves.page(1)
 
         sentences = [words_of(screen.session.timeline.event(at)) for at in range(1300, last)]
         assert [it for it in sentences if "".join(it.split()) not in seen] == []

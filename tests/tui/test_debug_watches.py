@@ -88,7 +88,7 @@ async def test_the_mark_compares_any_two_positions_and_is_taken_away() -> None:
         assert "There is no mark" in words_in(app, "#keys")
         screen.seek(50)
         await pilot.press("m")
-        screen.bring("diff")
+        screen.tabs.bring("diff")
         screen.seek(1_450)
         await pilot.pause()
 
@@ -110,7 +110,7 @@ async def test_the_mark_may_lie_ahead() -> None:
         screen = screen_of(app)
         screen.seek(1_450)
         await pilot.press("m", "home")
-        screen.bring("diff")
+        screen.tabs.bring("diff")
         await pilot.pause()
 
         assert "from before event 0 (here)" in words_in(app, "#detail")

@@ -70,7 +70,7 @@ async def test_the_widget_ticks_its_player_only_while_something_moves(monkeypatc
             app.view.clock.tick()
 
         assert player.at_ms == player.show.result_ms(0, by_key=True)
-        assert not app.view.clock.is_ticking
+        assert app.view.clock._timer is None
 
 
 async def test_after_a_long_pause_the_picture_goes_on_from_where_it_was(monkeypatch: pytest.MonkeyPatch) -> None:

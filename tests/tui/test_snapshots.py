@@ -39,7 +39,7 @@ def test_debugger_with_breakpoints(snap_compare: Compare) -> None:
         assert isinstance(screen, DebugScreen)
         for text in ("kind BecameLeader", "commit > 3", "invariant"):
             screen.workbench.breakpoints.add(text)
-        screen.bring("breaks")
+        screen.tabs.bring("breaks")
         screen.workbench.notes.put(42, screen.session.timeline.time_of(42), "from here n4 leads")
         while screen.workbench.tracks.behind:
             screen.workbench.tracks.catch_up(0.1)

@@ -15,10 +15,10 @@ from raftlab.core.commands import Partition
 from raftlab.core.messages import RequestVote
 from raftlab.trace import Timeline, TraceHeader
 from raftlab.trace.codec import VERSION
-from raftlab.tui import space_time
 from raftlab.tui.cells import DIM
-from raftlab.tui.space_time import SpaceTime
-from raftlab.tui.space_time_art import not_shown, words_that_fit
+from raftlab.tui.space_time import SpaceTime, widget
+from raftlab.tui.space_time.legend import not_shown
+from raftlab.tui.space_time.rows import words_that_fit
 from tests.tui.screens import recorded, showing
 
 VOTE = RequestVote(1, 0, 0)
@@ -238,13 +238,13 @@ async def test_the_wheel_looks_around_and_a_step_comes_back() -> None:
 async def test_stepping_keeps_the_cursor_in_view_and_seldom_lays_out_anew(monkeypatch: pytest.MonkeyPatch) -> None:
     timeline = recorded()
     laid: list[int] = []
-    original = space_time.window_at
+    original = widget.window_at
 
     def counted(*arguments: object) -> object:
         laid.append(1)
         return original(*arguments)  # type: ignore[arg-type]
 
-    monkeypatch.setattr(space_time, "window_at", counted)
+    monkeypatch.setattr(widget, "window_at", counted)
     async with diagram(80, 20) as (pane, _):
         for position in range(1_200, 1_500):
             pane.show(timeline, position)

@@ -25,10 +25,11 @@ from raftlab.scene.moment import Moments
 from raftlab.scene.picture import Picture, Row
 from raftlab.scene.places import WIDE
 from raftlab.scene.short_names import short_name
-from raftlab.session import Lane, Opened
-from raftlab.session.debug_view import line_of
+from raftlab.session import Opened
+from raftlab.session import Opened
 from raftlab.session.diagnosed_run import DiagnosedRun
 from raftlab.session.opening import open_traces
+from raftlab.session.source_lines import line_of
 from raftlab.trace import Timeline
 from raftlab.web.elements import abbreviated, tag
 from raftlab.web.finding import Findings, _advice, command
@@ -431,7 +432,7 @@ def test_the_search_finds_an_election_only_once():
 def test_the_picture_labels_restored_and_removed_nodes(outage, labels):
     opened = open_traces(sorted((OUTAGES / outage).glob("n*")))
 
-    rows = RunView(Mock(width=1400, theme=DARK), opened, lambda *_: "", "").stepper._scene.after.rows
+    rows = RunView(Mock(width=1400, theme=DARK), opened, lambda *_: "", "").cursor.selection.scene.after.rows
 
     assert {it.name: it.label for it in rows if it.label} == labels
 
@@ -455,15 +456,15 @@ def test_a_step_skips_events_that_only_forget_values():
 
 def test_the_list_leaves_out_what_the_files_do_not_show_and_no_node_is_pale():
     opened = open_traces([str(it) for it in LOGS])
-    stepper = Stepper(Browser(), Lane(opened.timeline), DiagnosedRun.without_findings(opened), lambda file, line: "")
+    stepper = Stepper(Browser(), DiagnosedRun.without_findings(opened), lambda file, line: "")
     stepper.front = "events"
     unseen = opened.timeline.postings("MessageDropped")[0]
 
-    stepper.seek(unseen)
+    stepper.cursor.seek(unseen)
     assert "No log line shows" in stepper.view().text
-    stepper.seek(opened.timeline.postings("BecameCandidate")[0])
-    assert not any(row.is_dim for row in stepper._scene.after.rows)
-    stepper.seek(next(it for it in range(unseen, len(opened.timeline)) if opened.timeline.origin(it)))
+    stepper.cursor.seek(opened.timeline.postings("BecameCandidate")[0])
+    assert not any(row.is_dim for row in stepper.cursor.selection.scene.after.rows)
+    stepper.cursor.seek(next(it for it in range(unseen, len(opened.timeline)) if opened.timeline.origin(it)))
     assert not re.search("No log line shows|record every change", stepper.view().text)
 
 
@@ -478,13 +479,11 @@ def test_all_crashes_have_the_same_sign():
 def test_your_own_command_needs_no_cause():
     timeline = Timeline()
     timeline.append(CommandGiven(at_us=0, node=None, cause=None, rule="", command=Crash("n1")))
-    stepper = Stepper(
-        Mock(theme=DARK, width=1440), Lane(timeline), DiagnosedRun.without_findings(Opened(timeline, [], [])), Mock()
-    )
+    stepper = Stepper(Mock(theme=DARK, width=1440), DiagnosedRun.without_findings(Opened(timeline, [], [])), Mock())
 
-    stepper.seek(0)
+    stepper.cursor.seek(0)
 
-    assert "names no earlier event" not in tag("div", stepper.panels["why"][1]()).text
+    assert "names no earlier event" not in tag("div", stepper.panels["why"].view()).text
 
 
 def test_a_whole_new_set_of_files_replaces_a_single_open_file():
@@ -934,11 +933,11 @@ def test_the_line_of_a_node_with_a_new_id_begins_when_it_is_added():
 def test_no_leader_stops_where_a_silent_leader_loses_its_majority(tmp_path):
     write_logs(f"healthy; {HUNG}", tmp_path / "logs")
     opened = open_traces([str(tmp_path / "logs")])
-    stepper = RunView(Mock(width=1400, theme=DARK), opened, lambda file, line: "", "").stepper
+    cursor = RunView(Mock(width=1400, theme=DARK), opened, lambda file, line: "", "").cursor
 
-    added = stepper.breakpoints.add("no leader")
-    while stepper.is_busy:
-        stepper.work()
+    added = cursor.scans.workbench.breakpoints.add("no leader")
+    while cursor.is_busy:
+        cursor.work()
 
     times = [opened.timeline.time_of(it) for it in range(len(opened.timeline)) if added.track.has(it)]
     assert times[-1] % 60_000_000 == 14_000_000
@@ -2100,8 +2099,8 @@ def test_the_picture_labels_a_wrong_id_and_a_forced_start(outage, words):
 
 def test_a_refused_connection_names_the_node_that_refuses():
     opened = open_traces([str(it) for it in (OUTAGES / "twoports-34").iterdir()])
-    view = RunView(Mock(width=1400, theme=DARK), opened, lambda *_: "", "").stepper
-    quoted = (view._quoted(at) for at in view.lane.timeline.postings("SourceNoted"))
+    view = RunView(Mock(width=1400, theme=DARK), opened, lambda *_: "", "").cursor.selection.view
+    quoted = (log_lines.quoted(view, at) for at in view.timeline.postings("SourceNoted"))
 
     assert {it[0][:10] for it in quoted if it and "peer n3 failed to find" in it[1]} == {"n3 refuses"}
 

@@ -138,7 +138,7 @@ async def _pages(timeline: Timeline) -> dict[str, float]:
     found: dict[str, float] = {}
     async with RaftlabApp(lambda: screen).run_test(size=_SCREEN) as pilot:
         await pilot.pause()
-        found["index_s"] = _ms(screen.event_index.catch_up, 3600) / 1000
+        found["index_s"] = _ms(screen.scans.event_index.catch_up, 3600) / 1000
         listed = screen.query_one("#events", EventList)
         for name, presses in (("plain", 0), ("filtered", 2)):
             await pilot.press(*["h"] * presses)

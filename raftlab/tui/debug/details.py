@@ -1,6 +1,6 @@
 """The tabs below the debugger's picture, such as "why", "node" and "diff".
 
-Each tab is a function that gets the `View` and returns lines. `DETAILS` lists these functions.
+Each tab is a function that gets the `DebugView` and returns lines. `DETAILS` lists these functions.
 """
 
 from __future__ import annotations
@@ -12,14 +12,16 @@ from rich.cells import cell_len
 
 from raftlab.core.events import CommandGiven, InvariantBroken
 from raftlab.core.log import UNKNOWN
-from raftlab.core.origin import OWN_RAFT
 from raftlab.core.widths import padded
 from raftlab.language import sentences, shown, tr, tr_as
 from raftlab.own_raft.rules import RULES
 from raftlab.scene.cells import BOLD
 from raftlab.session.clock import full_time, row_time
-from raftlab.session.debug_view import line_of, words_of
-from raftlab.tui.debug.tools import break_options, detail, note_lines, watch_options
+from raftlab.session.debug_view import words_of
+from raftlab.session.source_lines import line_of
+from raftlab.tui.debug.breaks import break_lines
+from raftlab.tui.debug.notes import note_lines
+from raftlab.tui.debug.watches import watch_lines
 from raftlab.tui.pane import Line, Piece
 from raftlab.tui.state_diff import cluster_lines
 from raftlab.view.describe import section
@@ -28,17 +30,18 @@ from raftlab.view.node_words import log_words, node_facts, without_guesses
 if TYPE_CHECKING:
     from collections.abc import Callable
 
-    from raftlab.session.debug_view import View
+    from raftlab.diagnose.playbook import Action
+    from raftlab.session.debug_view import DebugView
     from raftlab.trace import Timeline
 
-LONGEST: Final = 300_000
-"""A trace with more events than this isn't diagnosed, because that would block the screen for over half a second."""
-PARTS: Final = {
+_FACTS: Final = {
     "roles": tr("roles"), "terms": tr("terms"), "votes": tr("votes"), "leaders": tr("each follower's leader"),
     "entries": tr("entries"), "commits": tr("commits"), "messages": tr("some messages (such as heartbeats)"),
     "timers": tr("timers"), "progress": tr("nextIndex and matchIndex"),
 }  # fmt: skip
 """The kinds of facts that a trace can have about a node, each with its label."""
+_FIRST_STATES: Final = 100
+"""Each file of a recording begins with its node's state. So this many states usually show all files."""
 LABELS: Final = {
     "diagnosis": tr_as("tab", "diagnosis"), "why": tr_as("tab", "why"), "node": tr_as("tab", "node"),
     "diff": tr_as("tab", "diff"), "line": tr_as("tab", "line"), "breaks": tr_as("tab", "breaks"),
@@ -53,7 +56,7 @@ def _muted(text: str) -> list[Line]:
 # -- the diagnosis ------------------------------------------------------------------------------------------------
 
 
-def diagnosis(view: View) -> list[Line]:
+def diagnosis(view: DebugView) -> list[Line]:
     """Return lines that say what went wrong and what to do. The first advice is at the top, where you always see it."""
     found = view.diagnosis
     if found is None:
@@ -63,7 +66,7 @@ def diagnosis(view: View) -> list[Line]:
 
     headline = id_warning(found.findings[:1]) or found.headline
     lines: list[Line] = [(Piece(headline, "ink", BOLD),)]
-    is_recording, broken = view.timeline.header.source == OWN_RAFT, view.timeline.postings("InvariantBroken")
+    is_recording, broken = view.timeline.header.is_recording, view.timeline.postings("InvariantBroken")
     if is_recording and isinstance(view.event, InvariantBroken) and view.position > broken[0]:
         rule = RULES.get(view.event.invariant)
         own = _muted(sentences(rule.look_at, rule.advice)) if rule else []
@@ -82,27 +85,32 @@ def diagnosis(view: View) -> list[Line]:
         lines.append(())
         for number, (action, head) in enumerate(numbered(finding.do_first)):
             head = head.removeprefix("1. ")  # The numbered steps follow the first advice.
-            advice: list[Line] = [(Piece(head + labelled(action, number, is_over=found.is_over), "gold_text", BOLD),)]
-            advice[:0] = _muted(next_step(found)) if found.is_over and not number else []
-            advice += _muted(action.note) if action.note else []
-            advice += _muted(action.risk) if action.risk else []
-            advice += [(Piece(row, "ink", BOLD),) for row in action.command.splitlines()]
-            advice += _muted(action.reason) if action.reason else []
-            place = len(lines) if number else top
-            lines[place:place] = advice
+            advice = _advice(action, head + labelled(action, number, is_over=found.is_over))
+            if number:
+                lines += advice
+            else:
+                lines[top:top] = [*(_muted(next_step(found)) if found.is_over else []), *advice]
         lines += _muted(found.write_test) if found.write_test else []
     others = (id_warning([it]) or it.headline for it in found.findings[1:])
     return lines + [(Piece(tr("Also found: {headline}", headline=it), "ink", BOLD),) for it in others]
 
 
+def _advice(action: Action, title: str) -> list[Line]:
+    lines: list[Line] = [(Piece(title, "gold_text", BOLD),)]
+    lines += _muted(action.note) if action.note else []
+    lines += _muted(action.risk) if action.risk else []
+    lines += [(Piece(row, "ink", BOLD),) for row in action.command.splitlines()]
+    return lines + (_muted(action.reason) if action.reason else [])
+
+
 def line_name(timeline: Timeline, file: str, line: int) -> str:
     """Return "n1.log:7". For a recording in one file, return "line 7", because the title names the file."""
-    starts = timeline.postings("NodeObserved")[:100] if timeline.header.source == OWN_RAFT else ()
+    starts = timeline.postings("NodeObserved")[:_FIRST_STATES] if timeline.header.is_recording else ()
     is_one_file = {it.file for it in map(timeline.origin, starts) if it} == {file}
     return tr("line {line}", line=line) if is_one_file else f"{file.rpartition('/')[2]}:{line}"
 
 
-def warning(view: View) -> list[Line]:
+def warning(view: DebugView) -> list[Line]:
     """Return a line that warns of wrong names, if a process has the ID of another node."""
     if view.diagnosis is None:
         return []
@@ -115,7 +123,7 @@ def warning(view: View) -> list[Line]:
 # -- why ----------------------------------------------------------------------------------------------------------
 
 
-def why(view: View) -> list[Line]:
+def why(view: DebugView) -> list[Line]:
     """Return lines with the causes of the current event, the oldest first, and with its first effects."""
     if view.position < 0:
         return _muted(tr("Nothing has happened yet. → goes to the first event."))
@@ -147,7 +155,7 @@ def _event(timeline: Timeline, position: int, words: str = "", *, is_here: bool 
 # -- a node -------------------------------------------------------------------------------------------------------
 
 
-def node(view: View) -> list[Line]:
+def node(view: DebugView) -> list[Line]:
     """Return lines with the fields and the log of one node."""
     name = view.node or (view.event.node if view.event is not None else None) or next(iter(view.cluster.nodes), None)
     found = without_guesses(view.cluster, view.timeline.header).nodes.get(name or "")
@@ -155,7 +163,7 @@ def node(view: View) -> list[Line]:
         return _muted(tr("There is no node yet."))
     facts = node_facts(found, view.now_us, view.cluster)
     width = max(map(cell_len, facts), default=0)
-    names = list(view.cluster.nodes)[:9]
+    names = list(view.cluster.nodes)[:9]  # Each of these nodes has a digit key.
     others = "   " + tr(
         "keys 1 to {last}: choose a node (1 is {first}) · 0: the event's node", last=len(names), first=names[0]
     )
@@ -163,14 +171,14 @@ def node(view: View) -> list[Line]:
     lines += [(Piece(f"{padded(field, width)}  ", "muted"), Piece(value)) for field, value in facts.items()]
     if found.log is not UNKNOWN and len(found.log):
         lines += [(), (Piece(tr("log, newest first"), "muted", BOLD),), *((Piece(line),) for line in log_words(found))]
-    missing = tr_as("list", ", ").join(word for part, word in PARTS.items() if part not in view.timeline.header.knows)
+    missing = tr_as("list", ", ").join(word for part, word in _FACTS.items() if part not in view.timeline.header.knows)
     return [*lines, (), *_muted(tr("These files don't show: {missing}.", missing=missing))] if missing else lines
 
 
 # -- what changed -------------------------------------------------------------------------------------------------
 
 
-def diff(view: View) -> list[Line]:
+def diff(view: DebugView) -> list[Line]:
     """Return lines that say what the current event changed. If another event is marked, compare the two states."""
     timeline, position, mark = view.timeline, view.position, view.workbench.mark
     if mark is not None and mark != position:
@@ -213,14 +221,14 @@ def _before_broken_rule(timeline: Timeline, position: int) -> list[Line]:
 # -- the line in the file -----------------------------------------------------------------------------------------
 
 
-def line(view: View) -> list[Line]:
+def line(view: DebugView) -> list[Line]:
     """Return lines with the source of the current event: its line in a log file, or else the event as JSON."""
     if view.event is None:
         return _muted(tr("Choose an event to see its line."))
     origin, event = view.timeline.origin(view.position), view.event
     facts = [(tr("event"), f"{view.position:,}, {type(event).__name__}")]
     facts.append((tr("time"), full_time(event.at_us, view.timeline.header.unit)))
-    is_recording = view.timeline.header.source == OWN_RAFT
+    is_recording = view.timeline.header.is_recording
     if event.rule and not is_recording:  # Nobody knows which rule the recorded code has followed.
         facts.append((tr("rule"), f"{event.rule} {section(event)}".rstrip()))
     text = msgspec.json.encode(event).decode()
@@ -240,13 +248,7 @@ def line(view: View) -> list[Line]:
     ]
 
 
-DETAILS: Final[dict[str, Callable[[View], list[Line]]]] = {
+DETAILS: Final[dict[str, Callable[[DebugView], list[Line]]]] = {
     "diagnosis": diagnosis, "why": why, "node": node, "diff": diff, "line": line,
-    "breaks": lambda view: detail(
-        break_options(view), tr('r: next breakpoint · R: previous · b: add one · B: edit the list')
-    ),
-    "watches": lambda view: detail(
-        watch_options(view), tr('x: next change · X: previous · v: add a value · V: edit the list')
-    ),
-    "notes": note_lines,
+    "breaks": break_lines, "watches": watch_lines, "notes": note_lines,
 }  # fmt: skip

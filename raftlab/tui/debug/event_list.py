@@ -29,7 +29,7 @@ if TYPE_CHECKING:
 
     from raftlab.core.events import Event
     from raftlab.scene.cells import Canvas
-    from raftlab.session.debug_view import View
+    from raftlab.session.debug_view import DebugView
 
 TOP: Final = 1
 """The height of the heading, which says which events are hidden."""
@@ -45,7 +45,7 @@ class EventList(Cells):
         super().__init__(id=id)
         self._choose = choose
         self.top = 0
-        self._view: View | None = None
+        self._view: DebugView | None = None
         self._left = 0  # The sentences begin in this column.
         self._positions: dict[int, int] = {}  # The dict's keys are lines of the canvas.
 
@@ -54,7 +54,7 @@ class EventList(Cells):
         """The number of events that fit into the widget if each needs only one line."""
         return max(1, self.size.height - TOP)
 
-    def show(self, view: View) -> None:
+    def show(self, view: DebugView) -> None:
         """Show the list around the current event of `view`."""
         old, self._view = self._view, view
         left = 3 + len(row_time(view.timeline.end_us, view.timeline.header.unit))  # The last label is the widest.
@@ -75,9 +75,9 @@ class EventList(Cells):
         if view is None:
             return None
         row = max(0, view.row_of(view.position))
-        return view.step(way, max(1, abs(self._reach(view, row, way, self.rows - 1) - row)))
+        return view.step(way, max(1, abs(self._last_row_within(view, row, way, self.rows - 1) - row)))
 
-    def _reach(self, view: View, row: int, way: int, lines: int) -> int:
+    def _last_row_within(self, view: DebugView, row: int, way: int, lines: int) -> int:
         """Go down (`way` = 1) or up (-1) from `row`, and return the last row that still fits into `lines` lines.
 
         If no row fits, the result is `row`. Outside the list, each row counts as one line.
@@ -93,15 +93,15 @@ class EventList(Cells):
         if view is None:
             return
         row, margin = view.row_of(view.position), self.rows // 4
-        self.top = min(self.top, self._reach(view, row, -1, margin + 1))
-        self.top = max(self.top, self._reach(view, row, -1, self.rows - margin))
+        self.top = min(self.top, self._last_row_within(view, row, -1, margin + 1))
+        self.top = max(self.top, self._last_row_within(view, row, -1, self.rows - margin))
         self.scroll_lines(0)
 
     def scroll_lines(self, rows: int) -> None:
         self.top += rows
         view = self._view
         if view is not None and self.top + self.rows > len(view.listed):
-            self.top = min(self.top, self._reach(view, len(view.listed) - 1, -1, self.rows))
+            self.top = min(self.top, self._last_row_within(view, len(view.listed) - 1, -1, self.rows))
         self.top = max(0, self.top)
         self.redraw()
 
@@ -138,7 +138,7 @@ class EventList(Cells):
             y += len(lines)
         return canvas
 
-    def _read(self, view: View, position: int) -> tuple[Event | None, tuple[str, ...]]:
+    def _read(self, view: DebugView, position: int) -> tuple[Event | None, tuple[str, ...]]:
         """Return an event and the lines of its sentence. If the file can't be read, return None and the error."""
         try:
             event = view.timeline.event(position)
@@ -147,7 +147,7 @@ class EventList(Cells):
         return event, _wrapped(words_of(event), self.size.width - self._left, self.rows)
 
     def _row(
-        self, canvas: Canvas, y: int, view: View, position: int, event: Event, lines: tuple[str, ...], before: str
+        self, canvas: Canvas, y: int, view: DebugView, position: int, event: Event, lines: tuple[str, ...], before: str
     ) -> str:
         """Draw an event, and return its time label. If that equals `before`, draw it only in the current row."""
         palette, is_chosen, left = self.palette, position == view.position, self._left
@@ -166,7 +166,7 @@ class EventList(Cells):
         faint = palette.muted if level > NOISE or is_cause else palette.slot
         if when != before or is_chosen:
             canvas.text(2, y, when.rjust(left - 3), ink if ground else faint)
-        found = _found(view.needle, "".join(lines)) if view.needle and not is_chosen else (0, 0)
+        found = _span_of(view.search_text, "".join(lines)) if view.search_text and not is_chosen else (0, 0)
         for line_y, line in enumerate(lines, y):
             canvas.text(left, line_y, line, ink, style=BOLD if level >= TURN or is_chosen else 0)
             start, stop = max(found[0], len(line) - len(line.lstrip())), max(found[1], 0)
@@ -184,13 +184,13 @@ def _wrapped(text: str, width: int, most: int) -> tuple[str, ...]:
     return tuple(lines) if len(lines) <= most else (*lines[: most - 1], fit(f"{lines[most - 1]}…", width))
 
 
-def _found(needle: str, text: str) -> tuple[int, int]:
-    """Return where `needle` starts and stops in `text`, or (0, 0). Ignore spaces, because a line break changes them."""
-    match = re.search(" *".join(map(re.escape, needle.replace(" ", ""))), text, re.IGNORECASE)
+def _span_of(search_text: str, text: str) -> tuple[int, int]:
+    """Return where `search_text` starts and stops in `text`, or (0, 0). Ignore spaces: a line break changes them."""
+    match = re.search(" *".join(map(re.escape, search_text.replace(" ", ""))), text, re.IGNORECASE)
     return match.span() if match else (0, 0)
 
 
-def _title(view: View) -> str:
+def _title(view: DebugView) -> str:
     """Return the line that says which events the filters hide, or "" without a filter."""
     if view.listing is not None:
         level = f", {FILTERS[view.level]}" if view.level else ""

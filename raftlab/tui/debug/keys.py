@@ -1,4 +1,7 @@
-"""The keys of the debugger, in groups. The last line of the screen shows some of them, and `?` lists all."""
+"""The keys of the debugger, in groups. The last line of the screen shows some of them, and `?` lists all.
+
+The action `do('moves.row', 1)` calls `screen.moves.row(1)`.
+"""
 
 from __future__ import annotations
 
@@ -9,6 +12,14 @@ from raftlab.tui.keys import group, hidden, shown
 
 if TYPE_CHECKING:
     from textual.binding import BindingType
+
+NEXT_FAULT: Final = "jump('fault', 1)"
+NEXT_BROKEN_RULE: Final = "jump('broken', 1)"
+_NEXT_COMMIT: Final = "jump('commit', 1)"
+_FIND: Final = "do('searches.text')"
+_GO_TO: Final = "do('searches.go')"
+ONLY_IN_WIDE_WINDOW: Final = (_NEXT_COMMIT, _FIND, _GO_TO)
+"""The last line of a narrow window leaves out the keys of these actions."""
 
 STEP_KEYS: Final = (
     shown(
@@ -24,25 +35,25 @@ DEBUG_KEYS: list[BindingType] = [
     *group(
         tr_as("key", "step"),
         *STEP_KEYS,
-        hidden("up", "row(-1)", tr("one row up in the list")),
-        hidden("down", "row(1)", tr("one row down in the list")),
-        hidden("s,f10", "over(1)", tr("skip the direct effects of this event"), display="s"),
-        hidden("S,shift+f10", "over(-1)", tr("like `s`, but backward"), display="S"),
-        hidden("u,f11", "into", tr("go to the cause of this event"), display="u"),
-        hidden("U,shift+f11", "out", tr("undo `u`, or go to the first effect of this event"), display="U"),
-        hidden("apostrophe", "return", tr("undo the last jump"), display="'"),
-        hidden("pageup", "page(-1)", tr("one page up")),
-        hidden("pagedown", "page(1)", tr("one page down")),
-        hidden("home", "end(-1)", tr("go to the beginning")),
-        hidden("end", "end(1)", tr("go to the last event")),
+        hidden("up", "do('moves.row', -1)", tr("one row up in the list")),
+        hidden("down", "do('moves.row', 1)", tr("one row down in the list")),
+        hidden("s,f10", "do('moves.over', 1)", tr("skip the direct effects of this event"), display="s"),
+        hidden("S,shift+f10", "do('moves.over', -1)", tr("like `s`, but backward"), display="S"),
+        hidden("u,f11", "do('moves.into')", tr("go to the cause of this event"), display="u"),
+        hidden("U,shift+f11", "do('moves.out')", tr("undo `u`, or go to the first effect of this event"), display="U"),
+        hidden("apostrophe", "do('moves.undo_jump')", tr("undo the last jump"), display="'"),
+        hidden("pageup", "do('moves.page', -1)", tr("one page up")),
+        hidden("pagedown", "do('moves.page', 1)", tr("one page down")),
+        hidden("home", "do('moves.end', -1)", tr("go to the beginning")),
+        hidden("end", "do('moves.end', 1)", tr("go to the last event")),
     ),
     *group(
         tr("important events"),
         shown("e", "jump('election', 1)", tr_as("key", "election"), tr("next election")),
         hidden("E", "jump('election', -1)", tr("previous election")),
-        shown("c", "jump('commit', 1)", tr_as("key", "commit"), tr("next commit")),
+        shown("c", _NEXT_COMMIT, tr_as("key", "commit"), tr("next commit")),
         hidden("C", "jump('commit', -1)", tr("previous commit")),
-        shown("f", "jump('fault', 1)", tr_as("key", "fault"), tr("next event that starts or ends a fault")),
+        shown("f", NEXT_FAULT, tr_as("key", "fault"), tr("next event that starts or ends a fault")),
         hidden("F", "jump('fault', -1)", tr("previous fault")),
         hidden("N,right_square_bracket", "jump('important', 1)", tr("next important event"), display="N ]"),
         hidden("P,left_square_bracket", "jump('important', -1)", tr("previous important event"), display="P ["),
@@ -50,7 +61,7 @@ DEBUG_KEYS: list[BindingType] = [
         hidden("O", "jump('conflict', -1)", tr("previous event in which a node deletes or refuses entries")),
         shown(
             "i",
-            "jump('broken', 1)",
+            NEXT_BROKEN_RULE,
             tr_as("key", "broken rule"),
             tr("next broken rule (a recording marks each rule only once)"),
         ),
@@ -58,24 +69,26 @@ DEBUG_KEYS: list[BindingType] = [
     ),
     *group(
         tr_as("key", "find"),
-        shown("slash", "do('searches.text')", tr_as("key", "find"), tr("search the events for a text"), display="/"),
+        shown("slash", _FIND, tr_as("key", "find"), tr("search the events for a text"), display="/"),
         hidden("colon", "do('searches.until')", tr("run until a condition is true, such as n2.term > 3"), display=":"),
         hidden("enter", "do('searches.again', 1)", tr("search again, forward"), display="enter"),
         hidden("backspace", "do('searches.again', -1)", tr("search again, backward")),
-        shown("g", "do('searches.go')", tr("go to"), tr("go to an event by its number or time")),
+        shown("g", _GO_TO, tr("go to"), tr("go to an event by its number or time")),
         hidden("l,ampersand", "only", tr("list only some events: by kind, node, term or text"), display="l &"),
         hidden("h", "filter", tr("hide unimportant events. Press again to hide more")),
     ),
     *group(
         tr_as("key", "see"),
-        shown("tab", "tab(1)", tr_as("key", "view"), tr("next view (narrow window: show or hide the picture)")),
-        hidden("shift+tab", "tab(-1)", tr("previous view, such as `why` or `node`")),
-        hidden("t", "diagram", tr("show the space-time diagram")),
-        hidden("1", "number(1)", tr("choose a diagnosis step or a node by its number"), display="1-9"),
-        *(hidden(f"{number}", f"number({number})") for number in range(2, 10)),
-        hidden("0", "follow", tr("always show the node of the current event")),
-        hidden("ctrl+up", "scroll(-3)", tr("scroll the view up")),
-        hidden("ctrl+down", "scroll(3)", tr("scroll the view down")),
+        shown(
+            "tab", "do('tabs.turn', 1)", tr_as("key", "view"), tr("next view (narrow window: show or hide the picture)")
+        ),
+        hidden("shift+tab", "do('tabs.turn', -1)", tr("previous view, such as `why` or `node`")),
+        hidden("t", "do('tabs.diagram')", tr("show the space-time diagram")),
+        hidden("1", "do('tabs.number', 1)", tr("choose a diagnosis step or a node by its number"), display="1-9"),
+        *(hidden(f"{number}", f"do('tabs.number', {number})") for number in range(2, 10)),
+        hidden("0", "do('tabs.follow_event')", tr("always show the node of the current event")),
+        hidden("ctrl+up", "do('tabs.scroll', -3)", tr("scroll the view up")),
+        hidden("ctrl+down", "do('tabs.scroll', 3)", tr("scroll the view down")),
     ),
     *group(
         tr_as("key", "run"),
@@ -94,8 +107,8 @@ DEBUG_KEYS: list[BindingType] = [
         hidden("V", "do('watches.all')", tr("list the watched values")),
         hidden("x", "do('watches.go', 1)", tr("next change of a watched value")),
         hidden("X", "do('watches.go', -1)", tr("previous change of a watched value")),
-        hidden("m", "mark", tr("mark this event, to compare it with others")),
-        hidden("M", "to_mark", tr("go to the marked event")),
+        hidden("m", "do('moves.mark')", tr("mark this event, to compare it with others")),
+        hidden("M", "do('moves.to_mark')", tr("go to the marked event")),
     ),
     *group(
         tr_as("key", "note"),

@@ -5,7 +5,7 @@ A search runs in short pieces, so the screen still reacts to keys.
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Final
+from typing import TYPE_CHECKING, NamedTuple
 
 from raftlab.core.errors import RaftlabError
 from raftlab.language import tr
@@ -22,28 +22,20 @@ if TYPE_CHECKING:
     from raftlab.trace.query import Query
     from raftlab.tui.debug.screen import DebugScreen
 
-NOT_FOUND: Final = {
-    "election": (tr("There is no earlier election."), tr("There is no later election.")),
-    "commit": (tr("There is no earlier commit."), tr("There is no later commit.")),
-    "fault": (tr("There is no earlier fault."), tr("There is no later fault.")),
-    "important": (tr("There is no earlier important event."), tr("There is no later important event.")),
-    "conflict": (
-        tr("No earlier event shows that a node deletes or refuses entries."),
-        tr("No later event shows that a node deletes or refuses entries."),
-    ),
-    "broken": (tr("There is no earlier broken rule."), tr("raftlab marks no later broken rule.")),
-}
-"""Each kind of event has two "not found" messages. The first is for a backward jump, the second for a forward jump."""
+
+class _LastSearch(NamedTuple):
+    text: str = ""
+    is_condition: bool = False
 
 
 class Searches:
-    """Handles the search keys, and holds the running search. `needle` is the last text that the user searched for."""
+    """Handles the search keys, and holds the running search. The list highlights `search_text`."""
 
     def __init__(self, screen: DebugScreen) -> None:
         self.screen = screen
         self.search: TextSearch | HitSearch | None = None
-        self.needle = ""
-        self._last: tuple[str, bool] = ("", False)
+        self.search_text = ""
+        self._last = _LastSearch()
         self._nothing = ""
         self._arrived: Callable[[int], str] | None = None
 
@@ -83,8 +75,8 @@ class Searches:
 
     def stop(self) -> bool:
         """Stop the search, and remove the highlight of its text. Return whether there was a search or a highlight."""
-        was_busy = self.search is not None or bool(self.needle)
-        self.search, self.needle = None, ""
+        was_busy = self.search is not None or bool(self.search_text)
+        self.search, self.search_text = None, ""
         return was_busy
 
     # -- keys -----------------------------------------------------------------------------------------------------
@@ -94,10 +86,10 @@ class Searches:
         hint = tr(
             "the text to find. After the search, press enter for the next match, or backspace for the previous match."
         )
-        value = "" if self._last[1] else self._last[0]
+        value = "" if self._last.is_condition else self._last.text
 
         def find(text: str) -> None:
-            self._last, self.needle = (text, False), text
+            self._last, self.search_text = _LastSearch(text), text
             self.again(1)
 
         Prompt("/", value=value, hint=hint).ask(self.screen, find)
@@ -107,15 +99,16 @@ class Searches:
         hint = tr(
             'such as  n2.term > 3  or  kind == "BecameLeader" and node == "n2"  or  any(n.term < term for n in nodes)'
         )
-        value = self._last[0] if self._last[1] else ""
+        value = self._last.text if self._last.is_condition else ""
 
         def find(text: str) -> None:
-            self._last = (text, True)
+            self._last = _LastSearch(text, is_condition=True)
             self.again(1)
 
         Prompt(":", value=value, hint=hint, check=self._query).ask(self.screen, find)
 
     def _query(self, text: str) -> Query:
+        """Parse a condition, and try it at the current event. Raise QueryError if it has a mistake."""
         query = checked_query(text, self.screen.workbench.breakpoints.nodes)
         session = self.screen.session
         if session.position >= 0:

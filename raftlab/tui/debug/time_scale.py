@@ -19,7 +19,7 @@ if TYPE_CHECKING:
     from textual import events
 
     from raftlab.scene.cells import Canvas
-    from raftlab.session.debug_view import View
+    from raftlab.session.debug_view import DebugView
     from raftlab.view.overview import Span
 
 SYMBOLS: Final = {"crash": "×", "partition": "/", "cut": "/", "broken": "!"}
@@ -42,10 +42,11 @@ class TimeScale(Cells):
     def __init__(self, choose: Callable[[int], None], *, id: str | None = None) -> None:
         super().__init__(id=id)
         self._choose = choose
-        self._view: View | None = None
-        self._found: tuple[object, dict[int, str]] = (None, {})
+        self._view: DebugView | None = None
+        self._fault_symbols: dict[int, str] = {}
+        self._faults_key: tuple[object, ...] = ()  # `_fault_symbols` is valid while `_faults` computes this key.
 
-    def show(self, view: View) -> None:
+    def show(self, view: DebugView) -> None:
         """Show the whole run, with an arrow at the current event of `view`."""
         self._view = view
         self.redraw()
@@ -56,11 +57,11 @@ class TimeScale(Cells):
             part = min(1.0, max(0.0, (event.x - 1) / max(1, self.size.width - 3)))
             self._choose(self._view.timeline.index_at(start + round((end - start) * part)))
 
-    def _bounds(self, view: View) -> tuple[int, int]:
+    def _bounds(self, view: DebugView) -> tuple[int, int]:
         overview = view.event_index.overview
         return overview.start_us, max(overview.end_us, view.now_us, overview.start_us + 1)
 
-    def _x(self, view: View, time_us: int) -> int:
+    def _x(self, view: DebugView, time_us: int) -> int:
         start, end = self._bounds(view)
         return 1 + max(0, min(self.size.width - 3, (time_us - start) * (self.size.width - 3) // (end - start)))
 
@@ -76,7 +77,9 @@ class TimeScale(Cells):
                 self._span(canvas, view, span)
         self._symbols(canvas, view, view.workbench.break_times(), "●", palette.gold)
         self._symbols(canvas, view, (note.at_us for note in view.workbench.notes), "✎", palette.gold)
-        last = (it for it, where in view.down if isinstance(it, NodeCrashed) and where.stop == len(view.timeline))
+        last = (
+            it for it, where in view.corrections if isinstance(it, NodeCrashed) and where.stop == len(view.timeline)
+        )
         # Add the crashes of nodes that stay down until the end. `_faults` has all other crashes.
         crashes = {self._x(view, it.at_us): SYMBOLS["crash"] for it in last}
         symbols = sorted((crashes | self._faults(view) | {self._x(view, view.now_us): "▼"}).items())
@@ -91,21 +94,22 @@ class TimeScale(Cells):
         self._times(canvas, view)
         return canvas
 
-    def _faults(self, view: View) -> dict[int, str]:
+    def _faults(self, view: DebugView) -> dict[int, str]:
         """Return the fault symbol for each column that has one.
 
         The result is cached, because a run can have many faults.
         """
         key = (len(view.event_index.overview.marks), self._bounds(view), self.size.width)
-        if self._found[0] != key:
+        if self._faults_key != key:
             marks = (mark for mark in view.event_index.overview.marks if mark.kind in SYMBOLS)
-            self._found = key, {self._x(view, mark.at_us): SYMBOLS[mark.kind] for mark in marks}
-        return self._found[1]
+            self._faults_key = key
+            self._fault_symbols = {self._x(view, mark.at_us): SYMBOLS[mark.kind] for mark in marks}
+        return self._fault_symbols
 
-    def _span(self, canvas: Canvas, view: View, span: Span) -> None:
+    def _span(self, canvas: Canvas, view: DebugView, span: Span) -> None:
         """Draw a bar for the time in which one node was the leader."""
         palette, term = self.palette, hue(span.term)
-        crashes = (it for it, _ in view.down if isinstance(it, NodeCrashed))
+        crashes = (it for it, _ in view.corrections if isinstance(it, NodeCrashed))
         ends = (it.at_us for it in crashes if it.node == span.leader and it.at_us > span.from_us)
         left, right = self._x(view, span.from_us), self._x(view, min([span.to_us, *ends]))
         width = max(1, right - left)
@@ -119,11 +123,11 @@ class TimeScale(Cells):
                 canvas.text(left + 1, 1, words, palette.on_fills[term])
                 break
 
-    def _symbols(self, canvas: Canvas, view: View, times: Iterable[int], symbol: str, ink: str) -> None:
+    def _symbols(self, canvas: Canvas, view: DebugView, times: Iterable[int], symbol: str, ink: str) -> None:
         for x in {self._x(view, time_us) for time_us in times}:
             canvas.text(x, 0, symbol, ink, style=BOLD)
 
-    def _times(self, canvas: Canvas, view: View) -> None:
+    def _times(self, canvas: Canvas, view: DebugView) -> None:
         """Draw the time labels at round values, such as whole seconds."""
         start, end = self._bounds(view)
         unit = view.timeline.header.unit

@@ -8,7 +8,7 @@ from collections.abc import Callable, Sequence
 from functools import partial
 from pathlib import Path
 from time import monotonic
-from typing import Final
+from typing import Final, NamedTuple
 
 from raftlab.content import RECORDERS, data_path
 from raftlab.core.errors import TraceError
@@ -18,17 +18,19 @@ from raftlab.language import shown, tr, tr_count
 from raftlab.own_raft.answer import Answer, Finding, ProofLine, check, join_nodes, limits
 from raftlab.own_raft.results import RESULTS
 from raftlab.scene.scene import Scene
-from raftlab.session import Lane, open_traces
+from raftlab.session import open_traces
 from raftlab.session.clock import short_time
 from raftlab.session.diagnosed_run import DiagnosedRun
 from raftlab.web.elements import Child, Element, button, header, marked, menu, tag
 from raftlab.web.finding import command, headline
 from raftlab.web.page import Address, Browser, Page
-from raftlab.web.pages.debug.files import EXAMPLE, QUIET_S, chips, chooser
-from raftlab.web.pages.debug.stepper import Stepper
+from raftlab.web.pages.debug.file_notices import EXAMPLE, chips, chooser
+from raftlab.web.pages.debug.files import QUIET_S
+from raftlab.web.pages.debug.stepper import Panel, Stepper
 from raftlab.web.stage import Stage
 
 _LEAST_LINES_FOR_PROGRESS: Final = 5_000
+_MOST_ERRORS: Final = 3
 
 
 def open_page(browser: Browser, address: Address) -> Page:
@@ -48,6 +50,11 @@ _ONE_TEST = (  # not translated
 )
 
 
+class _Chosen(NamedTuple):
+    answer: Answer
+    stepper: Stepper
+
+
 class Check(Page):
     """Shows the result for one recording. If there are several recordings, it also lists them all."""
 
@@ -58,17 +65,17 @@ class Check(Page):
         self._browser, self._reading = browser, ""
         self._answers: list[Answer] = []
         self._errors: list[str] = []
-        self._chosen: tuple[Answer, Stepper] | None = None
+        self._chosen: _Chosen | None = None
 
     def address(self) -> str:
         return self.link
 
     def is_moving(self) -> bool:
-        return self._chosen is not None and self._chosen[1].is_busy
+        return self._chosen is not None and self._chosen.stepper.cursor.is_busy
 
     def tick(self, elapsed_ms: float) -> None:
         if self._chosen is not None:
-            self._chosen[1].work()
+            self._chosen.stepper.cursor.work()
 
     def take_files(self, paths: Sequence[str]) -> None:
         if not paths:
@@ -108,17 +115,17 @@ class Check(Page):
             self._show_progress(answer.file)
         opened = open_traces(answer.files, OWN_RAFT)
         run = DiagnosedRun.without_findings(opened)  # This page shows the checker's answer instead.
-        stepper = Stepper(self._browser, Lane(opened.timeline), run, partial(_place, answer))
+        stepper = Stepper(self._browser, run, partial(_place, answer))
         if len(self._answers) > 1:
-            stepper.panels, stepper.front = {"all": (tr("Recordings"), self._list), **stepper.panels}, "all"
+            stepper.panels, stepper.front = {"all": Panel(tr("Recordings"), self._list), **stepper.panels}, "all"
         elif not answer.first:
             stepper.front = "events"
         leaders = opened.timeline.postings("BecameLeader")
-        stepper.seek(answer.first.event if answer.first else leaders[0] if leaders else answer.events - 1)
-        self._chosen = answer, stepper
+        stepper.cursor.seek(answer.first.event if answer.first else leaders[0] if leaders else answer.events - 1)
+        self._chosen = _Chosen(answer, stepper)
 
     def view(self) -> Element:
-        errors = [tag("p.remarks", marked(it)) for it in self._errors[:3]]
+        errors = [tag("p.remarks", marked(it)) for it in self._errors[:_MOST_ERRORS]]
         if left_out := len(self._errors) - len(errors):
             text = tr_count(
                 "raftlab can't check {count} more file.", "raftlab can't check {count} more files.", left_out
@@ -205,7 +212,7 @@ class Check(Page):
                 ), " ",
                 tag("b", shown(it.first.invariant)) if it.first else tag("span.muted", _unbroken_words(it)),
                 on_click=partial(self._choose, it),
-                aria_current=self._chosen is not None and it is self._chosen[0] and "true",
+                aria_current=self._chosen is not None and it is self._chosen.answer and "true",
             )
             for it in self._answers
         )  # fmt: skip
@@ -242,7 +249,8 @@ def _step(answer: Answer, stepper: Stepper, number: int, step: ProofLine) -> Ele
     line = tag("cite", _place(answer, step.file, step.line), "  ", step.fields, " ", tag("mark", step.marked))
     proof = tag(
         "button.proof", tag("i", str(number)), " ", tag("span", marked(step.text)), " ", line, data_keys=str(number),
-        on_click=partial(stepper.seek, step.event), aria_current=step.event == stepper.lane.position and "step",
+        on_click=partial(stepper.cursor.seek, step.event),
+        aria_current=step.event == stepper.cursor.selection.position and "step",
     )  # fmt: skip
     return tag("li", proof)
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import re
 from textwrap import shorten
-from typing import Final
+from typing import Final, NamedTuple
 
 from raftlab.core.events import (
     NodeObserved,
@@ -13,16 +13,22 @@ from raftlab.core.events import (
 from raftlab.core.model import Cluster
 from raftlab.core.screen_text import screen_text
 from raftlab.language import sentences, tr
-from raftlab.session.debug_view import View, line_of
+from raftlab.session.debug_view import DebugView
+from raftlab.session.source_lines import LONGEST_LINE, line_of
 from raftlab.trace import Timeline
 from raftlab.web.elements import Child, marked, tag
 
-LONGEST_LINE: Final = 4000
 _CARD_CHARACTERS: Final = 160
+"""In a large window, the card has room for about this many characters of a log line."""
 _TWO_LINES: Final = 110
 """On a laptop, the card shows only this many characters of a log line."""
 _END_OF_ERROR: Final = 30
+"""The card shows at least this many characters at the end of an error."""
 _SHORT_VALUE: Final = 30
+"""A value that isn't a text, such as a number, needs at most about this much room."""
+_START_OF_NOTE: Final = 10
+"""If the log line has this many first characters of a note, the note counts as the node's own words."""
+_LONGEST_TITLE_WORDS: Final = 60
 _JSON_TEXT: Final = re.compile(r'"((?:\\.|[^"\\])*)"?(:"(?:\\.|[^"\\])*"?)?')
 """This matches a text in JSON, or a key and its text."""
 _PLAIN_ERROR: Final = re.compile(r" [A-Z] \| (.*?) (error: )(.*)")
@@ -37,8 +43,15 @@ _OTHER_GROUP: Final = re.compile(r"in another group \((?P<group>.+?); raftlab sh
 _LOST_PEER: Final = re.compile(r"peer became inactive.*?peer-id: ([^\s,)]+).*")
 
 
-def quoted(view: View, position: int, *, reads_line: bool = False) -> tuple[str, str] | None:
-    """Return a plain title and the node's own words, if the event only repeats a line of a log file.
+class Quote(NamedTuple):
+    """A plain sentence about a log line, and the node's own words."""
+
+    title: str
+    words: str
+
+
+def quoted(view: DebugView, position: int, *, reads_line: bool = False) -> Quote | None:
+    """Return a quote if the event only repeats a line of a log file. Otherwise return None.
 
     A note without a level, such as "warning", can also be raftlab's own sentence. Only the line shows which it is.
     Use `reads_line` only if the user has opened the log files.
@@ -48,26 +61,26 @@ def quoted(view: View, position: int, *, reads_line: bool = False) -> tuple[str,
         return None
     if other := _OTHER_GROUP.match(event.text):
         title = tr("{node} logs a message about another Raft group: {group}.", node=event.node, group=other["group"])
-        return title, other["text"]
+        return Quote(title, other["text"])
     if lost := _LOST_PEER.search(event.text):
         peer = next((it.name for it in view.cluster.nodes.values() if it.id == lost[1]), lost[1])
-        return tr("{node} loses its connection to {peer}.", node=event.node, peer=peer), lost[0]
+        return Quote(tr("{node} loses its connection to {peer}.", node=event.node, peer=peer), lost[0])
     if refused := re.search(r"peer (\S+) failed to find local node", event.text):
         text = tr("{peer} refuses {node}'s connection: it is starting or stopping, or doesn't know {node}.")
-        return text.format(node=event.node, peer=refused[1]), event.text
+        return Quote(text.format(node=event.node, peer=refused[1]), event.text)
     if "A tick missed to fire" in event.text:  # not translated
-        return tr("{node} skips a clock tick, because it is starting or busy.", node=event.node), event.text
+        return Quote(tr("{node} skips a clock tick, because it is starting or busy.", node=event.node), event.text)
     level, _, text = event.text.partition(": ")
-    runs = (it.node for it, where in view.down if position in where and isinstance(it, NodeObserved))
+    runs = (it.node for it, where in view.corrections if position in where and isinstance(it, NodeObserved))
     if level == "fatal" and event.node in runs:
-        return tr("A second process of {node} stops with an error.", node=event.node), text
+        return Quote(tr("A second process of {node} stops with an error.", node=event.node), text)
     if level in _LEVELS:
-        return _LEVELS[level].format(node=event.node), text
-    start = event.text[:10]
+        return Quote(_LEVELS[level].format(node=event.node), text)
+    start = event.text[:_START_OF_NOTE]
     is_raw = reads_line and start in view.words_at(position)  # Some notes have a sentence of their own.
     if is_raw and start[:1].isalpha() and start in line_of(origin.file, origin.line, is_trusted=True):
-        words = shorten(re.split(r" \(|; ", event.text)[0], 60, placeholder=" …")
-        return tr("{node} logs a message: {words}.", node=event.node, words=words), event.text
+        words = shorten(re.split(r" \(|; ", event.text)[0], _LONGEST_TITLE_WORDS, placeholder=" …")
+        return Quote(tr("{node} logs a message: {words}.", node=event.node, words=words), event.text)
     return None
 
 

@@ -11,17 +11,26 @@ from raftlab.core.widths import cells
 from raftlab.diagnose.finding import ProofStep
 from raftlab.diagnose.periods import Period
 from raftlab.language import tr, tr_count
-from raftlab.scene.colours import term_colour, term_line, text_on_term
+from raftlab.scene.colours import term_colour
 from raftlab.session.clock import round_times, scale_time
 from raftlab.trace import Timeline
 from raftlab.view.clock_words import span
 from raftlab.web.elements import Child, Element, button, tag
 from raftlab.web.page import Browser
+from raftlab.web.pages.debug.time_window import TimeWindow
+from raftlab.web.sheet import term_style
 
 _TOP: Final = 32  # the height of the pins above the rows
 _LANE: Final = 32  # the height of a row
 _LETTER: Final = 9  # the width of a letter
 _PIN: Final = 30  # the smallest distance between two pins
+_NAME_MARGIN: Final = 28  # the gap between the longest name and the rows
+_LONGEST_NAME: Final = 18  # in letters
+_LONGEST_NAME_ON_PHONE: Final = 6
+_RIGHT_MARGIN: Final = 14
+_LATE_LABEL: Final = 90  # the width of a late leader's label
+_TIME_LABEL: Final = 120  # the smallest distance between two time labels
+_SAME_PLACE: Final = 8  # Periods of one kind whose ends are this close count as one.
 _SMALLEST_MARK: Final = 6
 _CRASH: Final = 8  # the radius of a crash's mark
 _ELECTION: Final = 7  # the radius of a lost election's mark
@@ -54,7 +63,7 @@ _ERROR: Final = tr("stopped with an error")
 class TimeScale:
     """Draws when each node was the leader, cut off or down. `lanes[node]` is true if its log file is open.
 
-    `is_unsure` means that each node has a file, but some leaders can still be missing.
+    `is_unsure` means that the files can miss a leader, so a gap is only a time without a known leader.
     The scale covers all `steps`, because a slow write or a pause can begin before the first log line.
     The line of a node in `added_us` begins at that time. `labels` has the names that differ in the trace.
     """
@@ -80,48 +89,27 @@ class TimeScale:
         self._bottom = _TOP + _LANE * len(self._lanes)
         self._periods = [it for kind in _KINDS for it in periods if it.kind == kind and it.node in ("", *self._y)]
         self._words = _KINDS if all(lanes.values()) and not is_unsure else _KINDS | {"gap": tr("no known leader")}
-        # `_first_us` and `_whole_us` describe the whole run. `_start_us` and `_length_us` describe the visible part.
-        self._start_us = self._first_us = min([timeline.time_of(0), *(it.at_us for it in steps)])
-        self._length_us = self._whole_us = max(1, timeline.end_us - self._first_us)
+        self._window = TimeWindow(timeline, min([timeline.time_of(0), *(it.at_us for it in steps)]))
         leads = (it for it in self._periods if it.kind == "leads")
         self._last_lead = max(leads, key=lambda it: it.from_us, default=None)
-        self._drawn: tuple[object, list[Period]] = None, []
+        self._visible: list[Period] = []
+        self._visible_key: tuple[int, ...] = ()  # `_visible` is valid while `_shown` computes this key.
 
     def show(self, times: Sequence[int]) -> None:
-        """Zoom in on `times`, if they cover only a small part of the visible period.
-
-        Otherwise, leave out the quiet end of a simulation. Then its marks have more room.
-        """
-        silent = (it for it in self._periods if it.kind == "silent")
-        times = [*times, *(it.from_us for it in silent if any(it.from_us < at_us <= it.to_us for at_us in times))]
-        if not all(self._has(it, it) for it in times):
-            self._zoom(0, self._whole_us)
-        changes = (it for it in self._periods if it.kind in ("gap", "crashed", "down", "leads"))
-        lasting = (it.from_us for it in changes if it.to_us >= self._timeline.end_us)
-        # The view must not hide an outage or a leadership that begins soon after these times, and never ends.
-        times = [*times, *(it for it in lasting if times and 0 < it - max(times) < 60_000_000)]
-        if times and 10 * (length_us := max(max(times) - min(times), 5_000_000)) < self._length_us:
-            self._zoom((min(times) + max(times)) // 2, 3 * length_us)
-        elif len(set(times)) > 2 and 4 * (rest_us := self._timeline.end_us - min(times)) < self._length_us:
-            least_us = 200_000 if all(it % 1_000_000 for it in times) else 6_000_000  # Some lines have whole seconds.
-            self._zoom(self._timeline.end_us, max(2 * rest_us, least_us))  # The steps would crowd at the right edge.
-        elif times and self._timeline.header.is_simulation:
-            self._zoom(0, max([*times, *(it.from_us for it in self._periods)]) * 11 // 10)
-
-    def _zoom(self, middle_us: int, length_us: int) -> None:
-        least_us = 10 if self._timeline.header.unit == "step" else 10_000
-        self._length_us = min(max(length_us, least_us), self._whole_us)
-        latest_us = self._first_us + self._whole_us - self._length_us
-        self._start_us = max(self._first_us, min(middle_us - self._length_us // 2, latest_us))
+        """Zoom so that the reader can see the steps at these times."""
+        self._window.show_steps(times, self._periods)
 
     @property
     def _left(self) -> int:
         """Return where the rows begin. The names of the nodes come before this."""
         longest = max(map(cells, self._labels.values()), default=0)
-        return 28 + _LETTER * min(longest, 6 if self._browser.is_phone else 18)
+        return _NAME_MARGIN + _LETTER * min(
+            longest, _LONGEST_NAME_ON_PHONE if self._browser.is_phone else _LONGEST_NAME
+        )
 
     @property
     def _width(self) -> int:
+        """Return the width that debug.css leaves for the drawing, inside the margins of the page and of the card."""
         width = self._browser.width
         if width >= TWO_COLUMNS_PX:
             return (width - 104) // 2 - 40
@@ -131,27 +119,24 @@ class TimeScale:
     def _late_leader(self) -> Period | None:
         """Return the last leader's period, if the files end so soon that its bar has no room for a label."""
         lead, end_us = self._last_lead, self._timeline.end_us
-        if not lead or lead.to_us < end_us or not self._has(end_us, end_us):
+        if not lead or lead.to_us < end_us or not self._window.shows(end_us):
             return None
-        return lead if 6 * (end_us - lead.from_us) < self._length_us else None
+        # The label needs a sixth of the scale.
+        return lead if 6 * (end_us - lead.from_us) < self._window.length_us else None
 
     @property
     def _right(self) -> int:
         """Return where the rows end. A late leader's label comes after this end."""
-        return self._width - (90 if self._late_leader else 14)
+        return self._width - (_LATE_LABEL if self._late_leader else _RIGHT_MARGIN)
 
     def _x(self, time_us: int) -> int:
-        part = min(1, max(0, (time_us - self._start_us) / self._length_us))
+        part = min(1, max(0, (time_us - self._window.start_us) / self._window.length_us))
         return round(self._left + part * (self._right - self._left))
-
-    def _has(self, from_us: int, to_us: int) -> bool:
-        """Return whether some of this time is visible."""
-        return self._start_us <= to_us and from_us <= self._start_us + self._length_us
 
     def _is_visible(self, period: Period) -> bool:
         if period.kind == "old":  # This period only makes the end of a leader's bar pale, so it needs some width.
             return self._x(period.to_us) - self._x(period.from_us) >= _SMALLEST_MARK
-        return self._has(period.from_us, period.to_us)
+        return self._window.start_us <= period.to_us and period.from_us <= self._window.end_us
 
     def view(
         self, steps: Sequence[ProofStep], position: int, go: Callable[[int], None], now_us: int | None = None
@@ -161,19 +146,19 @@ class TimeScale:
         The cursor is at `now_us`, or else at the event at `position`.
         """
         now_us = self._timeline.time_of(position) if now_us is None else now_us
-        if not self._has(now_us, now_us):
-            self._zoom(now_us, self._length_us)
+        if not self._window.shows(now_us):
+            self._window.zoom(now_us, self._window.length_us)
 
         def point(x: float, y: float) -> None:
             part = (x * self._width - self._left) / (self._right - self._left)
-            time_us = self._start_us + round(max(0, part) * self._length_us)
+            time_us = self._window.start_us + round(max(0, part) * self._window.length_us)
             before = max(0, self._timeline.index_at(time_us))
             near = before, min(before + 1, len(self._timeline) - 1)
             go(min(near, key=lambda it: abs(self._timeline.time_of(it) - time_us)))
 
         shown = self._shown()
         radii = list(self._radii(shown))
-        terms = {it.term for it, radius in zip(shown, radii, strict=True) if it.kind == "lost" and radius}
+        lost_terms = {it.term for it, radius in zip(shown, radii, strict=True) if it.kind == "lost" and radius}
         pins = list(self._pins(steps, position, go))
         drawing = tag(
             "svg", self._names(), self._times(), pins,
@@ -182,40 +167,27 @@ class TimeScale:
             map(self._period, shown, radii),
             viewBox=f"0 0 {self._width} {self._bottom + 22}", on_point=point, role="img", aria_label=tr('Time scale'),
         )  # fmt: skip
-        kinds = dict.fromkeys(it.kind for it in shown if it.kind != "removed")
-        # An election and a leader's bar have the colour of their term. The legend shows the first of these colours.
-        fills = {it.kind: f"--fill:{term_colour(it.term)}" for it in reversed(shown) if it.term or it.kind == "leads"}
-        words = self._words
-        if any(errors := [it.is_error for it in shown if it.kind == "crashed"]):
-            words = words | {"crashed": _ERROR if all(errors) else tr("crashed, or stopped with an error")}
-        if len(terms) > 1:
-            words = words | {"lost": tr("tried to become the leader (the colour changes with each term)")}
-        if len(led := sorted({it.term or 0 for it in shown if it.kind in ("leads", "unsure")})) > 1:
-            words = words | {"leads": tr("leader (the colour changes with each term)")}
-            # With only one colour, a follower in the picture could look like a leader.
-            fills["leads"] = f"--fill:linear-gradient(90deg, {term_colour(led[-2])} 50%, {term_colour(led[-1])} 0)"
-        signs = (tag(f"span.is-{it}", words[it], style=fills.get(it)) for it in kinds if it != "lost" or any(terms))
-        white = not all(terms) and tag("span.is-lost", tr("tried to become the leader, but logged no new term"))
+        signs = _legend(shown, lost_terms, self._words)
         more = tr_count("{count} more node isn't shown", "{count} more nodes aren't shown", self._left_out)
         zooms = (
-            button(label, partial(self._zoom, now_us, length_us), data_keys=keys)
+            button(label, partial(self._window.zoom, now_us, length_us), data_keys=keys)
             for label, length_us, keys in (
-                (tr("Zoom in"), self._length_us // _ZOOM, "+ ="),
-                (tr("Zoom out"), self._length_us * _ZOOM, "-"),
-                (tr("Show all"), self._whole_us, "0"),
+                (tr("Zoom in"), self._window.length_us // _ZOOM, "+ ="),
+                (tr("Zoom out"), self._window.length_us * _ZOOM, "-"),
+                (tr("Show all"), self._window.whole_us, "0"),
             )
         )
         left_out = self._left_out > 0 and tag("span", more)
         pin = bool(pins) and tag("span.is-step", tr("step of the diagnosis"))
-        legend = tag("div.legend", pin, signs, white, left_out, tag("div.row", zooms))
+        legend = tag("div.legend", pin, signs, left_out, tag("div.row", zooms))
         return tag("section.card.time-scale", drawing, self._hidden(), legend)
 
     def _hidden(self) -> Child:
         """Say how much time is hidden at the left and at the right."""
         if self._timeline.header.unit == "step":
             return None
-        before_us = self._start_us - self._first_us
-        after_us = self._whole_us - self._length_us - before_us
+        before_us = self._window.start_us - self._window.first_us
+        after_us = self._window.whole_us - self._window.length_us - before_us
         before = before_us > 0 and tr("← {duration} not shown", duration=span(before_us))
         after = after_us > 0 and tr("{duration} not shown →", duration=span(after_us))
         # The line stays even if it is empty, so a zoom doesn't move the buttons below it.
@@ -223,23 +195,23 @@ class TimeScale:
 
     def _shown(self) -> list[Period]:
         """Return the visible periods. If several periods of one kind cover the same place, return only one of them."""
-        key = self._start_us, self._length_us, self._width
-        if self._drawn[0] != key:
+        key = self._window.start_us, self._window.length_us, self._width
+        if self._visible_key != key:
             places = {
-                (it.kind, it.node, self._x(it.from_us) // 8, self._x(it.to_us) // 8): it
+                (it.kind, it.node, self._x(it.from_us) // _SAME_PLACE, self._x(it.to_us) // _SAME_PLACE): it
                 for it in self._periods
                 if self._is_visible(it)
             }
-            self._drawn = key, list(places.values())
-        return self._drawn[1]
+            self._visible, self._visible_key = list(places.values()), key
+        return self._visible
 
     def _names(self) -> Iterator[Child]:
-        letters = (self._left - 28) // _LETTER
+        letters = (self._left - _NAME_MARGIN) // _LETTER
         for name, y in self._y.items():
             label = self._labels[name]
             yield tag("text", label if len(label) <= letters else f"…{label[1 - letters :]}", y=y)
             if self._lanes[name]:
-                left = self._x(self._added_us.get(name, self._start_us))
+                left = self._x(self._added_us.get(name, self._window.start_us))
                 yield tag("path", d=f"M{left} {y}H{self._right}")
             elif x := self._free_place(name, cells(tr("no log file")) * _LETTER):
                 yield tag("text.no-file", tr("no log file"), x=x, y=y)
@@ -258,13 +230,16 @@ class TimeScale:
         return x if x + width <= self._right else 0
 
     def _times(self) -> Iterator[Child]:
-        unit, least_us = self._timeline.header.unit, ceil(self._length_us * 120 / (self._right + 14 - self._left))
-        times = round_times(self._start_us, self._start_us + self._length_us, least_us, unit)
+        unit, least_us = (
+            self._timeline.header.unit,
+            ceil(self._window.length_us * _TIME_LABEL / (self._right + _RIGHT_MARGIN - self._left)),
+        )
+        times = round_times(self._window.start_us, self._window.end_us, least_us, unit)
         for time_us in times:
             words = scale_time(time_us, unit, times.step)
             if unit == "step":  # On this page, only the diagnosis has steps.
                 words = tr("event {position:,}", position=max(0, self._timeline.index_at(time_us)))
-            if self._x(time_us) + cells(words) * _LETTER / 2 < self._width + 14:
+            if self._x(time_us) + cells(words) * _LETTER / 2 < self._width + _RIGHT_MARGIN:
                 yield tag("text.tick", words, x=self._x(time_us), y=self._bottom + 14)
 
     def _radii(self, periods: list[Period]) -> Iterator[int]:
@@ -275,7 +250,7 @@ class TimeScale:
         lanes: dict[str, list[Period]] = {it.node: [] for it in periods}
         for period in periods:
             marks, x = lanes[period.node], self._x(period.from_us)
-            has_mark = period.kind == "lost" or (period.kind == "crashed" and period.from_us >= self._start_us)
+            has_mark = period.kind == "lost" or (period.kind == "crashed" and period.from_us >= self._window.start_us)
             gaps = (abs(x - self._x(it.from_us)) - _CRASH * (it.kind != period.kind) for it in marks)
             if has_mark and all(gap >= _SMALLEST_MARK for gap in gaps):
                 marks.append(period)
@@ -288,30 +263,13 @@ class TimeScale:
         x, y = self._x(period.from_us), self._y.get(period.node, 0)
         width = max(2, self._x(period.to_us) - x)
         line, bar = tag("path", d=f"M{x} {y}h{width}"), tag("rect", x=x, y=y - 13, width=width, height=26, rx=6)
-        begins = period.from_us >= self._start_us
+        begins = period.from_us >= self._window.start_us
         shapes: Child = line
         match kind:
             case "gap":
                 shapes = tag("rect", x=x, y=_TOP, width=width, height=self._bottom - _TOP, rx=5)
             case "leads":
-                texts = (
-                    (
-                        tr("{node} leads term {term}", node=self._labels[period.node], term=term),
-                        tr("term {term}", term=term),
-                    )
-                    if term
-                    else (tr("leader"),)
-                )
-                room = width - 12 - min(10, width // 3)  # The circle of a crash can cover the end of the bar.
-                for it in self._periods:  # The stripes of a pause must not cross the words.
-                    if (
-                        it.kind == "paused"
-                        and it.node == period.node
-                        and it.to_us > max(period.from_us, self._start_us)
-                    ):
-                        room = min(room, self._x(it.from_us) - x - 8)
-                words = next((it for it in texts if cells(it) * _LETTER < room), "")
-                shapes = bar, tag("text", words, x=x + 8, y=y)
+                shapes = bar, tag("text", self._leader_words(period, x, width), x=x + 8, y=y)
                 if period is self._late_leader:
                     shapes = *shapes, tag("text.beside", f"← {self._words[kind]}", x=self._right + 8, y=y)
             case "cut":  # Draw the line below the middle of the row, so it doesn't cross the text in a leader's bar.
@@ -323,7 +281,7 @@ class TimeScale:
                 shapes = line, tag("path.dots", d=f"M{x} {y}h{width}")
             case "removed":  # The word is at the end of the row, where a removed node has no marks.
                 words = self._words[kind]
-                x = self._width - 14 - (cells(words) - 1) * _LETTER
+                x = self._width - _RIGHT_MARGIN - (cells(words) - 1) * _LETTER
                 shapes = all(right < x for _, right in self._bars(period.node)) and tag("text", words, x=x, y=y)
             case "first-line":
                 shapes = tag("rect", x=x - 4, y=y - 4, width=8, height=8)
@@ -345,16 +303,29 @@ class TimeScale:
                 )
                 x = min([x, *(it - 2 * _CRASH for it in crashes if it >= x)])  # A failed start must not cover it.
                 shapes = line, tag("rect.stop", x=x - 5, y=y - 5, width=10, height=10)
-        style = f"--fill:{term_colour(term)};--on:{text_on_term(term)};--line:{term_line(term, self._browser.theme)}"
-        if kind == "lost" and not term:
-            style = ""
+        style = "" if kind == "lost" and not term else term_style(term, self._browser)
         return tag(f"g.is-{kind}", tag("title", _ERROR if period.is_error else self._words[kind]), shapes, style=style)
+
+    def _leader_words(self, lead: Period, x: int, width: int) -> str:
+        """Return the longest label that fits into a leader's bar, or "". The bar begins at `x`."""
+        texts = [tr("leader")]
+        if term := lead.term:
+            texts = [
+                tr("{node} leads term {term}", node=self._labels[lead.node], term=term),
+                tr("term {term}", term=term),
+            ]
+        room = width - 12 - min(10, width // 3)  # The circle of a crash can cover the end of the bar.
+        begin_us = max(lead.from_us, self._window.start_us)
+        for it in self._periods:  # The stripes of a pause must not cross the words.
+            if (it.kind, it.node) == ("paused", lead.node) and it.to_us > begin_us:
+                room = min(room, self._x(it.from_us) - x - 8)
+        return next((it for it in texts if cells(it) * _LETTER < room), "")
 
     def _pins(self, steps: Sequence[ProofStep], position: int, go: Callable[[int], None]) -> Iterator[Child]:
         """Yield a numbered pin for each visible step. Crowded pins move apart, but still point to their times."""
         middle = self._width + _PIN
         for number, step in reversed(list(enumerate(steps, 1))):
-            if self._has(step.at_us, step.at_us):
+            if self._window.shows(step.at_us):
                 x = self._x(step.at_us)
                 middle = max(min(x, middle - _PIN), number * _PIN - 16)
                 yield tag(
@@ -362,3 +333,21 @@ class TimeScale:
                     tag("circle", cx=middle, cy=13, r=12), tag("text", str(number), x=middle, y=13),
                     on_click=partial(go, step.event), aria_current=step.event == position and "step",
                 )  # fmt: skip
+
+
+def _legend(shown: list[Period], lost_terms: set[int], words: dict[str, str]) -> Child:
+    """Explain each kind of period in `shown`. `lost_terms` has the terms of the lost elections that have a mark."""
+    kinds = dict.fromkeys(it.kind for it in shown if it.kind != "removed")
+    # An election and a leader's bar have the colour of their term. The legend shows the first of these colours.
+    fills = {it.kind: f"--fill:{term_colour(it.term)}" for it in reversed(shown) if it.term or it.kind == "leads"}
+    if any(errors := [it.is_error for it in shown if it.kind == "crashed"]):
+        words = words | {"crashed": _ERROR if all(errors) else tr("crashed, or stopped with an error")}
+    if len(lost_terms) > 1:
+        words = words | {"lost": tr("tried to become the leader (the colour changes with each term)")}
+    if len(led := sorted({it.term or 0 for it in shown if it.kind in ("leads", "unsure")})) > 1:
+        words = words | {"leads": tr("leader (the colour changes with each term)")}
+        # With only one colour, a follower in the picture could look like a leader.
+        fills["leads"] = f"--fill:linear-gradient(90deg, {term_colour(led[-2])} 50%, {term_colour(led[-1])} 0)"
+    signs = (tag(f"span.is-{it}", words[it], style=fills.get(it)) for it in kinds if it != "lost" or any(lost_terms))
+    white = not all(lost_terms) and tag("span.is-lost", tr("tried to become the leader, but logged no new term"))
+    return signs, white

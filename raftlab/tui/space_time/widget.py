@@ -1,4 +1,4 @@
-"""The debugger's space-time diagram. Each node has a vertical line, called a lane, and time runs down.
+"""The widget of the space-time diagram. It chooses the events around the current one, and the nodes that fit.
 
 The diagram marks the causes and effects of the current event, and the events that are concurrent with it.
 """
@@ -15,8 +15,11 @@ from raftlab.language import tr, tr_count
 from raftlab.session.clock import row_time, short_time
 from raftlab.tui.cells import Cells
 from raftlab.tui.fitting import top_with
-from raftlab.tui.space_time_art import Diagram, Plan, Words
-from raftlab.view.space_time.lanes import lane_names, lanes_that_fit, states_of
+from raftlab.tui.space_time.arrows import Arrows
+from raftlab.tui.space_time.diagram import draw_diagram
+from raftlab.tui.space_time.page import Page, Plan
+from raftlab.tui.space_time.rows import Rows, Words
+from raftlab.view.space_time.lanes import lanes_that_fit, states_of, lane_names
 from raftlab.view.space_time.order import relations
 from raftlab.view.space_time.window import REACH, WITHOUT_NOISE, taking_part, window_at
 
@@ -35,6 +38,10 @@ _NARROWEST: Final = 8
 _WIDEST: Final = 24
 _SENTENCE: Final = 34
 """A lane is _NARROWEST to _WIDEST columns wide. The sentences beside the lanes need _SENTENCE columns."""
+
+_NARROWEST_BESIDE_SENTENCES: Final = 13
+"""If the sentences would make the lanes narrower than this, the diagram leaves them out."""
+_WIDTH_FOR_UNITS: Final = 64
 
 _SPARE_ROWS: Final = 6
 """The layout has this many extra rows above and below, so it can usually be reused for the next event."""
@@ -65,13 +72,13 @@ class SpaceTime(Cells):
         self._timeline, self._position = timeline, position
         self._state = timeline.state(position)
         self._names = lane_names(self._state, named or timeline.header.nodes)
-        self._look()
+        self._lay_out()
         self.redraw()
 
     def filter(self, level: int) -> None:
         """Show all events if `level` is 0. Otherwise hide routine events."""
         self.level, self._window = min(level, WITHOUT_NOISE), None
-        self._look()
+        self._lay_out()
         self.redraw()
 
     def _hidden(self, seen: list[Row]) -> int:
@@ -93,7 +100,7 @@ class SpaceTime(Cells):
     def _height(self) -> int:
         return max(1, self.size.height - 1 - self._foot)
 
-    def _look(self) -> None:
+    def _lay_out(self) -> None:
         """Lay out the events around the current event, and scroll to it. Reuse the old layout if possible."""
         timeline = self._timeline
         if timeline is None or not self.size.height or not len(timeline):
@@ -101,7 +108,7 @@ class SpaceTime(Cells):
             return
         position = max(0, self._position)
         first = self._rows[self.top].moment.first if self.top < len(self._rows) else -1
-        is_new = self._window is None or not self._will_do(self._window, position)
+        is_new = self._window is None or not self._has_enough_rows(self._window, position)
         if self._window is None or is_new:
             rows = self._height * 3 // 4 + _SPARE_ROWS
             # Estimate how many events to read: use the events per row so far, and add 50%.
@@ -120,7 +127,7 @@ class SpaceTime(Cells):
         self.top = top_with(here, self.top, self._height)
         self._clamp()
 
-    def _will_do(self, window: Window, position: int) -> bool:
+    def _has_enough_rows(self, window: Window, position: int) -> bool:
         """Return whether `window` has enough rows above and below `position`. At the trace's ends, fewer are enough."""
         assert self._timeline is not None
         if not window.first <= position <= window.last:
@@ -137,7 +144,7 @@ class SpaceTime(Cells):
     def begin_anew(self) -> None:
         self._window, self._foot = None, 1
         try:
-            self._look()
+            self._lay_out()
         except TraceError:  # The file has changed on disk. The screen says so when the user next moves.
             self._rows, self._arrows = [], []
         super().begin_anew()
@@ -166,14 +173,13 @@ class SpaceTime(Cells):
         around = [row.moment for row in self._between(min(first, self._position), max(last, self._position))]
         hidden, times = self._hidden(seen), self._times(seen, width)
         note = tr_count("{count:,} routine event hidden", "{count:,} routine events hidden", hidden)
-        diagram = Diagram(
-            canvas, theme, self.app.no_color, self._plan(width, seen, times), self._rows, self._arrows,
-            relations(around, self._position) if around else {}, self._position, self.top, times,
-            states_of(self._state), self._window.before, self._words,
-            note if hidden else "", self._foot,
+        page = Page(
+            canvas, theme, self.app.no_color, self._plan(width, seen, times), self._rows,
+            relations(around, self._position) if around else {}, self._position, self.top, self._foot,
         )  # fmt: skip
-        diagram.draw()
-        foot = min(diagram.foot_needed, self.size.height // 4)
+        rows, arrows = Rows(page, self._arrows, self._window.before, self._words), Arrows(page, self._arrows)
+        needed = draw_diagram(page, rows, arrows, times, states_of(self._state), note if hidden else "")
+        foot = min(needed, self.size.height // 4)
         if foot <= self._foot:  # Never shrink the legend. Otherwise the rows would jump at each step.
             return canvas
         self._foot, here = foot, _row_at(self._rows, self._position)
@@ -203,7 +209,7 @@ class SpaceTime(Cells):
         inside = [it for it in self._arrows if any(at is not None and first <= at <= last for at in (it.sent, it.ends))]
         names, missing = lanes_that_fit(self._names, max(1, space // _NARROWEST), [*wanted, *taking_part(seen, inside)])
         count = max(1, len(names))
-        with_words = space >= count * 13 + _SENTENCE
+        with_words = space >= count * _NARROWEST_BESIDE_SENTENCES + _SENTENCE
         pitch = min(_WIDEST, (space - (_SENTENCE if with_words else 0)) // count)
         columns = {name: left + 1 + pitch * place for place, name in enumerate(names)}
         return Plan(columns, pitch - 2, left + pitch * count + 2 if with_words else 0, time_width, missing)
@@ -215,5 +221,5 @@ def _row_at(rows: list[Row], position: int) -> int:
 
 
 def _stamp(at_us: int, unit: str, width: int) -> str:
-    """Return a time as a text. A narrow pane gets a shorter form."""
-    return short_time(at_us, unit) if width >= 64 else row_time(at_us, unit)
+    """Return a time as a text. A narrow pane leaves out the unit."""
+    return short_time(at_us, unit) if width >= _WIDTH_FOR_UNITS else row_time(at_us, unit)

@@ -1,22 +1,21 @@
-"""Build the debug page's table that has a column for each node."""
+"""The debug page's panel "Nodes". Its table has a column for each node."""
 
 from __future__ import annotations
 
-from collections.abc import Callable, Sequence
+from collections.abc import Sequence
 
-from raftlab.core.model import UNKNOWN, Cluster
-from raftlab.core.origin import OWN_RAFT
+from raftlab.core.model import UNKNOWN
 from raftlab.language import tr
-from raftlab.session.debug_view import View
+from raftlab.session.loaded_run import LoadedRun
 from raftlab.view.node_words import log_words, node_facts, unknown_fields, without_guesses
 from raftlab.web.elements import Child, Element, tag
+from raftlab.web.pages.debug.cursor import Cursor
 
 
-def node_table(now: View, before: Cluster, moment: str, last_event: Callable[[str], str] | None) -> Child:
-    """Return the state of all nodes, and mark the changes since `before`.
-
-    For log files, `last_event` returns the time of a node's last event.
-    """
+def nodes_panel(cursor: Cursor) -> Child:
+    """Return the state of all nodes, and mark what the selected event has changed."""
+    run, now = cursor.run, cursor.selection.view
+    before, moment = run.state_before(now), cursor.selection.scene.reason
     header = now.timeline.header
     nodes = dict(sorted(without_guesses(now.cluster, header).nodes.items()))
     if not nodes:
@@ -37,22 +36,30 @@ def node_table(now: View, before: Cluster, moment: str, last_event: Callable[[st
     fields = dict.fromkeys(field for it in fullest_first for field in it)
     rows = [[field, *(cell(name, field) for name in nodes)] for field in fields if field != "id"]
     # A process with a copy of another node's data has another ID than the cluster expects.
-    label = tr("ID in the member list") if header.source == "etcd-log" else "id"
+    label = tr("ID in the member list") if header.is_etcd_log else "id"
     # Side by side, the long IDs would not fit.
     ids = "id" in fields and table([["", label], *([name, tag("code", cell(name, "id"))] for name in nodes)])
     if any(len(it.log) for it in nodes.values()):
         rows.append([tr("log, newest first"), *([tag("p", line) for line in log_words(it)] for it in nodes.values())])
     when: Child = tr("The table shows this moment: {when}", when=moment)
-    if last_event:
+    if run.has_lines or run.timeline.origin(0):  # The run comes from log files, which leave out many values.
         when = tr("The table shows the last known values at this moment: {when}", when=moment)
-        if any(it.log.last_index is not UNKNOWN for it in nodes.values()) and header.source != OWN_RAFT:
+        if any(it.log.last_index is not UNKNOWN for it in nodes.values()) and not header.is_recording:
             note = tr(
                 "While a node has a leader, it can store entries without a log line. "
                 "So its last entry is often unknown."
             )
             when = when, tag("br"), note
-        rows.insert(0, [tr("last event"), *map(last_event, nodes)])
+        rows.insert(0, [tr("last event"), *(_last_event(run, it, now.position) for it in nodes)])
     return tag("p.muted", when), tag("div.scrolls", table([["", *nodes], *rows]), ids, tabindex=0)
+
+
+def _last_event(run: LoadedRun, node: str, position: int) -> str:
+    """Return the time of a node's last event up to `position`, or its number if the trace has no times."""
+    found = run.last_event_of(node, position)
+    if found is None:
+        return "–"
+    return f"{found:,}" if run.timeline.header.unit == "step" else run.time_of(found)
 
 
 def table(rows: Sequence[Sequence[Child]]) -> Element:

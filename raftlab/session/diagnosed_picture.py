@@ -1,0 +1,69 @@
+"""Add what only the diagnosis knows about a node's process to the picture of a debugger."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+from msgspec.structs import replace
+
+from raftlab.core.etcd_flags import FORCED_START
+from raftlab.core.events import NodeObserved, SourceNoted
+from raftlab.language import tr
+
+if TYPE_CHECKING:
+    from raftlab.core.model import Cluster
+    from raftlab.scene.picture import Picture, Row
+    from raftlab.session.debug_view import DebugView
+    from raftlab.session.diagnosed_run import DiagnosedRun
+
+
+def with_remarks(picture: Picture, run: DiagnosedRun, view: DebugView) -> Picture:
+    """Return the picture with remarks such as "runs with n2's ID". Mark the nodes that stopped without a crash."""
+    return replace(picture, rows=tuple(_with_remark(row, run, view) for row in picture.rows))
+
+
+def _with_remark(row: Row, run: DiagnosedRun, view: DebugView) -> Row:
+    # A remark takes the place of the text about the node's last entry.
+    if row.is_removed and (founder := _founder_without(row.name, run, view.now_us)):
+        # Only the new cluster has removed this node. The old cluster can still list it.
+        row = replace(row, is_removed=False, remark=tr("not in {node}'s cluster", node=founder), last=None)
+    if remark := _about_process(row, run, view) or _about_role(row, view.cluster):
+        return replace(row, remark=remark, last=None)
+    return replace(row, is_stopped=_is_stopped(row, run, view.now_us))
+
+
+def _founder_without(node: str, run: DiagnosedRun, now_us: int) -> str:
+    """Return another node that has made its own cluster with `--force-new-cluster` by now, or ""."""
+    forced = (it for it in run.diagnosis.findings if it.kind == "forced-new-cluster" and it.from_us <= now_us)
+    return next((it.nodes[0] for it in forced if node not in it.nodes), "")
+
+
+def _about_process(row: Row, run: DiagnosedRun, view: DebugView) -> str:
+    """Return a remark if somebody has started the node's process in an unusual way, or else ""."""
+    if row.status == "up":
+        # A second process has failed, and the correction says that the first one still runs.
+        corrections = (it for it, where in run.corrections if view.position in where and it.node == row.name)
+        if any(isinstance(it, NodeObserved) for it in corrections):
+            return tr("a new process can't start")
+        if owner := run.history.id_owner(row.name, view.now_us):
+            return tr("runs with {node}'s ID", node=owner)
+    if isinstance(view.event, SourceNoted) and (view.event.node, view.event.text) == (row.name, FORCED_START):
+        return tr("makes its own cluster")
+    return ""
+
+
+def _about_role(row: Row, cluster: Cluster) -> str:
+    """Return a remark if the node's role is unknown, but another node follows it. Otherwise return ""."""
+    follower = next((it.name for it in cluster.nodes.values() if it.leader == row.name), None)
+    if follower and row.is_role_unknown and not row.label:
+        return tr("the leader, as far as {node} knows", node=follower)
+    return ""
+
+
+def _is_stopped(row: Row, run: DiagnosedRun, now_us: int) -> bool:
+    """Return whether a node is down, and the diagnosis knows of no crash that ended its last process."""
+    if row.status != "crashed" or row.never_ran:
+        return False
+    ends = (it for it in run.ends if it.node == row.name and it.from_us <= now_us)
+    last = max(ends, key=lambda it: (it.from_us, it.is_error), default=None)
+    return last is not None and last.kind != "crashed"

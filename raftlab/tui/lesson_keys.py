@@ -1,0 +1,133 @@
+"""The keys on the screen of a lesson: which keys exist, which work now, and what the last line calls them."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING, Final
+
+from textual.binding import Binding, BindingType
+
+from raftlab.language import tr, tr_as
+from raftlab.session.actions import ACTIONS
+from raftlab.session.changes import set_label
+from raftlab.session.cluster_keys import CLUSTER_KEYS
+from raftlab.tui.acting import Acting
+from raftlab.tui.keys import bindings_of, hidden, is_enabled, key_words, shown
+
+if TYPE_CHECKING:
+    from raftlab.tui.learn import LearnScreen
+
+_MORE_COMMANDS: Final = tuple(it.word for name, it in ACTIONS.items() if name not in CLUSTER_KEYS)
+"""These commands have no key of their own. The key `m` works if the current step allows one of them."""
+MOST_COMMANDS: Final = 4
+"""If a task allows more commands, the last line of a small terminal has no room for all their keys."""
+_ENTER: Final = shown("enter", "enter", tr("go on"))
+_SPACE: Final = shown("space", "do('space')", tr_as("key", "play"), tr("pause, or let time run"))
+
+
+LESSON_KEYS: list[BindingType] = [
+    _ENTER,
+    shown("down", "choice(1)", tr_as("key", "choose"), tr("choose an answer, or scroll the text"), display="↑↓"),
+    hidden("up", "choice(-1)"),
+    *Acting.BINDINGS,
+    _SPACE,
+    shown("h", "do('hint')", tr_as("key", "hint"), tr("get a hint")),
+    shown("e", "report", tr_as("key", "report"), tr("after an exam: write a report for your teacher")),
+    shown("g", "game", tr_as("key", "game"), tr("play a game: find the broken rule")),
+    shown("d", "demo", tr("real etcd"), tr("see a demonstration on a real etcd")),
+    shown("tab", "tab", tr("other picture"), tr("show the other cluster, or switch between text and picture")),
+    shown("t", "do('reset')", tr("retry"), tr("start this step again")),
+    shown("s", "do('solve')", tr("show the solution"), tr("show the solution")),
+    shown("b", "do('back')", tr_as("key", "back"), tr("go back to the previous step")),
+    hidden("n", "do('next')", tr("skip the animation. After a solved step, go to the next step")),
+    hidden("pageup", "scroll(-5)", tr("scroll the text up")),
+    hidden("pagedown", "scroll(5)", tr("scroll the text down")),
+    hidden("1", "digit(1)", tr("choose an answer, or type a number"), display="0-9"),
+    *(hidden(f"{number}", f"digit({number})") for number in (0, *range(2, 10))),
+    hidden("backspace", "erase", tr("delete the last digit")),
+    shown("q", "quit", tr_as("key", "quit"), tr("go back, or leave. raftlab keeps your progress")),
+]
+
+
+def is_crowded(screen: LearnScreen) -> bool:
+    """Return whether the last line has no room for the keys of all commands that the step allows."""
+    return not screen.beside and len(screen.play.allowed) > MOST_COMMANDS
+
+
+def first_keys(screen: LearnScreen) -> list[Binding]:
+    """Return the first keys of the last line: `space` if the task needs another action, and the board's keys.
+
+    If some keys have no room, the keys that the step's text names come first, too.
+    """
+    names = {"down": "↑↓", "right": "←→"}
+    keys = [key for key in screen.controls.board_keys().values() if key.label]
+    first = [_SPACE] if screen.show.learners_turn else []
+    if is_crowded(screen):
+        named = [it for it in bindings_of(screen) if f"`{key_words(it)}`" in screen.play.text and it in Acting.BINDINGS]
+        first += [it for it in (_ENTER, *named) if is_enabled(screen, it)]
+    return first + [shown(it.key, f"board({it.key!r})", it.label, display=names.get(it.key)) for it in keys]
+
+
+def is_possible(screen: LearnScreen, action: str, parameters: tuple[object, ...]) -> bool:
+    """Return whether the key for `action` does something now."""
+    play = screen.play
+    if action == "ask_for":
+        return parameters[0] in screen.controls.allowed
+    if action == "open_menu":
+        return not screen.controls.allowed.isdisjoint(CLUSTER_KEYS[str(parameters[0])].commands or _MORE_COMMANDS)
+    action = str(parameters[0]) if action == "do" else action
+    match action:
+        case "solve":
+            return not screen.controls.typed  # People type a unit after their number, as in "300ms".
+        case "hint":
+            return play.hints_left > 0 and screen.controls.is_open
+        case "tab":
+            return screen.text.is_too_long or (screen.pictures.are_two and not screen.show.is_playing)
+        case "game":
+            return play.step.game
+        case "demo":
+            return bool(screen.controls.demos)
+        case "report":
+            return bool(play.lesson.exam) and play.done
+        case "reset":
+            return screen.controls.can_reset
+        case "space":
+            can_wait = play.kind == "act" and not screen.controls.on_board
+            return screen.show.is_playing or (play.verdict is None and (play.kind == "watch" or can_wait))
+    return True
+
+
+def label_of(screen: LearnScreen, action: str) -> str | None:
+    """Return the current label for the key of `action`.
+
+    Return "" for the default label, or None to hide the key.
+    """
+    play = screen.play
+    if action == "open_menu('more')":
+        words = play.allowed.intersection(_MORE_COMMANDS)
+        if words == {"read"}:
+            return tr("read a value")
+        labels = [it.label for it in ACTIONS.values() if it.word in words]
+        if words == {"members"}:
+            return tr_as("key", "voters")
+        return labels[0] if len(labels) == 1 and not is_crowded(screen) else ""
+    if action == "ask_for('set')":
+        return set_label(play.step.parameters)
+    if action == "do('solve')":
+        return "" if play.tries > 1 and screen.controls.is_open and not screen.show.is_playing else None
+    if action == "tab":
+        return "" if screen.pictures.are_two and screen.text.with_picture and not screen.beside else None
+    if action.startswith("choice"):
+        return "" if screen.controls.asks and play.choices and "down" not in screen.controls.board_keys() else None
+    if action == "do('space')":
+        if screen.show.moving:
+            return tr_as("key", "stop")
+        return tr_as("key", "play") if screen.show.is_playing or play.kind == "watch" else tr_as("key", "wait")
+    if action == "do('reset')" and screen.controls.has_failed:
+        return None
+    if action == "do('reset')" and play.kind != "act":
+        return tr("watch again")
+    if action == "enter" and screen.pause.is_on:
+        return None
+    if action == "enter" and screen.controls.asks and play.step.type_key(screen.controls.typed, " ").endswith(" "):
+        return tr("next number")
+    return screen.controls.enter_words if action == "enter" else ""
