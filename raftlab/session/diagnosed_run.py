@@ -9,10 +9,20 @@ from typing import TYPE_CHECKING
 from msgspec.structs import replace
 
 from raftlab.diagnose.answer import diagnose, history_of
+from raftlab.diagnose.ending import state_at_the_end
 from raftlab.diagnose.filling import node_words
 from raftlab.diagnose.finding import Diagnosis
 from raftlab.diagnose.history import UNNAMED, ClusterHistory
-from raftlab.diagnose.periods import down_ranges, hidden_losses, periods, shown_at
+from raftlab.diagnose.periods import (
+    Period,
+    down_ranges,
+    hidden_losses,
+    last_lines,
+    lifetimes,
+    periods,
+    shown_at,
+    without_untimed_crashes,
+)
 from raftlab.diagnose.playbook import kinds
 from raftlab.session.clock import short_time
 
@@ -21,7 +31,6 @@ if TYPE_CHECKING:
 
     from raftlab.core.events import Event
     from raftlab.diagnose.finding import Finding, ProofStep
-    from raftlab.diagnose.periods import Period
     from raftlab.session.opening import Opened
     from raftlab.trace import Timeline
 
@@ -77,7 +86,45 @@ class DiagnosedRun:
         """Whether a finding says that a node belongs to another cluster."""
         return any(kinds()[it.kind].sign == "other-cluster" for it in self.diagnosis.findings if it.kind in kinds())
 
+    # -- the site's time scale ----------------------------------------------------------------------------------------
+
+    @cached_property
+    def _lifetimes(self) -> tuple[dict[str, int], list[Period]]:
+        return lifetimes(self.history, self.timeline)
+
+    @property
+    def added_us(self) -> dict[str, int]:
+        """The time at which a node's row begins. The row of a node without such a time begins at the start."""
+        added_us, _ = self._lifetimes
+        return added_us
+
+    @cached_property
+    def periods_to_draw(self) -> Sequence[Period]:
+        """The `periods`, together with the times in which the files say nothing new about a node."""
+        history, (_, unknown) = self.history, self._lifetimes
+        # Without a mark, a node whose first line is at the very end would seem to have no line.
+        firsts = (it for it in unknown if not history.first("line", it.node, end_us=it.from_us))
+        found = [*self.periods, *(Period("first-line", it.node, it.to_us, it.to_us) for it in firsts)]
+        found += [] if history.simulated else last_lines(history, self.timeline, found + unknown)
+        if any(it.kind == "forced-new-cluster" for it in self.diagnosis.findings):
+            found = [it for it in found if it.kind != "removed"]  # Only the new cluster has removed these nodes.
+        return without_untimed_crashes(found) + unknown
+
+    @cached_property
+    def can_miss_a_leader(self) -> bool:
+        """Whether a time without a leader can also be a time with a leader that no file shows."""
+        history = self.history
+        if not history.simulated and (self.lacks_files or state_at_the_end(history).no_leader):
+            return True
+        gaps_us = [it.from_us for it in self.periods if it.kind == "gap"]
+        return bool(gaps_us) and not history.first("new-leader", end_us=min(gaps_us))  # No leader is known before it.
+
     # -- nodes without log lines --------------------------------------------------------------------------------------
+
+    @property
+    def lacks_files(self) -> bool:
+        """Whether the run comes from log files, but a voter has no file, or only one node has a file."""
+        return bool(self.opened.files) and (bool(self.diagnosis.missing) or len(self.history.files) == 1)
 
     @cached_property
     def missing(self) -> tuple[str, ...]:

@@ -33,6 +33,7 @@ MOST_ACTIONS: Final = 100
 VARIANTS: Final = {it.id: it for rule in RULES for it in rule.variants}
 _LONGEST_TEXT: Final = 200
 _LARGEST_NUMBER: Final = 3_600_000_000
+"""A command in a link can have texts and lists of this length, and numbers up to one hour in microseconds."""
 _DAMAGED: Final = tr("A part of this link is wrong or missing. Ask for the whole link.")
 
 Action = tuple[int, c.AnyCommand | None]
@@ -129,6 +130,7 @@ def moment_options(player: Player) -> dict[str, str]:
 
 @contextmanager
 def _limits(*, is_modified: bool) -> Iterator[None]:
+    """Raise CommandError if the run gets too many events, or if a broken rule makes the simulator fail."""
     try:
         yield
     except ScenarioError:

@@ -83,10 +83,10 @@ def typed_time_us(text: str, timeline: Timeline) -> int:
     try:
         return timeline.time_of(0) + parse_duration(text)
     except ValueError:
-        return _date_and_time_us(text, timeline)
+        return moment_us(text, timeline)
 
 
-def _date_and_time_us(text: str, timeline: Timeline) -> int:
+def moment_us(text: str, timeline: Timeline) -> int:
     """Parse an ISO 8601 date with a zone, or a time of day in UTC. Return the microseconds since 1970.
 
     Raises:

@@ -246,7 +246,7 @@ class RaftlabApp(App[None]):
 
     def on_resize(self, event: events.Resize) -> None:
         """Show a message if the window becomes too small."""
-        small = event.size.width < LEAST[0] or event.size.height < LEAST[1]
+        small = event.size.width < LEAST.width or event.size.height < LEAST.height
         shown = isinstance(self.screen, TooSmall) if len(self.screen_stack) > 1 else False
         if small and not shown:
             self.push_screen(TooSmall())
@@ -273,7 +273,9 @@ class TooSmall(ModalScreen[None]):
     """Covers the whole screen with a message while the terminal is too small."""
 
     def compose(self) -> ComposeResult:
-        yield Static(tr("raftlab needs at least\n{width}x{height}", width=LEAST[0], height=LEAST[1]), id="too-small")
+        yield Static(
+            tr("raftlab needs at least\n{width}x{height}", width=LEAST.width, height=LEAST.height), id="too-small"
+        )
 
 
 def _textual_theme(theme: Theme) -> TextualTheme:

@@ -63,7 +63,7 @@ class Chooser(Modal[str]):
         hidden("pagedown", f"jump({_PAGE})", tr("10 rows down")),
         hidden("home", "jump(-9999)", tr_as("key", "first")),
         hidden("end", "jump(9999)", tr_as("key", "last")),
-        hidden("backspace", "rub_out", tr("delete a letter")),
+        hidden("backspace", "erase", tr("delete a letter")),
     ]
 
     def __init__(
@@ -78,8 +78,8 @@ class Chooser(Modal[str]):
         takes_text: bool = False,
     ) -> None:
         super().__init__(title)
-        self._ask = options if callable(options) else lambda: options
-        self._all = list(self._ask())
+        self._current_options = options if callable(options) else lambda: options
+        self._all = list(self._current_options())
         self._options = self._all
         self._actions, self._empty = actions, empty or tr("Nothing matches.")
         self._typed, self._hint, self._takes_text = "", hint, takes_text
@@ -102,7 +102,7 @@ class Chooser(Modal[str]):
     def lines(self) -> list[Line]:
         """Return the lines of the list. Store the option's index for each line in `_places`, or None for a heading."""
         width = max((cell_len(option.label) for option in self._all), default=0)
-        is_noted, is_whole = self._fits(_LEAST_NOTE), self._fits()
+        is_noted, is_whole = self._notes_fit(_LEAST_NOTE), self._notes_fit()
         found: list[Line] = []
         self._places = []
         for place, option in enumerate(self._options):
@@ -127,14 +127,14 @@ class Chooser(Modal[str]):
             self._places.append(place)
         return found or [(Piece(self._empty, "muted"),)]
 
-    def _fits(self, least: int = 0) -> bool:
+    def _notes_fit(self, least: int = 0) -> bool:
         """Return whether all notes fit beside their options. With `least`, a note needs only that many columns."""
         beside = self._room() - 7 - max((cell_len(option.label) for option in self._all), default=0)
         return max((cell_len(option.note) for option in self._all), default=0) <= beside or 0 < least <= beside
 
     def _note_rows(self) -> int:
         """Return how many rows the longest note needs under the list, or 0 if all notes fit beside their options."""
-        if self._fits():
+        if self._notes_fit():
             return 0
         return max((len(wrap(option.note, self._width() - 2)) for option in self._all), default=0)
 
@@ -223,11 +223,11 @@ class Chooser(Modal[str]):
             self.app.call_later(action.do, value)
         else:
             action.do(value)
-            self._all = self._options = list(self._ask())
+            self._all = self._options = list(self._current_options())
             self._current = max(0, min(self._current, len(self._options) - 1))
             self.refresh_lines()
 
-    def action_rub_out(self) -> None:
+    def action_erase(self) -> None:
         """Delete the last typed letter."""
         self._type(self._typed[:-1])
 

@@ -27,6 +27,8 @@ from raftlab.tui.real_etcd import RealEtcdScreen
 _TITLES: Final = {name: demo.title for name, demo in DEMOS.items()} | {
     "live": tr("Break a cluster of three nodes yourself")
 }
+_REDRAW_S: Final = 0.1
+_ROLE_WIDTH: Final = 15
 _ROLES: Final = {
     "StateLeader": tr("leader"),
     "StateFollower": tr("follower"),
@@ -67,12 +69,13 @@ class LiveScreen(Screen[None]):
 
     def on_mount(self) -> None:
         threading.Thread(target=self._keep_cluster, daemon=True).start()
-        self.set_interval(0.1, self._show)
+        self.set_interval(_REDRAW_S, self._show)
 
     def on_unmount(self) -> None:
         self._left.set()
 
     def _keep_cluster(self) -> None:
+        """Start the cluster, and keep it running until the user leaves. This runs in its own thread."""
         try:
             with LiveEtcd() as self._live:
                 self._left.wait()
@@ -80,6 +83,7 @@ class LiveScreen(Screen[None]):
             self._words = str(error)
 
     def _show(self) -> None:
+        """Wait for the cluster, and then open its screen. When the user comes back from there, close this screen."""
         if not self.is_active or not self.children:
             return
         if self._was_shown:
@@ -114,7 +118,7 @@ class DemoScreen(Screen[None]):
 
     def on_mount(self) -> None:
         self.query_one(TitleLine).show(self._title, "", tr("on real etcd"), "", "")
-        self.set_interval(0.1, self._show)
+        self.set_interval(_REDRAW_S, self._show)
 
     def on_unmount(self) -> None:
         self.run.stop()
@@ -146,13 +150,13 @@ class DemoScreen(Screen[None]):
 
 
 def _node_line(name: str, status: dict[str, Any] | None) -> Line:
+    """Return a node's line. `status` is the JSON from etcd. It is empty without an answer, and None after a crash."""
     label = Piece(f"{name:<5}", "ink", BOLD)
+    if status is None:
+        return label, Piece(tr("crashed"), "bad_text")
     if not status:
-        return label, Piece(tr("crashed"), "bad_text") if status is None else Piece(
-            tr("runs, but doesn't answer"), "muted"
-        )
-    role = Piece(
-        padded(_ROLES[status["raftState"]], 15), "gold_text" if status["raftState"] == "StateLeader" else "ink"
-    )
+        return label, Piece(tr("runs, but doesn't answer"), "muted")
+    state = status["raftState"]
+    role = Piece(padded(_ROLES[state], _ROLE_WIDTH), "gold_text" if state == "StateLeader" else "ink")
     term = Piece(f" {tr('term {term}', term=status['term'])} ", term=status["term"])
     return label, role, term, Piece("   "), Piece(tr("commit index {index:,}", index=status["commit"]), "muted")

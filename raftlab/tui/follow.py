@@ -30,40 +30,47 @@ class Follow:
     def __init__(self, screen: DebugScreen, following: Following) -> None:
         self._screen, self._following = screen, following
         self._looking = False
+        self._is_slow = False  # The current reading has taken longer than `LOOK_EVERY_S`.
+        self._problem = ""
         self._waiting: Opened | None = None
         self._was_active = False
-        self.words = self._words_shown = _FOLLOWING
+        self._words_shown = self.words
+
+    @property
+    def words(self) -> str:
+        """A text for the title line."""
+        return self._problem or (_READING if self._is_slow else _FOLLOWING)
 
     def look(self) -> None:
-        """Check whether the files have new events."""
+        """Begin to check whether the files have new events, unless the last check is still running."""
         screen = self._screen
-        if self._looking and self.words == _FOLLOWING:
-            self.words = self._words_shown = _READING
-            screen.update_views()
-        if self._looking or not screen.session.timeline.complete or screen.session.lane.live is not None:
-            return
-        self._looking, self._was_active = True, screen.is_active
-        if self._following.is_raftlab_trace:
-            self._take(self._read())
-        else:
-            screen.run_worker(self._read_beside(), exclusive=True, group="follow")
+        if self._looking:
+            self._is_slow = True
+            self._show_words()
+        elif screen.session.timeline.complete and screen.session.lane.live is None:
+            self._looking, self._was_active = True, screen.is_active
+            if self._following.is_raftlab_trace:
+                self._take(self._read())
+            else:
+                screen.run_worker(self._read_beside(), exclusive=True, group="follow")
+
+    def _show_words(self) -> None:
+        if self.words != self._words_shown:
+            self._words_shown = self.words
+            self._screen.update_views()
 
     def _read(self) -> Opened | None:
+        is_trace = self._following.is_raftlab_trace
         try:
-            if self._following.is_raftlab_trace and isinstance(
-                failure := self._screen.session.timeline.failure, TraceError
-            ):
+            if is_trace and isinstance(failure := self._screen.session.timeline.failure, TraceError):
                 raise failure
             found = self._following.look()
         except TraceError as error:
-            self.words = (
-                tr("no longer following: {error}", error=error)
-                if self._following.is_raftlab_trace
-                else tr("following (problem: {error})", error=error)
-            )
+            text = tr("no longer following: {error}") if is_trace else tr("following (problem: {error})")
+            self._problem = text.format(error=error)
             return None
         if found is not None:
-            self.words = _FOLLOWING  # An earlier problem is over.
+            self._problem = ""
         return found
 
     async def _read_beside(self) -> None:
@@ -81,12 +88,9 @@ class Follow:
         self._take(await asyncio.wrap_future(result))
 
     def _take(self, found: Opened | None) -> None:
-        self._looking, self._waiting = False, found or self._waiting
-        self.words = _FOLLOWING if self.words == _READING else self.words
+        self._looking, self._is_slow, self._waiting = False, False, found or self._waiting
         # If a dialog was open when the reading began, wait: the screen might not have its answer yet.
         if self._waiting is not None and self._was_active and self._screen.is_active:
             found, self._waiting = self._waiting, None
             self._screen.take(found)
-        elif self.words != self._words_shown:
-            self._screen.update_views()
-        self._words_shown = self.words
+        self._show_words()

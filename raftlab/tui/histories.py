@@ -26,11 +26,11 @@ if TYPE_CHECKING:
 STEPS: Final = 40_000
 """The search takes at most this many steps per key of the store, to stay fast. `raftlab run` allows more steps."""
 
-_EACH: Final = 512
+_EVENTS_AT_ONCE: Final = 512
 _SLICE_S: Final = 0.02
 
 
-def inspect(timeline: Timeline, verdicts: list[Verdict]) -> Iterator[str]:
+def check_answers(timeline: Timeline, verdicts: list[Verdict]) -> Iterator[str]:
     """Check the clients' operations on each key of the store, and append the results to `verdicts`.
 
     After each piece of work, yield a text about the progress. The last text is the result.
@@ -38,7 +38,7 @@ def inspect(timeline: Timeline, verdicts: list[Verdict]) -> Iterator[str]:
     history, at = ClientHistory(), 0
     while at < len(timeline) or not timeline.complete:
         yield tr("reading the clients' requests {part:.0%}", part=at / max(1, len(timeline)))
-        news = timeline.events(at, at + _EACH)
+        news = timeline.events(at, at + _EVENTS_AT_ONCE)
         for position, event in enumerate(news, at):
             history.observe(position, event)
         at += len(news)
@@ -62,7 +62,7 @@ class HistoriesScreen(Modal[int]):
     def __init__(self, timeline: Timeline) -> None:
         super().__init__(tr("the answers that clients got"))
         self.verdicts: list[Verdict] = []
-        self._timeline, self._pieces, self._words = timeline, inspect(timeline, self.verdicts), ""
+        self._timeline, self._pieces, self._words = timeline, check_answers(timeline, self.verdicts), ""
         self._working: Timer | None = None
 
     def on_mount(self) -> None:

@@ -41,6 +41,7 @@ if TYPE_CHECKING:
 
 _WIDE: Final = 106
 """The smallest width that shows a lesson's description beside the list. Otherwise it is under the list."""
+_PREVIEW_AFTER_S: Final = 0.12
 _RAFT: Final = tr(
     "**Raft** lets several computers agree on the same data, even if some of them crash. Here you learn Raft on a "
     "small cluster that you can break."
@@ -88,7 +89,7 @@ class HomeScreen(Screen[None]):
         self._lessons: list[Entry] = []
         self._groups = course()
         self._cluster = SheetView(id="cluster")
-        self._soon: Timer | None = None
+        self._preview_timer: Timer | None = None
         self._room: Room | None = None
         self._current = 0
         self._done: list[bool] = []
@@ -130,11 +131,11 @@ class HomeScreen(Screen[None]):
         wide = self.size.width >= _WIDE
         self.query_one("#home").set_class(wide, "beside")
         self._cluster.show(Sheet())
-        if self._soon is not None:
-            self._soon.stop()
+        if self._preview_timer is not None:
+            self._preview_timer.stop()
         if wide and self._lessons:
             # Draw the preview after a delay, so that it doesn't slow down scrolling.
-            self._soon = self.set_timer(0.12, self.show_cluster)
+            self._preview_timer = self.set_timer(_PREVIEW_AFTER_S, self.show_cluster)
         self.call_after_refresh(self._show_lines)
         done = sum(self._progress.lesson(lesson.name).done for lesson in self._lessons)
         words = tr("{done} of {count} lessons done", done=done, count=len(self._lessons))

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from dataclasses import replace
-from typing import TYPE_CHECKING, Final
+from typing import TYPE_CHECKING, Final, NamedTuple
 
 from rich.cells import cell_len
 from textual.actions import parse
@@ -15,7 +15,7 @@ from raftlab.tui.cells import Cells
 from raftlab.tui.fitting import fit
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable
+    from collections.abc import Iterable, Iterator
 
     from textual import events
     from textual.dom import DOMNode
@@ -24,6 +24,10 @@ if TYPE_CHECKING:
 
 _ALWAYS: Final = ("q", "?")
 """These keys come last in the line. In a narrow window, the other keys disappear first."""
+
+_ASK_FOR_HINT: Final = "do('hint')"
+_RETRY: Final = "do('reset')"
+"""In a lesson, the keys of these two actions can take the place of `q`."""
 
 _DISPLAY: Final = {
     "right": "→", "left": "←", "up": "↑", "down": "↓", "question_mark": "?", "slash": "/", "colon": ":", "plus": "+",
@@ -75,6 +79,16 @@ def key_words(binding: Binding) -> str:
     return " ".join(_DISPLAY.get(key, key) for key in binding.key.split(","))
 
 
+class _Hint(NamedTuple):
+    key: str
+    label: str
+    action: str
+
+    @property
+    def width(self) -> int:
+        return cell_len(self.key) + 1 + cell_len(self.label)
+
+
 class KeyLine(Cells):
     """Shows the keys with their labels. At the right, it shows a status message, such as "loading 40%".
 
@@ -84,12 +98,12 @@ class KeyLine(Cells):
     def __init__(self, *, id: str | None = None, is_tight: bool = False) -> None:
         super().__init__(id=id)
         self.is_tight = is_tight
-        self._busy = ""
-        self._left: list[tuple[str, int, int]] = []
+        self._status = ""
+        self._columns: dict[range, str] = {}  # A click in these columns runs this action.
 
-    def say(self, busy: str) -> None:
+    def say(self, status: str) -> None:
         """Show a status message. An empty text removes the message."""
-        self._busy = busy
+        self._status = status
         self.redraw()
 
     def hints(self) -> Iterable[Binding]:
@@ -102,53 +116,55 @@ class KeyLine(Cells):
                     yield binding
 
     async def on_click(self, event: events.Click) -> None:
-        for action, left, right in self._left:
-            if left <= event.x < right and self.screen.is_active:
+        for columns, action in self._columns.items():
+            if event.x in columns and self.screen.is_active:
                 owner = self.app if action == "keys" else self.screen
                 await self.app.run_action(action, owner)
 
     def draw(self) -> Canvas:
         theme = self.word_colours
         canvas = self.blank(theme.panel)
-        width = canvas.width
         gap, margin = (2, 0) if self.is_tight else (3, 1)
-        self._left = []
-        says = getattr(self.screen, "key_words", lambda action: "")  # The label of a key can change.
-        labels = {tr_as("key", "quit"): tr_as("key", "close")} if len(self.app.screen_stack) > 2 else {}
-        hints = [
-            (key_words(binding), words or labels.get(binding.description, binding.description), binding.action)
-            for binding in self.hints()
-            if (words := says(binding.action)) is not None
-        ]
-        last = [hint for hint in hints if hint[0] in _ALWAYS]
-        rest = [hint for hint in hints if hint[0] not in _ALWAYS]
-        reserve = sum(cell_len(key) + cell_len(word) + 1 + gap for key, word, _ in last)
+        hints = list(self._labelled())
+        last = [it for it in hints if it.key in _ALWAYS]
+        rest = [it for it in hints if it.key not in _ALWAYS]
+        reserve = sum(it.width + gap for it in last)
         # If there is little room, the status message hides some keys. `?` still lists them all.
-        busy = fit(self._busy, width - reserve - 2)
-        room = width - (cell_len(busy) + 2 if busy else 0)
+        status = fit(self._status, canvas.width - reserve - 2)
+        room = canvas.width - (cell_len(status) + 2 if status else 0)
         fitting = _fitting(rest, room - reserve - margin, gap)
         for hint in rest[len(fitting) :]:
-            if hint[2] == "do('hint')":
+            if hint.action == _ASK_FOR_HINT:
                 last[0] = hint  # In a hard task, a learner needs `h` more than `q`.
-        more = _fitting(rest, room - cell_len(f"{last[-1][0]} {last[-1][1]}"), gap) if last else []
-        if "do('reset')" in [hint[2] for hint in more[len(fitting) :]]:
-            fitting, last = more, last[-1:]  # The text of a task often says "press `t`".
-        x = 1
-        for key, word, action in [*fitting, *last]:
-            canvas.text(x, 0, key, theme.ink, "", BOLD)
-            canvas.text(x + cell_len(key) + 1, 0, word, theme.muted)
-            end = x + cell_len(key) + 1 + cell_len(word)
-            self._left.append((action, x, end))
-            x = end + gap
-        if busy:
-            canvas.text(width - cell_len(busy) - 1, 0, busy, theme.muted)
+        without_quit = _fitting(rest, room - last[-1].width, gap) if last else []
+        if any(it.action == _RETRY for it in without_quit[len(fitting) :]):
+            fitting, last = without_quit, last[-1:]  # The text of a task often says "press `t`".
+        x, self._columns = 1, {}
+        for hint in (*fitting, *last):
+            canvas.text(x, 0, hint.key, theme.ink, "", BOLD)
+            canvas.text(x + cell_len(hint.key) + 1, 0, hint.label, theme.muted)
+            self._columns[range(x, x + hint.width)] = hint.action
+            x += hint.width + gap
+        if status:
+            canvas.text(canvas.width - cell_len(status) - 1, 0, status, theme.muted)
         return canvas
 
+    def _labelled(self) -> Iterator[_Hint]:
+        """Yield the keys with their current labels. A screen's method `key_words` can change or hide a label."""
+        label_of = getattr(self.screen, "key_words", lambda action: "")
+        # Above another screen, `q` doesn't leave raftlab. Textual's own empty screen is always at the bottom.
+        renamed = {tr_as("key", "quit"): tr_as("key", "close")} if len(self.app.screen_stack) > 2 else {}
+        for binding in self.hints():
+            if (label := label_of(binding.action)) is not None:
+                default = renamed.get(binding.description, binding.description)
+                yield _Hint(key_words(binding), label or default, binding.action)
 
-def _fitting(hints: list[tuple[str, str, str]], room: int, gap: int) -> list[tuple[str, str, str]]:
+
+def _fitting(hints: list[_Hint], room: int, gap: int) -> list[_Hint]:
+    """Return as many of the first hints as fit into `room` cells."""
     found, used = [], 1
     for hint in hints:
-        used += cell_len(hint[0]) + cell_len(hint[1]) + 1 + gap
+        used += hint.width + gap
         if used > room:
             break
         found.append(hint)

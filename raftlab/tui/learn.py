@@ -29,6 +29,7 @@ from raftlab.tui.prose import ProsePane
 from raftlab.tui.reading_pause import ReadingPause
 from raftlab.tui.scene_view import SceneView
 from raftlab.tui.sheet_view import SheetView
+from raftlab.tui.terminal import Size
 from raftlab.tutor.course import lesson_after, lesson_number
 from raftlab.tutor.library import last_change, open_lesson
 from raftlab.tutor.report import free_path, write_report
@@ -41,7 +42,7 @@ if TYPE_CHECKING:
     from raftlab.core.model import Cluster
     from raftlab.trace import Timeline
 
-BESIDE: Final = (124, 28)
+BESIDE: Final = Size(124, 28)
 """The smallest width and height at which the text and the picture are side by side."""
 NAME_WIDTH: Final = 12
 """The title line needs this many cells for the name raftlab and the gaps."""
@@ -105,7 +106,7 @@ class LearnScreen(Acting):
     @property
     def beside(self) -> bool:
         """Whether text and picture are side by side."""
-        return self.size.width >= BESIDE[0] and self.size.height >= BESIDE[1]
+        return self.size.width >= BESIDE.width and self.size.height >= BESIDE.height
 
     def update_views(self) -> None:
         """Redraw the text, the pictures, the title and the keys."""
@@ -161,7 +162,7 @@ class LearnScreen(Acting):
         if self.show.is_playing:
             self.action_do("enter")
             self._pause_at_result()
-        elif not self.pause.blocks_enter():
+        elif not self.pause.swallow_enter():
             self.action_do("enter")
 
     def _pause_at_result(self) -> None:

@@ -74,8 +74,7 @@ def is_possible(screen: LearnScreen, action: str, parameters: tuple[object, ...]
         return parameters[0] in screen.controls.allowed
     if action == "open_menu":
         return not screen.controls.allowed.isdisjoint(CLUSTER_KEYS[str(parameters[0])].commands or _MORE_COMMANDS)
-    action = str(parameters[0]) if action == "do" else action
-    match action:
+    match parameters[0] if action == "do" else action:
         case "solve":
             return not screen.controls.typed  # People type a unit after their number, as in "300ms".
         case "hint":

@@ -50,7 +50,7 @@ class Prompt(Window[str]):
         self._words = Label(hint, id="prompt-hint", markup=False)
 
     def compose(self) -> ComposeResult:
-        suggester = Following(self._following) if self._following else None
+        suggester = _NextWord(self._following) if self._following else None
         # Textual can't create an `Input` with text while the app closes. `__init__` can run at that time.
         self._field = Input(self._value, id="prompt-input", compact=True, suggester=suggester)
         self._field.select_on_focus = self._select
@@ -93,7 +93,7 @@ class Prompt(Window[str]):
         self.dismiss(text)
 
 
-class Following(Suggester):
+class _NextWord(Suggester):
     """Suggests how to complete the word that the user is typing."""
 
     def __init__(self, following: Mapping[str, Sequence[str]]) -> None:

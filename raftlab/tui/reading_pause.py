@@ -36,8 +36,8 @@ class ReadingPause:
             self._end_s = 0.0
             self._show()
 
-    def blocks_enter(self) -> bool:
-        """Return whether the screen must ignore this press of `enter`."""
+    def swallow_enter(self) -> bool:
+        """During the pause, take a press of `enter` and make the pause longer. Return whether the press is taken."""
         if not self.is_on:
             return False
         self.begin(TAPPING_S)

@@ -38,6 +38,7 @@ if TYPE_CHECKING:
 
 _OFFERED: Final = ("read", "transfer", "members", "link")
 _REFUSAL_S: Final = 6
+_HIGH_WINDOW: Final = 32
 _OWN_ENTRIES: Final = {
     "–": tr("[{entry}] is a new leader's empty entry."),
     r"v\d+\.\d+": tr("[{entry}] is etcd's version."),
@@ -66,7 +67,8 @@ class Guide(ProsePane):
     def update(self) -> None:
         """Show the newest lines. This pane has a fixed height, so the picture keeps its size."""
         self._guide.catch_up()
-        room, most = (10, 7) if self.screen.size.height >= 32 else (5, 4)  # in lines
+        # Beside the advice, the pane has `room` lines. The history gets at most `most` of them.
+        room, most = (10, 7) if self.screen.size.height >= _HIGH_WINDOW else (5, 4)
         meanings = [marked(text, "muted") for text in self._meanings()]
         advice = [marked(self._advice(), attributes=BOLD)]
         width = self.screen.size.width - 2

@@ -136,7 +136,7 @@ class RoomScreen(Acting):
         is_wide = width >= _WIDE
         if is_wide and not (panel.player or panel.options or panel.page):  # The right side would be empty.
             panel = replace(panel, text="", news="", page=paragraphs(panel.text, panel.news))
-        most = height - 2 - (LEAST[1] if panel.player else 9)
+        most = height - 2 - (LEAST.height if panel.player else 9)
         words = _words(panel, width)
         if not is_wide and self._words.height_of(words, width) + 1 > most:  # Shorten before you scroll.
             words = _words(panel, width, has_room=False)
@@ -144,6 +144,7 @@ class RoomScreen(Acting):
         needed = min(self._words.height_of(words, width) + 1, most)
         self._words.styles.height = "1fr" if is_wide else max(7 if panel.player else 0, needed)
         self._words.show_lines(words)
+        # From here on, `width` and `height` are the room for the list: beside the text, or below it.
         width, height = (min(width - 48, 92), height - 3) if is_wide else (width - 4, height - 2 - needed)
         if panel.player:
             self._show_scene(panel.player)

@@ -8,13 +8,14 @@ from raftlab.scene.cells import CellDrawing
 from raftlab.scene.cells.places import fewest_lines
 from raftlab.tui.cells import Cells
 from raftlab.tui.playing import Clock
+from raftlab.tui.terminal import Size
 
 if TYPE_CHECKING:
     from raftlab.scene.cells import Canvas
     from raftlab.scene.scene import Scene
     from raftlab.session.player import Player
 
-LEAST: Final = (60, 13)
+LEAST: Final = Size(60, 13)
 """The smallest width and height for any picture. A simple picture can be lower. A smaller widget stays empty."""
 
 
@@ -53,6 +54,6 @@ class SceneView(Cells):
             return None
         self._scene = scene
         width, height = self.size
-        if width < LEAST[0] or height < min(LEAST[1], fewest_lines(scene.after)):
+        if width < LEAST.width or height < min(LEAST.height, fewest_lines(scene.after)):
             return self.blank()
         return CellDrawing(width, height, self.theme_colours, self.colours, ascii=self.ascii).draw(scene)

@@ -32,10 +32,10 @@ class SheetView(Cells):
 
     def draw(self) -> Canvas:
         (width, height), sheet = self.size, self._sheet
-        below = min(len(sheet.rows), height - LEAST[1], height // 2)
+        below = min(len(sheet.rows), height - LEAST.height, height // 2)
         if below < min(len(sheet.rows), LEAST_TABLE):
             below = 0 if sheet.cursor is None else height
-        if self._scene is None or width < LEAST[0] or height - below < LEAST[1]:
+        if self._scene is None or width < LEAST.width or height - below < LEAST.height:
             return draw_sheet(sheet, width, height, self.palette, flat=self.ascii)
         nodes = CellDrawing(width, height - below, self.theme_colours, self.colours, ascii=self.ascii)
         table = draw_sheet(Sheet(rows=sheet.rows, cursor=sheet.cursor), width, below, self.palette, flat=True)

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-from itertools import pairwise
 from typing import TYPE_CHECKING, Final
 
 from msgspec import Struct
@@ -17,8 +16,6 @@ from raftlab.view.message_words import entry_text
 from raftlab.view.node_words import node_facts
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable
-
     from raftlab.core.log import Entry, Log
     from raftlab.core.model import Cluster, Node
 
@@ -33,14 +30,14 @@ class EntryChange(Struct, frozen=True):
     old: Entry | None
     new: Entry | None
 
-    @property
-    def fate(self) -> tuple[str, int | None, int | None]:
-        """The kind of change, the old term and the new term.
+    def is_followed_by(self, other: EntryChange) -> bool:
+        """Return whether `other` is at the next index, and has the same old term and the same new term."""
+        terms, other_terms = ((_term(it.old), _term(it.new)) for it in (self, other))
+        return other.index == self.index + 1 and terms == other_terms
 
-        Neighbouring changes are grouped if all three are equal.
-        """
-        words = "added" if self.old is None else "removed" if self.new is None else "overwritten"
-        return words, None if self.old is None else self.old.term, None if self.new is None else self.new.term
+
+def _term(entry: Entry | None) -> int | None:
+    return None if entry is None else entry.term
 
 
 def entry_changes(old: Log, new: Log) -> list[EntryChange]:
@@ -68,31 +65,35 @@ def _last(log: Log) -> int:
 def entry_lines(changes: list[EntryChange]) -> list[Line]:
     """Return a line for each change. A long series of similar changes gets only one line."""
     found: list[Line] = []
-    for run in _runs(changes):
-        if len(run) <= _FEW:
-            found += [_entry_line(f"log[{it.index}]", it.fate[0], _text(it.old), _text(it.new)) for it in run]
-            continue
-        fate, was, now = run[0].fate
-        old, new = (tr("{count:,} entries of term {term}", count=len(run), term=term) for term in (was, now))
-        where = f"log[{run[0].index:,} … {run[-1].index:,}]"
-        found.append(_entry_line(where, fate, old, new))
+    for series in _series(changes):
+        first, last = series[0], series[-1]
+        if len(series) <= _FEW:
+            found += [_entry_line(f"log[{it.index}]", _text(it.old), _text(it.new)) for it in series]
+        else:
+            text = tr("{count:,} entries of term {term}")
+            old, new = (
+                "" if it is None else text.format(count=len(series), term=it.term) for it in (first.old, first.new)
+            )
+            found.append(_entry_line(f"log[{first.index:,} … {last.index:,}]", old, new))
     return found
 
 
-def _runs(changes: list[EntryChange]) -> Iterable[list[EntryChange]]:
-    cuts_at = [0] + [
-        place
-        for place, (one, other) in enumerate(pairwise(changes), 1)
-        if one.fate != other.fate or other.index != one.index + 1
-    ]
-    return [changes[start:stop] for start, stop in zip(cuts_at, [*cuts_at[1:], len(changes)], strict=True) if changes]
+def _series(changes: list[EntryChange]) -> list[list[EntryChange]]:
+    """Group the similar changes at neighbouring indexes."""
+    found: list[list[EntryChange]] = []
+    for change in changes:
+        if not (found and found[-1][-1].is_followed_by(change)):
+            found.append([])
+        found[-1].append(change)
+    return found
 
 
-def _entry_line(where: str, fate: str, old: str, new: str) -> Line:
+def _entry_line(where: str, old: str, new: str) -> Line:
+    """Return the line for added, removed or overwritten entries. An empty text means that there is no entry."""
     head = Piece(f"  {where}  ", "muted")
-    if fate == "added":
+    if not old:
         return head, Piece(f"+ {new}", "ink", BOLD)
-    if fate == "removed":
+    if not new:
         return head, Piece(f"- {old}  " + tr_as("entry", "removed"), "bad_text")
     return (
         head,

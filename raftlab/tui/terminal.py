@@ -1,4 +1,4 @@
-"""Before the app starts, this module checks that there is a terminal and that it is large enough."""
+"""Prepare the terminal before the app starts: check that it exists and is large enough, and connect its keyboard."""
 
 from __future__ import annotations
 
@@ -7,12 +7,18 @@ import os
 import re
 import sys
 from contextlib import suppress
-from typing import Final
+from typing import Final, NamedTuple
 
 from raftlab.core.errors import RaftlabError
 from raftlab.language import tr
 
-LEAST: Final = (80, 24)
+
+class Size(NamedTuple):
+    width: int
+    height: int
+
+
+LEAST: Final = Size(80, 24)
 """The smallest usable size, in columns and rows."""
 _PASTE_START: Final = "\x1b[200~"
 _PASTE_END: Final = "\x1b[201~"
@@ -44,10 +50,10 @@ def require_terminal(command: str, instead: str) -> None:
 def require_size(command: str) -> None:
     """Raise RaftlabError if the terminal is too small for `command`."""
     try:
-        size = os.get_terminal_size(2)
+        size = os.get_terminal_size(2)  # Textual draws on standard error.
     except OSError:
         return
-    if 0 < size.columns < LEAST[0] or 0 < size.lines < LEAST[1]:
+    if 0 < size.columns < LEAST.width or 0 < size.lines < LEAST.height:
         raise RaftlabError(
             tr(
                 "your terminal has {columns}x{lines} characters. {command} needs at least {width}x{height}. "
@@ -55,8 +61,8 @@ def require_size(command: str) -> None:
                 columns=size.columns,
                 lines=size.lines,
                 command=command,
-                width=LEAST[0],
-                height=LEAST[1],
+                width=LEAST.width,
+                height=LEAST.height,
             )
         )
 

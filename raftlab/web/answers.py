@@ -24,13 +24,11 @@ class Answers:
         """Yield the buttons or fields for the answer."""
         reply = self._controls.reply()
         for number, (label, is_chosen, is_right) in enumerate(self._controls.options(), 1):
-            look, note = (
-                (".right", tr("✓ right"))
-                if is_right
-                else (".wrong", tr("✗ wrong"))
-                if is_chosen and reply
-                else ("", "")
-            )
+            look, note = "", ""
+            if is_right:
+                look, note = ".right", tr("✓ right")
+            elif is_chosen and reply:
+                look, note = ".wrong", tr("✗ wrong")
             yield self._option(number, label, note, look, is_chosen=is_chosen)
 
     def check(self) -> None:

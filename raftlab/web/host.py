@@ -36,7 +36,8 @@ class Host:
     def __init__(self, send: Callable[[str], object] = lambda answer: None) -> None:
         self.browser = Browser(show_now=self._show_now, go=self._go)
         self.page: Page = Problem("")
-        self._left: Page | None = None  # An address can't store the reader's files, so Back and Forward need this page.
+        # An address can't store the reader's files. So Back and Forward need the debug page that the reader has left.
+        self._debug_page: Page | None = None
         self._send = send
         self._actions: dict[str, Callable[..., Any]] = {}
         self._sent: dict[str, Any] = {}
@@ -83,11 +84,11 @@ class Host:
 
     def _open(self, address: Address, *, is_return: bool = False) -> Page:
         if self.page.address() == _DEBUG:
-            self._left = self.page
+            self._debug_page = self.page
         if address == Address.read(_DEBUG):
-            left, self._left = self._left, None
-            if left and is_return:
-                return left
+            kept, self._debug_page = self._debug_page, None
+            if kept and is_return:
+                return kept
         if address.page not in PAGES:
             return Problem(tr("raftlab has no page with this address."))
         try:

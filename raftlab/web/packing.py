@@ -41,6 +41,7 @@ _HIDDEN_IMPORTS: Final = """_strptime encodings.ascii encodings.cp437 encodings.
 encodings.utf_16 _ast_unparse importlib.readers importlib.resources._adapters"""
 """Python imports these modules only when it needs them."""
 _HEADER: Final = MAGIC_NUMBER + b"\1" + bytes(11)
+"""A `.pyc` file begins like this if Python must not compare it with its source (PEP 552)."""
 _BOOT: Final = """
 import gc, sys, types
 gc.disable()  # worker.js turns it on again: the start makes many objects, but little garbage

@@ -12,6 +12,9 @@ from raftlab.language import tr
 from raftlab.scene.colours import DARK, LIGHT, Theme
 from raftlab.web.elements import Element, header, marked, menu, tag
 
+_PHONE_PX = 760
+"""Below this width, the CSS files use the layout for a phone."""
+
 
 class Address(Struct, frozen=True):
     """The part of a link after `#`, such as `/watch/figure-8?seed=3`. Don't trust it: anybody can write a link."""
@@ -57,7 +60,7 @@ class Browser(Struct):
     @property
     def is_phone(self) -> bool:
         """Whether the page has room for only one column."""
-        return self.width < 760
+        return self.width < _PHONE_PX
 
 
 class Page:

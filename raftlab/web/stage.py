@@ -9,15 +9,14 @@ from typing import Final
 
 from msgspec.structs import replace
 
-from raftlab.language import sentences, tr
+from raftlab.language import tr
 from raftlab.scene.drawing.frames import Drawing, Frame
 from raftlab.scene.drawing.painting import Painting
-from raftlab.scene.picture import UNTOLD, WRONG_COMMIT, Picture, Row
+from raftlab.scene.picture import Picture, Row
 from raftlab.scene.places import Places, fitted, narrow, wide
-from raftlab.scene.reach import share_of
 from raftlab.scene.scene import STAYS_AT, Scene
 from raftlab.scene.sheet import Sheet
-from raftlab.scene.tickets import ticket_labels
+from raftlab.web.description import description
 from raftlab.web.elements import Child, Element, marked, tag
 from raftlab.web.page import Browser
 
@@ -26,28 +25,10 @@ Area = tuple[float, float, float, float]
 _WIDE: Final = (30, 190, 1860, 790)
 _WIDE_WITHOUT_LOGS: Final = (30, 210, 1160, 810)
 _NARROW: Final = (0, 10, 820, 960)
-_STATES: Final = {
-    "up": tr("{name} runs."),
-    "follower": tr("{name} is a follower."),
-    "unknown": tr("The role of {name} is not known."),
-    "former": tr("{name} is a follower."),
-    "candidate": tr("{name} is a candidate."),
-    "pre-candidate": tr("{name} is a pre-candidate."),
-    "leader": tr("{name} is the leader."),
-    "last-leader": tr("{name} is the last known leader."),
-    "old": tr("{name} is an old leader."),
-    "learner": tr("{name} is not a voter."),
-    "unlisted": tr("{name} is a voter in its own list, but not in {leader}'s list."),
-    "crashed": tr("{name} is down."),  # Not "crashed": a real node also has this status after a clean stop.
-    "paused": tr("{name} is paused."),
-    "new": tr("{name} has not started."),
-}
-_ENTRIES: Final = {
-    "committed": tr("Entry {entry} is marked as committed."),
-    "waiting": tr("Entry {entry} isn't known to be committed."),
-    "untold": tr("Entry {entry} is committed, but this node doesn't know it."),
-    "lost": tr("Entry {entry} is deleted."),
-}
+"""The canvas shows only these areas of a picture, because the page has its own caption."""
+_NODE_WIDTH: Final = 136
+_NODE_HEIGHT: Final = 130
+"""This is the size of the button on a node of normal size."""
 
 
 def picture(draw: Callable[[], Frame], area: Area, label: str, *buttons: Child) -> Element:
@@ -110,7 +91,7 @@ class Stage:
         for row in shown.rows:
             if click := node(row):
                 scale = painting.size(row) / painting.radius  # The frame must go around a large node's term, too.
-                width, height = 136 * scale, min(130, painting.row_height) * scale
+                width, height = _NODE_WIDTH * scale, min(_NODE_HEIGHT, painting.row_height) * scale
                 style = placed((painting.x(row) - width / 2, painting.y[row.name] - height / 2, width, height), area)
                 label, handler = click
                 marks = {"aria_label": label, "data_tip": label, "aria_pressed": row.name in chosen and "true"}
@@ -181,68 +162,3 @@ def _links(painting: Painting, shown: Picture, click: Callable[[str, str, bool],
                 action = partial(click, one, other, row.is_cut)
                 kind = "g.cut" if row.is_cut else "g.voter" if other in voters else "g"
                 yield tag(kind, tag("title", words), curve, curve, on_click=action)
-
-
-def description(shown: Picture) -> Element:
-    """Return a hidden list that describes the picture for a screen reader."""
-    lines = [row.words or sentences(*_row_in_words(row, shown)) for row in shown.rows]
-    if shown.cuts:
-        lines.append(tr("The network has a partition."))
-        for start, stop in pairwise((0, *shown.cuts, len(shown.rows))):
-            names = ", ".join(row.name for row in shown.rows[start:stop])
-            lines.append(tr("One part contains {names}.", names=names))
-    if shown.check:
-        lines.append(
-            tr("The leader's check at {node}: {quotation}", node=shown.check.node, quotation=shown.check.words)
-        )
-    for bar in shown.bars:
-        label = share_of(len(bar.counted), len(bar.voters), "nodes") if bar.is_open and bar.blocked else bar.label
-        lines.append(tr("{node}: {quotation}", node=bar.node, quotation=label))
-    if (client := shown.client) and client.name == tr("client"):
-        lines.append(tr("Client at {node}: {words}", node=client.node, words=client.words))
-    elif client:
-        lines.append(tr("Client {name}, at {node}: {words}", name=client.name, node=client.node, words=client.words))
-    if tickets := ticket_labels(shown):
-        lines.append(f"{tr('Sold tickets:')} {'; '.join(tickets.values())}")
-    return tag("ul.unseen", (tag("li", line) for line in lines))
-
-
-def _row_in_words(row: Row, shown: Picture) -> Iterator[str]:
-    role: str = "learner" if row.is_learner and row.role == "follower" else row.shown_role
-    if role == "learner" and row.unlisted_by:
-        role = "unlisted"
-    if role == "candidate" and row.is_pre_candidate:
-        role = "pre-candidate"
-    if role == "leader" and shown.is_from_log_files:
-        role = "last-leader"
-    if shown.without_roles and role == "follower":
-        role = "up"
-    if row.is_role_unknown and role == "follower":
-        role = "unknown"
-    state = role if row.status == "up" else "new" if row.never_ran else row.status
-    yield _STATES[state].format(name=row.name, leader=row.unlisted_by)
-    if row.is_removed:
-        yield tr("{name} was removed from the cluster.", name=row.name)
-    if row.term is not None and not shown.without_terms:
-        yield tr("Its term is {term}.", term=row.term)
-    if row.time_left:
-        yield tr("Its election timer runs out in {time}.", time=row.time_left)
-    for label in filter(None, (row.fault, row.remark)):
-        yield tr("Its label says: “{label}”.", label=label)
-    if shown.is_cut(row):
-        yield tr("At least one of its links is cut.")
-    if row.snapshot:
-        yield tr("A snapshot replaces its log up to entry {snapshot}.", snapshot=row.snapshot)
-    if row.last and row.last != UNTOLD:
-        yield tr("Its last entry is {last}.", last=row.last)
-    for cell in row.log:
-        text = cell.command or cell.text
-        entry = (
-            f"{cell.index} ({text})"
-            if shown.without_terms
-            else tr("{index} ({text}, term {term})", index=cell.index, text=text, term=cell.term)
-        )
-        words = _ENTRIES.get(cell.state, _ENTRIES["waiting"])
-        yield (tr("It has entry {entry}.") if shown.without_roles or row.fault == WRONG_COMMIT else words).format(
-            entry=entry
-        )

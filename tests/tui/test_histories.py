@@ -10,7 +10,7 @@ from raftlab.session import Lane, Session, open_scenario
 from raftlab.trace import Timeline
 from raftlab.tui import histories
 from raftlab.tui.debug import DebugScreen
-from raftlab.tui.histories import HistoriesScreen, inspect
+from raftlab.tui.histories import HistoriesScreen, check_answers
 from raftlab.tui.starting import watch_screen
 from tests.tui.screens import SMALL, recorded, showing, words_in
 
@@ -27,7 +27,7 @@ def debugger(timeline: Timeline) -> DebugScreen:
 
 
 def test_it_goes_on_in_slices_and_says_how_far_it_is() -> None:
-    said = list(inspect(recorded(), []))
+    said = list(check_answers(recorded(), []))
 
     assert said[0] == "reading the clients' requests 0%"
     assert said[-2].startswith("checking the answers: ")

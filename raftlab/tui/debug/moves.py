@@ -29,13 +29,13 @@ class Moves:
     """Handles the keys that move. The last jump over more than one event began at `jumped_from`."""
 
     def __init__(self, screen: DebugScreen) -> None:
-        self.screen = screen
+        self.screen, self.session, self.workbench = screen, screen.session, screen.workbench
         self.jumped_from: int | None = None
         self._loaded_end: int | None = None  # The user has pressed End while the trace was loading, and is still here.
 
     def stay_at_end(self) -> None:
         """If the user waits at the end of a loading trace, go to the newest event."""
-        session = self.screen.session
+        session = self.session
         is_waiting, self._loaded_end = self._loaded_end == session.position, None
         if is_waiting:
             is_complete = session.timeline.complete  # Ask first, because another thread loads the events.
@@ -47,7 +47,7 @@ class Moves:
 
         With `way` = -1, go back to a step's start.
         """
-        timeline, position = self.screen.session.timeline, self.screen.session.position
+        timeline, position = self.session.timeline, self.session.position
         place = stepping.over(timeline, position) if way > 0 else stepping.back_over(timeline, position)
         if way < 0 and position < 0:
             self.screen.say(tr("There is no earlier event."))
@@ -58,20 +58,20 @@ class Moves:
 
     def into(self) -> None:
         """Go to the event that caused the current event."""
-        position = self.screen.session.position
-        cause = stepping.into(self.screen.session.timeline, position)
+        position = self.session.position
+        cause = stepping.into(self.session.timeline, position)
         if cause is None:
             self.screen.say(tr("raftlab doesn't know the cause of this event."))
             return
-        self.screen.workbench.trail.went(position, cause)
+        self.workbench.trail.went(position, cause)
         self.screen.seek(cause)
         self.screen.say(tr("Press U to go back."))
 
     def out(self) -> None:
         """Undo the last jump to a cause. If there was no such jump, go to the first effect of the current event."""
-        position = self.screen.session.position
-        back = self.screen.workbench.trail.back(position)
-        effect = stepping.out(self.screen.session.timeline, position) if back is None else back
+        position = self.session.position
+        back = self.workbench.trail.back(position)
+        effect = stepping.out(self.session.timeline, position) if back is None else back
         if effect is None:
             self.screen.say(tr("As far as raftlab knows, this event caused nothing."))
             return
@@ -88,7 +88,7 @@ class Moves:
 
     def jump(self, kind: str, way: int) -> None:
         """Go to the next (`way` = 1) or the previous (-1) event of a kind, such as "election"."""
-        position = self.screen.session.position
+        position = self.session.position
         found = self.screen.scans.event_index.jump(kind, position, way)
         if kind == "broken" and self.screen.opened is not None:
             # In imported files, a broken rule has no event of its own. So `event_index` doesn't find it.
@@ -97,7 +97,7 @@ class Moves:
             found = min(near, key=lambda place: abs(place - position), default=None)
         if found is not None:
             self.screen.seek(found)
-        elif kind == "commit" and "commits" not in self.screen.session.timeline.header.knows:
+        elif kind == "commit" and "commits" not in self.session.timeline.header.knows:
             self.screen.say(tr("raftlab found no commits in these files."))
         else:
             earlier, later = _NOT_FOUND[kind]
@@ -105,9 +105,8 @@ class Moves:
             self.screen.say(earlier if way < 0 else reading if self.screen.scans.event_index.behind else later)
 
     def row(self, way: int) -> None:
-        if self.screen.tabs.front == "diagnosis" and self.screen.has_class(
-            "-narrow", "-picture"
-        ):  # The list isn't on the screen.
+        """Go one row down (`way` = 1) or up (-1) in the list. If the diagnosis hides the list, scroll it instead."""
+        if self.screen.tabs.front == "diagnosis" and self.screen.has_class("-narrow", "-picture"):
             self.screen.tabs.scroll(way)
         else:
             self._seek_if_any(self.screen.query_one(EventList).step(way))
@@ -120,24 +119,22 @@ class Moves:
             self.screen.seek(position)
 
     def end(self, way: int) -> None:
-        self.screen.seek(len(self.screen.session.timeline) - 1 if way > 0 else -1)
-        self._loaded_end = (
-            self.screen.session.position if way > 0 and not self.screen.session.timeline.complete else None
-        )
+        self.screen.seek(len(self.session.timeline) - 1 if way > 0 else -1)
+        self._loaded_end = self.session.position if way > 0 and not self.session.timeline.complete else None
 
     def mark(self) -> None:
         """Set or remove the mark at the current event. The tab "diff" compares other events with the marked event."""
-        position = self.screen.session.position
-        self.screen.workbench.mark = None if self.screen.workbench.mark == position else position
+        position = self.session.position
+        self.workbench.mark = None if self.workbench.mark == position else position
         self.screen.update_views()
         self.screen.say(
             tr("You removed the mark.")
-            if self.screen.workbench.mark is None
+            if self.workbench.mark is None
             else tr("Now go to another event. The view `diff` then shows what changed.")
         )
 
     def to_mark(self) -> None:
-        if self.screen.workbench.mark is None:
+        if self.workbench.mark is None:
             self.screen.say(tr("There is no mark. Press m to mark this event."))
         else:
-            self.screen.seek(self.screen.workbench.mark)
+            self.screen.seek(self.workbench.mark)

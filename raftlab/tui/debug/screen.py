@@ -14,7 +14,7 @@ from textual.screen import Screen
 
 from raftlab.core.errors import RaftlabError, TraceError
 from raftlab.language import tr, tr_count
-from raftlab.session.criteria import parse_criteria
+from raftlab.session.criteria import Criteria, parse_criteria
 from raftlab.session.debug_view import FILTERS, DebugView
 from raftlab.session.following import same_place
 from raftlab.session.scans import Scans
@@ -226,7 +226,10 @@ class DebugScreen(Screen[None]):
 
     @contextmanager
     def catching_trace_errors(self) -> Iterator[None]:
-        """If the trace file has changed on disk, catch the TraceError. Show its message, and keep the position."""
+        """If the trace file has changed on disk, catch the TraceError. Show its message, and keep the position.
+
+        The app runs each key's action inside this.
+        """
         try:
             yield
         except TraceError as error:
@@ -333,7 +336,8 @@ class DebugScreen(Screen[None]):
 
     def action_stop(self) -> None:
         """Stop searching or playing. If neither is going on, clear the filter of the list."""
-        if not (self.searches.stop() or self.session.playing) and self.workbench.criteria is not None:
+        was_searching = self.searches.stop()
+        if not (was_searching or self.session.playing):
             self.workbench.criteria = None
         self.session.playing, self._message = False, ""
         self.update_views()
@@ -351,18 +355,17 @@ class DebugScreen(Screen[None]):
         """Ask which events to list."""
         old = self.workbench.criteria
 
+        def parse(text: str) -> Criteria:
+            return parse_criteria(text, self.scans.event_index.nodes)
+
         def take(text: str) -> None:
-            self.workbench.criteria = parse_criteria(text, self.scans.event_index.nodes) if text else None
+            self.workbench.criteria = parse(text) if text else None
             self.update_views()
             self.say(tr("Press esc to list all events again.") if text else "")
 
         hint = tr('such as  node n1 kind VoteGranted term 3 text "lease"   Leave it empty to list all events.')
-        Prompt(
-            tr('list only'), value=old.words if old is not None else "", empty=True,
-            hint=hint,
-            check=lambda text: parse_criteria(text, self.scans.event_index.nodes),
-            following=self.workbench.suggestions(),
-        ).ask(self, take)  # fmt: skip
+        words, value = self.workbench.suggestions(), old.words if old is not None else ""
+        Prompt(tr("list only"), value=value, empty=True, hint=hint, check=parse, following=words).ask(self, take)
 
     # -- other screens --------------------------------------------------------------------------------------------
 

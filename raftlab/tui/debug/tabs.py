@@ -16,7 +16,10 @@ if TYPE_CHECKING:
 
 
 class Tabs:
-    """`front` is the name of the open tab. If `node` isn't None, the tab "node" stays with this node."""
+    """Shows the tabs. `front` names the open tab. If `node` isn't None, the tab "node" stays with this node.
+
+    In a narrow window, the screen's class "-picture" shows the picture and the tabs instead of the event list.
+    """
 
     def __init__(self, screen: DebugScreen) -> None:
         self.screen = screen

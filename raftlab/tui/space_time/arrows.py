@@ -40,7 +40,7 @@ class Arrows:
             if not self._can_be_seen(arrow):
                 continue
             way = arrow_way(arrow, page.places, columns)
-            if way is None or way.end[1] < first or way.start[1] > last:
+            if way is None or way.end_row < first or way.start_row > last:
                 continue
             colour = self._colour(arrow)
             inks = {False: colour, True: page.dim(colour, True)}  # The key says whether a row is in the future.

@@ -18,6 +18,7 @@ if TYPE_CHECKING:
 
 _BRAILLE: Final = (0x01, 0x02, 0x04, 0x40), (0x08, 0x10, 0x20, 0x80)
 """The bit for each dot of a braille character, as `_BRAILLE[column][row]`."""
+_EVERY_OTHER_DOT: Final = 0b01010101
 _LOST_AT: Final = (0.62, 0.5, 0.75, 0.38, 0.87, 0.25)
 """Where the arrow of a lost message can end, as fractions of its length. The first free place is chosen."""
 
@@ -34,11 +35,19 @@ class Way(Struct, frozen=True):
     broken: bool
     symbols: tuple[tuple[int, int, str], ...]
 
+    @property
+    def start_row(self) -> int:
+        return self.start[1]
+
+    @property
+    def end_row(self) -> int:
+        return self.end[1]
+
     def cells(self) -> Iterable[tuple[int, int, int]]:
         """Yield the column, the row and the braille dots of each cell that the line crosses."""
         (x, y), (to_x, to_y) = self.start, self.end
         for across, down, dots in _dots(to_x - x, to_y - y):
-            yield x + across, y + down, (dots & 0b01010101 or dots) if self.broken else dots
+            yield x + across, y + down, (dots & _EVERY_OTHER_DOT or dots) if self.broken else dots
 
 
 def arrow_way(arrow: Arrow, places: Places, columns: Mapping[str, int]) -> Way | None:
@@ -106,6 +115,7 @@ def _free(left: int, reached: int, taken: range) -> int:
 def _dots(across: int, down: int) -> tuple[tuple[int, int, int], ...]:
     """Return (column, row, dots) for each cell on a line that goes `across` columns and `down` rows."""
     found: dict[tuple[int, int], int] = {}
+    # A cell has 2 dots across and 4 dots down. The line begins in the middle of its first cell.
     steps = max(1, 2 * abs(across), 4 * abs(down))
     for step in range(steps + 1):
         x, y = round(0.6 + 2 * across * step / steps), round(2 + 4 * down * step / steps)

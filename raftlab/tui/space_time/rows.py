@@ -128,13 +128,13 @@ class Rows:
     def _words_at(self, place: int) -> tuple[int, int]:
         """Return the first column and the available width for the labels beside a row's symbol."""
         page = self._page
-        aside = 2 if place in self._with_open_end else 0
+        aside = 2 if place in self._with_open_end else 0  # The "?" and its short line need this room.
         moment, term = page.rows[place].moment, self._new_term(place)
         x, labels = page.plan.columns[str(moment.lane)], self._words(moment).labels
         at, room = x + 2 + aside, page.plan.room - 1 - aside
         length = cell_len(labels[0]) if labels else 0
         needed = length + page.chip_room(term)
-        if needed > room and length <= _WHOLE:
+        if needed > room and length <= _WHOLE:  # Rather cover the next lane, or go to the left of the symbol.
             if at + needed <= (page.plan.sentences or page.canvas.width + 1) - 1:
                 return at, needed
             if x - 3 - needed > min(page.plan.columns.values()):

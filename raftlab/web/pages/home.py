@@ -25,7 +25,7 @@ from raftlab.web.stage import Stage, caption
 
 _FIRST_COMMANDS_US: Final = (300_000, 310_000, 320_000, 390_000)
 """The times of the first commands. Only the last command is animated. The others fill the logs."""
-_MOST_ALONE: Final = 20
+_MOST_WITHOUT_CLICK: Final = 20
 """If the visitor doesn't click, the cluster pauses after this many commands. That saves the battery."""
 _prepared: list[Player] = []
 
@@ -59,7 +59,8 @@ class Home(Page):
     def __init__(self, browser: Browser) -> None:
         self._player = _prepared.pop() if _prepared else _new_player()
         self._stage, self._cards = Stage(browser), _cards(browser)
-        self._commands, self._alone = len(_FIRST_COMMANDS_US), 0
+        self._commands = len(_FIRST_COMMANDS_US)
+        self._since_click = 0  # The page has given this many commands since the visitor's last click.
         self._is_playing, self._is_waiting, self._has_clicked = not browser.is_calm, False, False
 
     def view(self) -> Element:
@@ -74,13 +75,13 @@ class Home(Page):
             scene = replace(scene, reason=tr("A new leader commits older entries only together with a new entry."))
         words = caption(scene)
         # A screen reader reads the caption only after a click. Otherwise it would interrupt the reader all the time.
-        words.attributes["aria-live"] = "polite" if self._has_clicked and not self._alone else "off"
+        words.attributes["aria-live"] = "polite" if self._has_clicked and not self._since_click else "off"
         down = sum(row.status != "up" for row in scene.after.rows)
         hint = tr("Click a crashed node to restart it.") if down else tr("Click a node to crash it.")
         if 2 * down >= len(scene.after.rows):  # A caption says this, too, but the next caption replaces it.
             hint = tr("No majority runs. Click a crashed node to restart it.")
         pause = button(tr("Pause") if self._is_playing else tr("Play"), self._play_or_pause)
-        stage = self._stage.view(self._scene, node=partial(self._click, self._player.state()))
+        stage = self._stage.view(self._scene, node=partial(self._node_button, self._player.state()))
         hero = tag(
             "div.home-hero",
             tag("h1", tr("Learn Raft by breaking a cluster.")),
@@ -141,10 +142,10 @@ class Home(Page):
             player.begin()
         elif cluster.leader() is None or 2 * running <= len(cluster.nodes):
             self._is_waiting = True
-        elif self._alone == _MOST_ALONE:
+        elif self._since_click == _MOST_WITHOUT_CLICK:
             self._is_playing = False
         else:
-            self._commands, self._alone = self._commands + 1, self._alone + 1
+            self._commands, self._since_click = self._commands + 1, self._since_click + 1
             self._give(_command(self._commands))
 
     def _give(self, command: Crash | Restart | Propose) -> None:
@@ -157,16 +158,16 @@ class Home(Page):
                 beat.sentence = beat.fill(tr("{node} commits {what}."))
 
     def _play_or_pause(self) -> None:
-        self._is_playing, self._alone = not self._is_playing, 0
+        self._is_playing, self._since_click = not self._is_playing, 0
 
-    def _click(self, cluster: Cluster, row: Row) -> tuple[str, Callable[[], None]]:
+    def _node_button(self, cluster: Cluster, row: Row) -> tuple[str, Callable[[], None]]:
         if cluster.nodes[row.name].status is UP:
             return tr("Crash {name}", name=row.name), partial(self._act, Crash(row.name))
         return tr("Restart {name}", name=row.name), partial(self._act, Restart(row.name))
 
     def _act(self, command: Crash | Restart) -> None:
         self._give(command)
-        self._is_playing, self._is_waiting, self._has_clicked, self._alone = True, False, True, 0
+        self._is_playing, self._is_waiting, self._has_clicked, self._since_click = True, False, True, 0
 
 
 @lru_cache(maxsize=4)  # The drawing reuses its shapes only if it gets the same object again.

@@ -37,7 +37,7 @@ class Course(Page):
     def __init__(self, browser: Browser) -> None:
         self._browser, self._groups, self._stage = browser, course(), Stage(browser)
         self._preview = lru_cache(1)(preview)
-        self._said = ""
+        self._message = ""
 
     def view(self) -> Element:
         progress = BrowserProgress(self._browser)
@@ -50,7 +50,7 @@ class Course(Page):
             button(tr("Export my progress"), self._export),
             tag("label.button", tr("Import progress"), self._file_field()),
             storage_warning(self._browser) or tag("p.muted", tr("Your progress stays in this browser.")),
-            tag("p", self._said, role="status"),
+            tag("p", self._message, role="status"),
         )
         top = tag("div.card", self._next(current, progress))
         return tag("div.course", header(menu("learn")), tag("main", top, groups, foot), id="course")
@@ -96,7 +96,7 @@ class Course(Page):
     def _export(self) -> None:
         records = BrowserProgress(self._browser).lessons
         self._browser.downloads["raftlab-progress.json"] = write_records(records).decode()
-        self._said = tr("You can import the downloaded file on another computer.")
+        self._message = tr("You can import the downloaded file on another computer.")
 
     def _import(self, paths: list[str]) -> None:
         for path in map(Path, paths):
@@ -104,15 +104,15 @@ class Course(Page):
             try:
                 progress.add(path)
             except (LessonError, OSError):
-                self._said = tr(
+                self._message = tr(
                     "raftlab can't read any progress in {name}. Choose a file that you have exported.", name=path.name
                 )
                 return
-            self._said = tr("raftlab has imported the progress from {name}.", name=path.name)
+            self._message = tr("raftlab has imported the progress from {name}.", name=path.name)
             if loses_answers(before, progress.lessons):
                 copy = "raftlab-progress.before-import.json"
                 self._browser.downloads.setdefault(copy, write_records(before).decode())
-                self._said = tr(
+                self._message = tr(
                     "The import has replaced a right exam answer, because only the first try without a hint"
                     " gives a point. Your old answers are in {copy}.",
                     copy=copy,

@@ -22,13 +22,16 @@ from raftlab.session.opening import scenario_names
 from raftlab.session.part import Part
 from raftlab.session.parts import lecture_parts, lesson_parts, other_parts, sequel_of, without_rule
 from raftlab.session.presenter import BACK, BLACK, NEXT, Presenter
+from raftlab.web.description import description
 from raftlab.web.elements import Element, button, marked, tag
 from raftlab.web.page import Address, Browser, Page, Problem
 from raftlab.web.prose import prose
 from raftlab.web.sharing import leaving_keys, link_warning, replay_notice
-from raftlab.web.stage import calm, description, picture, placed
+from raftlab.web.stage import calm, picture, placed
 
 _AREA = (0, 0, WIDTH, HEIGHT)
+_SCENE_BUTTON = (568, 340)
+"""The width and the height of one scene in the list of scenes."""
 _SPOKEN = ("sentence", "reason", "message", "text", "title", "field", "option", "rule", "key", "side")
 """A screen reader reads a text of the picture if the text's `key` starts with one of these words."""
 
@@ -191,7 +194,7 @@ class Lecture(Page):
         scenes = (
             tag(
                 "button", on_click=partial(self._click, str(view.first + place + 1)), aria_label=title,
-                style=placed((*scene_corner(place), 568, 340), _AREA),
+                style=placed((*scene_corner(place), *_SCENE_BUTTON), _AREA),
             )
             for place, title in enumerate(view.titles)
         )  # fmt: skip

@@ -63,7 +63,8 @@ class Debug(Page):
     title = tr("Debug with raftlab")
 
     def __init__(self, browser: Browser, name: str) -> None:
-        self._browser, self._name = browser, name
+        self._browser = browser
+        self._name = name  # the example or the scenario in the address, or "" for the reader's own files
         self._names: dict[str, str] = {}  # the path and the short name of each file that the reader has chosen
         self._found: dict[str, str] = {}  # This has the short names of the log files that raftlab has read.
         self._run: RunView | None = None
@@ -195,11 +196,8 @@ class Debug(Page):
         try:
             try:
                 opened = open_traces(logs or [*self._names], kind if logs else None, self._progress, skip=skip)
-                if (
-                    (drop := self._dropped)
-                    and not drop.is_added
-                    and completes(opened, drop.new, drop.run.opened, drop.old)
-                ):
+                drop = self._dropped
+                if drop and not drop.is_added and completes(opened, drop.new, drop.run.opened, drop.old):
                     self._take(joined(drop.old, drop.new), drop._replace(is_added=True))
                 else:
                     self._show(opened)
@@ -252,7 +250,9 @@ class Debug(Page):
         """Show the error. After a drop on an open run, open the readable files. If there are none, keep this run."""
         drop, rest = self._dropped, [it for it in self._names if it != error.file]
         if drop is None:
-            self._notice = notices.refusal(error, self._names, self.take_files, self._way_on(error.file or "", rest))
+            self._notice = notices.refusal(
+                error, self._names, self.take_files, self._continue_button(error.file or "", rest)
+            )
         elif error.file in self._names and not drop.is_added and (good := readable(rest)):
             left_out = (short for path, short in self._names.items() if path not in good)
             self._take(good, drop._replace(new=good, left_out=(*drop.left_out, *left_out)))
@@ -260,7 +260,7 @@ class Debug(Page):
             self._dropped = drop._replace(error=notices.refusal_above_run(error, self._names))
             self._names, self._run, self._notice = drop.old, drop.run, notices.request_for_files(self.take_files)
 
-    def _way_on(self, bad: str, rest: list[str]) -> Child:
+    def _continue_button(self, bad: str, rest: list[str]) -> Child:
         """Return a button that goes on without the file `bad`. If it is no log file, leave out all such files."""
         if bad not in self._names or not rest:
             return None

@@ -5,43 +5,29 @@ from __future__ import annotations
 import re
 from collections import Counter
 from collections.abc import Callable
-from functools import partial
 from pathlib import PurePath
 from typing import Final
 
 from msgspec.structs import replace
 
-from raftlab.core.commands import AnyCommand
 from raftlab.core.model import is_etcd_id, original_name
-from raftlab.diagnose.ending import state_at_the_end
 from raftlab.diagnose.finding import Diagnosis
-from raftlab.diagnose.periods import (
-    Period,
-    last_lines,
-    lifetimes,
-    without_untimed_crashes,
-)
 from raftlab.language import sentences, shown, tr
 from raftlab.scene.short_names import short_name
-from raftlab.session import Lane, Opened
-from raftlab.session.clock import short_time
-from raftlab.session.debug_view import words_of
+from raftlab.session import Opened
 from raftlab.session.diagnosed_run import DiagnosedRun
-from raftlab.session.what_if import compared, instead, summary_of, without
+from raftlab.trace import Timeline
 from raftlab.view.clock_words import clock_note, date_and_zone, span
 from raftlab.view.modified import modified_label, variants_of
 from raftlab.view.new_ids import plain_name
-from raftlab.web.acting import Acting, switch
-from raftlab.web.elements import Child, abbreviated, button, marked, tag
+from raftlab.web.elements import Child, abbreviated, tag
 from raftlab.web.finding import Findings
 from raftlab.web.page import Browser
-from raftlab.web.pages.debug.nodes_panel import table
 from raftlab.web.pages.debug.stepper import Panel, Stepper
 from raftlab.web.pages.debug.time_scale import TimeScale
+from raftlab.web.pages.debug.what_if_panel import WhatIfPanel
 from raftlab.web.stage import Stage
 
-_MOST_COMMANDS: Final = 40
-"""The panel "What if?" lists this many commands, the nearest to the selected event."""
 _MOST_EXPLAINED_IDS: Final = 5
 
 
@@ -52,16 +38,13 @@ class RunView:
     """
 
     def __init__(self, browser: Browser, opened: Opened, place: Callable[[str, int], str], title: str) -> None:
-        self._browser, self.opened, self._place = browser, opened, place
-        self._real = self._shown = Lane(opened.timeline)
-        self._other: Lane | None = None
-        self._table: list[tuple[str, str, str]] = []
-        self._acting = Acting(lambda: self._shown.timeline.state(self.cursor.selection.position), self._give)
+        self._browser, self.opened = browser, opened
         run = DiagnosedRun.of(opened)
         self.stepper = Stepper(browser, run, place)
         self.cursor = self.stepper.cursor
-        if self._real.can_fork:
-            self.stepper.panels["what-if"] = Panel(tr("What if?"), self._what_if)
+        self._what_if = WhatIfPanel(self.cursor, self._turn_to)
+        if self._what_if.is_possible:
+            self.stepper.panels["what-if"] = Panel(tr("What if?"), self._what_if.view)
         self.about = _about(opened, title)
         self._show(run)
         leaders = opened.timeline.postings("BecameLeader")
@@ -71,8 +54,7 @@ class RunView:
         """Make the diagnosis and the time scale for the stepper's run."""
         history, nodes = run.history, self.cursor.run.nodes
         found = replace(run.diagnosis, findings=run.shown_findings)
-        self._lacks_files = bool(self.opened.files) and (bool(found.missing) or len(history.files) == 1)
-        self.can_use_more_files = self._lacks_files or (bool(self.opened.files) and not history.voters())
+        self.can_use_more_files = run.lacks_files or (bool(self.opened.files) and not history.voters())
         lanes = dict.fromkeys(nodes if history.simulated else history.files, True)
         lanes |= dict.fromkeys(run.without_file, False)
         short = _short_names({*lanes, *nodes, *(it.peer for it in history.signs)})
@@ -85,22 +67,10 @@ class RunView:
 
     def _time_scale(self, run: DiagnosedRun, lanes: dict[str, bool]) -> TimeScale:
         """Return a time scale with a row for each node in `lanes`. The dict says whether the node has log lines."""
-        history, timeline, times = run.history, run.timeline, list(run.periods)
-        is_unsure = not history.simulated and (self._lacks_files or state_at_the_end(history).no_leader)
-        gaps_us = [it.from_us for it in times if it.kind == "gap"]
-        # Before the first known leader, the files can miss one.
-        is_unsure = is_unsure or bool(gaps_us and not history.first("new-leader", end_us=min(gaps_us)))
         steps = [step for it in run.shown_findings for step in it.steps]
-        begins_us, unknown = lifetimes(history, timeline)
-        # Without a mark, a node whose first line is at the very end would seem to have no line.
-        firsts = (it for it in unknown if not history.first("line", it.node, end_us=it.from_us))
-        times += [Period("first-line", it.node, it.to_us, it.to_us) for it in firsts]
-        times += [] if history.simulated else last_lines(history, timeline, times + unknown)
-        if any(it.kind == "forced-new-cluster" for it in run.shown_findings):  # Only the new cluster has removed nodes.
-            times = [it for it in times if it.kind != "removed"]
         return TimeScale(
-            self._browser, timeline, lanes, without_untimed_crashes(times) + unknown, is_unsure=is_unsure,
-            steps=steps, added_us=begins_us, labels=history.picture_names() | self._short,
+            self._browser, run.timeline, lanes, run.periods_to_draw, is_unsure=run.can_miss_a_leader, steps=steps,
+            added_us=run.added_us, labels=run.history.picture_names() | self._short,
         )  # fmt: skip
 
     def _go(self, position: int, *, scrolls: bool = True) -> None:
@@ -116,60 +86,19 @@ class RunView:
     def view(self) -> Child:
         """Return the diagnosis, the time scale and the events. After a "What if?", add buttons for the two runs."""
         selection, finding = self.cursor.selection, self._findings.chosen
-        draw = self._acting.picture if self.stepper.front == "what-if" else Stage.view
+        draw = self._what_if.acting.picture if self.stepper.front == "what-if" else Stage.view
         scale = self._scale.view(
             finding.steps if finding else (), selection.position, self.cursor.seek, selection.now_us
         )
         way_back = finding is not None and tag("button", "↑ " + tr("Diagnosis"), on_click=self._findings.reveal)
         events = self.stepper.view(draw, scale, way_back)
         views = tag("div.run-views", self._findings.view(selection.position), events)
-        return self._runs(), abbreviated(views, self._short)
+        return self._what_if.switches(), abbreviated(views, self._short)
 
-    # -- what if? -----------------------------------------------------------------------------------------------------
-
-    def _runs(self) -> Child:
-        if self._other is None:
-            return None
-        runs = (tr("What happened"), self._real), (tr("What would have happened"), self._other)
-        switches = (switch(label, lane is self._shown, partial(self._turn_to, lane)) for label, lane in runs)
-        return tag("div.row.runs", switches, tag("span.muted", marked(self._other.title)), id="runs")
-
-    def _what_if(self) -> Child:
-        lane, here = self._shown, self.cursor.selection.position
-
-        def leave_out(position: int) -> Child:
-            event = lane.timeline.event(position)
-            when, words = short_time(event.at_us, "us"), words_of(event)
-            label = tr("Leave out: {words} ({when})", words=words, when=when)
-            undo = button(tr("Leave out"), lambda: self._compare(without(lane, position)), aria_label=label)
-            return tag("li", tag("time", when), tag("span", words), undo)
-
-        commands = sorted(lane.timeline.postings("CommandGiven"), key=lambda it: abs(it - here))
-        return tag(
-            "div.scrolls",
-            tag("div", bool(self._table) and table(self._table), data_centre=self._other and self._other.title),
-            tag(
-                "p.muted",
-                tr("Add an action at this event, or remove an action. raftlab then runs the cluster again."),
-            ),
-            self._acting.view(),
-            tag("ul.items", map(leave_out, sorted(commands[:_MOST_COMMANDS]))),
-        )
-
-    def _give(self, command: AnyCommand) -> None:
-        self._compare(instead(self._shown, self.cursor.selection.position, command))
-
-    def _compare(self, other: Lane) -> None:
-        before = self._shown.title
-        self._other = Lane(other.timeline, title=f"{before} · {other.title}" if before else other.title)
-        self._table = compared(summary_of(self._real.timeline), summary_of(other.timeline))
-        self._turn_to(self._other)
-
-    def _turn_to(self, lane: Lane) -> None:
-        self._acting.close()
-        self._shown = lane
-        run = DiagnosedRun.of(replace(self.opened, timeline=lane.timeline))
-        self.cursor.turn_to(run, lane.timeline.index_at(self.cursor.selection.view.now_us))
+    def _turn_to(self, timeline: Timeline) -> None:
+        """Show the other run of a "What if?", at the same time."""
+        run = DiagnosedRun.of(replace(self.opened, timeline=timeline))
+        self.cursor.turn_to(run, timeline.index_at(self.cursor.selection.view.now_us))
         self._show(run)
 
 
@@ -194,7 +123,10 @@ def _short_id(node: str) -> str:
 
 
 def _short_names(nodes: set[str]) -> dict[str, str]:
-    """Shorten each ID as the picture does, and each IP address by its port. Skip nodes that would look the same."""
+    """Shorten each ID as the picture does, and remove the port of each IP address.
+
+    Skip nodes that would then look the same.
+    """
     forms = {
         it: _short_id(it) if is_etcd_id(original_name(it)) else re.sub(r"^([\d.]{7,}):\d+$", r"\1", it) for it in nodes
     }

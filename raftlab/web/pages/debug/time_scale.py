@@ -73,7 +73,7 @@ class TimeScale:
         browser: Browser,
         timeline: Timeline,
         lanes: dict[str, bool],
-        periods: list[Period],
+        periods: Sequence[Period],
         *,
         is_unsure: bool = False,
         steps: Sequence[ProofStep] = (),

@@ -1,0 +1,101 @@
+"""Describe the picture of a cluster in words, for a screen reader."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from itertools import pairwise
+from typing import Final
+
+from raftlab.language import sentences, tr
+from raftlab.scene.picture import UNTOLD, WRONG_COMMIT, Picture, Row
+from raftlab.scene.reach import share_of
+from raftlab.scene.tickets import ticket_labels
+from raftlab.web.elements import Element, tag
+
+_STATES: Final = {
+    "up": tr("{name} runs."),
+    "follower": tr("{name} is a follower."),
+    "unknown": tr("The role of {name} is not known."),
+    "former": tr("{name} is a follower."),
+    "candidate": tr("{name} is a candidate."),
+    "pre-candidate": tr("{name} is a pre-candidate."),
+    "leader": tr("{name} is the leader."),
+    "last-leader": tr("{name} is the last known leader."),
+    "old": tr("{name} is an old leader."),
+    "learner": tr("{name} is not a voter."),
+    "unlisted": tr("{name} is a voter in its own list, but not in {leader}'s list."),
+    "crashed": tr("{name} is down."),  # Not "crashed": a real node also has this status after a clean stop.
+    "paused": tr("{name} is paused."),
+    "new": tr("{name} has not started."),
+}
+_ENTRIES: Final = {
+    "committed": tr("Entry {entry} is marked as committed."),
+    "waiting": tr("Entry {entry} isn't known to be committed."),
+    "untold": tr("Entry {entry} is committed, but this node doesn't know it."),
+    "lost": tr("Entry {entry} is deleted."),
+}
+
+
+def description(shown: Picture) -> Element:
+    """Return a hidden list that describes the picture for a screen reader."""
+    lines = [row.words or sentences(*_row_in_words(row, shown)) for row in shown.rows]
+    if shown.cuts:
+        lines.append(tr("The network has a partition."))
+        for start, stop in pairwise((0, *shown.cuts, len(shown.rows))):
+            names = ", ".join(row.name for row in shown.rows[start:stop])
+            lines.append(tr("One part contains {names}.", names=names))
+    if shown.check:
+        lines.append(
+            tr("The leader's check at {node}: {quotation}", node=shown.check.node, quotation=shown.check.words)
+        )
+    for bar in shown.bars:
+        label = share_of(len(bar.counted), len(bar.voters), "nodes") if bar.is_open and bar.blocked else bar.label
+        lines.append(tr("{node}: {quotation}", node=bar.node, quotation=label))
+    if (client := shown.client) and client.name == tr("client"):
+        lines.append(tr("Client at {node}: {words}", node=client.node, words=client.words))
+    elif client:
+        lines.append(tr("Client {name}, at {node}: {words}", name=client.name, node=client.node, words=client.words))
+    if tickets := ticket_labels(shown):
+        lines.append(f"{tr('Sold tickets:')} {'; '.join(tickets.values())}")
+    return tag("ul.unseen", (tag("li", line) for line in lines))
+
+
+def _row_in_words(row: Row, shown: Picture) -> Iterator[str]:
+    role: str = "learner" if row.is_learner and row.role == "follower" else row.shown_role
+    if role == "learner" and row.unlisted_by:
+        role = "unlisted"
+    if role == "candidate" and row.is_pre_candidate:
+        role = "pre-candidate"
+    if role == "leader" and shown.is_from_log_files:
+        role = "last-leader"
+    if shown.without_roles and role == "follower":
+        role = "up"
+    if row.is_role_unknown and role == "follower":
+        role = "unknown"
+    state = role if row.status == "up" else "new" if row.never_ran else row.status
+    yield _STATES[state].format(name=row.name, leader=row.unlisted_by)
+    if row.is_removed:
+        yield tr("{name} was removed from the cluster.", name=row.name)
+    if row.term is not None and not shown.without_terms:
+        yield tr("Its term is {term}.", term=row.term)
+    if row.time_left:
+        yield tr("Its election timer runs out in {time}.", time=row.time_left)
+    for label in filter(None, (row.fault, row.remark)):
+        yield tr("Its label says: “{label}”.", label=label)
+    if shown.is_cut(row):
+        yield tr("At least one of its links is cut.")
+    if row.snapshot:
+        yield tr("A snapshot replaces its log up to entry {snapshot}.", snapshot=row.snapshot)
+    if row.last and row.last != UNTOLD:
+        yield tr("Its last entry is {last}.", last=row.last)
+    for cell in row.log:
+        text = cell.command or cell.text
+        entry = (
+            f"{cell.index} ({text})"
+            if shown.without_terms
+            else tr("{index} ({text}, term {term})", index=cell.index, text=text, term=cell.term)
+        )
+        words = _ENTRIES.get(cell.state, _ENTRIES["waiting"])
+        yield (tr("It has entry {entry}.") if shown.without_roles or row.fault == WRONG_COMMIT else words).format(
+            entry=entry
+        )
