@@ -418,7 +418,8 @@ def test_plain_words_are_a_condition(text: str) -> None:
     added, spelled_out = breakpoints().add(text), breakpoints().add(meant)
 
     assert added.words == text
-    assert (added.condition.required, added.condition._each) == (spelled_out.condition.required, text != "no leader")
+    assert added.condition.required == spelled_out.condition.required
+    assert added.condition._stops_at_each_match == (text != "no leader")
 
 
 @pytest.mark.parametrize(

@@ -14,7 +14,7 @@ import pytest
 
 from raftlab.core.errors import RaftlabError, ScenarioError, TraceError
 from raftlab.core.events import InvariantBroken, NodeCrashed
-from raftlab.session import open_scenario, open_traces, opening
+from raftlab.session import open_scenario, open_traces, standard_input
 from raftlab.session.opening import is_ours, scenario_names
 from raftlab.session.parts import lecture_parts, recorded, scenario_part, trace_part
 from raftlab.session.time_of_day import parse_position, parse_time
@@ -112,7 +112,7 @@ def test_standard_input_is_a_file_like_any_other(monkeypatch: pytest.MonkeyPatch
     pipe(Path(LOGS[0]).read_bytes())
     assert open_traces(["-"], skip=0.5).timeline.cut_short == "raftlab has read only the end of each file"
 
-    monkeypatch.setattr(opening, "MOST_INPUT_BYTES", 1_000)
+    monkeypatch.setattr(standard_input, "MOST_INPUT_BYTES", 1_000)
     pipe(b"x" * 1_001)
     with pytest.raises(TraceError, match="standard input has more than"):
         open_traces(["-"])
@@ -127,7 +127,7 @@ def test_standard_input_is_a_file_like_any_other(monkeypatch: pytest.MonkeyPatch
     ],
 )
 def test_endless_input_does_not_fill_the_disk(piece: bytes, kind: str | None, says: str, monkeypatch) -> None:
-    monkeypatch.setattr(opening, "MOST_INPUT_BYTES", 20 << 20)
+    monkeypatch.setattr(standard_input, "MOST_INPUT_BYTES", 20 << 20)
     monkeypatch.setattr("shutil.disk_usage", lambda folder: Mock(free=10 << 20))
     monkeypatch.setattr(sys, "stdin", Mock(buffer=Mock(read=lambda size: piece * (size // 2))))
 
@@ -140,7 +140,7 @@ def test_the_copy_of_standard_input_leaves_a_tenth_of_the_free_space(tmp_path: P
     monkeypatch.setattr(sys, "stdin", Mock(buffer=Mock(read=lambda size: b"y")))
 
     with pytest.raises(OSError, match="No space left"):
-        opening._copy_input(tmp_path / "copy", "etcd-log")
+        standard_input._copy_input(tmp_path / "copy", "etcd-log")
 
     assert (tmp_path / "copy").stat().st_size == 90
 
@@ -155,7 +155,7 @@ def test_unreadable_standard_input_is_not_blamed_on_the_disk(monkeypatch) -> Non
 def test_a_long_trace_on_standard_input_is_read_to_its_end(tmp_path: Path, monkeypatch) -> None:
     file = tmp_path / "long.trace"
     raftlab("run", "healthy-cluster", "--until", "100s", "-o", str(file))
-    monkeypatch.setattr(opening, "_PIECE", file.stat().st_size // 4)
+    monkeypatch.setattr(standard_input, "_PIECE", file.stat().st_size // 4)
     monkeypatch.setattr(sys, "stdin", io.TextIOWrapper(io.BytesIO(file.read_bytes())))
 
     assert len(open_traces(["-"]).timeline) == len(open_traces([str(file)]).timeline)

@@ -49,7 +49,7 @@ async def test_a_note_is_written_shown_and_there_when_the_trace_is_opened_again(
         assert "✎" in words_in(app, "#events")
         await pilot.press("home")
         assert "✎" in words_in(app, "#scale"), "where the playhead doesn't cover it"
-        screen_of(app).bring("notes")
+        screen_of(app).tabs.bring("notes")
         await pilot.pause()
         assert "run.trace.notes.yaml" in words_in(app, "#detail").replace("\n", "").replace(" ", "")
         assert "n4 leads from here" in words_in(app, "#detail")
@@ -176,9 +176,9 @@ async def test_an_empty_answer_lists_all_and_a_mistake_is_told() -> None:
         assert "Did you mean VoteCounted or VoteGranted" in str(app.screen.query_one("#prompt-hint").render())
         await pilot.press("escape")
         await type_in(pilot, "l", "term 2")
-        assert screen_of(app)._listing is not None
+        assert screen_of(app).scans.listing is not None
         await type_in(pilot, "l", "")
-        assert screen_of(app)._listing is None
+        assert screen_of(app).scans.listing is None
 
 
 async def test_a_limit_and_the_noise_filter_hold_together() -> None:
@@ -187,7 +187,7 @@ async def test_a_limit_and_the_noise_filter_hold_together() -> None:
         await type_in(pilot, "l", "node n1")
         await pilot.press("h", "h")
         await pilot.pause()
-        listing = screen_of(app)._listing
+        listing = screen_of(app).scans.listing
         assert listing is not None
         while listing.behind:
             listing.catch_up(0.1)
@@ -199,7 +199,7 @@ async def test_a_limit_and_the_noise_filter_hold_together() -> None:
 async def test_all_details_have_room_and_a_click_shows_one() -> None:
     async with showing(debugger, (110, 30)) as (app, pilot):
         for name in ("diagnosis", "breaks", "watches", "notes", "space-time"):
-            screen_of(app).bring(name)
+            screen_of(app).tabs.bring(name)
             await pilot.pause()
         line = words_in(app, "#tabs")
         assert line.split() == [

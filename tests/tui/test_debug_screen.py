@@ -59,7 +59,7 @@ async def test_jumps_go_to_elections_commits_and_faults() -> None:
         assert session.position == len(session.timeline) - 1
 
 
-@pytest.mark.parametrize("keys", ["end t right g 9 0 0 enter", "H"])
+@pytest.mark.parametrize("keys", ["end t right g 9 0 0 enter", "o", "end C", "end S"])
 async def test_a_trace_that_is_cut_while_it_is_open_closes_nothing(
     keys: str, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:

@@ -45,7 +45,7 @@ async def test_the_last_change_is_known_far_from_it_without_waiting_for_a_key() 
         await type_in(pilot, "v", "len(leaders)")
         await pilot.press("end")
         for _ in range(60):
-            if screen_of(app)._working is None:
+            if screen_of(app)._background._timer is None:
                 break
             await pilot.pause(0.05)
 
@@ -154,9 +154,9 @@ def test_logs_with_holes_are_compared_by_index() -> None:
     old = Log([Entry(3, 1), Entry(7, 1)])
     new = Log([Entry(3, 1), Entry(5, 1), Entry(7, 2)])
 
-    assert [(change.index, change.fate[0]) for change in entry_changes(old, new)] == [
-        (5, "added"),
-        (7, "overwritten"),
+    assert [(it.index, it.old, it.new) for it in entry_changes(old, new)] == [
+        (5, None, Entry(5, 1)),
+        (7, Entry(7, 1), Entry(7, 2)),
     ]
 
 
