@@ -208,7 +208,7 @@ async def test_all_details_have_room_and_a_click_shows_one() -> None:
 
         await pilot.click("#tabs", offset=(line.index("diff") + 1, 0))
         await pilot.pause()
-        assert screen_of(app).front == "diff"
+        assert screen_of(app).tabs.front == "diff"
 
 
 async def test_space_time_stands_among_the_tabs_and_a_click_goes_there() -> None:

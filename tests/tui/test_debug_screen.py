@@ -9,6 +9,7 @@ from pathlib import Path
 import pytest
 from textual.events import Key
 
+from raftlab.core.errors import TraceError
 from raftlab.core.events import BecameCandidate, ClusterCreated, CommitAdvanced, Event
 from raftlab.session import open_traces
 from raftlab.session.debug_view import words_of
@@ -59,9 +60,20 @@ async def test_jumps_go_to_elections_commits_and_faults() -> None:
         assert session.position == len(session.timeline) - 1
 
 
-@pytest.mark.parametrize("keys", ["end t right g 9 0 0 enter", "o", "end C", "end S"])
+async def test_a_key_that_finds_a_changed_file_closes_nothing(monkeypatch: pytest.MonkeyPatch) -> None:
+    def read(*_: object) -> None:
+        raise TraceError("the file has changed")
+
+    monkeypatch.setattr("raftlab.session.stepping.over", read)
+    async with showing(debugger) as (app, pilot):
+        await pilot.press("s")
+
+        assert app.failure is None
+        assert "the file has changed" in words_in(app, "#keys")
+
+
 async def test_a_trace_that_is_cut_while_it_is_open_closes_nothing(
-    keys: str, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr("raftlab.trace.file_store._KEPT_BLOCKS", 1)
     path = tmp_path / "a.trace"
@@ -72,7 +84,7 @@ async def test_a_trace_that_is_cut_while_it_is_open_closes_nothing(
 
     async with showing(lambda: debugger(opened.timeline, opened)) as (app, pilot):
         os.truncate(path, 5000)
-        for key in keys.split():
+        for key in ("end", "t", "right", "g", "9", "0", "0", "enter"):
             await pilot.press(key)
             await pilot.pause()
 

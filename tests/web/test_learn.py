@@ -10,8 +10,8 @@ from raftlab.scene.picture import Client, Picture
 from raftlab.tutor import course
 from raftlab.tutor.library import lesson_folders
 from raftlab.tutor.progress import FirstTry, LessonRecord, Progress, read_records, write_records
+from raftlab.web.description import description
 from raftlab.web.prose import prose
-from raftlab.web.stage import description
 from tests.web.learner import Learner
 from tests.web.reader import Reader
 
