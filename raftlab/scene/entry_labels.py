@@ -7,7 +7,6 @@ from typing import TYPE_CHECKING, Final
 
 from raftlab.core.events.replication import appended_by
 from raftlab.core.model import Config
-from raftlab.core.origin import OWN_RAFT
 from raftlab.language import tr_as
 from raftlab.scene.picture import JOINT, LEARNER, MEMBERS
 from raftlab.scene.short_names import short_name
@@ -30,7 +29,7 @@ class Commands:
     """
 
     def __init__(self, timeline: Timeline) -> None:
-        self._is_recording = timeline.header.source == OWN_RAFT
+        self._is_recording = timeline.header.is_recording
         texts: set[str] = set()
         for kind in ("EntryAppended", "EntriesAppended") if self._is_recording else ():
             for event in map(timeline.event, timeline.postings(kind)[:_SAMPLES]):

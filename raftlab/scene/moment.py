@@ -15,7 +15,6 @@ from raftlab.core import messages as m
 from raftlab.core.events.replication import appended_by
 from raftlab.core.log import UNKNOWN
 from raftlab.core.model import CANDIDATE, CRASHED, LEADER, PRE_CANDIDATE, REMOVED, UP, original_name
-from raftlab.core.origin import OWN_RAFT
 from raftlab.language import tr
 from raftlab.scene.acts.director import Flight
 from raftlab.scene.evidence import evidence, first_proven, given_votes
@@ -66,7 +65,7 @@ class Moments:
     def __init__(self, timeline: Timeline, partitions: Sequence[int] = (), restored: Collection[str] = ()) -> None:
         self.timeline, self.restored = timeline, restored
         self._commits = _KnownCommits()
-        self._first_proven = first_proven(timeline) if timeline.header.source == OWN_RAFT else None
+        self._first_proven = first_proven(timeline) if timeline.header.is_recording else None
         ends = (timeline.index_at(timeline.time_of(position)) for position in partitions[:_MOST_PARTITIONS])
         last = timeline.state(len(timeline) - 1).nodes
         names = list(last) or list(timeline.header.nodes)

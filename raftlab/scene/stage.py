@@ -11,7 +11,6 @@ from msgspec.structs import replace
 from raftlab.core import events as e
 from raftlab.core.log import UNKNOWN
 from raftlab.core.model import CANDIDATE, CRASHED, LEADER, PAUSED, PRE_CANDIDATE, UP
-from raftlab.core.origin import OWN_RAFT
 from raftlab.scene.entry_labels import Commands, change_of_voters
 from raftlab.scene.picture import COLUMNS, Cell, LogEnd, Row, shortened
 from raftlab.scene.reach import is_voter, sides, unlisted_by
@@ -59,7 +58,7 @@ class Stage:
         self.commits = commits
         # People compare the picture with the lines of the recording.
         # So we dim no node, and use each node's own commit index.
-        self.is_recording = timeline.header.source == OWN_RAFT
+        self.is_recording = timeline.header.is_recording
         self._end = timeline.state(len(timeline) - 1)
         partitions = partitions_in(timeline, forgets_repaired=rows_return)
         self.order = order or side_by_side(list(self._end.nodes), list(partitions.values()))

@@ -12,7 +12,6 @@ from typing import Final
 
 from raftlab.core import events as e
 from raftlab.core import messages as m
-from raftlab.core.origin import OWN_RAFT
 from raftlab.language import listed, tr
 from raftlab.trace.looking_back import Past, Reason, if_found
 
@@ -25,7 +24,7 @@ _CONNECTED: Final = "peer became active"  # not translated
 
 def heard_nobody(past: Past, name: str | None) -> list[Reason]:
     """Find what a node heard last before its election timeout, and what stopped the leader's messages."""
-    if past.timeline.header.source == OWN_RAFT:
+    if past.timeline.header.is_recording:
         return []  # A recording shows no messages, and doesn't say which leader a node follows.
     learned, leader = _leader_of(past, name)
     if learned is not None and leader is not None and leader == name:

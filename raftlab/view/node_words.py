@@ -7,7 +7,6 @@ from typing import TYPE_CHECKING, Final
 
 from raftlab.core.log import UNKNOWN
 from raftlab.core.model import CRASHED, LEADER, PRE_CANDIDATE, REMOVED, is_etcd_id
-from raftlab.core.origin import OWN_RAFT
 from raftlab.core.times import format_span, format_us
 from raftlab.language import tr, tr_as, tr_count
 from raftlab.view.clauses import with_commas
@@ -32,7 +31,7 @@ _LARGE: Final = 2_000
 
 def without_guesses(cluster: Cluster, header: TraceHeader) -> Cluster:
     """Return a state without the values that the events imply, but that a recording doesn't show."""
-    if header.source != OWN_RAFT:
+    if not header.is_recording:
         return cluster
     cluster = copy(cluster)
     cluster.nodes = copy(cluster.nodes)

@@ -26,7 +26,6 @@ from raftlab.scene.picture import Picture, Row
 from raftlab.scene.places import WIDE
 from raftlab.scene.short_names import short_name
 from raftlab.session import Opened
-from raftlab.session import Opened
 from raftlab.session.diagnosed_run import DiagnosedRun
 from raftlab.session.opening import open_traces
 from raftlab.session.source_lines import line_of

@@ -19,7 +19,7 @@ from raftlab.tui.space_time.arrows import Arrows
 from raftlab.tui.space_time.diagram import draw_diagram
 from raftlab.tui.space_time.page import Page, Plan
 from raftlab.tui.space_time.rows import Rows, Words
-from raftlab.view.space_time.lanes import lanes_that_fit, states_of, lane_names
+from raftlab.view.space_time.lanes import lane_names, lanes_that_fit, states_of
 from raftlab.view.space_time.order import relations
 from raftlab.view.space_time.window import REACH, WITHOUT_NOISE, taking_part, window_at
 

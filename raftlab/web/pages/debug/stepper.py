@@ -11,8 +11,8 @@ from raftlab.core.screen_text import screen_text
 from raftlab.diagnose.answer import id_warning
 from raftlab.diagnose.history import UNNAMED
 from raftlab.language import tr
-from raftlab.scene.short_names import short_name
 from raftlab.scene.scene import Scene
+from raftlab.scene.short_names import short_name
 from raftlab.session.diagnosed_run import DiagnosedRun
 from raftlab.session.selection import Selection
 from raftlab.web.elements import Child, Element, button, marked, tag
