@@ -51,7 +51,7 @@ def read_lines(files: tuple[Path, ...], end: str) -> tuple[Line, ...]:
     Raises:
         TraceError: the files aren't the logs of one cluster.
     """
-    from raftlab.importers.registry import read  # A late import lets the list of lessons open faster.
+    from raftlab.importers.reading import read  # A late import lets the list of lessons open faster.
 
     imported, timeline = read(files), Timeline()
     for event in imported.events:

@@ -8,8 +8,8 @@ from typing import Final
 
 from raftlab.cli.output import role_word, say, table
 from raftlab.core.invariants.recorded import State
+from raftlab.importers.own_raft.events import trace_of
 from raftlab.importers.own_raft.porcupine import read_history
-from raftlab.importers.own_raft.reader import trace_of
 from raftlab.importers.own_raft.recording import read_recording
 from raftlab.importers.source import Source
 from raftlab.language import shown, tr

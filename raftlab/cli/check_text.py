@@ -18,7 +18,8 @@ from raftlab.own_raft.answer import limits
 from raftlab.view.quorum import majority
 
 if TYPE_CHECKING:
-    from raftlab.own_raft.answer import Answer, Finding, ProofLine
+    from raftlab.own_raft.answer import Answer, Finding
+    from raftlab.own_raft.proof_lines import ProofLine
 
 
 def print_answer(answer: Answer, with_facts: bool) -> None:

@@ -78,7 +78,7 @@ def _mention_unread(opened: Opened) -> None:
     from raftlab.importers.text_log import NO_TIME, UNKNOWN_FORM
 
     for file in opened.files:
-        from raftlab.importers.registry import STILL_PACKED  # A raftlab trace opens faster without the importers.
+        from raftlab.importers.reading import STILL_PACKED  # A raftlab trace opens faster without the importers.
 
         for reason in sorted(file.skipped.keys() & STILL_PACKED):
             say(tr("note: raftlab skips {file} ({reason})", file=file.file, reason=shown(reason)), err=True)

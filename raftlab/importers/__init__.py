@@ -10,13 +10,16 @@ from typing import TYPE_CHECKING
 from raftlab.importers.imported import FileReport, Imported
 
 if TYPE_CHECKING:
-    from raftlab.importers.registry import KINDS, detect, read
+    from raftlab.importers.reading import read
+    from raftlab.importers.registry import KINDS, detect
 
 __all__ = ["KINDS", "FileReport", "Imported", "detect", "read"]
+
+_MODULE_OF = {"KINDS": "registry", "detect": "registry", "read": "reading"}
 
 
 def __getattr__(name: str) -> object:
     """Load the readers only when somebody needs them. `raftlab check` starts faster without them."""
-    if name not in __all__:
+    if name not in _MODULE_OF:
         raise AttributeError(name)
-    return getattr(import_module("raftlab.importers.registry"), name)
+    return getattr(import_module(f"{__name__}.{_MODULE_OF[name]}"), name)

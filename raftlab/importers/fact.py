@@ -8,29 +8,21 @@ from msgspec import Struct
 
 
 class Fact(Struct, eq=False):
-    """One parsed line or record. `node` is the id that etcd uses, not the name in the trace.
+    """One parsed line or record."""
 
-    `form` is the kind of line, such as "vote_sent" (see etcd/raft_lines.py), and `args` are the values in it. `payload`
-    is a captured message, a WAL record or a poll. The facts in `needs` must come earlier in the trace. `is_done` says
-    whether the fact is already handled. `position` is the position of its event, if later events need it as their
-    cause. `sending` and `arrival` link the two ends of a message. If the stamp has only whole seconds, the real
-    time can be up to `uncertainty_us` after `at_us`.
-    """
-
-    source: int
+    source: int  # the index of the file
     line: int
     at_us: int
-    stamp: str
-    node: str
-    form: str
-    args: tuple[str, ...] = ()
-    needs: tuple[Fact, ...] = ()
-    sending: Fact | None = None
-    arrival: Fact | None = None
-    is_done: bool = False
-    position: int | None = None
-    payload: Any = None
-    uncertainty_us: int = 0
+    stamp: str  # the time as the file has written it
+    node: str  # etcd's id of the node, not its name in the trace
+    form: str  # the kind of line, such as "vote_sent" (see etcd/raft_lines.py)
+    args: tuple[str, ...] = ()  # the values in the line (etcd/line_values.py has their names)
+    needs: tuple[Fact, ...] = ()  # the facts that must come earlier in the trace
+    sending: Fact | None = None  # the fact about the sending of the message that this fact shows
+    arrival: Fact | None = None  # the fact about the arrival of the message that this fact shows
+    position: int | None = None  # the position of the fact's event, if later events need it as their cause
+    payload: Any = None  # a captured message, a WAL record or a poll
+    uncertainty_us: int = 0  # If the stamp has only whole seconds, the real time can be this much after `at_us`.
 
 
 class Stream(Struct, eq=False):

@@ -44,7 +44,6 @@ class Line(Struct, eq=False):
     awaits: tuple[object, ...] = ()
     needs: tuple[Line, ...] = ()
     clock: dict[str, int] = {}
-    is_done: bool = False
     position: int | None = None
 
     def cause(self) -> int | None:

@@ -115,7 +115,7 @@ class Following:
         return found
 
     def _files(self) -> Iterator[Path]:
-        from raftlab.importers.source import files_in
+        from raftlab.importers.folders import files_in
 
         for path in map(Path, self.paths):
             yield from (it for it in (files_in(path) if os.path.isdir(path) else [path]) if not is_notes(it))

@@ -22,9 +22,11 @@ from typing import IO, TYPE_CHECKING, Final
 
 from raftlab.core.errors import TraceError
 from raftlab.files import temporary_folder
+from raftlab.importers.compressed import GZIP_MAGIC, ZSTD_MAGIC, open_unpacked
 from raftlab.importers.etcd.rotation import unrotated
+from raftlab.importers.folders import reason_to_skip
 from raftlab.importers.registry import detect
-from raftlab.importers.source import GZIP_MAGIC, HEAD_BYTES, ZSTD_MAGIC, Source, open_unpacked, reason_to_skip
+from raftlab.importers.source import HEAD_BYTES, Source
 from raftlab.language import tr
 
 if TYPE_CHECKING:

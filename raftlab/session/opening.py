@@ -24,7 +24,7 @@ if TYPE_CHECKING:
     from raftlab.core.invariants import Broken
     from raftlab.core.scenario import Scenario
     from raftlab.importers import FileReport
-    from raftlab.importers.source import Copies
+    from raftlab.importers.folders import Copies
 
 _FIRST_STEPS: Final = ("healthy-cluster", "leader-crash", "split-vote", "symmetric-partition", "lagging-follower")
 """These scenarios come first, in this order. The others are sorted by title within their topic."""
@@ -184,8 +184,8 @@ def has_events(name: str) -> bool:
     """
     if not os.path.isfile(name) and not os.path.isdir(name):
         return False
+    from raftlab.importers.folders import gather_sources
     from raftlab.importers.registry import detect
-    from raftlab.importers.source import gather_sources
 
     with suppress(TraceError, OSError):
         return is_ours(name) or any(detect(it.head) for it in gather_sources([name])[0])

@@ -36,7 +36,7 @@ def line_of(path: str, number: int, stamp: str = "", *, is_trusted: bool = False
     try:
         check_readable(path, TraceError)
         source = Source(path)
-        if source.binary:
+        if source.is_binary:
             return tr("This line isn't text.")
         lines = _lines(path, source.size, max(0, number - 1) // _LINES_AT_ONCE)
         if number not in lines:
@@ -58,7 +58,7 @@ def lines_around(path: str, number: int, count: int) -> dict[int, str]:
 
     try:
         source = Source(path)
-        numbers = () if source.binary else range(max(1, number - count), number + count + 1)
+        numbers = () if source.is_binary else range(max(1, number - count), number + count + 1)
         blocks = {it: _lines(path, source.size, (it - 1) // _LINES_AT_ONCE) for it in numbers}
     except (TraceError, OSError):
         return {}  # `line_of` says what is wrong.

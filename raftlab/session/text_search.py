@@ -26,7 +26,7 @@ def _lines_with(text: str, path: str, place: Callable[[str, int], str]) -> set[i
     named = int(digits) if digits.isdecimal() and place(path, int(digits)).lower() == text else None
     try:
         source = Source(path)
-        lines = () if source.binary else source.lines()
+        lines = () if source.is_binary else source.lines()
         return {number for number, line in lines if number == named or text in line.decode("utf-8", "replace").lower()}
     except (TraceError, OSError):
         return set()

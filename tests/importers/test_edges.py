@@ -16,9 +16,10 @@ from raftlab.importers import read
 from raftlab.importers.clocks import Delay, find_offsets
 from raftlab.importers.etcd.wal import proto
 from raftlab.importers.etcd.wal.records import changed
+from raftlab.importers.folders import gather_sources
 from raftlab.importers.patterns.lines import _json_as_text
 from raftlab.importers.regexes import patience
-from raftlab.importers.source import HEAD_BYTES, gather_sources
+from raftlab.importers.source import HEAD_BYTES
 from tests.expected import check_table
 from tests.importers.lines import zap34
 from tests.importers.test_samples import encoded

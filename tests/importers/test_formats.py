@@ -10,7 +10,7 @@ from raftlab.core import events as e
 from raftlab.core.errors import TraceError
 from raftlab.core.log import UNKNOWN
 from raftlab.importers import Imported, detect, read, registry
-from raftlab.importers.patterns.events import check_samples
+from raftlab.importers.patterns.reader import check_samples
 from tests.importers.corpus import FOLDER, PATTERNS
 from tests.importers.looking import of, state_of
 
@@ -23,11 +23,11 @@ def opened(folder: Path, *lines: str, kind: str | None = None) -> Imported:
     return read([folder / "a.log"], kind)
 
 
-@pytest.mark.parametrize("file", registry.FORMATS, ids=lambda file: file.KIND)
+@pytest.mark.parametrize("file", registry.FORMAT_FILES.values(), ids=list(registry.FORMAT_FILES))
 def test_each_sample_gives_its_event_and_is_detected(file: registry.FormatFile) -> None:
     check_samples(file.format())
 
-    assert {detect(sample.text.encode()) for sample in file.format().samples} == {file.KIND}
+    assert {detect(sample.text.encode()) for sample in file.format().samples} == {file.format().name}
 
 
 def test_a_users_file_works_like_one_of_ours() -> None:

@@ -33,7 +33,7 @@ def test_each_pattern_for_etcd_has_a_sample() -> None:
     assert [it for it in (*raft_lines._OF_A_NODE, *raft_lines._OTHERS, *TEXTS) if not re.search(it[1], samples)] == []
 
 
-@pytest.mark.parametrize("file", registry.FORMATS, ids=lambda file: file.KIND)
+@pytest.mark.parametrize("file", registry.FORMAT_FILES.values(), ids=list(registry.FORMAT_FILES))
 def test_each_pattern_of_a_format_has_a_line_with_expected_events(file: registry.FormatFile) -> None:
     paths = [*(EXPECTED / "lines").glob("*"), FOLDER / "ra-1.log", FOLDER / "dslogs.log", FOLDER / "node-braces.log"]
     lines = [line for it in paths if file.recognises(it.read_bytes()) for line in it.read_text("utf-8").splitlines()]

@@ -9,11 +9,11 @@ from pathlib import Path
 from tempfile import mkdtemp
 
 from raftlab.core.model import CANDIDATE
+from raftlab.importers.folders import gather_sources
 from raftlab.importers.imported import TraceBuilder
 from raftlab.importers.known_node import KnownNode
-from raftlab.importers.patterns.events import read_with
 from raftlab.importers.patterns.format_file import read_format
-from raftlab.importers.source import gather_sources
+from raftlab.importers.patterns.reader import read_with
 from tests.expected import check_table
 from tests.importers.test_whole_traces import rows, short
 

@@ -5,7 +5,7 @@ from pathlib import Path
 import pytest
 
 from raftlab.diagnose import diagnose
-from raftlab.importers.own_raft.recording import Line
+from raftlab.importers.own_raft.lines import Line
 from raftlab.own_raft.answer import check
 from raftlab.own_raft.rules import RULES
 from raftlab.scene.show import Show

@@ -6,45 +6,50 @@ rule for such a new start.
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Final
 
 if TYPE_CHECKING:
-    from raftlab.importers.own_raft.recording import Line
+    from raftlab.importers.own_raft.lines import FileLine, Line
 
-Lines = list[tuple["Line", str, int]]
-"""A list of (line, file name, line number)."""
+    Process = tuple[str | int, float]
+    """The fields `node` and `boot` of a process."""
+
+_ENOUGH_NODES: Final = 3
+"""So many empty nodes show a new cluster, even after a larger cluster."""
 
 
-def split(lines: Lines) -> list[Lines]:
+def split(lines: list[FileLine]) -> list[list[FileLine]]:
     """Return the lines of each cluster. A new cluster begins when all processes have ended, and nodes start empty."""
-    starts: dict[tuple[str | int, float], tuple[Line, int]] = {}
-    ends: dict[tuple[str | int, float], int] = {}
-    for line, _, number in lines:
-        process = line.node, line.boot
-        if process not in starts:
-            starts[process] = line, number
-        if line.term and not line.down:
-            ends[process] = number
-    firsts = [line for line, _ in starts.values()]
-    parts: list[Lines] = [[]]
-    part_of, nodes, end = {}, set[object](), 0
-    for at, (process, (line, number)) in enumerate(starts.items()):
-        count = min(3, len(nodes))  # Look at 3 nodes at most: the next cluster can be smaller than this one.
-        empty = {it.node for it in firsts[at : at + count] if not it.term and not it.last}
-        if 0 < end < number and len(empty) == count > 1 and empty & nodes:
-            parts.append([])
+    starts: dict[Process, FileLine] = {}
+    last_active: dict[Process, int] = {}  # the last line in which each process runs, and has a term
+    for it in lines:
+        process = it.line.node, it.line.boot
+        starts.setdefault(process, it)
+        if it.line.term and not it.line.down:
+            last_active[process] = it.number
+    first_lines = [it.line for it in starts.values()]
+    clusters: list[list[FileLine]] = [[]]
+    cluster_of: dict[Process, list[FileLine]] = {}
+    nodes: set[str | int] = set()  # the nodes of the current cluster
+    end = 0  # the last active line of the current cluster
+    for place, (process, start) in enumerate(starts.items()):
+        if 0 < end < start.number and _start_empty(first_lines[place : place + _ENOUGH_NODES], nodes):
+            clusters.append([])
             nodes, end = set(), 0
-        if line.term and line.node not in nodes:
+        if start.line.term and start.line.node not in nodes:
             return [lines]  # This node has kept its state, so there is only one cluster.
-        nodes.add(line.node)
-        part_of[process], end = parts[-1], max(end, ends.get(process, 0))
-    if len(parts) == 1:
+        nodes.add(start.line.node)
+        cluster_of[process] = clusters[-1]
+        end = max(end, last_active.get(process, 0))
+    if len(clusters) == 1:
         return [lines]
     for it in lines:
-        part_of[it[0].node, it[0].boot].append(it)
-    return parts
+        cluster_of[it.line.node, it.line.boot].append(it)
+    return clusters
 
 
-def is_numbered(lines: Lines) -> bool:
-    """Return whether the field `n` numbers these lines 1, 2, 3 and so on, without a gap."""
-    return sorted(it[0].n for it in lines) == list(range(1, len(lines) + 1))
+def _start_empty(first_lines: list[Line], old_nodes: set[str | int]) -> bool:
+    """Return whether the next processes are different nodes without saved state, and reuse a name of `old_nodes`."""
+    needed = min(_ENOUGH_NODES, len(old_nodes))
+    empty = {it.node for it in first_lines[:needed] if not it.term and not it.last}
+    return needed > 1 and len(empty) == needed and not empty.isdisjoint(old_nodes)

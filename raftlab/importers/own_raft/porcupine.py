@@ -18,14 +18,17 @@ from raftlab.core.errors import TraceError
 from raftlab.core.events import ClusterCreated, Event, InvariantBroken, SourceNoted
 from raftlab.core.origin import OWN_RAFT, Origin
 from raftlab.files import JSON_ERRORS
+from raftlab.importers.compressed import open_unpacked
 from raftlab.importers.imported import FileReport, Imported
 from raftlab.importers.printable import printable
-from raftlab.importers.source import Source, open_unpacked
+from raftlab.importers.source import Source
 from raftlab.language import stored, tr
 
 _YEAR_2001_NS: Final = 10**18
 _MOST_BYTES: Final = 256 << 20
 _SAME_RUN_US: Final = 1_000_000
+"""The page of a run begins at most this long after the end of its recording."""
+_LATEST_NS: Final = 1 << 63
 
 
 class _Bar(Struct, rename="pascal"):
@@ -50,6 +53,14 @@ class _Key(Struct, rename="pascal"):
 class _Page(Struct, rename="pascal"):
     partitions: list[_Key] | None = None
     annotations: list[_Bar] | None = None
+
+
+class _Row(NamedTuple):
+    """A `Moment` with the time that the page gives it."""
+
+    time: int
+    text: str
+    is_wrong: bool = False
 
 
 class Moment(NamedTuple):
@@ -82,15 +93,14 @@ def recognises(head: bytes) -> bool:
 def read_history(source: Source, trace: Imported | None) -> PorcupineHistory:
     """Read a page, and match its times with the trace. Raise TraceError for a damaged or unrelated page."""
     page, origin = _decode(source)
-    rows = sorted(_rows(page), key=lambda it: it[0])
+    rows = sorted(_rows(page), key=lambda it: it.time)
     if not rows:
         raise TraceError(tr("this page has no requests and no notes. Open the page of a failed test"), file=source.name)
     requests = [it for key in page.partitions or () for it in key.history]
-    pairs = [pair for it in requests for pair in ((it.start, it.original_start), (it.end, it.original_end))]
-    real = sorted((order, ns) for order, ns in pairs if ns is not None)
-    if real:
-        rows = [(real[max(0, bisect_right(real, at, key=lambda it: it[0]) - 1)][1], a, b) for at, a, b in rows]
-    since_1970 = rows[-1][0] > _YEAR_2001_NS
+    has_only_order = any(it.original_start is not None or it.original_end is not None for it in requests)
+    if has_only_order:
+        rows = _with_real_times(rows, requests)
+    since_1970 = rows[-1].time > _YEAR_2001_NS
     if trace is None or trace.unit != "clock" or not (since_1970 or requests):
         note = stored(
             "One of the files has no times. So raftlab can't show the states of the nodes beside these lines."
@@ -98,26 +108,32 @@ def read_history(source: Source, trace: Imported | None) -> PorcupineHistory:
         if trace is None:
             note = stored("To see the states of the nodes, also give raftlab the recording of the same run.")
         end = trace.events[-1].at_us if trace else 0
-        return PorcupineHistory([Moment(end + at, *row[1:]) for at, row in enumerate(rows, 1)], origin, False, note)
+        moments = [Moment(step, row.text, row.is_wrong) for step, row in enumerate(rows, end + 1)]
+        return PorcupineHistory(moments, origin, False, note)
     first, last = trace.events[0].at_us, trace.events[-1].at_us
     start, note = 0, ""
     if not since_1970:
-        start, note = (
-            first,
-            stored(
-                "The page doesn't say when the test started. So raftlab can show the page's events a few milliseconds "
-                "too late."
-            ),
+        start = first
+        note = stored(
+            "The page doesn't say when the test started. So raftlab can show the page's events a few milliseconds "
+            "too late."
         )
-    elif rows[0][0] // 1000 > last + _SAME_RUN_US or rows[-1][0] // 1000 < first:
+    elif rows[0].time // 1000 > last + _SAME_RUN_US or rows[-1].time // 1000 < first:
         raise TraceError(
             tr("this page and the recording are from different times. Use files from the same run"),
             file=source.name,
         )
-    elif real and page.annotations:
+    elif has_only_order and page.annotations:
         note = stored("The notes of the test have no times. So raftlab gives each note the time of a nearby request.")
-    moments = [Moment(max(first, start + min(ns, 1 << 63) // 1000), text, is_wrong) for ns, text, is_wrong in rows]
+    moments = [Moment(max(first, start + min(ns, _LATEST_NS) // 1000), text, is_wrong) for ns, text, is_wrong in rows]
     return PorcupineHistory(sorted(moments, key=lambda it: it.at_us), origin, True, note)
+
+
+def _with_real_times(rows: list[_Row], requests: list[_Bar]) -> list[_Row]:
+    """Give each row the real time of the last start or end of a request up to this row, or else the first such time."""
+    pairs = [pair for it in requests for pair in ((it.start, it.original_start), (it.end, it.original_end))]
+    orders, times_ns = zip(*sorted((order, ns) for order, ns in pairs if ns is not None), strict=True)
+    return [row._replace(time=times_ns[max(0, bisect_right(orders, row.time) - 1)]) for row in rows]
 
 
 def with_history(trace: Imported | None, source: Source) -> Imported:
@@ -155,7 +171,8 @@ def _decode(source: Source) -> tuple[_Page, Origin]:
     return _Page(data) if isinstance(data, list) else data, Origin(source.name, before.count(b"\n") + 1)
 
 
-def _rows(page: _Page) -> list[tuple[int, str, bool]]:
+def _rows(page: _Page) -> list[_Row]:
+    """Return the rows of a page. For each key, the first answer that the longest valid order lacks is wrong."""
     rows = []
     for key in page.partitions or ():
         explained = {it.index for it in max(key.partial_linearizations or [[]], key=len)}
@@ -171,14 +188,14 @@ def _rows(page: _Page) -> list[tuple[int, str, bool]]:
             elif answer:
                 text = stored("Client {client} gets `{answer}` for `{request}`", **values)
             sent = stored("Client {client} sends `{request}`", **values)
-            rows += [(it.start, sent, False), (it.end, text, it is wrong)]
+            rows += [_Row(it.start, sent), _Row(it.end, text, it is wrong)]
     for it in page.annotations or ():
         tag, text = _short(it.tag.removeprefix("$ ")), _short(it.description)
         if text:  # The result of a check is known only at its end.
             note = f"{tag}: `{text}`" if tag else stored("Client {client}: `{text}`", client=it.client_id, text=text)
-            rows.append((max(it.start, it.end) if tag == "Checker" else it.start, note, False))
+            rows.append(_Row(max(it.start, it.end) if tag == "Checker" else it.start, note))
         if text and tag == "Failure":
-            rows.append((it.end, stored("The fault `{text}` ends", text=text), False))
+            rows.append(_Row(it.end, stored("The fault `{text}` ends", text=text)))
     return rows
 
 

@@ -56,7 +56,7 @@ class LinePattern(Struct, frozen=True):
     """One pattern, with its events or with a reason to `skip` the line. `used` has the groups that the events need."""
 
     match: re.Pattern[str]
-    steps: tuple[EventTemplate, ...]
+    templates: tuple[EventTemplate, ...]
     skip: str
     unless: re.Pattern[str] | None
     go_on: bool = False
@@ -190,16 +190,18 @@ def _line_pattern(reader: Reader, parts: dict[str, str], shared: set[str]) -> Li
             tr("this pattern needs the key 'event'. To ignore the log lines that match it, write `skip: REASON`")
         )
     written = [keys, *(item.fields(("event",), _STEP_KEYS) for item in _items(keys.get("then")))]
-    steps = tuple(_step(each, parts, shared.union(match.groupindex)) for each in written if "event" in each)
-    texts = " ".join(text for step in steps for text in (*step.given.values(), step.steps_down))
-    used = frozenset(re.findall(r"\{(\w+)\}", texts)).union(*(step.fields.groups for step in steps))
-    for group in sorted(match.groupindex.keys() - used - _GENERAL) if steps else ():
-        keys["match"].wrong(_no_field(steps[0].fields, group))
+    templates = tuple(
+        _event_template(each, parts, shared.union(match.groupindex)) for each in written if "event" in each
+    )
+    texts = " ".join(text for template in templates for text in (*template.given.values(), template.steps_down))
+    used = frozenset(re.findall(r"\{(\w+)\}", texts)).union(*(template.fields.groups for template in templates))
+    for group in sorted(match.groupindex.keys() - used - _GENERAL) if templates else ():
+        keys["match"].wrong(_no_field(templates[0].fields, group))
     used |= {"id", "next_leader", *(LOG_ENDS if LOG_ENDS[0] in match.groupindex else LOG_ENDS[:1])}
-    return LinePattern(match, steps, "", unless, "go_on" in keys and keys["go_on"].boolean(), used)
+    return LinePattern(match, templates, "", unless, "go_on" in keys and keys["go_on"].boolean(), used)
 
 
-def _step(keys: dict[str, Reader], parts: dict[str, str], groups: set[str]) -> EventTemplate:
+def _event_template(keys: dict[str, Reader], parts: dict[str, str], groups: set[str]) -> EventTemplate:
     event = _EVENTS[keys["event"].choice(_EVENTS)]
     message = _MESSAGES[keys["message"].choice(_MESSAGES)] if "message" in keys else None
     if message is not None and "message" not in event.__struct_fields__:

@@ -2,34 +2,28 @@
 
 from __future__ import annotations
 
-from typing import Any, Final
-
-from msgspec import Struct
+from typing import TYPE_CHECKING, Final, NamedTuple
 
 from raftlab.core.events import MessageSent
 from raftlab.core.messages import RequestVote, RequestVoteReply
 from raftlab.importers.clocks import SLACK_US
-from raftlab.importers.patterns.format_file import EventTemplate
-from raftlab.importers.text_log import Line
+
+if TYPE_CHECKING:
+    from raftlab.importers.patterns.plans import Planned
 
 ANY_SENDER: Final = "?"
+"""A pattern gives this sender if the line about an arrival names none."""
 _ONCE_IN_A_TERM: Final = (RequestVote, RequestVoteReply)
 
 
-class Planned(Struct, eq=False):
-    """An event that a line will give. A sent message and its arrival are each other's `partner`."""
-
-    line: Line
-    step: EventTemplate
-    fields: dict[str, Any]
-    values: dict[str, str]
-    partner: Planned | None = None
-    position: int | None = None
+class _EqualMessages(NamedTuple):
+    sent: list[Planned]
+    arrived: list[Planned]
 
 
 def pair_votes(messages: list[Planned]) -> None:
     """Use the term to pair each vote message's sending with its arrival. This works even with wrong clocks."""
-    for sent, arrived in _equal([it for it in messages if _term(it)], by_term=True):
+    for sent, arrived in _group_equal([it for it in messages if _term(it)], by_term=True):
         if len(sent) == len(arrived) == 1:
             _link(sent[0], arrived[0])
 
@@ -37,31 +31,36 @@ def pair_votes(messages: list[Planned]) -> None:
 def pair_by_time(messages: list[Planned]) -> None:
     """Pair each remaining arrival with the last earlier sending of the same message. Begin with the last arrival."""
     free = sorted((it for it in messages if it.partner is None), key=lambda it: it.line.at_us)
-    for sent, arrived in _equal(free, by_term=False):
+    for sent, arrived in _group_equal(free, by_term=False):
         alone = len(sent) == len(arrived) == 1  # With only one possible pair, the times don't matter.
         slack_us = SLACK_US if len(sent) == len(arrived) and sent[0].line.stamp else 0
         for arrival in reversed(arrived):
             while sent and sent[-1].line.at_us > arrival.line.at_us + slack_us and not alone:
                 sent.pop()
-            if sent and len({_term(sent[-1]), _term(arrival)} - {0}) < 2:
+            if sent and _terms_agree(sent[-1], arrival):
                 _link(sent.pop(), arrival)
 
 
-def _equal(messages: list[Planned], by_term: bool) -> list[tuple[list[Planned], list[Planned]]]:
+def _group_equal(messages: list[Planned], by_term: bool) -> list[_EqualMessages]:
     """Group equal messages. Return the sendings and the arrivals of each group."""
-    found: dict[object, tuple[list[Planned], list[Planned]]] = {}
+    found: dict[object, _EqualMessages] = {}
     without_sender = {it.values.get("id") for it in messages if it.fields.get("sender") == ANY_SENDER}
     for it in messages:
-        is_sent = it.step.event is MessageSent
+        is_sent = it.template.event is MessageSent
         sender, to = (it.line.node, it.fields["to"]) if is_sent else (it.fields["sender"], it.line.node)
         what = it.values.get("id", it.fields.get("message"))
         way = to if what in without_sender else (sender, to)
-        sent, arrived = found.setdefault((way, what, by_term and _term(it)), ([], []))
+        sent, arrived = found.setdefault((way, what, by_term and _term(it)), _EqualMessages([], []))
         (sent if is_sent else arrived).append(it)
     return list(found.values())
 
 
+def _terms_agree(one: Planned, other: Planned) -> bool:
+    return not _term(one) or not _term(other) or _term(one) == _term(other)
+
+
 def _term(event: Planned) -> int:
+    """Return the term of a vote request or of its answer. Return 0 for other messages, or if the term is unknown."""
     message = event.fields.get("message")
     return message.term if isinstance(message, _ONCE_IN_A_TERM) else 0
 

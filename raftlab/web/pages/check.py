@@ -15,7 +15,8 @@ from raftlab.core.errors import TraceError
 from raftlab.core.origin import OWN_RAFT
 from raftlab.core.screen_text import screen_text
 from raftlab.language import shown, tr, tr_count
-from raftlab.own_raft.answer import Answer, Finding, ProofLine, check, join_nodes, limits
+from raftlab.own_raft.answer import Answer, Finding, check, join_nodes, limits
+from raftlab.own_raft.proof_lines import ProofLine
 from raftlab.own_raft.results import RESULTS
 from raftlab.scene.scene import Scene
 from raftlab.session import open_traces

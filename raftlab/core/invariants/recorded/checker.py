@@ -2,46 +2,65 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, NamedTuple
 
+from raftlab.core.invariants.recorded.commits import Commits
 from raftlab.core.invariants.recorded.disks import Disks
 from raftlab.core.invariants.recorded.elections import Elections
+from raftlab.core.invariants.recorded.findings import Assumption, Findings, Violation
 from raftlab.core.invariants.recorded.logs import Logs
-from raftlab.core.invariants.recorded.state import Claim, Findings, State, Violation
 from raftlab.core.model import LEADER
 
 if TYPE_CHECKING:
     from collections.abc import Sequence
 
+    from raftlab.core.invariants.recorded.state import State
 
-def check_states(states: Sequence[State], claims: set[Claim]) -> list[Violation]:
-    """Return the first violation of each rule, sorted by time. Remove false assumptions from `claims`."""
-    found = Findings(claims, states)
+
+class Verdict(NamedTuple):
+    """The result of all rules for one cluster."""
+
+    violations: list[Violation]  # the first violation of each rule, in the order of the states
+    assumptions: set[Assumption]  # the assumptions that no state contradicts
+    forgiven: list[State]  # the restarts that lose a change, which is allowed only because the crash came so soon
+
+
+def check_states(states: Sequence[State], assumptions: set[Assumption]) -> Verdict:
+    """Check the states of one cluster. The rules start with the given assumptions."""
+    found = Findings(set(assumptions), states)
     elections = Elections(found, states)
     logs = Logs(found, elections, states)
-    disks = Disks(found, elections, logs)
+    commits = Commits(found, elections, logs)
+    disks = Disks(found, elections, logs, commits)
     for state in states:
         old = state.previous
         if state.dead:
-            if old.line:
-                disks.killed_us.setdefault(state.node, state.at_us)
+            if not state.is_first:
+                disks.note_crash(state)
             continue
         found.latest[state.node] = state
-        if not old.line and logs.commits and Claim.ORDER in claims:
-            claims.discard(Claim.VOTERS)  # A node that first appears after a commit may have joined the cluster later.
-        if not old.line and state.commit and not logs.commits:
-            claims.discard(Claim.EVERY_CHANGE)  # The recording begins in the middle of a run.
+        if state.is_first and commits.highest and Assumption.ORDER in found.assumptions:
+            found.assumptions.discard(
+                Assumption.VOTERS
+            )  # The node first appears after a commit, so it may have joined later.
+        elif state.is_first and state.commit and not commits.highest:
+            found.assumptions.discard(Assumption.EVERY_CHANGE)  # The recording begins in the middle of a run.
         if state.restarted:
-            disks.restarted(state)
+            disks.check_restart(state)
         if state.unsaved and not old.unsaved:
-            disks.unsaved(state)
+            disks.check_unsaved(state)
         if state.term != old.term or state.vote != old.vote or state.role is not old.role:
-            elections.changed(state)
+            elections.check(state)
             if state.role is LEADER:
-                logs.leads(state)
+                commits.check_new_leader(state)
         if state.log is not old.log:
-            logs.changed(state)
+            if state.deleted is not None:
+                logs.check_deleted(state, state.deleted)
+            if state.has_new_snapshot:
+                commits.check_snapshot(state)
+            if state.added:
+                logs.check_added(state)
         if state.commit != old.commit:
-            logs.committed(state)
-            disks.committed(state)
-    return found.proven()
+            commits.check_commit_index(state)
+            disks.check_commit(state)
+    return Verdict(found.proven(), found.assumptions, disks.forgiven)

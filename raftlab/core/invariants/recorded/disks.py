@@ -4,32 +4,40 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Final
 
-from raftlab.core.invariants.recorded.state import Claim, Findings, Proof, State, in_term
+from raftlab.core.invariants.recorded.findings import Assumption, Findings
+from raftlab.core.invariants.recorded.proofs import Proof, in_term
 from raftlab.core.model import CANDIDATE, LEADER
 from raftlab.language import stored
 
 if TYPE_CHECKING:
+    from raftlab.core.invariants.recorded.commits import Commits
     from raftlab.core.invariants.recorded.elections import Elections
     from raftlab.core.invariants.recorded.logs import Logs
+    from raftlab.core.invariants.recorded.state import State
 
 KILL_US: Final = 5_000
 """A test first disconnects a node's network and disk. The test kills the node at most this many microseconds later."""
 
 
 class Disks:
-    """Checks what the nodes save. For each node that is down, `killed_us` has the time of the crash."""
+    """Checks what the nodes save."""
 
-    def __init__(self, found: Findings, elections: Elections, logs: Logs) -> None:
-        self.killed_us: dict[str, int] = {}
-        self._found, self._elections, self._logs = found, elections, logs
+    def __init__(self, found: Findings, elections: Elections, logs: Logs, commits: Commits) -> None:
+        self._found, self._elections, self._logs, self._commits = found, elections, logs, commits
+        self._killed_us: dict[str, int] = {}  # the time of the crash, for each node that is down
+        self.forgiven: list[State] = []  # These restarts lose a change. Only the short time before the crash allows it.
 
-    def unsaved(self, state: State) -> None:
+    def note_crash(self, state: State) -> None:
+        """Remember when the test has killed a node."""
+        self._killed_us.setdefault(state.node, state.at_us)
+
+    def check_unsaved(self, state: State) -> None:
         """Report a node that has changed its term, vote or log without saving the change."""
         old, node = state.previous, state.node
         if state.has_new_snapshot or state.restarted or not state.term:
             return  # Many implementations save snapshots in code that doesn't call the recorder.
         if state.role is LEADER and state.added and state.term == old.term:
-            return  # A leader is allowed to send unsaved entries (dissertation 10.2.1). `committed` checks leaders.
+            return  # A leader is allowed to send unsaved entries (dissertation 10.2.1). See `check_commit`.
         if state.has_new_vote and state.vote == node:
             text = stored("{node} votes for itself, but doesn't save its vote.", node=node)
         elif state.has_new_vote:
@@ -47,76 +55,91 @@ class Disks:
         )
         self._found.add("Saved Before Seen", text, Proof(state, "unsaved", evidence))
 
-    def committed(self, state: State) -> None:
+    def check_commit(self, state: State) -> None:
         """Check that a leader doesn't count its own unsaved copy of an entry as part of a majority."""
         if not state.unsaved or state.role is not LEADER or not (entry := state.log.entry(state.commit)):
             return
-        storing = state.since(entry)
+        if entry.index != state.log.last_index:
+            return  # While newer entries wait for the disk, `unsaved` says nothing about the committed entry.
+        node, storing = state.node, state.since(entry)
         is_unsaved = storing.unsaved and storing.log.snapshot_index == state.log.snapshot_index
-        # While newer entries wait for the disk, `unsaved` says nothing about the committed entry.
-        if (
-            is_unsaved
-            and entry.index == state.log.last_index
-            and 2 * (self._logs.copies(entry, state) - 1) <= self._elections.size
-        ):
-            self._found.add(
-                "Saved Before Seen",
-                stored(
-                    "Leader {node} commits entry {index} before it has saved this entry.",
-                    node=state.node,
-                    index=entry.index,
-                ),
-                Proof(storing, "unsaved", _unsaved_log(storing)),
-                Proof(
-                    state,
-                    "commit",
-                    stored(
-                        "{node} commits this entry. Without its unsaved copy, no majority has the entry.",
-                        node=state.node,
-                    ),
-                ),
-                needs=(Claim.NUMBERED, Claim.EVERY_CHANGE, Claim.VOTERS),
-                index=entry.index,
+        if is_unsaved and not self._found.is_majority(self._logs.copies(entry, state) - 1):
+            text = stored(
+                "Leader {node} commits entry {index} before it has saved this entry.", node=node, index=entry.index
             )
+            words = stored("{node} commits this entry. Without its unsaved copy, no majority has the entry.", node=node)
+            proofs = Proof(storing, "unsaved", _unsaved_log(storing)), Proof(state, "commit", words)
+            needs = (Assumption.NUMBERED, Assumption.EVERY_CHANGE, Assumption.VOTERS)
+            self._found.add("Saved Before Seen", text, *proofs, needs=needs, index=entry.index)
 
-    def restarted(self, state: State) -> None:
-        """Check that a node still has its term, its vote and its log after a restart."""
-        old, node, entry = state.previous, state.node, state.deleted
-        if self._lost_nothing_important(state, self.killed_us.pop(node, None)):
+    def check_restart(self, restart: State) -> None:
+        """Check that a node still has its term, its vote and its log. It can lose changes that nobody relied on."""
+        killed_us = self._killed_us.pop(restart.node, None)  # This is None if the recording doesn't show the crash.
+        lost = _lost_states(restart)
+        if lost is None or any(self._must_survive(it, restart) for it in lost):
+            self._report_loss(restart)
             return
-        if state.term < old.term:
-            self._found.add(
-                "Persistent State",
-                stored("{node} forgets term {term} when it restarts.", node=node, term=old.term),
-                in_term(old),
-                Proof(state, "term", stored("{node} restarts in term {term}.", node=node, term=state.term)),
-            )
-        elif state.term == old.term and old.vote not in (None, state.vote):
-            self._found.add(
-                "Persistent State",
-                stored("{node} forgets its vote when it restarts.", node=node),
-                Proof(
-                    old.since_vote(),
-                    "vote",
-                    stored("{node} has voted for itself in term {term}.", node=node, term=old.term)
-                    if old.vote == node
-                    else stored("{node} has voted for {vote} in term {term}.", node=node, vote=old.vote, term=old.term),
-                ),
-                Proof(state, "vote", stored("{node} restarts without this vote.", node=node)),
-                # In some implementations, a node changes its vote when it hears from the leader.
-                # So in a term with a leader, a missing line could explain the lost vote.
-                needs=(Claim.EVERY_CHANGE,) if state.term in self._elections.leaders else (),
-            )
-        elif state.log.last_index < old.log.snapshot_index:
-            self._lost_entry(state, state.log.last_index + 1)
-        elif entry is not None and not state.log.snapshot_index > old.log.snapshot_index:
-            # The node may record its first line long after the restart. By then, a leader may have replaced the entry.
-            if entry.index <= old.commit or (state.term == old.term and self._logs.leader_has(state.term, entry)):
-                self._lost_entry(state, entry.index)
-            elif state.term == old.term and not state.added and state.term not in self._elections.leaders:
-                self._lost_entry(state, entry.index, (Claim.EVERY_CHANGE,))
+        overdue = [it for it in lost if not self._can_be_unsaved(it, shows_crash=killed_us is not None)]
+        end_us = restart.at_us if killed_us is None else killed_us
+        if not all(0 < end_us - it.at_us < KILL_US for it in overdue):
+            self._report_loss(restart)
+            return
+        if overdue:
+            self.forgiven.append(restart)
+        for state in lost:
+            if state.has_new_vote:
+                self._elections.votes.pop((state.term, state.node), None)  # The node can vote again in this term.
 
-    def _lost_entry(self, state: State, index: int, needs: tuple[Claim, ...] = ()) -> None:
+    def _must_survive(self, state: State, restart: State) -> bool:
+        """Return whether the change in `state` must survive a crash, even if the crash comes at once."""
+        if state.added:
+            entry = state.added[0]
+            if entry.index <= self._commits.highest and self._found.is_majority(self._logs.copies(entry, restart)):
+                return True
+        leader = self._elections.leaders.get(state.term)
+        if state.has_new_vote and leader is not None and leader.node == state.vote:
+            return True
+        # A node that forgets term 1 restarts with an empty disk. Such a node probably never saves anything.
+        return state.term <= 1 and self._is_unanswered_election(state)
+
+    def _can_be_unsaved(self, state: State, *, shows_crash: bool) -> bool:
+        """Return whether correct code can have the change in `state` only in its memory, even for a long time."""
+        if self._is_unanswered_election(state) or _saved(state) == _saved(state.previous):
+            return True
+        if not shows_crash and state.vote is None and state.log is state.previous.log:
+            return True  # A killed process can still get a late answer with a higher term. Its disk is gone by then.
+        return state.role is LEADER  # A leader can send entries before they are on its disk (dissertation 10.2.1).
+
+    def _is_unanswered_election(self, state: State) -> bool:
+        """Return whether the node starts an election in this state, and only one node ever votes for it."""
+        starts_election = state.has_new_vote and state.role is CANDIDATE
+        return starts_election and len(self._elections.voters[state.term, state.node]) == 1
+
+    def _report_loss(self, restart: State) -> None:
+        """Report the term, the vote or the entry that a node has lost. Report nothing if a leader can explain it."""
+        old, node, entry = restart.previous, restart.node, restart.deleted
+        is_same_term, has_leader = restart.term == old.term, restart.term in self._elections.leaders
+        if restart.term < old.term:
+            text = stored("{node} forgets term {term} when it restarts.", node=node, term=old.term)
+            now = Proof(restart, "term", stored("{node} restarts in term {term}.", node=node, term=restart.term))
+            self._found.add("Persistent State", text, in_term(old), now)
+        elif is_same_term and old.vote not in (None, restart.vote):
+            text = stored("{node} forgets its vote when it restarts.", node=node)
+            now = Proof(restart, "vote", stored("{node} restarts without this vote.", node=node))
+            # In some implementations, a node changes its vote when it hears from the leader.
+            # So in a term with a leader, a missing line could explain the lost vote.
+            needs = (Assumption.EVERY_CHANGE,) if has_leader else ()
+            self._found.add("Persistent State", text, _has_voted(old), now, needs=needs)
+        elif restart.log.last_index < old.log.snapshot_index:
+            self._report_lost_entry(restart, restart.log.last_index + 1)
+        elif entry is not None and restart.log.snapshot_index <= old.log.snapshot_index:
+            # The node may record its first line long after the restart. By then, a leader may have replaced the entry.
+            if entry.index <= old.commit or (is_same_term and self._logs.leader_has(restart.term, entry)):
+                self._report_lost_entry(restart, entry.index)
+            elif is_same_term and not restart.added and not has_leader:
+                self._report_lost_entry(restart, entry.index, (Assumption.EVERY_CHANGE,))
+
+    def _report_lost_entry(self, state: State, index: int, needs: tuple[Assumption, ...] = ()) -> None:
         self._found.add(
             "Persistent State",
             stored("{node} loses entry {index} when it restarts.", node=state.node, index=index),
@@ -126,44 +149,30 @@ class Disks:
             index=index,
         )
 
-    def _lost_nothing_important(self, state: State, killed_us: int | None) -> bool:
-        """Return whether a restarted node has lost only recent changes that no other node relied on.
 
-        `killed_us` is None if the recording doesn't show the crash.
-        """
-        old, lost, is_forgiven = state.previous, [], False
-        end_us = state.at_us if killed_us is None else killed_us
-        while _saved(old) != _saved(state):
-            while_killed = 0 < end_us - old.at_us < KILL_US
-            if not old.line or old.restarted or not self._can_be_lost(old, state, killed_us, while_killed):
-                return False
-            is_forgiven |= not self._can_be_lost(old, state, killed_us, while_killed=False)
-            if old.has_new_vote:
-                lost.append(old.term)
-            old = old.previous
-        for term in lost:
-            self._elections.votes.pop((term, state.node), None)
-        state.is_forgiven = is_forgiven
-        return True
+def _lost_states(restart: State) -> list[State] | None:
+    """Return the states that a restart undoes. Return None if the old process never had the state after the restart."""
+    lost, state = [], restart.previous
+    while _saved(state) != _saved(restart):
+        if not state.line or state.restarted:
+            return None
+        lost.append(state)
+        state = state.previous
+    return lost
 
-    def _can_be_lost(self, state: State, restart: State, killed_us: int | None, while_killed: bool) -> bool:
-        for entry in state.added[:1]:
-            if (
-                entry.index <= self._logs.highest_commit
-                and 2 * self._logs.copies(entry, restart) > self._elections.size
-            ):
-                return False
-        if state.has_new_vote:
-            leader = self._elections.leaders.get(state.term)
-            if leader is not None and leader.node == state.vote:
-                return False
-            if state.role is CANDIDATE and len(self._elections.voters[state.term, state.node]) == 1:
-                # A node that forgets term 1 restarts with an empty disk. Such a node probably never saves anything.
-                return state.term > 1
-        if killed_us is None and state.vote is None and state.log is state.previous.log:
-            return True  # A killed process can still get a late answer with a higher term. Its disk is gone by then.
-        # A leader is allowed to send entries before they are on its own disk (dissertation 10.2.1).
-        return while_killed or state.role is LEADER or _saved(state) == _saved(state.previous)
+
+def _saved(state: State) -> tuple[object, ...]:
+    """Return the part of a state that a node must save."""
+    return state.term, state.vote, state.log.last_index, state.log.last_term
+
+
+def _has_voted(state: State) -> Proof:
+    node, vote, term = state.node, state.vote, state.term
+    if vote == node:
+        text = stored("{node} has voted for itself in term {term}.", node=node, term=term)
+    else:
+        text = stored("{node} has voted for {vote} in term {term}.", node=node, vote=vote, term=term)
+    return Proof(state.since_vote(), "vote", text)
 
 
 def _unsaved_log(state: State) -> str:
@@ -185,7 +194,3 @@ def _unsaved_log(state: State) -> str:
     if added:
         return stored("{node} stores entry {index}, but doesn't save it to disk.", node=node, index=added[0].index)
     return stored("{node} changes its log, but doesn't save the change.", node=node)
-
-
-def _saved(state: State) -> tuple[object, ...]:
-    return state.term, state.vote, state.log.last_index, state.log.last_term

@@ -6,13 +6,16 @@ from collections import defaultdict
 from typing import TYPE_CHECKING, Final
 
 from raftlab.core.invariants.mirror import listed_in_english
-from raftlab.core.invariants.recorded.state import Claim, Findings, Proof, State, in_order, in_term
+from raftlab.core.invariants.recorded.findings import Assumption, Findings
+from raftlab.core.invariants.recorded.proofs import Proof, in_order, in_term
 from raftlab.core.log import UNKNOWN
 from raftlab.core.model import CANDIDATE, FOLLOWER, LEADER
 from raftlab.language import stored
 
 if TYPE_CHECKING:
     from collections.abc import Sequence
+
+    from raftlab.core.invariants.recorded.state import State
 
 _LATE_US: Final = 100_000
 """Some implementations store the leader's name as their vote.
@@ -22,14 +25,13 @@ A vote is probably such a name if it appears more than this many microseconds af
 
 
 class Elections:
-    """Remembers votes and leaders. The key of each table is a term, or a term and a node."""
+    """Remembers votes and leaders."""
 
     def __init__(self, found: Findings, states: Sequence[State]) -> None:
         self._nodes = {it.node for it in states}
-        self.size = len(self._nodes)
-        self.leaders: dict[int, State] = {}
-        self.votes: dict[tuple[int, str], State] = {}
-        # The loop below fills `voters` from all lines. So a check also sees the votes of later lines.
+        self.leaders: dict[int, State] = {}  # the first state of each term's first leader
+        self.votes: dict[tuple[int, str], State] = {}  # the first vote for each (term, voter)
+        # The votes for each (term, candidate), by voter. They come from all lines, so a check also sees later votes.
         self.voters: defaultdict[tuple[int, str], dict[str, State]] = defaultdict(dict)
         self._found = found
         self._candidates = {(it.term, it.node) for it in states if it.role is CANDIDATE or it.vote == it.node}
@@ -39,9 +41,10 @@ class Elections:
 
     def winner(self, term: int) -> str | None:
         """Return the node that gets the votes of a majority in a term, or None. Later lines count, too."""
-        return next((it for it in sorted(self._nodes) if 2 * len(self.voters.get((term, it), ())) > self.size), None)
+        winners = (it for it in self._nodes if self._found.is_majority(len(self.voters.get((term, it), ()))))
+        return min(winners, default=None)
 
-    def changed(self, state: State) -> None:
+    def check(self, state: State) -> None:
         """Check a state in which the node's term, vote or role has changed."""
         old, node, term = state.previous, state.node, state.term
         if term < old.term and not state.restarted:
@@ -52,70 +55,58 @@ class Elections:
                 in_term(state),
             )
         if state.has_new_vote:
-            self._voted(state)
+            self._check_vote(state)
         if state.role is LEADER:
-            self._leads(state)
+            self._check_majority(state)
+            self._check_only_leader(state)
 
-    def _voted(self, state: State) -> None:
-        old, node, term, vote = state.previous, state.node, state.term, str(state.vote)
-        skips_term = vote == node and term > old.term + 1 and old.line
-        if state.keeps_vote and Claim.NUMBERED in self._found.claims:
-            skips_term = False  # The node has probably not reset its vote.
-        if skips_term or ((term, vote) not in self._candidates and vote != old.vote):
-            self._found.claims.discard(Claim.EVERY_CHANGE)  # The recording lacks a line from the candidate.
+    def _check_vote(self, state: State) -> None:
+        node, term, vote = state.node, state.term, str(state.vote)
         leader = self.leaders.get(term)
-        needs: tuple[Claim, ...] = ()
-        if vote != node and state.added:
-            self._found.claims.discard(Claim.ONLY_VOTES)
-            needs = (Claim.ONLY_VOTES,)
-        elif leader is not None and leader.node == vote:
-            needs = (Claim.ONLY_VOTES,)
-            if state.at_us - leader.at_us > _LATE_US and term > old.term:
-                self._found.claims.discard(Claim.ONLY_VOTES)
+        if self._lacks_line_of_candidate(state, vote):
+            self._found.assumptions.discard(Assumption.EVERY_CHANGE)
+        if _stores_leader_as_vote(state, leader):
+            self._found.assumptions.discard(Assumption.ONLY_VOTES)
+        can_be_leader_name = _votes_and_stores(state) or (leader is not None and leader.node == vote)
+        needs = (Assumption.ONLY_VOTES,) if can_be_leader_name else ()
         first = self.votes.setdefault((term, node), state)
         if first.vote != vote:
-            self._found.add(
-                "Vote Once",
-                stored("{node} votes twice in term {term}.", node=node, term=term),
-                _vote(first),
-                *_reset(state),
-                Proof(
-                    state,
-                    "vote",
-                    stored("{node} also votes for itself in the same term {term}.", node=node, term=term)
-                    if vote == node
-                    else stored(
-                        "{node} also votes for {vote} in the same term {term}.", node=node, vote=vote, term=term
-                    ),
-                ),
-                needs=needs,
-            )
+            text = stored("{node} votes twice in term {term}.", node=node, term=term)
+            self._found.add("Vote Once", text, _vote(first), *_reset(state), _second_vote(state), needs=needs)
         if vote != node:
-            self._compare_logs(state, vote, needs)
-        elif state.role is CANDIDATE and first is state and not state.added and (state.log.last_term or 0) >= term:
-            index = state.log.last_index
-            self._found.add(
-                "Candidate Term",
-                stored("{node} starts an election in term {term}, but this term is not new.", node=node, term=term),
-                in_term(old),
-                Proof(
-                    state,
-                    "term",
-                    stored(
-                        "{node} is a candidate, but it already has entry {index} from term {last_term}.",
-                        node=node,
-                        index=index,
-                        last_term=state.log.last_term,
-                    ),
-                ),
-                needs=(Claim.EVERY_CHANGE,),
-                index=index,
-            )
+            self._check_up_to_date(state, vote, needs)
+        elif state.role is CANDIDATE and first is state and not state.added:
+            self._check_new_term(state)
 
-    def _compare_logs(self, state: State, vote: str, needs: tuple[Claim, ...]) -> None:
+    def _lacks_line_of_candidate(self, state: State, vote: str) -> bool:
+        """Return whether a new vote shows that the start of an election has no line."""
+        old = state.previous
+        if vote != old.vote and (state.term, vote) not in self._candidates:
+            return True
+        if state.keeps_vote and Assumption.NUMBERED in self._found.assumptions:
+            return False  # The node has probably not reset its vote.
+        return vote == state.node and not state.is_first and state.term > old.term + 1  # An election adds only 1.
+
+    def _check_new_term(self, candidate: State) -> None:
+        """Check that a new candidate has no entry from its term yet. Such an entry shows that the term had a leader."""
+        node, term, log = candidate.node, candidate.term, candidate.log
+        if (log.last_term or 0) < term:
+            return
+        text = stored("{node} starts an election in term {term}, but this term is not new.", node=node, term=term)
+        has_entry = stored(
+            "{node} is a candidate, but it already has entry {index} from term {last_term}.",
+            node=node,
+            index=log.last_index,
+            last_term=log.last_term,
+        )
+        proofs = in_term(candidate.previous), Proof(candidate, "term", has_entry)
+        self._found.add("Candidate Term", text, *proofs, needs=(Assumption.EVERY_CHANGE,), index=log.last_index)
+
+    def _check_up_to_date(self, state: State, vote: str, needs: tuple[Assumption, ...]) -> None:
+        """Check that the candidate's log is not behind the voter's log (Raft paper, 5.4.1)."""
         candidate = self.votes.get((state.term, vote)) or self.voters[state.term, vote].get(vote)
         if candidate is None or candidate.dead or candidate.vote != vote or candidate.role is not CANDIDATE:
-            return
+            return  # No line shows the candidate's log at the start of its election.
         leader = self.leaders.get(state.term)
         if leader is not None and leader.node == vote and not self._needs_vote(leader, state.node):
             return  # The node may only store the name of its leader. That is safe, even if the leader's log is behind.
@@ -123,57 +114,22 @@ class Elections:
         if mine is not state.previous.log or UNKNOWN in (mine.last_term, theirs.last_term):
             return  # The logs at the moment of the vote are unknown.
         if mine.last_term < state.term and (mine.last_term, mine.last_index) > (theirs.last_term, theirs.last_index):
-            text = stored(
-                "{vote} is a candidate. Its log ends with entry {last_index} from term {last_term}.",
-                vote=vote,
-                last_index=theirs.last_index,
-                last_term=theirs.last_term,
-            )
-            self._found.add(
-                "Vote Up To Date",
-                stored("{node} votes for {vote}, but the log of {vote} is behind.", node=state.node, vote=vote),
-                Proof(
-                    candidate,
-                    "role",
-                    text if theirs.last_index else stored("{vote} is a candidate. Its log is empty.", vote=vote),
-                ),
-                Proof(
-                    state,
-                    "vote",
-                    stored(
-                        "{node} votes for {vote}. But its own log ends with entry {last_index} from term {last_term}. "
-                        "Term {last_term} is higher than term {their_term}, so the log of {vote} is behind.",
-                        their_term=theirs.last_term,
-                        vote=vote,
-                        node=state.node,
-                        last_index=mine.last_index,
-                        last_term=mine.last_term,
-                    )
-                    if mine.last_term > theirs.last_term
-                    else stored(
-                        "{node} votes for {vote}. But its own log ends with entry {last_index} from term {last_term}. "
-                        "If the last terms are equal, the shorter log is behind.",
-                        vote=vote,
-                        node=state.node,
-                        last_index=mine.last_index,
-                        last_term=mine.last_term,
-                    ),
-                ),
-                needs=needs,
-                index=mine.last_index,
-            )
+            text = stored("{node} votes for {vote}, but the log of {vote} is behind.", node=state.node, vote=vote)
+            proofs = _log_of_candidate(candidate), _log_of_voter(state, candidate)
+            self._found.add("Vote Up To Date", text, *proofs, needs=needs, index=mine.last_index)
 
     def _needs_vote(self, leader: State, node: str) -> bool:
         """Return whether this leader has its majority only with the vote of `node`."""
         voters = self._found.nodes_until(leader, self.voters[leader.term, leader.node])
-        return node in voters and 2 * (len(voters) - 1) <= self.size
+        return node in voters and not self._found.is_majority(len(voters) - 1)
 
     def _against(self, leader: State) -> set[str]:
         """Return the nodes that certainly didn't vote for this leader in its term."""
         term = leader.term
-        others = {node for rival in self._nodes - {leader.node} for node in self.voters.get((term, rival), ())}
+        for_rivals = {node for rival in self._nodes - {leader.node} for node in self.voters.get((term, rival), ())}
         later = self._found.next_states(leader)
-        return others | {it.node for it in later if it.term < term or (it.term == term and it.vote is None)}
+        without_vote = {it.node for it in later if it.term < term or (it.term == term and it.vote is None)}
+        return for_rivals | without_vote
 
     def _old_votes(self, leader: State) -> list[Proof]:
         """Return the last votes for this leader in older terms, but only as many as it lacks for a majority.
@@ -183,7 +139,9 @@ class Elections:
         node, proofs = leader.node, []
         voters = self._found.nodes_until(leader, self.voters[leader.term, node]) | {node}
         for (term, other), state in reversed(self.votes.items()):
-            if state.vote == node and term < leader.term and other not in voters and 2 * len(voters) <= self.size:
+            if self._found.is_majority(len(voters)):
+                break
+            if state.vote == node and term < leader.term and other not in voters:
                 text = stored(
                     "{node} votes for {vote}, but this vote is for the older term {term}. Perhaps {vote} counts it.",
                     node=other,
@@ -194,68 +152,54 @@ class Elections:
                 voters.add(other)
         return proofs
 
-    def _leads(self, state: State) -> None:
-        node, term, old = state.node, state.term, state.previous
-        voters = self._found.nodes_until(state, self.voters[term, node])
-        lacks_votes = Claim.VOTES in self._found.claims and 2 * len(voters | {node}) <= self.size
-        has_minority = lacks_votes and self._found.proves_minority(self._against(state))
-        needs = (Claim.EVERY_CHANGE, Claim.VOTERS, Claim.VOTES)
-        if has_minority and old.role is LEADER and term > old.term and not state.restarted:
-            self._found.add(
-                "Step Down",
-                stored("{node} moves to term {term}, but doesn't step down.", node=node, term=term),
-                Proof(old, "role", stored("{node} leads term {term}.", node=node, term=old.term)),
-                Proof(state, "role", stored("{node} leads term {term}, too.", node=node, term=term)),
-                needs=needs,
+    def _check_majority(self, leader: State) -> None:
+        """Check that a majority has voted for a leader in its term."""
+        found, node, term, old = self._found, leader.node, leader.term, leader.previous
+        voters = found.nodes_until(leader, self.voters[term, node])
+        if Assumption.VOTES not in found.assumptions or found.is_majority(len(voters | {node})):
+            return
+        needs = (Assumption.EVERY_CHANGE, Assumption.VOTERS, Assumption.VOTES)
+        if not found.proves_minority(self._against(leader)):
+            found.assumptions.discard(Assumption.MAJORITIES)
+        elif leader.stays_leader and term > old.term and not leader.restarted:
+            text = stored("{node} moves to term {term}, but doesn't step down.", node=node, term=term)
+            found.add("Step Down", text, _leads(old), _leads_too(leader), needs=needs)
+        elif not found.has("Election Quorum", needs):  # The search for old votes can be long, so do it only once.
+            text = stored(
+                "{node} leads term {term}, but has only {votes} of {size} votes.",
+                node=node,
+                term=term,
+                votes=len(voters),
+                size=found.size,
             )
-        elif has_minority and not self._found.has("Election Quorum", needs):
-            start = in_term(old)
-            if (old.term, old.vote) == (term, node):
-                start = _vote(old.since_vote())
-            self._found.add(
-                "Election Quorum",
-                stored(
-                    "{node} leads term {term}, but has only {votes} of {size} votes.",
-                    node=node,
-                    term=term,
-                    votes=len(voters),
-                    size=self.size,
-                ),
-                *in_order([*self._old_votes(state), start]),
-                Proof(
-                    state,
-                    "role",
-                    stored(
-                        "{node} acts as the leader with only its own vote. But it needs {needed} votes in term {term}.",
-                        node=node,
-                        needed=self.size // 2 + 1,
-                        term=term,
-                    )
-                    if voters == {node}
-                    else stored(
-                        "{node} acts as the leader with votes from {voters}. But it "
-                        "needs {needed} votes in term {term}.",
-                        node=node,
-                        voters=listed_in_english(voters),
-                        needed=self.size // 2 + 1,
-                        term=term,
-                    ),
-                ),
-                needs=needs,
+            start = _vote(old.since_vote()) if (old.term, old.vote) == (term, node) else in_term(old)
+            before = in_order([*self._old_votes(leader), start])
+            found.add("Election Quorum", text, *before, _too_few_votes(leader, voters, found.size), needs=needs)
+
+    def _check_only_leader(self, leader: State) -> None:
+        first = self.leaders.setdefault(leader.term, leader)
+        if first.node != leader.node:
+            text = stored(
+                "{node} and {second} have both been the leader of term {term}.",
+                node=first.node,
+                second=leader.node,
+                term=leader.term,
             )
-        first = self.leaders.setdefault(term, state)
-        if first.node != node:
-            self._found.add(
-                "Election Safety",
-                stored(
-                    "{node} and {second} have both been the leader of term {term}.",
-                    node=first.node,
-                    second=node,
-                    term=term,
-                ),
-                Proof(first, "role", stored("{node} leads term {term}.", node=first.node, term=term)),
-                Proof(state, "role", stored("{node} leads term {term}, too.", node=node, term=term)),
-            )
+            self._found.add("Election Safety", text, _leads(first), _leads_too(leader))
+
+
+def _votes_and_stores(state: State) -> bool:
+    """Return whether a node gets new entries in the line of its vote for another node. Only a leader sends entries."""
+    return state.vote != state.node and bool(state.added)
+
+
+def _stores_leader_as_vote(state: State, leader: State | None) -> bool:
+    """Return whether a new vote is probably only the name of the term's leader, and answers no RequestVote."""
+    if _votes_and_stores(state):
+        return True
+    if leader is None or leader.node != state.vote:
+        return False
+    return state.term > state.previous.term and state.at_us - leader.at_us > _LATE_US
 
 
 def _reset(second: State) -> list[Proof]:
@@ -276,3 +220,67 @@ def _vote(state: State) -> Proof:
     else:
         text = stored("{node} starts an election and votes for itself.", node=node)
     return Proof(state, "vote", text)
+
+
+def _second_vote(state: State) -> Proof:
+    node, vote, term = state.node, state.vote, state.term
+    if vote == node:
+        text = stored("{node} also votes for itself in the same term {term}.", node=node, term=term)
+    else:
+        text = stored("{node} also votes for {vote} in the same term {term}.", node=node, vote=vote, term=term)
+    return Proof(state, "vote", text)
+
+
+def _log_of_candidate(candidate: State) -> Proof:
+    log = candidate.log
+    if not log.last_index:
+        return Proof(candidate, "role", stored("{vote} is a candidate. Its log is empty.", vote=candidate.node))
+    text = stored(
+        "{vote} is a candidate. Its log ends with entry {last_index} from term {last_term}.",
+        vote=candidate.node,
+        last_index=log.last_index,
+        last_term=log.last_term,
+    )
+    return Proof(candidate, "role", text)
+
+
+def _log_of_voter(voter: State, candidate: State) -> Proof:
+    log = voter.log
+    values = {"node": voter.node, "vote": candidate.node, "last_index": log.last_index, "last_term": log.last_term}
+    if log.last_term > candidate.log.last_term:
+        text = stored(
+            "{node} votes for {vote}. But its own log ends with entry {last_index} from term {last_term}. "
+            "Term {last_term} is higher than term {their_term}, so the log of {vote} is behind.",
+            their_term=candidate.log.last_term,
+            **values,
+        )
+    else:
+        text = stored(
+            "{node} votes for {vote}. But its own log ends with entry {last_index} from term {last_term}. "
+            "If the last terms are equal, the shorter log is behind.",
+            **values,
+        )
+    return Proof(voter, "vote", text)
+
+
+def _leads(state: State) -> Proof:
+    return Proof(state, "role", stored("{node} leads term {term}.", node=state.node, term=state.term))
+
+
+def _leads_too(state: State) -> Proof:
+    return Proof(state, "role", stored("{node} leads term {term}, too.", node=state.node, term=state.term))
+
+
+def _too_few_votes(leader: State, voters: set[str], size: int) -> Proof:
+    values = {"node": leader.node, "needed": size // 2 + 1, "term": leader.term}
+    if voters == {leader.node}:
+        text = stored(
+            "{node} acts as the leader with only its own vote. But it needs {needed} votes in term {term}.", **values
+        )
+    else:
+        text = stored(
+            "{node} acts as the leader with votes from {voters}. But it needs {needed} votes in term {term}.",
+            voters=listed_in_english(voters),
+            **values,
+        )
+    return Proof(leader, "role", text)

@@ -87,7 +87,6 @@ class Line(Struct, eq=False):
     prop: dict[str, Any] | None = None
     needs: tuple[Line, ...] = ()
     arrival: Line | None = None
-    is_done: bool = False
     position: int | None = None
 
 

@@ -14,9 +14,9 @@ from contextlib import suppress
 from pathlib import Path
 from typing import TYPE_CHECKING, BinaryIO, Final, NamedTuple
 
+from raftlab.importers.compressed import open_unpacked
 from raftlab.importers.etcd.wal.crc32c import fastest_extend
 from raftlab.importers.etcd.wal.proto import integer, message, octets
-from raftlab.importers.source import open_unpacked
 from raftlab.language import stored
 
 if TYPE_CHECKING:

@@ -60,7 +60,7 @@ def gather(
     if reading.node:
         return [Stream(reading.finish(), clock=None, node=reading.node)]
     nothing = stored("raftlab can't read any part of this WAL: {why}", why=why)
-    if not source.found_in_directory:
+    if not source.is_in_folder:
         raise TraceError(shown(nothing), file=source.name)
     report.lines = report.lines or 1
     report.skipped = {nothing: report.lines}

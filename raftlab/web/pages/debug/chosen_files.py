@@ -42,7 +42,7 @@ def readable(paths: Sequence[str]) -> Sequence[str]:
 
 def bytes_to_read(paths: Sequence[str]) -> int:
     """Estimate the unpacked size of the readable files."""
-    from raftlab.importers.source import on_disk
+    from raftlab.importers.archives import on_disk
 
     known = readable(paths)
     return sum(on_disk(Path(it)).stat().st_size * (_COMPRESSION if it.endswith(_COMPRESSED) else 1) for it in known)
@@ -75,7 +75,7 @@ def _not_replaced(old: Iterable[str], new: Sequence[str]) -> list[str]:
 
 def _begins_with(path: str, other: str) -> bool:
     """Return whether the file `path` begins with all bytes of the file `other`. Both can be compressed."""
-    from raftlab.importers.source import open_unpacked
+    from raftlab.importers.compressed import open_unpacked
 
     try:
         with open_unpacked(Path(path)) as file, open_unpacked(Path(other)) as beginning:

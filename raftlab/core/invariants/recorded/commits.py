@@ -1,0 +1,248 @@
+"""Check what the nodes of a recording commit, and that leaders and snapshots keep the committed entries."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING, Final
+
+from msgspec import Struct
+
+from raftlab.core.invariants.recorded.findings import Assumption, Findings
+from raftlab.core.invariants.recorded.proofs import Proof, by_time, commits, in_order, stores
+from raftlab.core.model import FOLLOWER, LEADER
+from raftlab.language import stored
+
+if TYPE_CHECKING:
+    from raftlab.core.invariants.recorded.elections import Elections
+    from raftlab.core.invariants.recorded.logs import Logs
+    from raftlab.core.invariants.recorded.state import State
+    from raftlab.core.log import Entry
+
+_MOST_FOLLOWERS: Final = 4
+"""A proof shows the logs of at most this many nodes that lack an entry."""
+
+
+class _FirstCommit(Struct, gc=False):
+    """An entry, and the first state in which a node commits it."""
+
+    entry: Entry
+    state: State
+
+
+class Commits:
+    """Remembers the committed entries. `highest` is the highest index that a node has committed so far."""
+
+    def __init__(self, found: Findings, elections: Elections, logs: Logs) -> None:
+        self.highest = 0
+        self._found, self._elections, self._logs = found, elections, logs
+        self._rises: list[State] = []  # each state that raised `highest`
+        self._by_index: dict[int, _FirstCommit] = {}
+
+    def check_commit_index(self, state: State) -> None:
+        """Check a commit index that has changed."""
+        if state.commit < state.previous.commit:
+            self._check_decrease(state)
+            return
+        log = state.log_at_commit()
+        if state.commit > log.last_index:
+            self._report_beyond_log(state, log.last_index)
+        commit = min(state.commit, log.last_index)
+        if state.role is LEADER and (entry := log.entry(commit)) and _commits_as_leader(state, entry):
+            self._check_own_term(state, entry)
+            self._check_majority(state, entry)
+        self._check_same_entries(state, min(commit, self.highest))
+        if commit > self.highest:
+            for entry in log.between(self.highest + 1, commit):
+                self._by_index[entry.index] = _FirstCommit(entry, state)
+            self.highest = commit
+            self._rises.append(state)
+
+    def _check_decrease(self, state: State) -> None:
+        # In Figure 2, a follower sets `commit` to min(leaderCommit, index of last new entry).
+        # This can lower `commit`, but only if the leader's commit index is higher than the follower's.
+        old = state.previous
+        can_follow_figure_2 = not state.stays_leader and self.highest > old.commit
+        if state.restarted or can_follow_figure_2:
+            return
+        text = stored(
+            "{node} lowers its commit index from {commit} to {lower}.",
+            node=state.node,
+            commit=old.commit,
+            lower=state.commit,
+        )
+        needs = () if state.stays_leader else (Assumption.EVERY_CHANGE, Assumption.ORDER)
+        self._found.add("Monotonic Commit", text, _commit_index(old), _commit_index(state), needs=needs)
+
+    def _report_beyond_log(self, state: State, last_index: int) -> None:
+        old, node, commit = state.previous, state.node, state.commit
+        now = _commit_index(state)
+        if last_index < old.log.last_index:
+            words = stored(
+                "The commit index of {node} is {commit}. In the same change, the end of its log moves back from "
+                "index {old} to {new}.",
+                node=node, commit=commit, old=old.log.last_index, new=last_index,
+            )  # fmt: skip
+            now = Proof(state, "commit", words)
+        text = stored(
+            "{node} commits entry {commit}, but its log ends at index {last_index}.",
+            node=node,
+            commit=commit,
+            last_index=last_index,
+        )
+        self._found.add("Commit Within Log", text, _commit_index(old), now)
+
+    def _check_own_term(self, leader: State, entry: Entry) -> None:
+        """Check that the last entry that a leader commits is from its own term."""
+        node, index, size = leader.node, entry.index, self._found.size
+        if entry.term >= leader.term or size == 1:  # The only voter can safely commit any entry.
+            return
+        if sum(it.log.term_at(index) == entry.term for it in self._found.latest.values()) == size:
+            words = stored(
+                "{node} commits this entry before it commits an entry from its own term {term}. This time the "
+                "commit is safe, because all nodes have the entry.",
+                node=node,
+                term=leader.term,
+            )
+        else:
+            words = stored(
+                "{node} commits this entry before it commits an entry from its own term {term}.",
+                node=node,
+                term=leader.term,
+            )
+        text = stored(
+            "Leader {node} commits entry {index}, but the entry is from an older term.", node=node, index=index
+        )
+        proofs = stores(leader, entry), Proof(leader, "commit", words)
+        self._found.add("Own Term", text, *proofs, needs=(Assumption.VOTERS,), index=index)
+
+    def _check_majority(self, leader: State, entry: Entry) -> None:
+        """Check that a majority has the entry that a leader commits."""
+        found, copies = self._found, self._logs.copies(entry, leader)
+        was_committed = entry.index <= self.highest and not self._differs(leader, entry.index)
+        if was_committed or found.is_majority(copies):
+            return
+        if not found.proves_minority({it.node for it in found.next_states(leader) if it.lacks(entry)}):
+            found.assumptions.discard(Assumption.MAJORITIES)
+            return
+        text = stored(
+            "{node} commits entry {index}, but the entry is on only {copies} of {size} nodes.",
+            node=leader.node,
+            index=entry.index,
+            copies=copies,
+            size=found.size,
+        )
+        start = _commit_index(leader.previous) if leader.since(entry) is leader else stores(leader, entry)
+        others = [_lacking(it, entry) for it in found.latest.values() if it.lacks(entry)]
+        proofs = *in_order([start, *others[:_MOST_FOLLOWERS]]), commits(leader, entry)
+        found.add("Quorum Commit", text, *proofs, needs=(Assumption.EVERY_CHANGE, Assumption.VOTERS), index=entry.index)
+
+    def _check_same_entries(self, state: State, index: int) -> None:
+        """Check that a node commits the same entries up to `index` as the nodes that committed them first."""
+        # Compare only the last entry. If both logs have this entry, Log Matching checks the earlier entries.
+        first_new = state.previous.commit + 1
+        if index < first_new or not self._differs(state, index):
+            return
+        if not self._found.has(
+            "State Machine Safety", (Assumption.ENTRIES,)
+        ):  # The search can be long, so do it only once.
+            while index > first_new and self._differs(state, index - 1):
+                index -= 1
+            self._report_different_commits(state, state.log_at_commit().between(index, index)[0])
+
+    def _report_different_commits(self, state: State, entry: Entry) -> None:
+        """Report a second committed entry at one index. Also show the node's leader, if it has the first entry."""
+        first = self._by_index[entry.index]
+        proofs, mine = [commits(first.state, first.entry)], commits(state, entry)
+        leader = self._elections.leaders.get(state.term)
+        if leader and (leader.node == state.node or state.restarted):
+            leader = None  # The node's commit index doesn't come from this leader.
+        if leader and (has := self._logs.proof_that_leader_has(leader, first.entry)):
+            text = stored(
+                "{node} raises its commit index from {old} to {commit}. But its entry {index} is from term {term}, so "
+                "its log differs from the leader's.",
+                node=state.node,
+                old=state.previous.commit,
+                commit=state.commit,
+                index=entry.index,
+                term=entry.term,
+            )
+            proofs, mine = in_order([*proofs, has]), Proof(state, "commit", text)
+        text = stored("Two different entries are committed at index {shared}.", shared=entry.index)
+        self._found.add("State Machine Safety", text, *proofs, mine, index=entry.index)
+
+    def _differs(self, state: State, index: int) -> bool:
+        """Return whether this node's entry at `index` has another term than the entry that was committed first."""
+        entry, first = state.log_at_commit().entry(index), self._by_index.get(index)
+        return entry is not None and first is not None and entry.term != first.entry.term
+
+    def check_snapshot(self, state: State) -> None:
+        """Check that a new snapshot has the term of the committed entry at its index."""
+        node, index, term = state.node, state.log.snapshot_index, state.log.snapshot_term
+        first = self._by_index.get(index)
+        if not term or first is None or first.entry.term == term:
+            return
+        if state.previous.commit < index <= state.commit and self._differs(state, index):
+            return  # The same line also commits a wrong entry. So the mistake is the commit, not the snapshot.
+        text = stored("The snapshot of {node} has the wrong term for entry {index}.", node=node, index=index)
+        says = stored("{node} says that entry {index} is from term {term}.", node=node, index=index, term=term)
+        proofs = commits(first.state, first.entry), Proof(state, "before", says)
+        self._found.add("Snapshot Term", text, *proofs, index=index)
+
+    def check_new_leader(self, leader: State) -> None:
+        """Check that a new leader has the last entry that a node committed in a lower term."""
+        committer = next((it for it in reversed(self._rises) if it.term < leader.term), None)
+        if committer is None:
+            return
+        log = committer.log_at_commit()
+        entry = log.entry(committer.commit)
+        if entry is None or entry.index <= leader.log.snapshot_index or not leader.lacks(entry):
+            return
+        while (earlier := log.entry(entry.index - 1)) and leader.lacks(earlier):
+            entry = earlier  # The user looks for the first difference.
+        node, index = leader.node, entry.index
+        values = {"node": node, "term": leader.term, "index": index}
+        if index > leader.log.last_index:
+            text = stored("{node} leads term {term}, but doesn't have the committed entry {index}.", **values)
+        else:
+            text = stored(
+                "{node} leads term {term}, but has a different entry {index} than the committed one.", **values
+            )
+        before = [commits(committer, entry)]
+        if deletion := self._logs.last_deletion(node, entry):
+            loses = stored("{node} loses its copy of entry {index}.", node=node, index=index)
+            before.append(Proof(deletion, "last", loses))
+        leads = Proof(leader, "role", stored("{node} is the leader, but it doesn't have this entry.", node=node))
+        self._found.add("Leader Completeness", text, *by_time(before), leads, index=index)
+
+
+def _commits_as_leader(leader: State, entry: Entry) -> bool:
+    """Return whether a leader has decided to commit this entry.
+
+    If its previous line shows a follower or a lower term, the node may have learned the commit from an old leader.
+    """
+    old = leader.previous
+    return entry.term == leader.term or (old.term == leader.term and old.role is not FOLLOWER)
+
+
+def _lacking(state: State, entry: Entry) -> Proof:
+    node, index, last = state.node, entry.index, state.log.last_index
+    if index <= last:
+        term = state.log.term_at(index)
+        text = stored("{node} has a different entry {index}, from term {term}.", node=node, index=index, term=term)
+        if (own := state.log.entry(index)) and own in (storing := state.since(own)).added:
+            return Proof(storing, "log", text)
+    elif last:
+        text = stored(
+            "The log of {node} ends at index {last}, so {node} doesn't have entry {index}.",
+            node=node,
+            last=last,
+            index=index,
+        )
+    else:
+        text = stored("The log of {node} is empty.", node=node)
+    return Proof(state, "last", text)
+
+
+def _commit_index(state: State) -> Proof:
+    return Proof(
+        state, "commit", stored("The commit index of {node} is {commit}.", node=state.node, commit=state.commit)
+    )

@@ -1,0 +1,114 @@
+"""Collect the violations that the rules find, and decide which of them the recording proves."""
+
+from __future__ import annotations
+
+from bisect import bisect_right
+from enum import Enum, auto
+from operator import attrgetter
+from typing import TYPE_CHECKING
+
+from msgspec import Struct
+
+if TYPE_CHECKING:
+    from collections.abc import Sequence
+
+    from raftlab.core.invariants.recorded.proofs import Proof
+    from raftlab.core.invariants.recorded.state import State
+
+
+class Assumption(Enum):
+    """An assumption about a recording. Some rules are valid only if the assumption is true."""
+
+    EVERY_CHANGE = auto()  # Each new term, vote and entry has a line.
+    NUMBERED = auto()  # The numbers in the lines prove that no line is missing.
+    MAJORITIES = auto()  # The lines show whether each leader and each commit has a majority.
+    ORDER = auto()  # The lines of different nodes are in their true order.
+    VOTERS = auto()  # The nodes of the recording are the voters, from the start to the end.
+    VOTES = auto()  # The lines show each node's vote.
+    ONLY_VOTES = auto()  # `vote` is always a real vote, and never just the name of the known leader.
+    ENTRIES = auto()  # The lines list all entries.
+    SAVES = auto()  # The code tells the recorder when it saves its state.
+
+
+class Violation(Struct, frozen=True):
+    """A broken rule with its evidence. `index` is the log index that the violation is about, or 0."""
+
+    invariant: str
+    text: str
+    proofs: tuple[Proof, ...]
+    index: int = 0
+
+    @property
+    def state(self) -> State:
+        """The state in which the rule breaks."""
+        return self.proofs[-1].state
+
+
+class Findings:
+    """Collects possible violations.
+
+    A later line can show that an assumption is false. Then `proven` leaves out the violations that need it.
+    """
+
+    def __init__(self, assumptions: set[Assumption], states: Sequence[State]) -> None:
+        self.assumptions = assumptions
+        self.latest: dict[str, State] = {}  # the last state of each node that the rules have seen
+        self._by_node: dict[str, list[State]] = {it.node: [] for it in states}
+        for state in states:
+            if not state.dead:
+                self._by_node[state.node].append(state)
+        self.size = len(self._by_node)  # the number of nodes
+        self._found: dict[tuple[str, tuple[Assumption, ...]], Violation] = {}
+
+    def add(
+        self, invariant: str, text: str, *proofs: Proof, needs: tuple[Assumption, ...] = (), index: int = 0
+    ) -> None:
+        """Record a violation. `proven` returns it only if the assumptions in `needs` are true.
+
+        A violation with an `index` also needs Assumption.ENTRIES.
+        """
+        violation = Violation(invariant, text, tuple(it for it in proofs if it.state.line), index)
+        self._found.setdefault((invariant, (*needs, Assumption.ENTRIES) if index else needs), violation)
+
+    def has(self, invariant: str, needs: tuple[Assumption, ...]) -> bool:
+        """Return whether `add` would ignore a violation, because it has one of this rule with the same needs."""
+        return (invariant, needs) in self._found
+
+    def nodes_until(self, now: State, states: dict[str, State]) -> set[str]:
+        """Return the nodes that may have reached their state in `states` before the state `now`.
+
+        The times don't matter. With a simulated clock, a whole election can fit into one real millisecond.
+        """
+        return {node for node, it in states.items() if it.line <= now.line or Assumption.ORDER not in self.assumptions}
+
+    def next_states(self, now: State) -> list[State]:
+        """For each node, return the first state that is certainly later than `now`. Skip nodes without such a state."""
+        key = attrgetter("line" if Assumption.ORDER in self.assumptions else "term")
+        found = []
+        for states in self._by_node.values():
+            first_later = bisect_right(states, key(now), key=key)
+            found += states[first_later : first_later + 1]
+        return found
+
+    def proves_minority(self, against: set[str]) -> bool:
+        """Return whether there was certainly no majority, even if the recording lacks some lines.
+
+        `against` has the nodes that certainly didn't vote for the leader, or didn't store the entry.
+        """
+        if Assumption.NUMBERED in self.assumptions:
+            return True
+        # A recording that begins late may lack some nodes. Then the size of a majority is unknown.
+        begins_late = any(states[0].term > 0 for states in self._by_node.values() if states)
+        return self.is_majority(len(against)) and not begins_late
+
+    def is_majority(self, count: int) -> bool:
+        """Return whether `count` is more than half of the recording's nodes."""
+        return 2 * count > self.size
+
+    def proven(self) -> list[Violation]:
+        """Return the first violation of each rule. Ignore violations that need a false assumption."""
+        first: dict[str, Violation] = {}
+        for (invariant, needs), violation in self._found.items():
+            if self.assumptions.issuperset(needs):
+                first.setdefault(invariant, violation)
+        return list(first.values())

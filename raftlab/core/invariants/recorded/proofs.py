@@ -1,0 +1,65 @@
+"""The evidence for a broken rule: lines of the recording, each with a sentence. Several rules share these sentences."""
+
+from __future__ import annotations
+
+from operator import attrgetter
+from typing import TYPE_CHECKING
+
+from msgspec import Struct
+
+from raftlab.language import stored
+
+if TYPE_CHECKING:
+    from collections.abc import Iterable
+
+    from raftlab.core.invariants.recorded.state import State
+    from raftlab.core.log import Entry
+
+
+class Proof(Struct, frozen=True):
+    """One piece of evidence for a violation: a state, the important field of its line, and a sentence about it."""
+
+    state: State
+    field: str
+    text: str
+
+
+def in_order(proofs: Iterable[Proof]) -> list[Proof]:
+    """Sort proofs by their lines. The proofs of several files are sorted by their times."""
+    found = list(proofs)
+    is_one_file = len({it.state.file for it in found if it.state.line}) == 1
+    return sorted(found, key=attrgetter("state.line" if is_one_file else "state.at_us"))
+
+
+def by_time(proofs: Iterable[Proof]) -> list[Proof]:
+    """Sort proofs by their times. At equal times, their lines decide."""
+    return sorted(proofs, key=attrgetter("state.at_us", "state.line"))
+
+
+def in_term(state: State) -> Proof:
+    """Return the proof that shows a node's term."""
+    return Proof(state, "term", stored("{node} is in term {term}.", node=state.node, term=state.term))
+
+
+def stores(state: State, entry: Entry) -> Proof:
+    """Return the proof that shows when the node of `state` stored an entry."""
+    text = stored("{node} stores entry {index} from term {term}.", node=state.node, index=entry.index, term=entry.term)
+    return Proof(state.since(entry), "log", text)
+
+
+def commits(state: State, entry: Entry) -> Proof:
+    """Return the proof that a node commits an entry in this state."""
+    if state.commit > entry.index:
+        text = stored(
+            "{node} commits up to entry {commit}. This includes entry {index} from term {term}.",
+            node=state.node,
+            commit=state.commit,
+            index=entry.index,
+            term=entry.term,
+        )
+        return Proof(state, "commit", text)
+    return Proof(
+        state,
+        "commit",
+        stored("{node} commits entry {index} from term {term}.", node=state.node, index=entry.index, term=entry.term),
+    )

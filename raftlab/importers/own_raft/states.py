@@ -1,0 +1,212 @@
+"""Compute the whole state of a node after each line. A line itself lists only the end of the log."""
+
+from __future__ import annotations
+
+import re
+from functools import lru_cache
+from typing import TYPE_CHECKING, Final
+
+from raftlab.core.invariants.recorded import State
+from raftlab.core.invariants.recorded.logs import LONGEST_COMMAND, commands_differ
+from raftlab.core.log import UNKNOWN, Entry, Log
+from raftlab.core.model import FOLLOWER, LEADER, Role
+from raftlab.importers.own_raft.lines import FIELD_HINTS
+from raftlab.importers.printable import printable
+from raftlab.language import tr
+
+if TYPE_CHECKING:
+    from raftlab.importers.own_raft.lines import FileLine, Line
+
+_ROLES: Final = {it.value.replace("_", ""): it for it in Role}
+_STOPPED: Final = ("dead", "down", "shutdown", "stopped", "killed")
+_LONGEST_ROLE: Final = 100
+
+
+def states_of(lines: list[FileLine], names: dict[str, str]) -> list[State]:
+    """Return the state after each line. `names` has each node's printable name. Raise TraceError for a wrong line.
+
+    `boot` is higher for each new process of a node. A process that has stopped or was replaced can still write lines.
+    Such a line gets a `dead` state, and the node's next state doesn't build on it.
+    """
+    states = []
+    latest = {name: _empty_state(name) for name in names.values()}
+    boots: dict[str, float] = {}
+    stopped: set[tuple[str, float]] = set()  # the node and the `boot` of each process that has stopped
+    at_us = 0
+    for file_line in lines:
+        line = file_line.line
+        node = names[str(line.node)]
+        old, boot = latest[node], boots.setdefault(node, line.boot)
+        if line.t is not None:
+            at_us = round(line.t * 1e6)
+        try:
+            role = None if line.down else _role(line.role)
+        except KeyError:
+            raise file_line.error(FIELD_HINTS["role"]) from None
+        if not old.line:
+            _check_first_line(file_line)
+        is_replaced = line.boot < boot
+        state = State(
+            node=node,
+            log=old.log,
+            previous=_empty_state(node) if is_replaced else old,
+            file=file_line.file,
+            line=file_line.number,
+            at_us=at_us,
+            term=line.term,
+            role=role or FOLLOWER,
+            vote=names.get(str(line.vote)) if line.term and line.vote is not None else None,
+            commit=line.commit,
+            unsaved=bool(line.unsaved),
+            restarted=line.boot > boot,
+        )
+        states.append(state)
+        if role is None or is_replaced or (node, line.boot) in stopped:
+            stopped.add((node, line.boot))
+            state.dead, state.added = True, _entries(line)
+            continue
+        if line.log or line.last != old.log.last_index or line.first != old.log.snapshot_index + 1:
+            _change_log(state, file_line)
+        latest[node], boots[node] = state, line.boot
+    _step_down(states)
+    return states
+
+
+def omits_entries(state: State) -> bool:
+    """Return whether the line of this state leaves out new entries, although the node's whole log was known before.
+
+    After a restart with an older snapshot, a line can't be expected to list all entries.
+    """
+    old, log = state.previous.log, state.log
+    if state.dead or log is old or log.snapshot_index < old.snapshot_index:
+        return False
+    return _is_complete(old) and not _is_complete(log)
+
+
+def _is_complete(log: Log) -> bool:
+    return len(log) == log.last_index - log.snapshot_index
+
+
+def _empty_state(node: str) -> State:
+    return State(node, Log(), UNKNOWN)
+
+
+@lru_cache(64)
+def _role(text: str) -> Role | None:
+    """Return the role for a name such as "Leader", "StateLeader" or "Role.LEADER", or None for a stopped node."""
+    word = re.sub(r"^.*[.:]|state|role|[^a-z]", "", text[:_LONGEST_ROLE].lower())
+    return None if word in _STOPPED else _ROLES[word]
+
+
+def _check_first_line(file_line: FileLine) -> None:
+    """Raise TraceError if the first line of a node shows that the recorder counts the entries wrongly."""
+    line = file_line.line
+    if line.term == 0 and line.commit > line.last:
+        text = tr(
+            "`commit` is {commit}, but no leader can commit an entry in term 0. Check the code that records `commit`, "
+            "and the first value of `commit`. Record `commit + 1` only if your first real entry has index 0",
+            commit=line.commit,
+        )
+        raise file_line.error(text)
+    for entry in _entries(line)[:1]:
+        if entry.index == 1 and entry.term < 1:
+            text = tr(
+                "entry 1 has term {term}, so it is probably an unused placeholder. Record the log without this entry. "
+                "In Python, write `self.log[1:]`. For other languages, see the comment at the top of the recorder",
+                term=entry.term,
+            )
+            raise file_line.error(text)
+
+
+def _step_down(states: list[State]) -> None:
+    """Treat each leader that has just moved to a higher term as a follower.
+
+    Correct code can record the higher term just before the leader steps down. But if one such leader is still the
+    leader in its next line, the code has a bug. Then all roles stay as the lines say.
+    """
+    moved = {id(it): it for it in states if _leads_higher_term_without_vote(it)}
+    following = (it for it in states if id(it.previous) in moved and not it.dead)
+    if not any(it.role is LEADER and it.vote != it.node for it in following):
+        for state in moved.values():
+            state.role, state.steps_down = FOLLOWER, True
+
+
+def _leads_higher_term_without_vote(state: State) -> bool:
+    old = state.previous
+    return state.stays_leader and state.term > old.term and bool(old.vote) and not state.vote
+
+
+def _entries(line: Line) -> tuple[Entry, ...]:
+    """Return the entries that a line lists, without those in its snapshot."""
+    first = line.first or 1
+    return tuple(
+        [Entry(index, term, "normal", _command(str(text))) for index, term, text in line.log or () if index >= first]
+    )
+
+
+def _command(text: str) -> str:
+    is_padded = len(text) == LONGEST_COMMAND and text.isdecimal()  # Go's `%.60v` pads a number with zeros.
+    return str(int(text)) if is_padded else printable(text)
+
+
+def _change_log(state: State, file_line: FileLine) -> None:
+    """Set the new log in `state`, and record which entries were added and deleted.
+
+    For example, the old log has the entries 1 to 5, and the line lists a new entry 4 with `last` 4. Then the node keeps
+    the entries up to 3 (`last_kept`), deletes 4 and 5, and adds the new entry 4.
+    """
+    line, old = file_line.line, state.previous.log
+    listed, snapshot_index = _entries(line), max(0, line.first - 1)
+    _check_listed(file_line, listed)
+    repeated = _count_repeated(listed, old)
+    last_kept = listed[0].index - 1 + repeated if listed else line.last
+    added = listed[repeated:]
+    if not added and (line.last, snapshot_index) == (old.last_index, old.snapshot_index):
+        return
+    if snapshot_index == old.snapshot_index:
+        log = old.copy()
+    else:
+        kept = list(old.between(snapshot_index + 1, last_kept))
+        log = Log(kept, snapshot_index, _snapshot_term(state.previous, snapshot_index, line.before))
+    if last_kept < log.last_index:
+        log.truncate(last_kept + 1)
+    if added:
+        log.extend(added)
+    if len(log) != line.last - snapshot_index:  # The lines don't show all entries.
+        log.observe_end(line.last, log.term_at(line.last) or UNKNOWN)
+    if last_kept < old.last_index:
+        gone = old.between(last_kept + 1, old.last_index)
+        if snapshot_index < old.snapshot_index:
+            # After a restart with an older snapshot, the line lists old entries again. They are not deleted.
+            gone = tuple(it for it in gone if log.term_at(it.index) != it.term)
+        state.deleted = gone[0] if gone else None
+    state.log, state.added = log, added
+
+
+def _check_listed(file_line: FileLine, listed: tuple[Entry, ...]) -> None:
+    """Raise TraceError unless the snapshot and the listed entries fit into a log that ends at `last`."""
+    line = file_line.line
+    if line.first > line.last + 1:
+        raise file_line.error(FIELD_HINTS["first"])
+    for place, entry in enumerate(listed):
+        if entry.index != listed[0].index + place or entry.index > line.last:
+            text = tr('`log` must list entries in order, up to index `last`. An example is [[8,3,"x=1"],[9,3,"x=2"]]')
+            raise file_line.error(text)
+
+
+def _count_repeated(listed: tuple[Entry, ...], old: Log) -> int:
+    """Return how many entries at the start of `listed` are already in the old log."""
+    for count, entry in enumerate(listed):
+        had = old.entry(entry.index)
+        if had is None or had.term != entry.term or (had.text != entry.text and commands_differ(had.text, entry.text)):
+            return count
+    return len(listed)
+
+
+def _snapshot_term(old: State, index: int, recorded: int | None) -> int:
+    """Return the term of a new snapshot: the recorded term, or else the term of the node's committed entry."""
+    if not index:
+        return 0
+    if recorded and recorded > 0:
+        return recorded
+    return (old.log.term_at(index) if index <= old.commit else None) or UNKNOWN

@@ -1,0 +1,260 @@
+"""Write the notes below the result of a check: what raftlab couldn't check, and which other causes are possible."""
+
+from __future__ import annotations
+
+from itertools import takewhile
+from pathlib import Path
+from typing import TYPE_CHECKING, Final
+
+from raftlab.core.invariants.recorded import Assumption, State, Violation
+from raftlab.core.invariants.recorded.disks import KILL_US
+from raftlab.core.model import CANDIDATE, FOLLOWER, LEADER
+from raftlab.language import listed, sentences, shown, tr
+from raftlab.own_raft import timers
+
+if TYPE_CHECKING:
+    from collections.abc import Iterator, Sequence
+
+    from raftlab.importers.imported import Imported
+    from raftlab.importers.own_raft.recording import Recording
+
+_LOST_DATA: Final = ("Commit Is Final", "Leader Completeness", "State Machine Safety")
+"""If one of these rules breaks, the cluster has lost a committed entry."""
+_UNCHECKED: Final = {
+    Assumption.ENTRIES: tr(
+        "Some entries up to index `last` are missing from the field `log`. So raftlab can't check the rules about logs"
+        " and majorities."
+    ),
+    Assumption.EVERY_CHANGE: tr(
+        "Perhaps the recording doesn't show every change, so raftlab can't check the rules about majorities. This "
+        "happens if a timer writes the lines, or if the recording begins after a commit. It also happens if the start "
+        "of an election has no line. Start the recorder when the node starts, and record each change before the node "
+        "sends a message."
+    ),
+    Assumption.VOTERS: tr(
+        "The recording doesn't show which nodes are voters. So raftlab can't check the rules about majorities."
+    ),
+    Assumption.MAJORITIES: tr(
+        "In the recording, a node becomes the leader or commits an entry without a majority. But perhaps some lines "
+        "are missing. To be sure, give each line a number in the field `n`: 1, 2, 3 and so on."
+    ),
+    Assumption.VOTES: tr(
+        "The field `vote` never contains the name of a node. So raftlab can't check the rules about votes."
+    ),
+    Assumption.ORDER: tr(
+        "With several files, raftlab can't be sure about the order of the lines. So it can miss a node that becomes "
+        "the leader or commits an entry too early. To check this, let all nodes write into one file."
+    ),
+}
+"""The note for each false assumption. The most important one comes first."""
+
+
+def notes_on(recording: Recording, trace: Imported, unrest: timers.Unrest | None) -> Iterator[str]:
+    """Yield the notes for a recording, in the order in which the user reads them."""
+    if recording.cut_short:
+        yield shown(recording.cut_short)
+    back_at_zero = {it.node for it in recording.states if it.term == 0 and it.previous.term > 0 and not it.dead}
+    if 2 * len(back_at_zero) > len(recording.nodes):
+        yield tr(
+            "Most nodes go back to term 0. If a second test begins there, use `--test` to give each test its own file."
+        )
+    if len(recording.nodes) == 1:
+        yield tr(
+            "The recording has only one node. If your cluster has more nodes, check the files of all nodes together."
+        )
+    elif assumption := false_assumption(recording):
+        yield _UNCHECKED[assumption]
+    if recording.violations:
+        first, *later = recording.violations
+        yield from _other_causes(first, recording)
+        if later:
+            yield _later_rules(later)
+    if recording.clusters > 1:
+        yield _several_clusters(recording)
+    elif len(recording.nodes) > 1:
+        yield from _election_problems(recording)
+    if unrest:
+        yield from _timer_hints(unrest, trace)
+    if not recording.violations:
+        yield from _saving_hints(recording)
+
+
+def false_assumption(recording: Recording) -> Assumption | None:
+    """Return the most important assumption that is false for a recording, or None."""
+    # A doubt about a majority would distract from a rule that is certainly broken.
+    left_out = {*recording.assumptions, *((Assumption.MAJORITIES, Assumption.ORDER) if recording.violations else ())}
+    return next((it for it in _UNCHECKED if it not in left_out), None)
+
+
+def _several_clusters(recording: Recording) -> str:
+    return tr(
+        "The nodes restart with no saved state, so raftlab assumes that this file contains {count} clusters. "
+        "The debugger shows only the cluster that begins at line {line}. Have you used this file for several "
+        "runs? Then use a new file for each run. Does your test start several clusters? Then check each "
+        "subtest alone, with `raftlab check --test`. If neither is true, your nodes have lost their "
+        "saved state.",
+        count=recording.clusters,
+        line=recording.states[0].line,
+    )
+
+
+def _saving_hints(recording: Recording) -> Iterator[str]:
+    if recording.forgiven:
+        yield tr(
+            "{node} changes its term, vote or log, and crashes less than {ms} ms later. After the restart, this "
+            "change is lost. raftlab allows this loss, because a test can disconnect the disk just before a "
+            "crash. But check that your nodes save each change before they answer.",
+            node=recording.forgiven[0].node,
+            ms=KILL_US // 1000,
+        )
+    if Assumption.SAVES not in recording.assumptions:
+        yield tr(
+            "The recording shows no call of the recorder's `saved()`. So raftlab can't check the rule Saved "
+            "Before Seen."
+        )
+
+
+def _timer_hints(unrest: timers.Unrest, trace: Imported) -> tuple[str, ...]:
+    won, asked = unrest.steps.win.position, unrest.steps.election.position
+    origin = trace.origins[asked]
+    assert origin is not None
+    example = tr(
+        "For example, at {file}:{line}, {node} starts an election while {leader} is the leader.",
+        file=Path(origin.file).name,
+        line=origin.line,
+        node=trace.events[asked].node,
+        leader=trace.events[won].node,
+    )
+    return sentences(timers.HEADLINE, unrest.effect), example, sentences(timers.LOOK_AT, timers.ADVICE)
+
+
+def _later_rules(later: Sequence[Violation]) -> str:
+    """Name the rules that break after the first one, and quote the worst. The first rule alone can look harmless."""
+    worst = next((it for it in later if it.invariant in _LOST_DATA), later[0])
+    return tr(
+        "This run also breaks {rules}. See {file}:{line}: {quotation}",
+        rules=listed(shown(it.invariant) for it in later),
+        file=Path(worst.state.file).name,
+        line=worst.state.line,
+        quotation=shown(worst.text),
+    )
+
+
+def _other_causes(first: Violation, recording: Recording) -> Iterator[str]:
+    """Yield the possible causes of the first broken rule that the rule's advice doesn't name."""
+    state, states = first.state, recording.states
+    if (
+        first.invariant in ("Step Down", "Election Quorum", "Quorum Commit")
+        and Assumption.NUMBERED in recording.assumptions
+    ):
+        yield tr(
+            "You can also get this result if your code records a change too late, or never. Each node must record its"
+            " state before it sends a message."
+        )
+    stores_deleted_again = any(it.previous is state and it.added[:1] == (state.deleted,) for it in states)
+    records_snapshots = any(it.log.snapshot_index for it in states)
+    if _looks_like_snapshot(state) and not stores_deleted_again and not records_snapshots:
+        yield tr(
+            "The log of {node} loses its first entries, as it does after a snapshot. If {node} takes a snapshot here, "
+            "record the field `first`. docs/own-raft.md explains how to record snapshots.",
+            node=state.node,
+        )
+    looks_like_restart = state.role is FOLLOWER and state.commit <= state.log.snapshot_index
+    if first.invariant in ("Monotonic Term", "Monotonic Commit") and looks_like_restart:
+        yield tr(
+            "If your test restarts {node} here, raftlab has missed the restart. Start the recorder again each time a "
+            "node starts.",
+            node=state.node,
+        )
+    unsaved = {"Persistent State": state.previous, "Saved Before Seen": state}.get(first.invariant)
+    following = next((it for it in states if it.previous is unsaved), None)
+    if following and following.restarted:  # No line with `down` is between the unsaved change and the restart.
+        yield tr(
+            "The recording doesn't show when {node} crashes. A crashed node can still run for a moment, but can't "
+            "save its changes. To rule out this cause, record the field `down` and check again. "
+            "docs/own-raft.md explains how.",
+            node=state.node,
+        )
+    earlier = takewhile(lambda it: it is not state, states)
+    if state.deleted and (leader := next((it for it in earlier if it.steps_down and it.term == state.term), None)):
+        yield tr(
+            "At {file}:{line}, {node} is still the leader, although it has moved to term {term}. If {node} sends "
+            "entries before it steps down, followers can delete correct entries. So first check the code that handles "
+            "a higher term.",
+            file=Path(leader.file).name,
+            line=leader.line,
+            node=leader.node,
+            term=leader.term,
+        )
+
+
+def _looks_like_snapshot(state: State) -> bool:
+    """Return whether the log has lost only committed entries at its start, and the other entries have moved up."""
+    old, new = ([(it.term, it.text) for it in log] for log in (state.previous.log, state.log))
+    lost = len(old) - len(new)
+    return 0 < lost <= state.commit and len(new) < state.commit and old[lost:] == new
+
+
+def _election_problems(recording: Recording) -> Iterator[str]:
+    """Yield hints about elections that break no rule. They name no line: raftlab deletes the files of passed runs."""
+    states = recording.states
+    if state := _candidate_without_own_vote(states):
+        yield tr(
+            "{node} is a candidate in term {term}, but the recording doesn't show its vote for itself. Check that a "
+            "node votes for itself when it starts an election. Otherwise it can also vote for another candidate.",
+            node=state.node,
+            term=state.term,
+        )
+    elif state := next(recording.kept_votes(), None):
+        yield tr(
+            "{node} moves to term {term}, but still has its vote for {vote} from term {old_term}. Check that a node "
+            "resets its vote when it sees a higher term.",
+            node=state.node,
+            term=state.term,
+            vote=state.vote,
+            old_term=state.previous.term,
+        )
+    elif not recording.violations and not any(it.role is LEADER for it in states):
+        yield tr(
+            "The recording shows no node that becomes the leader. If your test needs a leader, check three things. "
+            "Each node must choose a new random timeout for each election. A node must reset its vote when it sees a "
+            "higher term. A candidate must count its own vote."
+        )
+    broken = {it.invariant for it in recording.violations}
+    if "Vote Once" not in broken and (state := next(filter(_resets_vote, states), None)):
+        yield sentences(
+            tr("{node} resets its vote, although it is still in term {term}.", node=state.node, term=state.term),
+            tr("So the node can vote twice in this term. Reset the vote only when a new term begins."),
+        )
+    if "Leader Creates Entries" in broken:
+        return  # The candidate may have created its entry itself.
+    leaders = {it.term: it.node for it in states if it.role is LEADER}
+    if state := next((it for it in states if _stores_as_loser(it, leaders)), None):
+        yield tr(
+            "In term {term}, {node} is still a candidate when it stores an entry from leader {leader}. This alone "
+            "loses no data. But Figure 2 says that {node} must become a follower. Check that your code changes the "
+            "role there, and records the new role.",
+            node=state.node,
+            term=state.term,
+            leader=leaders[state.term],
+        )
+
+
+def _candidate_without_own_vote(states: Sequence[State]) -> State | None:
+    """Return a candidate that gets a vote in its term, but never votes for itself."""
+    # Only a node that gets a vote has certainly started an election in this term.
+    voted_for = {(it.term, it.vote) for it in states} - {(it.term, it.vote) for it in states if it.vote == it.node}
+    return next((it for it in states if it.role is CANDIDATE and (it.term, it.node) in voted_for), None)
+
+
+def _resets_vote(state: State) -> bool:
+    """Return whether a running node deletes its vote, although its term stays the same."""
+    old = state.previous
+    return state.vote is None and bool(old.vote) and state.term == old.term and not (state.restarted or state.dead)
+
+
+def _stores_as_loser(state: State, leaders: dict[int, str]) -> bool:
+    """Return whether a running candidate stores an entry from its term, although another node leads this term."""
+    if state.role is not CANDIDATE or not state.added or state.restarted or state.dead:
+        return False
+    return state.added[-1].term == state.term and leaders.get(state.term, state.node) != state.node
