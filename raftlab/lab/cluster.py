@@ -21,10 +21,14 @@ from typing import Any, Self, TypeVar
 
 from raftlab.lab.endpoint import Endpoint, EtcdError
 from raftlab.lab.processes import LOOPBACK, Processes
-from raftlab.lab.proxy import Proxy
+from raftlab.lab.proxy import LinkSetting, Proxy
 from raftlab.language import tr
 
 T = TypeVar("T")
+
+_RETRY_S = 0.03
+_SPREAD_S = 3
+"""A membership change must reach a running node in this time. Otherwise the node is probably cut off."""
 
 
 def installed_etcds() -> list[Path]:
@@ -56,7 +60,7 @@ def find_etcd() -> Path:
     raise EtcdError(tr("etcd is not installed. Install etcd 3.4 or 3.5, for example with `apt install etcd-server`."))
 
 
-def wait_for(condition: Callable[[], T | None], timeout_s: float = 120, every_s: float = 0.03) -> T:
+def wait_for(condition: Callable[[], T | None], timeout_s: float = 120, every_s: float = _RETRY_S) -> T:
     """Call `condition` until its result is true, and return that result. After `timeout_s`, raise EtcdError.
 
     If `condition` raises EtcdError, try again. Only NodeExitedError ends the wait at once.
@@ -195,8 +199,9 @@ class EtcdCluster:
         """Raise NodeExitedError if a node has ended with an error, or before it had created its data folder."""
         for node in self.nodes.values():
             code = node.process.poll() if node.process and not node.removed else None
+            has_failed = code is not None and code > 0  # A negative code means that a signal has ended the process.
             # A real etcd also ends with code 0, if somebody removes the node with etcdctl.
-            if (code or 0) > 0 or (code == 0 and not node.data_dir.exists()):
+            if has_failed or (code == 0 and not node.data_dir.exists()):
                 lines = node.log_file.read_text(errors="replace").strip().splitlines() or [""]
                 # After a wrong flag, etcd prints the error first, and then its help text.
                 line = lines[0] if any(line.startswith("Usage") for line in lines) else lines[-1]
@@ -236,7 +241,7 @@ class EtcdCluster:
     def cut_off(self, name: str | None) -> None:
         """Cut one node off, and repair all other links. With None, repair all links. The cluster must have a proxy."""
         assert self.proxy
-        self.proxy.set_links([(a, b, name in (a, b), 0) for a in self.nodes for b in self.nodes if a != b])
+        self.proxy.set_links([LinkSetting(a, b, cut=name in (a, b)) for a in self.nodes for b in self.nodes if a != b])
 
     def transfer(self, name: str) -> None:
         """Make a node the leader."""
@@ -255,9 +260,9 @@ class EtcdCluster:
             members = self._ask_leader("/v3/cluster/member/add", request)["members"]
         # If the new node contacts a node without the change, the new node exits. So wait until all have the change.
         for other in self.nodes.values():
-            deadline = time.monotonic() + 3
+            deadline = time.monotonic() + _SPREAD_S
             while other.running and time.monotonic() < deadline and not self._knows(other, node):
-                time.sleep(0.03)
+                time.sleep(_RETRY_S)
         node.bootstrap = self._static_bootstrap("existing", [member["peerURLs"][0] for member in members])
         if not node.running:
             self.start(name)

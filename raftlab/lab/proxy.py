@@ -19,6 +19,7 @@ from io import BufferedIOBase
 from pathlib import Path
 from queue import Queue
 from threading import Lock, Thread
+from typing import NamedTuple
 
 from raftlab.lab.endpoint import EtcdError
 from raftlab.lab.journal import Journal
@@ -28,6 +29,20 @@ from raftlab.language import tr
 
 Link = tuple[str, str]
 """A link has the names of the sender and the receiver."""
+
+_NO_MESSAGE = -1
+"""This is the number of a frame without a Raft message. The journal doesn't record such a frame."""
+_LENGTH_BYTES = 8
+"""A snapshot request begins with the length of its Raft message."""
+
+
+class LinkSetting(NamedTuple):
+    """What the proxy does with the messages from one node to another."""
+
+    source: str
+    target: str
+    cut: bool = False
+    delay_us: int = 0
 
 
 class Proxy:
@@ -45,8 +60,8 @@ class Proxy:
         """Open a new port on the proxy, and return it. The proxy forwards its connections to the node's `port`."""
         return int(self._ask("listen", name, port))
 
-    def set_links(self, links: list[tuple[str, str, bool, int]]) -> None:
-        """Cut, delay or repair several one-way links at once. Each item is (source, target, cut, delay_us)."""
+    def set_links(self, links: list[LinkSetting]) -> None:
+        """Cut, delay or repair several one-way links at once."""
         self._ask("set_links", links)
 
     def _ask(self, *request: object) -> bytes:
@@ -85,7 +100,7 @@ class Server:
         _in_background(self._accept, listener, name, port)
         return public
 
-    def set_links(self, links: list[tuple[str, str, bool, int]]) -> None:
+    def set_links(self, links: list[LinkSetting]) -> None:
         self._links = self._links | {(source, target): (cut, delay_us) for source, target, cut, delay_us in links}
 
     def _accept(self, listener: socket.socket, name: str, port: int) -> None:
@@ -106,7 +121,7 @@ class Server:
             path, url, head, body = _read_request(request)
             other = self._names.get(url)
             if other and path in ("/raft", "/raft/snapshot"):
-                data = body if path == "/raft" else body[8 : 8 + int.from_bytes(body[:8])]
+                data = body if path == "/raft" else _message_in_snapshot(body)
                 number, cut, delay_us = self._send((other, name), data)
                 if cut:
                     return
@@ -139,7 +154,7 @@ class Server:
         _in_background(deliver_later)
         try:
             for frame, data in frames:
-                number, cut, delay_us = self._send(link, data) if data else (-1, False, 0)
+                number, cut, delay_us = self._send(link, data) if data else (_NO_MESSAGE, False, 0)
                 if cut:
                     continue
                 if delay_us or delayed.unfinished_tasks:
@@ -161,9 +176,13 @@ class Server:
         return number, cut, delay_us
 
     def _deliver(self, number: int, name: str, receiver: socket.socket, frame: bytes) -> None:
-        if number >= 0:
+        if number != _NO_MESSAGE:
             self._journal.write("arrived", name, self._journal.log_size(name), number)
         receiver.sendall(frame)
+
+
+def _message_in_snapshot(body: bytes) -> bytes:
+    return body[_LENGTH_BYTES : _LENGTH_BYTES + int.from_bytes(body[:_LENGTH_BYTES])]
 
 
 def _read_request(request: BufferedIOBase) -> tuple[str, str, bytes, bytes]:

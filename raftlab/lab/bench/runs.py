@@ -12,6 +12,7 @@ from msgspec.structs import replace
 from raftlab.lab.bench.generator import LoadGenerator
 from raftlab.lab.bench.rows import LINEARIZABLE, PUT, SERIALIZABLE, Load, Row
 from raftlab.lab.cluster import EtcdCluster
+from raftlab.lab.proxy import LinkSetting
 
 PLOTS: Final = {
     "nodes": (1, 3, 5, 7),
@@ -51,5 +52,5 @@ def measure_point(cluster: EtcdCluster, name: str, value: int, seconds: float) -
     generator = generator_for(cluster)
     if name == "distance":
         assert cluster.proxy
-        cluster.proxy.set_links([(a, b, False, 1000 * value) for a, b in permutations(cluster.nodes, 2)])
+        cluster.proxy.set_links([LinkSetting(a, b, delay_us=1000 * value) for a, b in permutations(cluster.nodes, 2)])
     return generator.measure(replace(_PLOTTED, **{name: value} if name in ("clients", "batch") else {}), seconds)
