@@ -18,6 +18,9 @@ from raftlab.core.log import UNKNOWN, Entry
 from raftlab.core.messages import AnyMessage, AppendEntries, Heartbeat, ReadIndex
 from raftlab.core.model import FOLLOWER, LEADER, PAUSED
 from raftlab.importers.etcd.cluster import Builder, Member
+from raftlab.importers.etcd.line_values import (
+    RaftStart,
+)
 from raftlab.importers.etcd.names import Names
 from raftlab.importers.etcd.status.events import poll
 from raftlab.importers.etcd.status.reader import Poll, RaftStatus
@@ -32,6 +35,8 @@ from raftlab.lab.wire import decode
 from raftlab.language import stored
 
 _REQUESTS: Final = {"MsgAppResp": AppendEntries, "MsgHeartbeatResp": Heartbeat, "MsgReadIndexResp": ReadIndex}
+"""The kind of request that each kind of answer is for."""
+_FAR_FUTURE_US: Final = 1 << 62
 
 
 class Recorder(Builder):
@@ -84,7 +89,7 @@ class Recorder(Builder):
             member = self.member(files.id)
             self.observer.logged.add(member.id)
             self.observer.peers.add(member.id)
-            self.last_us[member.id] = 1 << 62  # The file is still growing, so pretend that it ends in the far future.
+            self.last_us[member.id] = _FAR_FUTURE_US  # The file is still growing.
             if not member.up:  # Keep a new process's lines until it logs `newRaft`, which gives its first state.
                 self._early_lines[name] += facts
                 has_started = any(fact.form == "new_raft" for fact in facts)
@@ -201,7 +206,8 @@ class Recorder(Builder):
             self.leaders[fact.args[0]] = fact
             self.observer.elected.add((member.id, int(fact.args[0])))
         elif fact.form == "new_raft" and member.introduced:
-            self._extend_log(member, int(fact.args[4]), int(fact.args[5]))
+            start = RaftStart(*fact.args)
+            self._extend_log(member, int(start.last_index), int(start.last_term))
         if not isinstance(handler, str):
             handler(self, member, fact)
         if fact.form == "config" and member["role"] is LEADER:
@@ -229,7 +235,7 @@ class Recorder(Builder):
         found = self._arrivals.get((member.id, sender, type(message))) or self._arrivals.get((member.id, sender, None))
         if found is None:
             return super().arrive(member, sender, message, fact)
-        member.triggered(found, fact)
+        member.set_trigger(found, fact)
         return found
 
     def show_end(self, member: Member, term: int, index: int, vote: str | None = None) -> None:

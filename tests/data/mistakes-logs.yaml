@@ -30,8 +30,8 @@
   old: return max((need.position
   new: return min((need.position
 - file: raftlab/importers/weave.py
-  old: head = min((streams
-  new: head = max((streams
+  old: number = min(circle
+  new: number = max(circle
 - file: raftlab/importers/patterns/pairing.py
   old: ' + slack_us and not alone:'
   new: ' + slack_us:'
@@ -41,21 +41,21 @@
 - file: raftlab/importers/patterns/fields.py
   old: 'if text.lower() not in _NOBODY:'
   new: 'if text not in _NOBODY:'
-- file: raftlab/importers/source.py
+- file: raftlab/importers/folders.py
   old: folders[:] = [it for it in folders if not it.startswith(".")]
   new: folders[:] = list(folders)
-- file: raftlab/importers/source.py
-  old: files = sorted(segments[folder])
-  new: files = segments[folder]
+- file: raftlab/importers/folders.py
+  old: sorted(segments.pop(path.parent, ()))
+  new: segments.pop(path.parent, ())
 - file: raftlab/importers/etcd/pairing.py
-  old: fits and in_time and int(term)
-  new: fits and int(term)
+  old: fits and in_time and int(request.term)
+  new: fits and int(request.term)
 - file: raftlab/importers/etcd/pairing.py
-  old: return "MsgAppResp", fact.node, args[4], args[3]
-  new: return "MsgAppResp", fact.node, args[4], args[2]
+  old: refusal.leader, refusal.prev_log_index)
+  new: refusal.leader, refusal.prev_log_term)
 - file: raftlab/importers/etcd/replication.py
-  old: member.last = index - 1
-  new: member.last = index
+  old: member.last_index = index - 1
+  new: member.last_index = index
 - file: raftlab/importers/etcd/replication.py
   old: int(old[2]), int(old[1])
   new: int(old[1]), int(old[2])
@@ -66,11 +66,11 @@
   old: before.facts[-1].at_us - slack_us
   new: before.facts[-1].at_us + slack_us
 - file: raftlab/importers/etcd/votes.py
-  old: ', transfer=member.handed_over)'
+  old: ', transfer=member.got_timeout_now)'
   new: )
 - file: raftlab/importers/etcd/votes.py
-  old: 'if vote not in ("0", candidate):'
-  new: 'if vote != candidate:'
+  old: 'if line.own_vote not in ("0", line.candidate):'
+  new: 'if line.own_vote != line.candidate:'
 - file: raftlab/importers/etcd/names.py
   old: if cluster and cluster != "0" and
   new: if cluster and
@@ -78,7 +78,7 @@
   old: learners_next, config.auto_leave)
   new: learners_next)
 - file: raftlab/importers/etcd/clocks.py
-  old: if key[3] and len(sent)
+  old: if key.detail and len(sent)
   new: if len(sent)
 - file: raftlab/importers/etcd/clocks.py
   old: if seen >= term)

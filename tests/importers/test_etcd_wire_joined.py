@@ -23,6 +23,7 @@ from raftlab.core.events import (
     PeerForgotten,
     TermAdvanced,
     VoteGranted,
+    VoteRefused,
 )
 from raftlab.core.messages import RequestVote, RequestVoteReply, TimeoutNow
 from raftlab.core.model import UNKNOWN, Cluster
@@ -94,6 +95,16 @@ def test_the_wire_tells_the_sending_where_only_the_receiver_has_a_log(tmp_path: 
 
     told_once(imported)
     assert state_of(imported).nodes["n1"].role.value == "candidate"
+
+
+def test_a_refused_pre_vote_needs_no_log_file_of_the_candidate(tmp_path: Path) -> None:
+    log = "[logterm: 1, index: 3"
+    refusal = zap34(30_005, f"{B} {log}, vote: 0] rejected MsgPreVote from {A} {log}] at term 2")
+    request = message(4, "n1 n2", "MsgPreVote", 2, logTerm=1, index=3)
+
+    imported = read([write(tmp_path / "b.log", refusal), write(tmp_path / "msgs.jsonl", request)])
+
+    assert [it.reason for it in of(imported, VoteRefused)] == ["unknown"]
 
 
 def test_what_never_passed_the_wire_was_not_seen_to_arrive(tmp_path: Path) -> None:

@@ -21,7 +21,7 @@ if TYPE_CHECKING:
 _REACHES: Final = frozenset({"became_follower", "became_candidate", "became_leader"})
 
 
-def set_right(streams: Sequence[Stream]) -> Corrections:
+def correct_clocks(streams: Sequence[Stream]) -> Corrections:
     """Correct the times of all facts, and return the corrections."""
     pairs = _surely_paired(streams) if len({stream.clock for stream in streams}) > 1 else ()
     links = [
@@ -60,16 +60,16 @@ def _surely_paired(streams: Sequence[Stream]) -> Iterator[tuple[Placed, Placed]]
     for key, sent in sendings.items():
         arrived = arrivals.get(key, ())
         # Without a term in the key, we could pair two lines that are about different messages.
-        if key[3] and len(sent) == len(arrived) == 1:
+        if key.detail and len(sent) == len(arrived) == 1:
             yield sent[0], arrived[0]
     for each in placed:
         if each[0].form == "leader_learned" and each[0].args in elected:
             yield elected[each[0].args], each
-    yield from _tapped(placed, sendings, arrivals)
+    yield from _captured(placed, sendings, arrivals)
     yield from _polled(placed)
 
 
-def _tapped(placed: Sequence[Placed], sendings: Passing, arrivals: Passing) -> Iterator[tuple[Placed, Placed]]:
+def _captured(placed: Sequence[Placed], sendings: Passing, arrivals: Passing) -> Iterator[tuple[Placed, Placed]]:
     """Yield the pairs (sending, capture) and (capture, arrival) for each message that was captured only once."""
     passing: Passing = {}
     for each in placed:

@@ -1,18 +1,25 @@
 """The state of the cluster while the facts (parsed lines) are turned into events.
 
-trace.py lists a handler for each kind of fact. A handler emits events, or returns the reason why there are none.
+`trace.HANDLERS` names a handler for each kind of fact. A handler returns a text for the import report: why the line
+gave no event. The report uses this text only if the handler has emitted nothing. So `return REPEATS` after an `emit` is
+no contradiction. A handler can return None if it has certainly emitted an event.
 """
 
 from __future__ import annotations
 
 import re
-from typing import TYPE_CHECKING, Any, Final
+from typing import TYPE_CHECKING, Any, Final, NamedTuple
 
 from raftlab.core import events as e
 from raftlab.core.model import LEADER, UNKNOWN, UP
+from raftlab.importers.etcd.line_values import (
+    NOBODY,
+    OBSERVED,
+)
 from raftlab.importers.fact import Fact
 from raftlab.importers.imported import TraceBuilder
 from raftlab.importers.known_node import KnownNode
+from raftlab.language import stored
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterable, Mapping, Sequence
@@ -24,46 +31,64 @@ if TYPE_CHECKING:
 
     Handler = Callable[["Builder", "Member", Fact], str | None]
 
+REPEATS: Final = stored("a Raft line that repeats earlier lines")
+NO_STATE: Final = stored("a Raft line that says nothing about the state")
+
 SAME_STEP_US: Final = 10_000
 """This is the longest time between an event and a log line that it has caused, in microseconds."""
 
 
+class LogEnd(NamedTuple):
+    """The last entry of a log."""
+
+    term: int
+    last_index: int
+
+
+class SavedVote(NamedTuple):
+    """The term and the vote in a WAL."""
+
+    term: int
+    vote: str | None
+
+
 class Member(KnownNode):
-    """A node of etcd, with everything that the files have shown about it so far. None means unknown.
+    """A node of etcd, with everything that the files have shown about it so far. None means unknown."""
 
-    `wal` and `logged` say whether we have its WAL and its log file. `saved` is the (term, vote) in its WAL. `timed`
-    says whether the times of its commits are known. `unplaced` is true if the trace has times, but we can find none for
-    this WAL. `last` is the last index of its log, and `end` the last known (term, index). `tail_known` says whether the
-    trace shows that end now. `led_at` is the last term with a leader since `end` was seen. `trigger` is the position of
-    the event that causes the node's next lines. `signal` is the position of the signal that stops its process.
-    `asked_in` is the node's term at its last vote request.
-    """
+    # Which files we have:
+    has_wal: bool = False
+    has_log_file: bool = False  # This is set only for a node with a WAL.
+    has_commit_times: bool = True
+    has_undated_wal: bool = False  # The trace has times, but no other file gives a time for this node's WAL.
 
+    # The process:
+    introduced: bool = False  # The trace has the node's first event.
     up: bool = False
-    introduced: bool = False
-    signal: int | None = None
-    booting: bool = False
+    booting: bool = False  # The process has started, but has had no leader and has started no election yet.
     removed: bool = False
-    wal: bool = False
-    logged: bool = False
-    timed: bool = True
-    unplaced: bool = False
-    last: int | None = None
-    saved: tuple[int, str | None] | None = None
-    end: tuple[int, int] | None = None
-    led_at: int | None = None
-    asked_in: int | None = None
-    tail_known: bool = False
+    signal: int | None = None  # the position of the event about the signal that stops the process
+
+    # The log:
+    last_index: int | None = None  # the last index that a WAL or the captured messages have shown
+    end: LogEnd | None = None  # the last known end of the log, which can be out of date
+    led_at: int | None = None  # the last term in which the node had a leader, since `end` was seen
+    tail_known: bool = False  # The trace shows values of TAIL now, so `lose_tail` must mark them as unknown.
     snapshot: int = 0
-    handed_over: bool = False
-    trigger: int | None = None
-    trigger_fact: Fact | None = None
-    previous: Fact | None = None
+
+    # Elections:
+    saved: SavedVote | None = None
+    asked_in: int | None = None  # the node's term at its last vote request
+    got_timeout_now: bool = False  # The leader has asked for the current election, so no timer has started it.
+
+    # Causes:
+    trigger: int | None = None  # the position of the event that causes the node's next lines
+    trigger_fact: Fact | None = None  # the fact of this event
+    previous: Fact | None = None  # the node's last fact, not counting notes, polls and captured messages
 
     def __init__(self, name: str, identifier: str, trace: TraceBuilder) -> None:
         super().__init__(name, trace)
         self.id = identifier
-        self.progress: dict[str, tuple[int, int, str]] = {}
+        self.progress: dict[str, tuple[int, int, str]] = {}  # matchIndex, nextIndex and state, for each follower
 
     @property
     def term(self) -> int | None:
@@ -97,14 +122,14 @@ class Member(KnownNode):
             self.introduced = self.up = True
             self.trace.emit(e.NodeObserved, self.name, id=self.id, status=UP)
 
-    def because(self, fact: Fact) -> int | None:
+    def cause_of(self, fact: Fact) -> int | None:
         """Return the position of the event that caused this line, or None if there is no recent cause."""
         trigger = self.trigger_fact
         if trigger is None or fact.at_us - trigger.at_us > SAME_STEP_US:
             return None
         return self.trigger
 
-    def triggered(self, position: int | None, fact: Fact) -> None:
+    def set_trigger(self, position: int | None, fact: Fact) -> None:
         """Make the event at `position` the cause of the node's next lines."""
         self.trigger, self.trigger_fact = position, fact
 
@@ -114,15 +139,15 @@ TAIL = ("commit", "applied", "last_index", "last_term")
 
 
 class Builder:
-    """Builds the trace. `leaders` has the leader of each term, and `last_us` the time of each node's last line."""
+    """Builds the trace of one etcd cluster."""
 
     def __init__(self, names: Names, leaders: Mapping[str, Fact | str], reports: Sequence[FileReport]) -> None:
         self.trace = TraceBuilder()
         self.names = names
-        self.leaders = leaders
+        self.leaders = leaders  # for each term, the line "became leader", or else only the leader's id
         self.reports = reports
         self.members: dict[str, Member] = {}
-        self.last_us: dict[str, int] = {}
+        self.last_us: dict[str, int] = {}  # the time of each node's last line
         self.places: dict[str, str] = {}  # Each node's data directory and URL, for a note before a repair.
         self.first_leaders: dict[Fact, int] = {}
         self.failed_starts: set[Fact] = set()
@@ -135,13 +160,14 @@ class Builder:
 
         def handle(fact: Fact) -> str | None:
             member = self.member(fact.node)
-            if (term := self.first_leaders.get(fact)) and member["role"] is UNKNOWN and member.term in (None, term):
+            term = self.first_leaders.get(fact)  # The node already leads this term when its file begins.
+            if term and member["role"] is UNKNOWN and member.term in (None, term):
                 member.observe(role=LEADER, term=term, leader=member.name)
             handler = handlers[fact.form]
             reason = handler if isinstance(handler, str) else handler(self, member, fact)
             if observer is not None:
                 observer.catch_up(member, fact)
-            if fact.form not in _SPOKEN_BY_OTHERS:
+            if fact.form not in _NO_RAFT_STEPS:
                 member.previous = fact
             return reason
 
@@ -159,7 +185,7 @@ class Builder:
 
     def name(self, identifier: str) -> str | None:
         """Return the name that the trace uses for an id, or None for the id 0."""
-        return None if identifier in ("0", "") else self.names.key(identifier)
+        return None if identifier in NOBODY else self.names.key(identifier)
 
     def send(self, member: Member, to: str, message: AnyMessage, fact: Fact, cause: int | None) -> int:
         """Emit a sent message. Return the position of the event, and also store it in `fact.position`."""
@@ -175,7 +201,7 @@ class Builder:
         member.introduce()
         sending = fact.sending.position if fact.sending is not None else None
         position = self.trace.arrive(member.name, self.names.key(sender), message, sending)
-        member.triggered(position, fact)
+        member.set_trigger(position, fact)
         if self.observer is not None:
             self.observer.receive_later(member, fact, position)
         return position
@@ -201,18 +227,18 @@ class Builder:
         if self.sees_log(member):
             assert self.observer is not None
             self.observer.replicas.end_at(member, index, term)
-        elif not member.wal and member.leader is not None:
-            member.end = term, index  # Don't emit this end: a leader can add entries that no line shows.
-        elif not member.wal and (member.end != (term, index) or not member.tail_known):
+        elif not member.has_wal and member.leader is not None:
+            member.end = LogEnd(term, index)  # Don't emit this end: a leader can add entries that no line shows.
+        elif not member.has_wal and (member.end != (term, index) or not member.tail_known):
             observed.update(last_index=index, last_term=term)
-            member.end, member.tail_known = (term, index), True
+            member.end, member.tail_known = LogEnd(term, index), True
         member.led_at = member.term if member.leader is not None else None
         if vote is not None and member["vote"] is UNKNOWN:
             observed["vote"] = member.known["vote"] = self.name(vote)
         if observed:
             member.emit(e.NodeObserved, **observed)
 
-    def follows(self, member: Member, leader: str | None) -> None:
+    def set_leader(self, member: Member, leader: str | None) -> None:
         """Record the node's leader. With a leader, indices can grow without a log line, so mark them as unknown."""
         member.known["leader"] = leader
         if leader is None:
@@ -243,13 +269,13 @@ class Builder:
         if member.tail_known:
             member.tail_known = False
             # A WAL has the end of the log and the commit index, but not the applied index.
-            of_wal = ("applied",) if member.timed else ("commit", "applied")
-            member.emit(e.NodeObserved, unknown=of_wal if member.wal else TAIL)
+            of_wal = ("applied",) if member.has_commit_times else ("commit", "applied")
+            member.emit(e.NodeObserved, unknown=of_wal if member.has_wal else TAIL)
 
     def observe_end(self, member: Member, index: int, term: int) -> None:
         """Emit where the node's log ends."""
         member.emit(e.NodeObserved, last_index=index, last_term=term)
-        member.end, member.tail_known = (term, index), True
+        member.end, member.tail_known = LogEnd(term, index), True
 
     def set_progress(
         self, leader: Member, peer: str, match: int, following: int, state: str, cause: int | None
@@ -270,7 +296,8 @@ class Builder:
         return text
 
 
-_SPOKEN_BY_OTHERS = frozenset({"note", "settings", "fatal", "removed", "wire", "poll", "poll_error"})
+_NO_RAFT_STEPS: Final = OBSERVED | {"note", "settings", "fatal", "removed"}
+"""Such a fact can come between two lines of one step of the Raft library."""
 _OF_A_RUNNING_PROCESS = (
     e.TermAdvanced, e.BecameFollower, e.BecamePreCandidate, e.BecameCandidate, e.BecameLeader, e.LeaderLearned,
 )  # fmt: skip

@@ -1,4 +1,4 @@
-"""Convert the messages of etcd's Raft library (raftpb.Message) into raftlab's messages."""
+"""List the kinds of messages in etcd's Raft library (raftpb.Message), and convert them into raftlab's messages."""
 
 from __future__ import annotations
 
@@ -8,6 +8,8 @@ from raftlab.core import messages as m
 from raftlab.core.model import CANDIDATE, FOLLOWER, LEADER, PRE_CANDIDATE, Role
 
 if TYPE_CHECKING:
+    from collections.abc import Callable
+
     from raftlab.core.model import Entry
 
 ROLES: Final[dict[str, Role]] = {
@@ -19,6 +21,30 @@ ROLES: Final[dict[str, Role]] = {
 
 FROM_LEADER: Final = frozenset({"MsgApp", "MsgHeartbeat", "MsgSnap"})
 """When a node accepts one of these messages, it treats the sender as its leader."""
+
+BY_LEADER: Final = FROM_LEADER | {"MsgTimeoutNow"}
+"""Only a leader sends these kinds of messages."""
+
+HEARTBEAT_US: Final = 100_000
+"""The default time between two heartbeats in etcd."""
+
+PRE_VOTES: Final = frozenset({"MsgPreVote", "MsgPreVoteResp"})
+VOTES: Final = PRE_VOTES | {"MsgVote", "MsgVoteResp"}
+WITHOUT_TERM: Final = frozenset({"MsgProp", "MsgReadIndex"})
+
+_MESSAGES: Final[dict[str, Callable[[int], m.AnyMessage]]] = {
+    "MsgVote": m.RequestVote,
+    "MsgVoteResp": m.RequestVoteReply,
+    "MsgPreVote": m.PreVote,
+    "MsgPreVoteResp": m.PreVoteReply,
+    "MsgHeartbeat": m.Heartbeat,
+    "MsgHeartbeatResp": m.HeartbeatReply,
+    "MsgApp": m.AppendEntries,
+    "MsgAppResp": m.AppendEntriesReply,
+    "MsgSnap": m.InstallSnapshot,
+    "MsgTimeoutNow": m.TimeoutNow,
+    "MsgReadIndex": m.ReadIndex,
+}
 
 
 def message_of(
@@ -60,3 +86,9 @@ def message_of(
         case "MsgProp":
             return m.Proposal(term, entries)
     return m.OtherMessage(term, kind)
+
+
+def bare_message(kind: str, term: int) -> m.AnyMessage:
+    """Return a message with only a kind and a term. Other fields keep their defaults, so a reply says no."""
+    known = _MESSAGES.get(kind)
+    return m.OtherMessage(term, kind) if known is None else known(term)

@@ -12,29 +12,37 @@ from itertools import pairwise
 from operator import attrgetter
 from typing import TYPE_CHECKING, Final
 
-from raftlab.importers.etcd.messages import FROM_LEADER
+from msgspec import Struct
+
+from raftlab.importers.etcd.line_values import (
+    VOTE_DECISIONS,
+    AppendRefusal,
+    OtherTerm,
+    RefusalArrival,
+    SentSnapshot,
+    VoteAnswer,
+    VoteDecision,
+    VoteRequest,
+)
+from raftlab.importers.etcd.messages import FROM_LEADER, PRE_VOTES, VOTES
 from raftlab.importers.fact import Fact
 
 if TYPE_CHECKING:
     from collections.abc import Sequence
 
-SLACK_US: Final = 50_000
+_SLACK_US: Final = 50_000
+"""A sending can seem to come this much later than its arrival, because the nodes' clocks differ a little."""
 
-Key = tuple[str, str, str, str]
-"""Identifies a message: (kind, sender, receiver, detail). The detail is a term, a log index, or ""."""
-
-ANSWER: Final = {"MsgVote": "MsgVoteResp", "MsgPreVote": "MsgPreVoteResp"}
 ONCE_A_TERM: Final = frozenset({"MsgVote", "MsgVoteResp"})
 
 
-def kind_of_request(word: str) -> str:
-    """Return the kind of a vote request, such as "MsgVote". etcd 3.2 writes `vote` or nothing for this kind."""
-    return "MsgVote" if word in ("vote", "") else word
+class Key(Struct, frozen=True, gc=False):
+    """All lines about one message have the same key. A part is "" if some of these lines don't show it."""
 
-
-def kind_of_answer(word: str) -> str:
-    """Return the kind of an answer, such as "MsgVoteResp". etcd 3.2 writes `vote` for this kind."""
-    return "MsgVoteResp" if word == "vote" else word
+    kind: str
+    sender: str
+    to: str
+    detail: str = ""  # a term or a log index
 
 
 def pair(streams: Sequence[Sequence[Fact]]) -> dict[str, Fact | str]:
@@ -42,17 +50,18 @@ def pair(streams: Sequence[Sequence[Fact]]) -> dict[str, Fact | str]:
     facts = sorted((fact for stream in streams for fact in stream), key=attrgetter("at_us"))
     sendings: dict[Key, list[Fact]] = {}
     leaders: dict[str, Fact | str] = {}
-    asked: dict[tuple[str, str], list[Fact]] = {}
+    asked: dict[tuple[str, str], list[Fact]] = {}  # the vote requests, by (candidate, voter)
     for fact in facts:
         key = sent_key(fact)
         if key is not None:
             sendings.setdefault(key, []).append(fact)
         if fact.form == "vote_sent":
-            asked.setdefault((fact.node, fact.args[3]), []).append(fact)
+            asked.setdefault((fact.node, VoteRequest(*fact.args).to), []).append(fact)
         if fact.form == "became_leader":
             leaders[fact.args[0]] = fact
         elif fact.form == "leader_learned":
-            leaders.setdefault(fact.args[1], fact.args[0])
+            leader, term = fact.args
+            leaders.setdefault(term, leader)
     # After a restore from a backup, the terms start again. So one term number can have several leaders.
     for term, count in Counter(fact.args[0] for fact in facts if fact.form == "became_leader").items():
         if count > 1:
@@ -61,11 +70,11 @@ def pair(streams: Sequence[Sequence[Fact]]) -> dict[str, Fact | str]:
         key = arrived_key(fact)
         if key is not None:
             _link(fact, key, sendings.get(key, ()))
-        _follow_leader(fact, leaders)
+        _wait_for_election(fact, leaders)
     # These lines don't show the request's term. So they get only the requests that no other line has taken.
     for fact in facts:
         if fact.form == "vote_ignored_lease":
-            _link_ignored(fact, asked)
+            _link_ignored(fact, asked.get((VoteDecision(*fact.args).candidate, fact.node), ()))
     _order_repairs(streams)
     return leaders
 
@@ -80,8 +89,9 @@ def _order_repairs(streams: Sequence[Sequence[Fact]]) -> None:
 
 
 def _link(arrival: Fact, key: Key, sendings: Sequence[Fact]) -> None:
-    after = bisect_right(sendings, arrival.at_us + SLACK_US, key=attrgetter("at_us"))
-    in_time = bisect_right(sendings, arrival.at_us + arrival.uncertainty_us + SLACK_US, key=attrgetter("at_us"))
+    """Link an arrival with one of the `sendings` that have its key, if one of them fits. They are sorted by time."""
+    after = bisect_right(sendings, arrival.at_us + _SLACK_US, key=attrgetter("at_us"))
+    in_time = bisect_right(sendings, arrival.at_us + arrival.uncertainty_us + _SLACK_US, key=attrgetter("at_us"))
     latest = after - 1
     while latest >= 0 and sendings[latest].arrival is not None:
         latest -= 1
@@ -90,7 +100,7 @@ def _link(arrival: Fact, key: Key, sendings: Sequence[Fact]) -> None:
     elif later := [it for it in sendings[after:in_time] if it.arrival is None]:
         # The arrival's stamp has only whole seconds, so the sending can seem to come later.
         sending = later[0]
-    elif key[3] and key[0] in ONCE_A_TERM and sendings and sendings[0].arrival is None:
+    elif key.detail and key.kind in ONCE_A_TERM and sendings and sendings[0].arrival is None:
         # In one term, a node sends this message only once to each node. So we can ignore the times.
         sending = sendings[0]
     else:
@@ -99,16 +109,11 @@ def _link(arrival: Fact, key: Key, sendings: Sequence[Fact]) -> None:
     arrival.needs = (*arrival.needs, sending)
 
 
-def _link_ignored(arrival: Fact, asked: dict[tuple[str, str], list[Fact]]) -> None:
-    """Link a voter's line about an ignored vote request to the candidate's line about sending that request."""
-    _, _, _, word, candidate, log_term, index, own = arrival.args
-    requests = asked.get((candidate, arrival.node), ())
-    taken: list[Fact] = []
+def _link_ignored(arrival: Fact, requests: Sequence[Fact]) -> None:
+    """Link a voter's line about an ignored vote request to one of the candidate's `requests` to this voter."""
+    taken: list[Fact] = []  # later requests that earlier lines of this kind have got
     for sending in reversed(requests):
-        its_log_term, its_index, its_word, _, term = sending.args
-        fits = (its_log_term, its_index, kind_of_request(its_word)) == (log_term, index, kind_of_request(word))
-        in_time = sending.at_us <= arrival.at_us + SLACK_US
-        if not (fits and in_time and int(term) > int(own)):
+        if not _can_be_ignored_request(sending, arrival):
             continue
         if sending.arrival is None:
             # A paused voter reads several requests at once, in their order. So the earlier lines get older requests.
@@ -121,11 +126,20 @@ def _link_ignored(arrival: Fact, asked: dict[tuple[str, str], list[Fact]]) -> No
             taken.insert(0, sending)
 
 
-def _follow_leader(fact: Fact, leaders: dict[str, Fact | str]) -> None:
+def _can_be_ignored_request(sending: Fact, arrival: Fact) -> bool:
+    request, ignored = VoteRequest(*sending.args), VoteDecision(*arrival.args)
+    has_same_log = (request.last_term, request.last_index) == (ignored.last_term, ignored.last_index)
+    fits = request.kind == ignored.kind and has_same_log
+    in_time = sending.at_us <= arrival.at_us + _SLACK_US
+    return fits and in_time and int(request.term) > int(ignored.own_term)
+
+
+def _wait_for_election(fact: Fact, leaders: dict[str, Fact | str]) -> None:
+    """If a line names the leader of a term, make it come after this leader's line "became leader"."""
     if fact.form == "leader_learned":
         leader, term = fact.args
-    elif fact.form == "higher_term" and fact.args[1] in FROM_LEADER:
-        _, _, leader, term = fact.args
+    elif fact.form == "higher_term" and (message := OtherTerm(*fact.args)).kind in FROM_LEADER:
+        leader, term = message.sender, message.term
     else:
         return
     elected = leaders.get(term)
@@ -135,44 +149,46 @@ def _follow_leader(fact: Fact, leaders: dict[str, Fact | str]) -> None:
 
 def sent_key(fact: Fact) -> Key | None:
     """Return the key of the message whose sending this line reports, or None."""
-    args = fact.args
     match fact.form:
         case "vote_sent":
-            return _vote(kind_of_request(args[2]), fact.node, args[3], args[4])
+            request = VoteRequest(*fact.args)
+            return vote_key(request.kind, fact.node, request.to, request.term)
         case "vote_cast" | "vote_rejected":
-            return _vote(ANSWER[kind_of_request(args[3])], fact.node, args[4], args[7])
+            decision = VoteDecision(*fact.args)
+            return vote_key(decision.kind + "Resp", fact.node, decision.candidate, decision.own_term)
         case "timeout_now_sent":
-            return "MsgTimeoutNow", fact.node, args[0], ""
+            return Key("MsgTimeoutNow", fact.node, fact.args[0])
         case "append_rejected":
-            return "MsgAppResp", fact.node, args[4], args[3]
+            refusal = AppendRefusal(*fact.args)
+            return Key("MsgAppResp", fact.node, refusal.leader, refusal.prev_log_index)
         case "snapshot_sent":
-            return "MsgSnap", "", args[3], ""
+            return Key("MsgSnap", "", SentSnapshot(*fact.args).to)
     return None
 
 
 def arrived_key(fact: Fact) -> Key | None:
     """Return the key of the message whose arrival this line reports, or None."""
-    args = fact.args
     match fact.form:
-        case "vote_ignored_lease" if kind_of_request(args[3]) == "MsgVote":
-            return None  # The line has the voter's term, not the request's term. See `_link_ignored`.
-        case "vote_cast" | "vote_rejected" | "vote_ignored_lease" | "vote_ignored_learner":
-            return _vote(kind_of_request(args[3]), args[4], fact.node, args[7])
-        case "vote_received" if args[2] != fact.node:
-            return _vote(kind_of_answer(args[0]), args[2], fact.node, args[3])
-        case "higher_term" | "lower_term" if args[1] in ("MsgVote", "MsgVoteResp", "MsgPreVote", "MsgPreVoteResp"):
-            return _vote(args[1], args[2], fact.node, args[3])
-        case "timeout_now_received":
-            return "MsgTimeoutNow", args[1], fact.node, ""
-        case "timeout_now_not_promotable":
-            return "MsgTimeoutNow", args[0], fact.node, ""
+        case form if form in VOTE_DECISIONS:
+            decision = VoteDecision(*fact.args)
+            if form == "vote_ignored_lease" and not decision.is_pre:
+                return None  # The line has the voter's term, not the request's term. See `_link_ignored`.
+            return vote_key(decision.kind, decision.candidate, fact.node, decision.own_term)
+        case "vote_received" if (answer := VoteAnswer(*fact.args)).voter != fact.node:
+            return vote_key(answer.kind, answer.voter, fact.node, answer.term)
+        case "higher_term" | "lower_term" if (message := OtherTerm(*fact.args)).kind in VOTES:
+            return vote_key(message.kind, message.sender, fact.node, message.term)
+        case "timeout_now_received" | "timeout_now_not_promotable":
+            *_, leader = fact.args
+            return Key("MsgTimeoutNow", leader, fact.node)
         case "append_rejection":
-            return "MsgAppResp", args[2], fact.node, args[3]
+            refusal = RefusalArrival(*fact.args)
+            return Key("MsgAppResp", refusal.follower, fact.node, refusal.prev_log_index)
         case "snapshot_restored":
-            return "MsgSnap", "", fact.node, ""
+            return Key("MsgSnap", "", fact.node)
     return None
 
 
-def _vote(kind: str, sender: str, to: str, term: str) -> Key:
-    # In a pre-vote, each node logs its own term. These terms can differ, so the key has no term.
-    return kind, sender, to, "" if kind.startswith("MsgPre") else term
+def vote_key(kind: str, sender: str, to: str, term: str) -> Key:
+    """Return the key of one of the VOTES. In a pre-vote, each node logs its own term, so the key has no term."""
+    return Key(kind, sender, to, "" if kind in PRE_VOTES else term)

@@ -8,7 +8,12 @@ from typing import TYPE_CHECKING, Final
 from raftlab.core import events as e
 from raftlab.core import messages as m
 from raftlab.core.model import UNKNOWN, Config
-from raftlab.importers.etcd.roles import NO_STATE, REPEATS
+from raftlab.importers.etcd.cluster import NO_STATE, REPEATS
+from raftlab.importers.etcd.line_values import (
+    AppendRefusal,
+    RefusalArrival,
+    SentSnapshot,
+)
 from raftlab.language import stored
 
 if TYPE_CHECKING:
@@ -22,45 +27,46 @@ _HALF: Final = re.compile(r"(voters|learners)=\(([\d ]*)\)(?:&&\(([\d ]*)\))?", 
 
 def append_rejected(builder: Builder, member: Member, fact: Fact) -> None:
     """Emit that a follower refuses new entries, because its log lacks the entry before them."""
-    _, _, log_term, index, leader = fact.args
-    term = member.term or 0
-    message = m.AppendEntries(term, prev_log_index=int(index), prev_log_term=int(log_term))
+    line = AppendRefusal(*fact.args)
+    term, index, leader = member.term or 0, int(line.prev_log_index), line.leader
+    message = m.AppendEntries(term, prev_log_index=index, prev_log_term=int(line.prev_log_term))
     cause = builder.arrive(member, leader, message, fact)
     name = builder.names.key(leader)
-    position = member.emit(e.AppendRefused, cause, leader=name, prev_log_index=int(index))
-    builder.send(member, leader, _refusal(term, int(index), fact.arrival), fact, position)
+    position = member.emit(e.AppendRefused, cause, leader=name, prev_log_index=index)
+    builder.send(member, leader, _refusal(term, index, fact.arrival), fact, position)
 
 
 def append_rejection(builder: Builder, member: Member, fact: Fact) -> None:
     """Emit that a follower's refusal reaches the leader."""
-    builder.arrive(member, fact.args[2], _refusal(member.term or 0, int(fact.args[3]), fact), fact)
+    line = RefusalArrival(*fact.args)
+    builder.arrive(member, line.follower, _refusal(member.term or 0, int(line.prev_log_index), fact), fact)
 
 
 def _refusal(term: int, index: int, arrival: Fact | None) -> m.AppendEntriesReply:
     """Return the refusal message. The leader's line (`arrival`) adds the index at which the leader tries again."""
     if arrival is None or arrival.form != "append_rejection":
         return m.AppendEntriesReply(term, rejected_index=index)
-    hint, hint_term = arrival.args[:2]
-    first = int(hint) if hint_term else min(index, int(hint) + 1)
-    return m.AppendEntriesReply(term, rejected_index=index, conflict_term=int(hint_term or 0), conflict_index=first)
+    line = RefusalArrival(*arrival.args)
+    hint_index, hint_term = int(line.hint_index), int(line.hint_term or 0)
+    first = hint_index if line.hint_term else min(index, hint_index + 1)
+    return m.AppendEntriesReply(term, rejected_index=index, conflict_term=hint_term, conflict_index=first)
 
 
 def conflict(builder: Builder, member: Member, fact: Fact) -> str | None:
     """Emit that a follower deletes its entries from an index on, because they conflict with the leader's entries."""
-    index = int(fact.args[0])
+    index, old_term, _ = map(int, fact.args)
     if builder.sees_log(member):
         assert builder.observer is not None
-        return builder.observer.replicas.conflict(member, index, int(fact.args[1]), member.because(fact))
-    if member.wal and member.last is not None:
-        if index > member.last:
+        return builder.observer.replicas.conflict(member, index, old_term, member.cause_of(fact))
+    if member.has_wal and member.last_index is not None:
+        if index > member.last_index:
             return stored("entries that were overwritten before they were on disk")
-        member.emit(e.LogTruncated, member.because(fact), from_index=index, last_index=member.last)
-        member.last = index - 1
+        member.emit(e.LogTruncated, member.cause_of(fact), from_index=index, last_index=member.last_index)
+        member.last_index = index - 1
         return None
-    last = UNKNOWN
-    if member.end is not None and member.end[1] >= index and member.led_at in (None, member.term):
-        last = member.end[1]
-    member.emit(e.LogTruncated, member.because(fact), from_index=index, last_index=last)
+    end = member.end if member.led_at in (None, member.term) else None  # An earlier leader can have added entries.
+    last = end.last_index if end is not None and end.last_index >= index else UNKNOWN
+    member.emit(e.LogTruncated, member.cause_of(fact), from_index=index, last_index=last)
     member.end, member.tail_known = None, True
     builder.lose_tail(member)  # No line says how many new entries follow.
     return None
@@ -79,7 +85,7 @@ def progress(builder: Builder, member: Member, fact: Fact) -> str | None:
     name = builder.names.key(peer)
     if member.progress.get(name) == (match, following, state):
         return REPEATS
-    builder.set_progress(member, name, match, following, state, member.because(fact))
+    builder.set_progress(member, name, match, following, state, member.cause_of(fact))
     return None
 
 
@@ -93,7 +99,7 @@ def config(builder: Builder, member: Member, fact: Fact) -> str | None:
     )
     if changed == member["config"]:
         return REPEATS
-    member.use_config(changed, cause=member.because(fact), starting=member.booting)
+    member.use_config(changed, cause=member.cause_of(fact), starting=member.booting)
     for name in [each for each in member.progress if each not in changed.members()]:
         member.emit(e.PeerForgotten, peer=name)
         del member.progress[name]
@@ -111,19 +117,21 @@ def transfer(builder: Builder, member: Member, fact: Fact) -> None:
     if fact.form == "transfer_aborted":
         member.emit(e.TransferStarted, target=None)
     else:
-        member.triggered(member.emit(e.TransferStarted, target=builder.names.key(fact.args[1])), fact)
+        _, target = fact.args
+        member.set_trigger(member.emit(e.TransferStarted, target=builder.names.key(target)), fact)
 
 
 def timeout_now_sent(builder: Builder, member: Member, fact: Fact) -> None:
     """Emit the message in which the leader asks a node to start an election at once."""
-    builder.send(member, fact.args[0], m.TimeoutNow(member.term or 0), fact, member.because(fact))
+    builder.send(member, fact.args[0], m.TimeoutNow(member.term or 0), fact, member.cause_of(fact))
 
 
 def timeout_now_received(builder: Builder, member: Member, fact: Fact) -> None:
     """Emit the arrival of a TimeoutNow message. Add a note if the node can't be elected."""
     if fact.form == "timeout_now_received":
-        builder.arrive(member, fact.args[1], m.TimeoutNow(int(fact.args[0])), fact)
-        member.handed_over = True
+        term, leader = fact.args
+        builder.arrive(member, leader, m.TimeoutNow(int(term)), fact)
+        member.got_timeout_now = True
     else:
         cause = builder.arrive(member, fact.args[0], m.TimeoutNow(member.term or 0), fact)
         member.emit(
@@ -135,18 +143,18 @@ def timeout_now_received(builder: Builder, member: Member, fact: Fact) -> None:
 
 def snapshot_sent(builder: Builder, member: Member, fact: Fact) -> None:
     """Emit that the leader sends a snapshot to a follower."""
-    _, index, term, to, _ = fact.args
-    message = m.InstallSnapshot(member.term or 0, int(index), int(term))
-    builder.send(member, to, message, fact, member.because(fact))
+    line = SentSnapshot(*fact.args)
+    message = m.InstallSnapshot(member.term or 0, int(line.index), int(line.term))
+    builder.send(member, line.to, message, fact, member.cause_of(fact))
 
 
 def snapshot_restored(builder: Builder, member: Member, fact: Fact) -> str | None:
     """Emit that a follower installs a snapshot. etcd logs this twice, so skip the second line."""
-    index, term = int(fact.args[0]), int(fact.args[1])
+    index, term = map(int, fact.args)
     if member.snapshot == index:
         return REPEATS
     member.snapshot = member.known["commit"] = index
-    member.last = index if member.wal else None
+    member.last_index = index if member.has_wal else None
     cause = None
     if fact.sending is not None:
         message = m.InstallSnapshot(member.term or 0, index, term)
@@ -166,7 +174,7 @@ def snapshot_taken(builder: Builder, member: Member, fact: Fact) -> str | None:
     if index <= member.snapshot:
         return REPEATS
     member.snapshot = index
-    if member.wal or builder.sees_log(member):
+    if member.has_wal or builder.sees_log(member):
         member.emit(e.SnapshotTaken, index=index, compacted_index=0, compacted_term=0)
         return None
     member.emit(e.SnapshotTaken, index=index)

@@ -5,16 +5,18 @@ from __future__ import annotations
 import re
 from typing import TYPE_CHECKING, Final
 
-from raftlab.importers.etcd import replication, roles, votes
-from raftlab.importers.etcd.clocks import set_right
-from raftlab.importers.etcd.cluster import Builder
+from raftlab.importers.etcd import processes, replication, roles, votes
+from raftlab.importers.etcd.clocks import correct_clocks
+from raftlab.importers.etcd.cluster import NO_STATE, REPEATS, Builder
+from raftlab.importers.etcd.line_values import (
+    OBSERVED,
+)
 from raftlab.importers.etcd.pairing import pair
-from raftlab.importers.etcd.roles import NO_STATE, REPEATS
 from raftlab.importers.etcd.status import events as etcd_status
 from raftlab.importers.etcd.wal import events as etcd_wal
 from raftlab.importers.etcd.wal import placing
 from raftlab.importers.etcd.wire import joining
-from raftlab.importers.etcd.wire.events import OF_OBSERVERS, add_observer, wire
+from raftlab.importers.etcd.wire.events import add_observer, wire
 from raftlab.importers.imported import FileReport, Imported
 from raftlab.importers.text_log import UNKNOWN_FORM
 from raftlab.importers.weave import weave
@@ -28,9 +30,9 @@ if TYPE_CHECKING:
     from raftlab.importers.fact import Fact, Stream
 
 HANDLERS: Final[dict[str, Handler | str]] = {
-    "process_started": roles.process_started,
-    "process_ended": roles.process_ended,
-    "new_raft": roles.new_raft,
+    "process_started": processes.process_started,
+    "process_ended": processes.process_ended,
+    "new_raft": processes.new_raft,
     "became_follower": roles.became_follower,
     "became_candidate": roles.became_candidate,
     "became_pre_candidate": roles.became_candidate,
@@ -40,11 +42,11 @@ HANDLERS: Final[dict[str, Handler | str]] = {
     "leader_forgotten": roles.leader_forgotten,
     "election_due": roles.election_due,
     "quorum_not_active": roles.quorum_not_active,
-    "removed": roles.removed,
-    "removed_itself": roles.removed,
-    "fatal": roles.note,
-    "settings": roles.settings,
-    "note": roles.note,
+    "removed": processes.removed,
+    "removed_itself": processes.removed,
+    "fatal": processes.note,
+    "settings": processes.settings,
+    "note": processes.note,
     "no_state": NO_STATE,
     "unknown": UNKNOWN_FORM,
     "vote_sent": votes.vote_sent,
@@ -81,7 +83,7 @@ HANDLERS: Final[dict[str, Handler | str]] = {
 def build_trace(streams: Sequence[Stream], names: Names, reports: list[FileReport]) -> Imported:
     """Return one trace from the facts of all files. Raise TraceError if no file has anything about Raft."""
     joining.settle_names(streams, names)
-    corrections = set_right(streams)
+    corrections = correct_clocks(streams)
     ordered = [boot_first(stream.facts) for stream in streams if stream.clock is not None]
     wals = placing.wals_of(streams, reports)
     logged = placing.logged(ordered)
@@ -90,14 +92,17 @@ def build_trace(streams: Sequence[Stream], names: Names, reports: list[FileRepor
     joining.join(ordered)
     builder = Builder(names, leaders, reports)
     builder.first_leaders = roles.first_leaders(ordered)
-    builder.failed_starts = roles.failed_starts(ordered)
+    builder.failed_starts = processes.failed_starts(ordered)
     add_observer(builder, ordered)
     has_clock = any(stream.clock is not None and stream.facts for stream in streams)
     for wal in wals:
         member = builder.member(wal[0].node)
-        member.wal, member.logged, member.timed = True, member.id in logged, member.id in timed
-        member.unplaced = has_clock and not (member.logged or member.timed or builder.sees_log(member))
-    builder.last_us = {fact.node: fact.at_us for facts in ordered for fact in facts if fact.form not in OF_OBSERVERS}
+        member.has_wal = True
+        member.has_log_file = member.id in logged
+        member.has_commit_times = member.id in timed
+        is_dated = member.has_log_file or member.has_commit_times or builder.sees_log(member)
+        member.has_undated_wal = has_clock and not is_dated
+    builder.last_us = {fact.node: fact.at_us for facts in ordered for fact in facts if fact.form not in OBSERVED}
     builder.add(weave(ordered) if has_clock else builder.trace.steps(weave(ordered)), HANDLERS)
     imported = builder.trace.imported(
         reports,
@@ -112,17 +117,22 @@ def build_trace(streams: Sequence[Stream], names: Names, reports: list[FileRepor
     imported.clocks = {names.key(clock): offset for clock, offset in corrections.offsets.items()}
     imported.clock_jumps = {names.key(clock): jump_us for clock, jump_us in corrections.jumps.items()}
     imported.unclear_gaps = {names.key(clock): gap_us for clock, gap_us in corrections.unclear_gaps.items()}
+    imported.times_contradict = corrections.times_contradict
+    _add_settings(imported, names, ordered)
+    return imported
+
+
+def _add_settings(imported: Imported, names: Names, streams: Sequence[Sequence[Fact]]) -> None:
+    """Add the URLs and the cluster tokens that the files show. The diagnosis uses them in its commands."""
     imported.peer_urls = {names.key(it): urls for it in names.identifiers() if (urls := names.urls(it))}
     for (flag, node), values in names.settings.items():
         if flag == "advertise-client-urls" and node and len(values) == 1:
             imported.client_urls[names.key(node)] = min(values)
-    for start in (it for facts in ordered for it in facts if it.form == "process_started" and it.node):
+    for start in (it for facts in streams for it in facts if it.form == "process_started" and it.node):
         if token := re.search(r"initial-cluster-token: ([\w.-]+)\)", "".join(start.args[1:2])):
             imported.cluster_tokens.setdefault(names.key(start.node), token[1])
     clients = [it for (flag, _), values in names.settings.items() if flag.endswith("-client-urls") for it in values]
     imported.plain_clients = any("http://" in it for it in clients) and not any("s://" in it for it in clients)
-    imported.times_contradict = corrections.times_contradict
-    return imported
 
 
 def _known(builder: Builder, logged: set[str], has_clock: bool, has_wal: bool) -> tuple[str, ...]:

@@ -2,16 +2,19 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any, Final
+from typing import TYPE_CHECKING, Final
 
 from raftlab.core import messages as m
 from raftlab.core import notes
 from raftlab.core.events import SourceNoted, VoteCounted, VoteGranted, VoteRefused
-from raftlab.importers.etcd.pairing import kind_of_request
+from raftlab.importers.etcd.line_values import (
+    OtherTerm,
+    VoteDecision,
+    VoteRequest,
+)
+from raftlab.importers.etcd.messages import bare_message
 
 if TYPE_CHECKING:
-    from collections.abc import Callable
-
     from raftlab.importers.etcd.cluster import Builder, Member
     from raftlab.importers.fact import Fact
 
@@ -21,77 +24,78 @@ _ANSWERS: Final = frozenset({"MsgVoteResp", "MsgPreVoteResp", "MsgAppResp"})
 def vote_sent(builder: Builder, member: Member, fact: Fact) -> None:
     """Emit a candidate's request for one vote. The line also shows the candidate's last entry."""
     member.asked_in = member.term
-    log_term, index, kind, to, term = fact.args
-    pre = kind_of_request(kind) == "MsgPreVote"
-    builder.show_end(member, int(log_term), int(index))
+    line = VoteRequest(*fact.args)
+    term, last_index, last_term = int(line.term), int(line.last_index), int(line.last_term)
+    builder.show_end(member, last_term, last_index)
     message: m.AnyMessage
-    if pre:
-        message = m.PreVote(int(term), int(index), int(log_term))
+    if line.kind == "MsgPreVote":
+        message = m.PreVote(term, last_index, last_term)
     else:
-        message = m.RequestVote(int(term), int(index), int(log_term), transfer=member.handed_over)
-    builder.send(member, to, message, fact, member.because(fact))
-
-
-def _asked(builder: Builder, member: Member, fact: Fact) -> int:
-    """Emit the arrival of the vote request, unless an earlier line did so. Return the position of the arrival."""
-    _, _, _, word, candidate, log_term, index, term = fact.args
-    kind, heard = kind_of_request(word), member.trigger_fact
-    if heard is not None and heard.form == "higher_term" and heard.args[1:3] == (kind, candidate):
-        cause = member.because(fact)
-        if cause is not None:
-            return cause
-    if fact.form == "vote_ignored_lease" and kind == "MsgVote":
-        if fact.sending is None:
-            # This line has the voter's own term. Only the candidate's line has the term of the request.
-            return builder.arrive(member, candidate, None, fact)
-        term = fact.sending.args[4]
-    asks = m.PreVote if kind == "MsgPreVote" else m.RequestVote
-    return builder.arrive(member, candidate, asks(int(term), int(index), int(log_term)), fact)
-
-
-def _answer(builder: Builder, member: Member, fact: Fact, cause: int, granted: bool) -> None:
-    _, _, _, word, candidate, _, _, term = fact.args
-    reply = m.PreVoteReply if kind_of_request(word) == "MsgPreVote" else m.RequestVoteReply
-    builder.send(member, candidate, reply(int(term), granted), fact, cause)
+        message = m.RequestVote(term, last_index, last_term, transfer=member.got_timeout_now)
+    builder.send(member, line.to, message, fact, member.cause_of(fact))
 
 
 def vote_cast(builder: Builder, member: Member, fact: Fact) -> None:
     """Emit a node's vote and its answer to the candidate."""
-    log_term, index, _, word, candidate, _, _, term = fact.args
-    pre = kind_of_request(word) == "MsgPreVote"
-    cause = _asked(builder, member, fact)
-    builder.show_end(member, int(log_term), int(index))
-    name = builder.names.key(candidate)
-    position = member.emit(VoteGranted, cause, candidate=name, term=int(term), pre=pre)
+    line = VoteDecision(*fact.args)
+    cause = _receive_request(builder, member, fact, int(line.own_term))
+    builder.show_end(member, int(line.own_last_term), int(line.own_last_index))
+    name = builder.names.key(line.candidate)
+    position = member.emit(VoteGranted, cause, candidate=name, term=int(line.own_term), pre=line.is_pre)
     _answer(builder, member, fact, position, granted=True)
 
 
 def vote_refused(builder: Builder, member: Member, fact: Fact) -> None:
     """Emit that a node refuses to vote. If the node ignores the request, it sends no answer."""
-    answered = fact.form == "vote_rejected"
-    reason = _reason(member, fact) if answered else fact.form.removeprefix("vote_ignored_")
-    log_term, index, vote, word, candidate, _, _, term = fact.args
-    if fact.form == "vote_ignored_lease" and member.term is None:
-        member.hear_term(int(term))
-    cause = _asked(builder, member, fact)
-    builder.show_end(member, int(log_term), int(index), vote)
-    name, pre = builder.names.key(candidate), kind_of_request(word) == "MsgPreVote"
-    asked: dict[str, Any] = {"term": int(term)}
-    if fact.form == "vote_ignored_lease" and not pre:
-        asked = {"term": int(fact.sending.args[4])} if fact.sending is not None else {}
-    position = member.emit(VoteRefused, cause, candidate=name, reason=reason, pre=pre, **asked)
-    if answered:
+    line, answers = VoteDecision(*fact.args), fact.form == "vote_rejected"
+    reason = _reason(member, fact) if answers else fact.form.removeprefix("vote_ignored_")
+    term: int | None = int(line.own_term)
+    if fact.form == "vote_ignored_lease":
+        if member.term is None:
+            member.hear_term(int(line.own_term))
+        if not line.is_pre:  # The node has kept its own term.
+            term = _logged_request_term(fact)
+    cause = _receive_request(builder, member, fact, term)
+    builder.show_end(member, int(line.own_last_term), int(line.own_last_index), line.own_vote)
+    name, known_term = builder.names.key(line.candidate), {} if term is None else {"term": term}
+    position = member.emit(VoteRefused, cause, candidate=name, reason=reason, pre=line.is_pre, **known_term)
+    if answers:
         _answer(builder, member, fact, position, granted=False)
 
 
+def _logged_request_term(decision: Fact) -> int | None:
+    """Return the term in the candidate's line about the request, or None if we don't have this line."""
+    sending = decision.sending
+    return int(VoteRequest(*sending.args).term) if sending and sending.form == "vote_sent" else None
+
+
+def _receive_request(builder: Builder, member: Member, fact: Fact, term: int | None) -> int:
+    """Emit the arrival of a vote request for `term`, unless an earlier line did so. Return the arrival's position."""
+    line, heard, cause = VoteDecision(*fact.args), member.trigger_fact, member.cause_of(fact)
+    if cause is not None and heard is not None and heard.form == "higher_term":
+        earlier = OtherTerm(*heard.args)
+        if (earlier.kind, earlier.sender) == (line.kind, line.candidate):
+            return cause
+    request = m.PreVote if line.is_pre else m.RequestVote
+    message = None if term is None else request(term, int(line.last_index), int(line.last_term))
+    return builder.arrive(member, line.candidate, message, fact)
+
+
+def _answer(builder: Builder, member: Member, fact: Fact, cause: int, granted: bool) -> None:
+    line = VoteDecision(*fact.args)
+    reply = m.PreVoteReply if line.is_pre else m.RequestVoteReply
+    builder.send(member, line.candidate, reply(int(line.own_term), granted), fact, cause)
+
+
 def _reason(member: Member, fact: Fact) -> str:
-    log_term, index, vote, word, candidate, its_log_term, its_index, term = fact.args
-    if (int(its_log_term), int(its_index)) < (int(log_term), int(index)):
+    """Return why a node has refused to vote, as a `reason` of VoteRefused."""
+    line = VoteDecision(*fact.args)
+    if (int(line.last_term), int(line.last_index)) < (int(line.own_last_term), int(line.own_last_index)):
         return "log"
-    if kind_of_request(word) == "MsgPreVote":
-        asked = fact.sending.args[4] if fact.sending is not None else term
-        return "term" if int(asked) < int(term) else "unknown"
-    if vote not in ("0", candidate):
+    if line.is_pre:
+        term = _logged_request_term(fact)
+        return "term" if term is not None and term < int(line.own_term) else "unknown"
+    if line.own_vote not in ("0", line.candidate):
         return "voted"
     return "lease" if member.leader is not None else "unknown"
 
@@ -101,14 +105,14 @@ def vote_received(builder: Builder, member: Member, fact: Fact) -> None:
     word, rejection, voter, term = fact.args
     pre, granted = word == "MsgPreVoteResp", not rejection
     if voter == member.id:
-        cause = member.because(fact)
+        cause = member.cause_of(fact)
     else:
         reply = m.PreVoteReply if pre else m.RequestVoteReply
         cause = builder.arrive(member, voter, reply(int(term), granted), fact)
     name = builder.names.key(voter)
     position = member.emit(VoteCounted, cause, voter=name, granted=granted, term=int(term), pre=pre)
     if voter != member.id:
-        member.triggered(position, fact)
+        member.set_trigger(position, fact)
 
 
 def higher_term(builder: Builder, member: Member, fact: Fact) -> None:
@@ -116,7 +120,7 @@ def higher_term(builder: Builder, member: Member, fact: Fact) -> None:
     own_term, kind, sender, term = fact.args
     if member.term is None:
         member.hear_term(int(own_term))
-    builder.arrive(member, sender, _message(kind, int(term)), fact)
+    builder.arrive(member, sender, bare_message(kind, int(term)), fact)
 
 
 def lower_term(builder: Builder, member: Member, fact: Fact) -> None:
@@ -125,7 +129,7 @@ def lower_term(builder: Builder, member: Member, fact: Fact) -> None:
     # A node with a lower term refuses a PreVote with this term, even at once. Only a new term proves a late answer.
     has_new_term = member.asked_in is not None and member.asked_in < int(own_term)
     # Only the sender's line shows whether an old answer was a yes or a no.
-    message = m.OtherMessage(int(term), kind) if kind in _ANSWERS else _message(kind, int(term))
+    message = m.OtherMessage(int(term), kind) if kind in _ANSWERS else bare_message(kind, int(term))
     cause = builder.arrive(member, sender, message, fact)
     if kind in ("MsgVote", "MsgPreVote"):
         name, pre = builder.names.key(sender), kind == "MsgPreVote"
@@ -133,24 +137,3 @@ def lower_term(builder: Builder, member: Member, fact: Fact) -> None:
     elif kind == "MsgVoteResp" or (kind == "MsgPreVoteResp" and has_new_term):
         request = {"asked_in": term} if kind == "MsgVoteResp" else {}
         member.emit(SourceNoted, cause, text=notes.LATE_ANSWER.write(peer=builder.names.key(sender), **request))
-
-
-_MESSAGES: Final[dict[str, Callable[[int], m.AnyMessage]]] = {
-    "MsgVote": m.RequestVote,
-    "MsgVoteResp": m.RequestVoteReply,
-    "MsgPreVote": m.PreVote,
-    "MsgPreVoteResp": m.PreVoteReply,
-    "MsgHeartbeat": m.Heartbeat,
-    "MsgHeartbeatResp": m.HeartbeatReply,
-    "MsgApp": m.AppendEntries,
-    "MsgAppResp": m.AppendEntriesReply,
-    "MsgSnap": m.InstallSnapshot,
-    "MsgTimeoutNow": m.TimeoutNow,
-    "MsgReadIndex": m.ReadIndex,
-}
-
-
-def _message(kind: str, term: int) -> m.AnyMessage:
-    """Return a message with only a kind and a term. Other fields keep their defaults, so a reply says no."""
-    known = _MESSAGES.get(kind)
-    return m.OtherMessage(term, kind) if known is None else known(term)

@@ -10,6 +10,9 @@ from msgspec import Struct, field
 from raftlab.core import events as e
 from raftlab.core.messages import AppendEntries, InstallSnapshot, OtherMessage
 from raftlab.core.model import CANDIDATE, FOLLOWER, LEADER, PRE_CANDIDATE, UNKNOWN, UP, Config, Entry
+from raftlab.importers.etcd.line_values import (
+    NOBODY,
+)
 from raftlab.importers.etcd.messages import FROM_LEADER, ROLES, message_of
 from raftlab.importers.imported import TraceBuilder
 from raftlab.importers.known_node import KnownNode
@@ -135,8 +138,9 @@ class TracedNode(KnownNode):
         self.progress: dict[str, tuple[int, int]] = {}
         state = line.state
         self.observe(
-            id=self.name, status=UP, role=ROLES[line.role], term=state.term, vote=_nobody(state.vote), leader=None,
-            commit=state.commit, last_index=line.log, last_term=UNKNOWN if line.log else 0, config=_config(line.conf),
+            id=self.name, status=UP, role=ROLES[line.role], term=state.term, vote=_node_or_none(state.vote),
+            leader=None, commit=state.commit, last_index=line.log, last_term=UNKNOWN if line.log else 0,
+            config=_config(line.conf),
         )  # fmt: skip
 
     def emit(self, kind: type[e.Event], cause: int | None = None, **fields: Any) -> int:
@@ -169,7 +173,7 @@ class TracedNode(KnownNode):
             self.next_leader = self._leader_heard()
             changes = {LEADER: self.lead, CANDIDATE: self.start_election, PRE_CANDIDATE: self.start_pre_vote}
             changes.get(role, self.follow)(term)
-        if vote := _nobody(line.state.vote):
+        if vote := _node_or_none(line.state.vote):
             self.vote(vote, term)
         if line.log != self.last and not line.name.startswith("Send"):
             self._observe_log(line)
@@ -245,8 +249,8 @@ class TracedNode(KnownNode):
             self.receipt = self.cause
 
 
-def _nobody(name: str) -> str | None:
-    return None if name in ("0", "") else name
+def _node_or_none(name: str) -> str | None:
+    return None if name in NOBODY else name
 
 
 def _config(conf: list[list[str]]) -> Config:

@@ -157,7 +157,7 @@ def _leader_view(observer: Observer, member: Member, status: RaftStatus) -> None
 
 def _end(observer: Observer, member: Member, term: int, index: int) -> None:
     """Emit the end of a leader's log. The last entry has the leader's term, because a new leader adds a no-op."""
-    if member.wal or observer.is_wired:
+    if member.has_wal or observer.is_wired:
         return  # A WAL or the captured messages already show the entries.
     if observer.state(member).log.last_index != index:
         observer.builder.observe_end(member, index, term)

@@ -8,7 +8,7 @@ import msgspec
 from msgspec import Struct, field
 
 from raftlab.importers.etcd import messages as etcd_message
-from raftlab.importers.etcd.wire.reader import MOST, member_id, time_of
+from raftlab.importers.etcd.json_lines import are_in_range, member_id, time_of, timed_lines
 from raftlab.importers.fact import Fact, Stream
 from raftlab.importers.text_log import NO_TIME, read_objects
 from raftlab.language import stored
@@ -59,7 +59,7 @@ class RaftStatus(Struct, frozen=True):
         """Return whether the role exists and all numbers are in their range."""
         numbers = [self.term, self.commit, self.applied]
         numbers.extend(number for peer in (self.progress or {}).values() for number in (peer.match, peer.next))
-        return min(numbers) >= 0 and max(numbers) < MOST and self.raft_state.removeprefix("State") in ROLES
+        return are_in_range(numbers) and self.raft_state.removeprefix("State") in ROLES
 
 
 class Poll(Struct, frozen=True):
@@ -79,22 +79,17 @@ class Poll(Struct, frozen=True):
     raft: RaftStatus | None = None
 
 
-_LONGEST_US: Final = 3_600_000_000
+_RESULT_KEYS: Final = (b'"raft":', b'"error":', b'"applied":')
+_LONGEST_POLL_S: Final = 3_600
+"""A longer duration of a poll must be a mistake."""
 _decode: Final = msgspec.json.Decoder(Poll, strict=False).decode
 
 
 def recognises(head: bytes) -> bool:
     """Return whether a file starts with objects that have a time, a node, and an answer or an error."""
-    return any(_looks_so(line) for line in head.splitlines()[:200])
-
-
-def _looks_so(line: bytes) -> bool:
-    return (
-        line.lstrip().startswith(b"{")
-        and b'"t":' in line
-        and (b'"n":' in line or b'"id":' in line)
-        and (b'"raft":' in line or b'"error":' in line or b'"applied":' in line)
-        and b'"type":' not in line
+    return any(
+        (b'"n":' in line or b'"id":' in line) and any(key in line for key in _RESULT_KEYS) and b'"type":' not in line
+        for line in timed_lines(head)
     )
 
 
@@ -126,7 +121,7 @@ def _fact(poll: Poll, number: int, line: int) -> Fact | str:
         return NO_TIME
     if not (poll.n or poll.id):
         return stored("a poll that doesn't name its node")
-    took_us = round(poll.dt * 1_000_000) if 0 <= poll.dt < _LONGEST_US / 1_000_000 else 0
+    took_us = round(poll.dt * 1_000_000) if 0 <= poll.dt < _LONGEST_POLL_S else 0
     fact = Fact(number, line, max(0, at_us - took_us // 2), str(poll.t), "", "poll", payload=poll)
     if poll.error:
         fact.form, fact.at_us = "poll_error", at_us
@@ -135,6 +130,6 @@ def _fact(poll: Poll, number: int, line: int) -> Fact | str:
             return stored("a poll with an impossible state")
     elif poll.leader is None and poll.index is None and poll.applied is None:
         return stored("neither an answer nor an error")
-    elif not all(0 <= number < MOST for number in (poll.index or 0, poll.applied or 0)):
+    elif not are_in_range((poll.index or 0, poll.applied or 0)):
         return stored("a poll with an impossible state")
     return fact

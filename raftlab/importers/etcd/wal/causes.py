@@ -4,6 +4,9 @@ from bisect import bisect_left
 from collections import Counter
 from collections.abc import Sequence
 
+from raftlab.importers.etcd.line_values import (
+    NOBODY,
+)
 from raftlab.importers.etcd.wal.records import HardState, Stored
 from raftlab.importers.fact import Fact
 
@@ -36,8 +39,9 @@ def _leaders(records: Sequence[Fact], others: Sequence[Fact]) -> dict[int, str]:
     for fact in others:
         if fact.form == "became_leader":
             leaders[int(fact.args[0])] = fact.node
-        elif fact.form == "leader_learned" and fact.args[0] not in ("0", ""):
-            leaders[int(fact.args[1])] = fact.args[0]
+        elif fact.form == "leader_learned" and fact.args[0] not in NOBODY:
+            leader, term_text = fact.args
+            leaders[int(term_text)] = leader
     return leaders
 
 

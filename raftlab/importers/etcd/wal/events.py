@@ -2,7 +2,7 @@
 
 from raftlab.core import events as e
 from raftlab.core.model import UNKNOWN, UP, Entry
-from raftlab.importers.etcd.cluster import Builder, Member
+from raftlab.importers.etcd.cluster import Builder, LogEnd, Member, SavedVote
 from raftlab.importers.etcd.wal.records import REPEATS, HardState, Payload, SnapshotMark, State, Stored
 from raftlab.importers.fact import Fact
 from raftlab.language import stored
@@ -15,7 +15,7 @@ def record(builder: Builder, member: Member, fact: Fact) -> str:
     for text in payload.notes:
         member.emit(e.SourceNoted, text=text)
     if payload.state is not None and payload.state.term >= (member.term or 0):
-        _reach(builder, member, payload.state)
+        _show_term_and_vote(builder, member, payload.state)
     match payload:
         case Stored(entry):
             if builder.observer is not None and builder.observer.state(member).log.entry(entry.index) == entry:
@@ -26,35 +26,36 @@ def record(builder: Builder, member: Member, fact: Fact) -> str:
         case SnapshotMark():
             _snapshot(builder, member, payload)
         case _:
-            _open(builder, member)
-    if member.unplaced and not all(isinstance(it, e.EntryAppended) for it in builder.trace.events[before:]):
+            _open(member)
+    if member.has_undated_wal and not all(isinstance(it, e.EntryAppended) for it in builder.trace.events[before:]):
         # These events have happened, but we don't know when. So the state at this time is unknown.
         member.emit(e.NodeObserved, unknown=("term", "vote", "commit"))
     return REPEATS
 
 
-def _open(builder: Builder, member: Member) -> None:
-    member.last = 0
+def _open(member: Member) -> None:
+    """Handle the start of a WAL. If no other file has shown the node yet, it starts empty."""
+    member.last_index = 0
     if member.term is not None:
         return
     member.introduced = member.up = True
     member.observe(id=member.id, status=UP, term=0, vote=None, commit=0, last_index=0, last_term=0)
-    member.saved, member.tail_known = (0, None), True
+    member.saved, member.tail_known = SavedVote(0, None), True
 
 
-def _reach(builder: Builder, member: Member, state: State) -> None:
+def _show_term_and_vote(builder: Builder, member: Member, state: State) -> None:
     vote = UNKNOWN if state.vote is None else builder.name(state.vote)
     if member.term is None:
         member.observe(term=state.term, vote=vote)
     elif state.term > member.term:
         member.advance(state.term, None)
-        if not member.logged:
+        if not member.has_log_file:
             member.emit(e.NodeObserved, unknown=("role", "leader"))
         if vote is UNKNOWN:
             member.forget("vote")
     if vote is UNKNOWN:
         return
-    member.saved = (state.term, vote)
+    member.saved = SavedVote(state.term, vote)
     if member["vote"] is UNKNOWN:
         member.observe(vote=vote)
     elif vote not in (None, member["vote"]):
@@ -62,35 +63,35 @@ def _reach(builder: Builder, member: Member, state: State) -> None:
 
 
 def _commit(builder: Builder, member: Member, hard: HardState) -> None:
-    builder.knows_commits = builder.knows_commits or member.timed
-    if (
-        hard.commit > member.known.get("commit", 0) or (not member.timed and not member.tail_known)
-    ) and not builder.sees_log(member):
+    builder.knows_commits = builder.knows_commits or member.has_commit_times
+    is_marked_unknown = not member.has_commit_times and not member.tail_known
+    is_news = hard.commit > member.known.get("commit", 0) or is_marked_unknown
+    if is_news and not builder.sees_log(member):
         member.known["commit"], member.tail_known = hard.commit, True
         member.emit(e.CommitAdvanced, index=hard.commit)
-    if not member.logged:  # Prefer a log file: unlike a WAL, it says when each configuration began.
+    if not member.has_log_file:  # Prefer a log file: unlike a WAL, it says when each configuration began.
         for index, config in hard.configs:
             member.emit(e.ConfigChanged, config=builder.names.named(config), index=index)
 
 
 def _store(builder: Builder, member: Member, entry: Entry) -> None:
-    if member.last is not None and entry.index <= member.last:
-        member.emit(e.LogTruncated, from_index=entry.index, last_index=member.last)
+    if member.last_index is not None and entry.index <= member.last_index:
+        member.emit(e.LogTruncated, from_index=entry.index, last_index=member.last_index)
     member.emit(e.EntryAppended, entry=entry)
-    member.last, member.end = entry.index, (entry.term, entry.index)
-    if not member.timed and not builder.sees_log(member):
+    member.last_index, member.end = entry.index, LogEnd(entry.term, entry.index)
+    if not member.has_commit_times and not builder.sees_log(member):
         builder.lose_tail(member)  # No file says when this entry is committed.
 
 
 def _snapshot(builder: Builder, member: Member, mark: SnapshotMark) -> None:
     if mark.installed:
-        member.last, member.end = mark.index, (mark.term, mark.index)
+        member.last_index, member.end = mark.index, LogEnd(mark.term, mark.index)
     if member.snapshot >= mark.index:
         return
     member.snapshot = mark.index
     if mark.installed:
         member.known["commit"] = max(mark.index, member.known.get("commit", 0))
-        config = UNKNOWN if mark.config is None or member.logged else builder.names.named(mark.config)
+        config = UNKNOWN if mark.config is None or member.has_log_file else builder.names.named(mark.config)
         member.emit(e.SnapshotInstalled, index=mark.index, term=mark.term, config=config)
     else:  # The older entries stay in the WAL, so the trace keeps them, too.
         member.emit(e.SnapshotTaken, index=mark.index, term=mark.term, compacted_index=0, compacted_term=0)

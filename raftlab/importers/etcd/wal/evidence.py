@@ -4,9 +4,11 @@ from bisect import bisect_left
 from collections.abc import Sequence
 from itertools import accumulate
 
-from raftlab.importers.etcd.messages import FROM_LEADER
-from raftlab.importers.etcd.wire.reader import HEARTBEAT_US, PRE, WITHOUT_TERM
+from raftlab.importers.etcd.messages import FROM_LEADER, HEARTBEAT_US, PRE_VOTES, WITHOUT_TERM
 from raftlab.importers.fact import Fact
+
+_SHORTEST_ELECTION_TIMEOUT_US = 5 * HEARTBEAT_US
+"""etcd refuses an election timeout of less than five heartbeats."""
 
 
 class Rising:
@@ -58,14 +60,14 @@ class Evidence:
         earliest_us = self._terms.earliest_us(term)
         if not earliest_us:
             return self._begun_us.get(term, 0)
-        # An election timeout of etcd is at least five heartbeats long.
-        timeout_us = earliest_us - 1 + 5 * HEARTBEAT_US
+        last_sample_us = earliest_us - 1
+        timeout_us = last_sample_us + _SHORTEST_ELECTION_TIMEOUT_US
         return min([timeout_us, *(at_us for higher, at_us in self._first_us.items() if higher > term)])
 
 
 def _term_shown(fact: Fact, node: str) -> int:
     """Return the node's term according to a captured message or a poll, or 0 if the fact doesn't show it."""
     seen = fact.payload
-    if fact.form == "wire" and seen.type not in PRE and seen.type not in WITHOUT_TERM:
+    if fact.form == "wire" and seen.type not in PRE_VOTES and seen.type not in WITHOUT_TERM:
         return int(seen.term) if fact.node == node or (fact.args[0] == node and seen.type in FROM_LEADER) else 0
     return int(seen.raft.term) if fact.form == "poll" and fact.node == node and seen.raft else 0

@@ -12,7 +12,7 @@ import zlib
 from collections.abc import Iterator, Sequence
 from contextlib import suppress
 from pathlib import Path
-from typing import TYPE_CHECKING, BinaryIO, Final, NamedTuple
+from typing import TYPE_CHECKING, Final, NamedTuple
 
 from raftlab.importers.compressed import open_unpacked
 from raftlab.importers.etcd.wal.crc32c import fastest_extend
@@ -20,6 +20,8 @@ from raftlab.importers.etcd.wal.proto import integer, message, octets
 from raftlab.language import stored
 
 if TYPE_CHECKING:
+    from io import BufferedIOBase
+
     from raftlab.importers.source import Progress
 
 METADATA, ENTRY, HARD_STATE, CRC, SNAPSHOT = 1, 2, 3, 4, 5
@@ -111,7 +113,7 @@ class Frames:
                     file.seek(self._offset)
                     yield from self._frames(file)
 
-    def _frames(self, file: BinaryIO) -> Iterator[Record]:
+    def _frames(self, file: BufferedIOBase) -> Iterator[Record]:
         while any(word := file.read(8)):
             length, padding = int.from_bytes(word[:7], "little"), word[-1] & 7 if word[-1] & 128 else 0
             if not 0 < length <= _SEGMENT_BYTES:
@@ -123,7 +125,7 @@ class Frames:
             self._number += 1
             self._offset += 8 + len(frame)
 
-    def _segment(self, file: BinaryIO) -> Iterator[Record | Trouble]:
+    def _segment(self, file: BufferedIOBase) -> Iterator[Record | Trouble]:
         yield from self._frames(file)
         if rest := sum(len(chunk) - chunk.count(0) for chunk in _chunks(file, 2 * _SEGMENT_BYTES)):
             text = stored(
@@ -134,7 +136,7 @@ class Frames:
             )
             yield Trouble(stored("bytes after the end"), text)
 
-    def _checked(self, frame: bytes, file: BinaryIO) -> Record:
+    def _checked(self, frame: bytes, file: BufferedIOBase) -> Record:
         try:
             fields = message(frame)
             kind, crc, data = integer(fields, 1), integer(fields, 2), octets(fields, 3)
@@ -154,7 +156,7 @@ class Frames:
         return not all(any(frame[max(start, 0) : start + _SECTOR_BYTES]) for start in starts)
 
 
-def _chunks(file: BinaryIO, count: int) -> Iterator[bytes]:
+def _chunks(file: BufferedIOBase, count: int) -> Iterator[bytes]:
     """Yield up to `count` bytes in pieces, so that a damaged, huge `count` doesn't use up the memory."""
     while count and (chunk := file.read(min(count, _CHUNK_BYTES))):
         count -= len(chunk)

@@ -5,6 +5,16 @@ from __future__ import annotations
 from bisect import bisect_left
 from typing import TYPE_CHECKING
 
+from raftlab.importers.etcd.line_values import (
+    NEW_ROLES,
+    NOBODY,
+    VOTE_DECISIONS,
+    KnownLeader,
+    RaftStart,
+    VoteDecision,
+    VoteRequest,
+)
+
 if TYPE_CHECKING:
     from collections.abc import Sequence
 
@@ -13,8 +23,7 @@ if TYPE_CHECKING:
 End = tuple[int, int]
 """The term and the index of the last entry in a log."""
 
-_VOTES = frozenset({"vote_sent", "vote_cast", "vote_rejected", "vote_ignored_lease", "vote_ignored_learner"})
-_BEGINS = frozenset({"process_started", "new_raft", "process_ended", "fatal", "removed_itself"})
+_STARTS_AND_ENDS = frozenset({"process_started", "new_raft", "process_ended", "fatal", "removed_itself"})
 _LOSES_LEADER = frozenset({"became_candidate", "became_pre_candidate", "leader_lost", "leader_forgotten", "new_raft"})
 
 
@@ -40,39 +49,33 @@ class Landmarks:
         term, led, process = 0, False, 0
         for place, fact in enumerate(facts):
             before = term
-            term = self._term(fact, term)
-            led = (led and term == before and fact.form not in _LOSES_LEADER) or fact.form == "became_leader"
-            led = led or (fact.form == "leader_learned" and fact.args[0] not in ("0", ""))
-            process += fact.form in _BEGINS
+            term = _term_after(fact, term)
+            if fact.form == "became_leader" or (fact.form == "leader_learned" and fact.args[0] not in NOBODY):
+                led = True
+            elif term != before or fact.form in _LOSES_LEADER:
+                led = False
+            process += fact.form in _STARTS_AND_ENDS
             self.terms.append(term)
             self.led.append(led)
             self.process.append(process)
             self._mark(place, fact)
 
-    def _term(self, fact: Fact, term: int) -> int:
-        args = fact.args
-        match fact.form:
-            case "became_follower" | "became_candidate" | "became_pre_candidate" | "became_leader":
-                return int(args[0])
-            case "new_raft" | "leader_learned":
-                return max(term, int(args[1]))
-            case "vote_sent" if args[2] == "MsgVote":
-                return max(term, int(args[4]))
-            case "vote_cast" | "vote_rejected" if args[3] in ("MsgVote", "vote", ""):
-                return max(term, int(args[7]))
-        return term
-
     def _mark(self, place: int, fact: Fact) -> None:
         args = fact.args
         match fact.form:
             case "new_raft":
-                end = (int(args[5]), int(args[4]))
+                start = RaftStart(*args)
+                end = int(start.last_term), int(start.last_index)
                 self.ends[end] = place
-                self.boots[int(args[1]), int(args[2]), end] = place
-            case form if form in _VOTES:
-                self.ends[int(args[0]), int(args[1])] = place
-                if form == "vote_cast" and args[3] in ("MsgVote", "vote", ""):
-                    self.votes.setdefault((int(args[7]), args[4]), place)
+                self.boots[int(start.term), int(start.commit), end] = place
+            case "vote_sent":
+                request = VoteRequest(*args)
+                self.ends[int(request.last_term), int(request.last_index)] = place
+            case form if form in VOTE_DECISIONS:
+                decision = VoteDecision(*args)
+                self.ends[int(decision.own_last_term), int(decision.own_last_index)] = place
+                if form == "vote_cast" and not decision.is_pre:
+                    self.votes.setdefault((int(decision.own_term), decision.candidate), place)
             case "became_candidate":
                 self.votes.setdefault((int(args[0]), fact.node), place)
             case "conflict":
@@ -115,3 +118,19 @@ class Landmarks:
     def before_time(self, at_us: int, start: int) -> int:
         """Return the position of the last line before the time `at_us`, but at least `start`."""
         return max(start, bisect_left(self.facts, at_us, key=lambda fact: fact.at_us) - 1)
+
+
+def _term_after(fact: Fact, term: int) -> int:
+    """Return the node's term after a line. `term` is its term before this line."""
+    match fact.form:
+        case form if form in NEW_ROLES:
+            return int(fact.args[0])
+        case "new_raft":
+            return max(term, int(RaftStart(*fact.args).term))
+        case "leader_learned":
+            return max(term, int(KnownLeader(*fact.args).term))
+        case "vote_sent" if (request := VoteRequest(*fact.args)).word == "MsgVote":
+            return max(term, int(request.term))
+        case "vote_cast" | "vote_rejected" if not (decision := VoteDecision(*fact.args)).is_pre:
+            return max(term, int(decision.own_term))
+    return term

@@ -10,6 +10,9 @@ from operator import attrgetter
 from typing import Final
 
 from raftlab.core.errors import TraceError
+from raftlab.importers.etcd.line_values import (
+    OBSERVED,
+)
 from raftlab.importers.etcd.wal.causes import link_causes
 from raftlab.importers.etcd.wal.evidence import Evidence
 from raftlab.importers.etcd.wal.landmarks import Landmarks
@@ -22,7 +25,10 @@ _PASSES: Final = 8
 """The maximum number of passes over the WALs. One is not enough, because a WAL's times depend on other WALs."""
 
 _LOGGED: Final = frozenset({"new_raft", "became_follower", "became_candidate", "became_leader", "config"})
-_OF_OTHERS: Final = frozenset({"note", "removed", "no_state", "unknown", "wire", "poll", "poll_error"})
+_NO_LANDMARKS: Final = OBSERVED | {"note", "removed", "no_state", "unknown"}
+"""These facts show nothing about the Raft state of their node's process."""
+_TERM_STEPS: Final = 1 << 42
+"""In a sort key, one term is worth this many steps. No real log is so long."""
 
 
 def wals_of(streams: Sequence[Stream], reports: Sequence[FileReport]) -> list[list[Fact]]:
@@ -75,7 +81,7 @@ class _Wal:
 
     def __init__(self, records: list[Fact], others: Sequence[Fact]) -> None:
         self.records, self.node = records, records[0].node
-        own = [fact for fact in others if fact.node == self.node and fact.form not in _OF_OTHERS]
+        own = [fact for fact in others if fact.node == self.node and fact.form not in _NO_LANDMARKS]
         self.lines = own if logged([own]) else []
         self.marks, self.evidence = Landmarks(self.lines), Evidence(others, self.node)
         self.is_timed = bool(self.evidence.commits.samples or self.marks.applied)
@@ -180,5 +186,5 @@ def _without_clocks(records: list[Fact]) -> list[Fact]:
             case SnapshotMark():
                 step = 2 * payload.index + 1
         term = max(term, payload.state.term) if payload.state else term
-        fact.at_us = latest = max(latest, (term << 42) + step)
+        fact.at_us = latest = max(latest, term * _TERM_STEPS + step)
     return records

@@ -6,29 +6,37 @@ the state is unknown again. If we have a node's log file, its roles come from th
 
 from __future__ import annotations
 
-from operator import attrgetter
+from operator import attrgetter, itemgetter
 from statistics import median
-from typing import TYPE_CHECKING, Final
+from typing import TYPE_CHECKING, Final, NamedTuple
 
 from raftlab.core.events import AppendRefused, NodeObserved
 from raftlab.core.model import LEADER, UNKNOWN, Cluster, Node
+from raftlab.importers.etcd.line_values import (
+    NEW_ROLES,
+    OBSERVED,
+)
+from raftlab.importers.etcd.messages import BY_LEADER, HEARTBEAT_US, WITHOUT_TERM
 from raftlab.importers.etcd.wal.records import Stored
 from raftlab.importers.etcd.wire import roles
-from raftlab.importers.etcd.wire.reader import BY_LEADER, HEARTBEAT_US, WITHOUT_TERM, Wire, message_of
+from raftlab.importers.etcd.wire.reader import Wire, message_of
 from raftlab.importers.etcd.wire.replication import Replicas
 from raftlab.language import stored
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable, Sequence
+    from collections.abc import Sequence
 
     from raftlab.core.messages import AnyMessage
     from raftlab.importers.etcd.cluster import Builder, Member
     from raftlab.importers.fact import Fact
 
-OF_OBSERVERS: Final = frozenset({"wire", "poll", "poll_error"})
-"""These kinds of facts come from captured messages and polls, not from a node's own files."""
 
-_LOGGED: Final = frozenset({"new_raft", "became_follower", "became_candidate", "became_pre_candidate", "became_leader"})
+_TRUSTED_HEARTBEATS: Final = 5
+"""After a message, a node's state counts as known for this many heartbeat intervals."""
+_SILENT_HEARTBEATS: Final = 2
+"""A leader that sends nothing for longer can store entries that no message shows."""
+_ENOUGH_GAPS: Final = 9
+_SHORTEST_HEARTBEAT_US: Final = 1_000
 _STATE: Final[tuple[str, ...]] = ("role", "term", "vote", "leader", "commit", "applied", "last_index", "last_term")
 _TAIL: Final[tuple[str, ...]] = ("last_index", "last_term")
 
@@ -36,68 +44,49 @@ _TAIL: Final[tuple[str, ...]] = ("last_index", "last_term")
 def add_observer(builder: Builder, streams: Sequence[Sequence[Fact]]) -> None:
     """Give the builder an `Observer` if there are captured messages or polls."""
     facts = [fact for stream in streams for fact in stream]
-    if any(fact.form in OF_OBSERVERS for fact in facts):
+    if any(fact.form in OBSERVED for fact in facts):
         builder.observer = Observer(builder, facts)
 
 
-class Observer:
-    """Tracks what captured messages and polls show about the nodes.
+class _Arrival(NamedTuple):
+    """A log line about an arrival, the fact about the sending, and the position of the MessageReceived."""
 
-    `logged` has the nodes with a log file, and `peers` the nodes in the messages. `elected` has the (id, term) of each
-    leader from log files, and `led` has those of the other leaders. `heard` says when a leader last got each node's
-    answer. `silent` has the errors of failed polls. `ends_polled` has the leaders whose last index comes from a poll.
-    """
+    line: Fact
+    sending: Fact
+    receipt: int
+
+
+class Observer:
+    """Tracks what captured messages and polls show about the nodes. Each node is given by its id."""
 
     def __init__(self, builder: Builder, facts: Sequence[Fact]) -> None:
         wires = [fact for fact in facts if fact.form == "wire"]
+        by_time = sorted(wires, key=attrgetter("at_us"))
         self.builder = builder
-        self.is_wired, self.is_polled = bool(wires), any(fact.form == "poll" for fact in facts)
-        self.logged = {fact.node for fact in facts if fact.form in _LOGGED}
+        self.is_wired = bool(wires)
+        self.is_polled = any(fact.form == "poll" for fact in facts)
+        self.heartbeat_us = _heartbeat_interval_us(by_time)
+        self.peers = {node for fact in wires for node in (fact.node, fact.args[0])}  # the nodes in the messages
+        self.logged = {fact.node for fact in facts if fact.form in NEW_ROLES or fact.form == "new_raft"}
+        """We have the log files of these nodes."""
         self.elected = {(fact.node, int(fact.args[0])) for fact in facts if fact.form == "became_leader"}
-        self.peers: set[str] = set()
-        self._last_words: set[int] = set()
-        self.silent: dict[str, str] = {}
-        self.ends_polled: set[str] = set()
-        self.heartbeat_us = self._look_through(wires)
-        self.led: set[tuple[str, int]] = set()
-        self.votes: dict[tuple[str, int], str] = {}
-        self.heard: dict[str, dict[str, int]] = {}
+        """The id and the term of each leader that has logged its election."""
+        self.led: set[tuple[str, int]] = set()  # the id and the term of each other leader so far
+        self.votes: dict[tuple[str, int], str] = {}  # each node's vote in each term
+        self.heard: dict[str, dict[str, int]] = {}  # when each leader last got each node's answer, the latest last
+        self.silent: dict[str, str] = {}  # the error of each node whose last poll has failed
+        self.ends_polled: set[str] = set()  # The last index of these leaders comes from a poll.
+        self._before_silence = _last_before_silence(by_time, _SILENT_HEARTBEATS * self.heartbeat_us)
         self._cluster = Cluster.empty()
-        self._due: dict[str, int] = {}
+        self._due: dict[str, int] = {}  # when each node's state becomes unknown
         self._next_due = 0
-        self._later: dict[str, tuple[Fact, Fact, int]] = {}
+        self._delayed: dict[str, _Arrival] = {}
         stored = (fact.payload.entry for fact in facts if isinstance(fact.payload, Stored))
         self.replicas = Replicas(self, wires, {(entry.index, entry.term): entry for entry in stored})
 
-    def _look_through(self, wires: Iterable[Fact]) -> int:
-        """Find the nodes, and each leader's last message before a long silence. Return the heartbeat interval in µs."""
-        last: dict[tuple[str, str], int] = {}
-        gaps = []
-        ordered = sorted(wires, key=attrgetter("at_us"))
-        for fact in ordered:
-            self.peers |= {fact.node, fact.args[0]}
-            if fact.payload.type == "MsgHeartbeat":
-                link = fact.node, fact.args[0]
-                if link in last:
-                    gaps.append(fact.at_us - last[link])
-                last[link] = fact.at_us
-        heartbeat_us = max(1_000, round(median(gaps))) if len(gaps) > 8 else HEARTBEAT_US
-        spoke: dict[str, Fact] = {}
-        for fact in ordered:
-            if fact.payload.type in BY_LEADER:
-                before = spoke.get(fact.node)
-                if before is not None and fact.at_us - before.at_us > 2 * heartbeat_us:
-                    self._last_words.add(id(before))
-                spoke[fact.node] = fact
-        if ordered:
-            # A leader has also stopped sending if its last message comes long before the end of the capture.
-            end_us = ordered[-1].at_us
-            self._last_words |= {id(it) for it in spoke.values() if end_us - it.at_us > 2 * heartbeat_us}
-        return heartbeat_us
-
-    def fall_silent(self, leader: Member, fact: Fact) -> None:
+    def forget_end_if_silent(self, leader: Member, fact: Fact) -> None:
         """If a leader sends nothing for a while after this message, mark the end of its log as unknown."""
-        if id(fact) in self._last_words:
+        if fact in self._before_silence:
             state = self.state(leader)
             if state.role is LEADER and state.log.last_index is not UNKNOWN:
                 leader.emit(NodeObserved, unknown=_TAIL)
@@ -151,17 +140,17 @@ class Observer:
     def receive_later(self, member: Member, fact: Fact, receipt: int) -> None:
         """Delay the effects of a logged arrival. The receiver's next line must first show its new role."""
         if fact.sending is not None and isinstance(fact.sending.payload, Wire):
-            self._later[member.id] = fact, fact.sending, receipt
+            self._delayed[member.id] = _Arrival(fact, fact.sending, receipt)
 
     def catch_up(self, member: Member, after: Fact | None) -> None:
-        """Emit the effects of the arrival that `receive_later` has delayed."""
-        if self._later and member.id in self._later and self._later[member.id][0] is not after:
-            _, sending, receipt = self._later.pop(member.id)
+        """Emit the effects of the arrival that `receive_later` has delayed, unless `after` is its own line."""
+        if member.id in self._delayed and self._delayed[member.id].line is not after:
+            _, sending, receipt = self._delayed.pop(member.id)
             self.show_receipt(member, self.builder.member(sending.node), sending.payload, receipt)
 
     # --- how long a state stays known -------------------------------------------------------------------------
 
-    def trust(self, member: Member, heartbeats: float = 5) -> None:
+    def trust(self, member: Member, heartbeats: float = _TRUSTED_HEARTBEATS) -> None:
         """Treat the node's state as known for at least this many heartbeat intervals from now."""
         due = self.builder.trace.now_us + round(self.heartbeat_us * heartbeats)
         self._due[member.id] = max(due, self._due.get(member.id, 0))
@@ -172,16 +161,16 @@ class Observer:
         heard = self.heard.setdefault(leader.id, {})
         heard.pop(peer, None)
         heard[peer] = self.builder.trace.now_us
-        others = len(self.peers) // 2
-        if len(heard) >= others > 0:
-            oldest = list(heard.values())[-others]
-            self._due[leader.id] = max(oldest + 5 * self.heartbeat_us, self._due.get(leader.id, 0))
+        needed = len(self.peers) // 2  # With the leader itself, so many followers are a majority.
+        if len(heard) >= needed > 0:
+            oldest = list(heard.values())[-needed]
+            self._due[leader.id] = max(oldest + _TRUSTED_HEARTBEATS * self.heartbeat_us, self._due.get(leader.id, 0))
 
     def forget(self, until_us: int) -> None:
         """If a node has been silent for too long, mark its state as unknown."""
         if until_us <= self._next_due:
             return
-        for identifier, due in sorted(self._due.items(), key=lambda each: (each[1], each[0])):
+        for identifier, due in sorted(self._due.items(), key=itemgetter(1, 0)):
             if due < until_us:
                 del self._due[identifier]
                 self._lose(self.builder.member(identifier), due)
@@ -194,7 +183,30 @@ class Observer:
         member.emit(NodeObserved, unknown=_STATE)
 
 
-IN_LOG_FILES = stored("a message that is also in the log files")
+def _heartbeat_interval_us(wires: Sequence[Fact]) -> int:
+    """Return the usual time between two heartbeats on one link. With too few heartbeats, return etcd's default."""
+    last_us: dict[tuple[str, str], int] = {}
+    gaps_us = []
+    for fact in wires:
+        if fact.payload.type == "MsgHeartbeat":
+            link = fact.node, fact.args[0]
+            if link in last_us:
+                gaps_us.append(fact.at_us - last_us[link])
+            last_us[link] = fact.at_us
+    return max(_SHORTEST_HEARTBEAT_US, round(median(gaps_us))) if len(gaps_us) >= _ENOUGH_GAPS else HEARTBEAT_US
+
+
+def _last_before_silence(wires: Sequence[Fact], silence_us: int) -> set[Fact]:
+    """Return each message after which its leader sends nothing for more than `silence_us`, while the capture runs."""
+    found = set()
+    latest: dict[str, Fact] = {}
+    for fact in wires:
+        if fact.payload.type in BY_LEADER:
+            before = latest.get(fact.node)
+            if before is not None and fact.at_us - before.at_us > silence_us:
+                found.add(before)
+            latest[fact.node] = fact
+    return found | {it for it in latest.values() if wires[-1].at_us - it.at_us > silence_us}
 
 
 def wire(builder: Builder, member: Member, fact: Fact) -> str | None:
@@ -203,7 +215,7 @@ def wire(builder: Builder, member: Member, fact: Fact) -> str | None:
     observer = builder.observer
     assert observer is not None
     if fact.sending is not None and fact.arrival is not None:
-        return IN_LOG_FILES
+        return stored("a message that is also in the log files")
     to = builder.member(fact.args[0])
     observer.catch_up(member, None)
     observer.catch_up(to, None)
@@ -216,5 +228,5 @@ def wire(builder: Builder, member: Member, fact: Fact) -> str | None:
         to.introduce()
         receipt = builder.trace.arrive(to.name, member.name, observer.message(seen), position)
         observer.show_receipt(to, member, seen, receipt)
-    observer.fall_silent(member, fact)
+    observer.forget_end_if_silent(member, fact)
     return None

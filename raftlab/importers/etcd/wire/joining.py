@@ -6,18 +6,24 @@ A line gets the matching message that is nearest in time. For a vote message tha
 from __future__ import annotations
 
 from operator import attrgetter
-from typing import TYPE_CHECKING, Final
+from typing import TYPE_CHECKING, Final, Literal
 
-from raftlab.importers.etcd.messages import FROM_LEADER
-from raftlab.importers.etcd.pairing import ONCE_A_TERM, arrived_key, sent_key
-from raftlab.importers.etcd.wire.events import OF_OBSERVERS
-from raftlab.importers.etcd.wire.reader import BY_LEADER, PRE, WITHOUT_TERM, Wire
+from raftlab.importers.etcd.line_values import (
+    NEW_ROLES,
+    OBSERVED,
+    AppendRefusal,
+    OtherTerm,
+    VoteAnswer,
+    VoteRequest,
+)
+from raftlab.importers.etcd.messages import BY_LEADER, FROM_LEADER, PRE_VOTES, VOTES, WITHOUT_TERM
+from raftlab.importers.etcd.pairing import ONCE_A_TERM, Key, arrived_key, sent_key, vote_key
+from raftlab.importers.etcd.wire.reader import Wire
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Sequence
 
     from raftlab.importers.etcd.names import Names
-    from raftlab.importers.etcd.pairing import Key
     from raftlab.importers.fact import Fact, Stream
 
 EARLIER_US: Final = 2_000_000
@@ -28,16 +34,16 @@ SLACK_US: Final = 3_000
 LATER_US: Final = 1_050_000
 """A captured message can seem early or late by this much, because some log files have only whole seconds."""
 
-_ROLES: Final = frozenset({"became_follower", "became_candidate", "became_pre_candidate", "became_leader"})
 
-Passing = dict["Key", list["Fact"]]
+Captured = dict[Key, list["Fact"]]
+"""The captured messages with each key, in the order of time."""
 
 
 def settle_names(streams: Iterable[Stream], names: Names) -> None:
     """In messages and polls, replace each node's name with its id."""
     for stream in streams:
         for fact in stream.facts:
-            if fact.form in OF_OBSERVERS:
+            if fact.form in OBSERVED:
                 fact.node = names.identifier(fact.node)
                 fact.args = tuple(names.identifier(each) for each in fact.args)
 
@@ -47,28 +53,36 @@ def join(streams: Sequence[Sequence[Fact]]) -> None:
     wires = sorted((it for facts in streams for it in facts if it.form == "wire"), key=attrgetter("at_us"))
     if not wires:
         return
-    logs = sorted((it for facts in streams for it in facts if it.form not in OF_OBSERVERS), key=attrgetter("at_us"))
+    logs = sorted((it for facts in streams for it in facts if it.form not in OBSERVED), key=attrgetter("at_us"))
     by_key, by_term = _tables(wires)
     for fact in logs:
         key = sent_key(fact)
         if key is not None:
             _join_sending(fact, key, by_key)
     for fact in logs:
-        if fact.sending is None:
-            key = arrived_key(fact)
-            passed = _nearest(fact, key, by_key.get(key, ()), "arrival") if key is not None else None
-            if passed is None and fact.form in ("higher_term", "lower_term"):
-                _, kind, sender, term = fact.args
-                key = kind, sender, fact.node, term
-                passed = _nearest(fact, key, by_term.get(key, ()), "arrival")
-            if passed is None and fact.form == "append_rejected":
-                key = "MsgApp", fact.args[4], fact.node, f"{fact.args[3]} after {fact.args[2]}"  # not translated
-                passed = _nearest(fact, key, by_key.get(key, ()), "arrival")
-            if passed is not None:
-                passed.arrival, fact.sending = fact, passed
-                fact.needs = (*fact.needs, passed)
+        if fact.sending is None and (found := _arrived_message(fact, by_key, by_term)):
+            found.arrival, fact.sending = fact, found
+            fact.needs = (*fact.needs, found)
     _wait_for_terms(wires, logs)
-    _hear_of_leaders(by_term, logs)
+    _wait_for_leader_messages(by_term, logs)
+
+
+def _arrived_message(line: Fact, by_key: Captured, by_term: Captured) -> Fact | None:
+    """Return the captured message whose arrival a line reports, or None."""
+    if line.form == "append_rejected":
+        refusal = AppendRefusal(*line.args)
+        entries = _append_key(refusal.leader, line.node, refusal.prev_log_index, refusal.prev_log_term)
+        return _nearest(line, entries, by_key, "arrival")
+    key = arrived_key(line)
+    found = None if key is None else _nearest(line, key, by_key, "arrival")
+    if found is None and line.form in ("higher_term", "lower_term"):
+        message = OtherTerm(*line.args)
+        return _nearest(line, Key(message.kind, message.sender, line.node, message.term), by_term, "arrival")
+    return found
+
+
+def _append_key(leader: str, to: str, prev_log_index: str, prev_log_term: str) -> Key:
+    return Key("MsgApp", leader, to, f"{prev_log_index}/{prev_log_term}")
 
 
 def wire_key(fact: Fact) -> Key | None:
@@ -76,49 +90,51 @@ def wire_key(fact: Fact) -> Key | None:
     wire: Wire = fact.payload
     kind, sender, to = wire.type, fact.node, fact.args[0]
     match kind:
-        case "MsgVote" | "MsgVoteResp":
-            return kind, sender, to, str(wire.term)
-        case "MsgPreVote" | "MsgPreVoteResp" | "MsgTimeoutNow":
-            return kind, sender, to, ""
+        case _ if kind in VOTES:
+            return vote_key(kind, sender, to, str(wire.term))
+        case "MsgTimeoutNow":
+            return Key(kind, sender, to)
         case "MsgSnap":
-            return kind, "", to, ""
+            return Key(kind, "", to)
         case "MsgAppResp" if wire.reject:
-            return kind, sender, to, str(wire.index)
+            return Key(kind, sender, to, str(wire.index))
         case "MsgApp":
-            return kind, sender, to, f"{wire.index} after {wire.log_term}"  # not translated
+            return _append_key(sender, to, str(wire.index), str(wire.log_term))
     return None
 
 
-def _tables(wires: Iterable[Fact]) -> tuple[Passing, Passing]:
-    by_key: Passing = {}
-    by_term: Passing = {}
+def _tables(wires: Iterable[Fact]) -> tuple[Captured, Captured]:
+    """Return the messages by their `wire_key`, and by a key whose detail is their term."""
+    by_key: Captured = {}
+    by_term: Captured = {}
     for fact in wires:
         key = wire_key(fact)
         if key is not None:
             by_key.setdefault(key, []).append(fact)
         wire = fact.payload
-        by_term.setdefault((wire.type, fact.node, fact.args[0], str(wire.term)), []).append(fact)
+        by_term.setdefault(Key(wire.type, fact.node, fact.args[0], str(wire.term)), []).append(fact)
     return by_key, by_term
 
 
-def _join_sending(sent: Fact, key: Key, by_key: Passing) -> None:
+def _join_sending(sent: Fact, key: Key, by_key: Captured) -> None:
     """Link a captured message with the sender's log line, and with the receiver's log line if there is one."""
-    passed = _nearest(sent, key, by_key.get(key, ()), "sending")
-    if passed is None:
+    found = _nearest(sent, key, by_key, "sending")
+    if found is None:
         return
-    sent.payload = passed.payload
-    passed.sending = sent
+    sent.payload = found.payload
+    found.sending = sent
     if sent.arrival is not None:
-        passed.arrival = sent.arrival
+        found.arrival = sent.arrival
     else:
-        sent.arrival = passed
-        passed.needs = (*passed.needs, sent)
+        sent.arrival = found
+        found.needs = (*found.needs, sent)
 
 
-def _nearest(line: Fact, key: Key, passing: Sequence[Fact], end: str) -> Fact | None:
+def _nearest(line: Fact, key: Key, captured: Captured, end: Literal["sending", "arrival"]) -> Fact | None:
     """Return the matching message that is nearest in time and not yet linked to another line, or None."""
-    free = [it for it in passing if getattr(it, end) is None and _fits(line, it)]
-    if key[0] in ONCE_A_TERM and len(passing) == 1:
+    messages = captured.get(key, ())
+    free = [it for it in messages if getattr(it, end) is None and _fits(line, it)]
+    if key.kind in ONCE_A_TERM and len(messages) == 1:
         return free[0] if free else None
     before, after = (LATER_US, EARLIER_US) if end == "sending" else (EARLIER_US, LATER_US)
     near = [it for it in free if -before <= it.at_us - line.at_us <= after]
@@ -129,15 +145,16 @@ def _nearest(line: Fact, key: Key, passing: Sequence[Fact], end: str) -> Fact | 
     )
 
 
-def _fits(line: Fact, passed: Fact) -> bool:
+def _fits(line: Fact, message: Fact) -> bool:
     """Return whether the details in the line agree with the message."""
-    wire: Wire = passed.payload
+    wire: Wire = message.payload
     if line.form == "vote_sent":
-        return line.args[:2] == (str(wire.log_term), str(wire.index))
+        request = VoteRequest(*line.args)
+        return (request.last_term, request.last_index) == (str(wire.log_term), str(wire.index))
     if line.form in ("vote_cast", "vote_rejected") and wire.type.endswith("Resp"):
         return wire.reject == (line.form == "vote_rejected")
     if line.form == "vote_received":
-        return wire.reject == bool(line.args[1])
+        return wire.reject == bool(VoteAnswer(*line.args).rejection)
     return True
 
 
@@ -146,22 +163,22 @@ def _wait_for_terms(wires: Iterable[Fact], logs: Iterable[Fact]) -> None:
     reached: dict[tuple[str, str], Fact] = {}
     elected: dict[tuple[str, str], Fact] = {}
     for fact in logs:
-        if fact.form in _ROLES:
+        if fact.form in NEW_ROLES:
             reached.setdefault((fact.node, fact.args[0]), fact)
             if fact.form == "became_leader":
                 elected.setdefault((fact.node, fact.args[0]), fact)
     for fact in wires:
         wire: Wire = fact.payload
         line = (elected if wire.type in BY_LEADER else reached).get((fact.node, str(wire.term)))
-        if line is not None and wire.type not in PRE and wire.type not in WITHOUT_TERM:
+        if line is not None and wire.type not in PRE_VOTES and wire.type not in WITHOUT_TERM:
             fact.needs += (line,)
 
 
-def _hear_of_leaders(by_term: Passing, logs: Iterable[Fact]) -> None:
+def _wait_for_leader_messages(by_term: Captured, logs: Iterable[Fact]) -> None:
     """Make a node's line about its new leader come after the leader's first message to that node."""
     for fact in logs:
         if fact.form == "leader_learned" and fact.args[0] != fact.node:
             leader, term = fact.args
-            first = [by_term[key][0] for kind in FROM_LEADER if (key := (kind, leader, fact.node, term)) in by_term]
+            first = [by_term[key][0] for kind in FROM_LEADER if (key := Key(kind, leader, fact.node, term)) in by_term]
             if first:
                 fact.needs = (*fact.needs, min(first, key=attrgetter("at_us")))

@@ -10,9 +10,8 @@ from msgspec import Struct, field
 from raftlab.core.messages import AnyMessage, InstallSnapshot
 from raftlab.core.model import Config, Entry
 from raftlab.importers.etcd import messages as etcd_message
-from raftlab.importers.etcd.messages import FROM_LEADER
+from raftlab.importers.etcd.json_lines import are_in_range, member_id, time_of, timed_lines
 from raftlab.importers.fact import Fact, Stream
-from raftlab.importers.stamps import micros
 from raftlab.importers.text_log import NO_TIME, read_objects
 from raftlab.language import stored
 
@@ -25,17 +24,6 @@ KIND: Final = "etcd-wire"
 
 CLOCK: Final = "tap"
 
-BY_LEADER: Final = FROM_LEADER | {"MsgTimeoutNow"}
-"""Only a leader sends these kinds of messages."""
-
-HEARTBEAT_US: Final = 100_000
-"""The default time between two heartbeats in etcd."""
-
-MOST: Final = 1 << 63
-"""Every valid term and index is below this number."""
-
-PRE: Final = frozenset({"MsgPreVote", "MsgPreVoteResp"})
-WITHOUT_TERM: Final = frozenset({"MsgProp", "MsgReadIndex"})
 
 _CONFIG_CHANGES: Final = (1, 2)
 """These values of raftpb.EntryType mean a membership change. A normal entry has the type 0."""
@@ -88,11 +76,19 @@ class Wire(Struct, frozen=True):
         numbers.extend(number for entry in self.entries for number in entry)
         if self.snapshot is not None:
             numbers.extend((self.snapshot.index, self.snapshot.term))
-        if min(numbers) < 0 or max(numbers) >= MOST:
+        if not are_in_range(numbers):
             return False
         if self.type != "MsgApp":
             return True
-        return all(entry[2] == self.index + 1 + place for place, entry in enumerate(self.entries))
+        return all(index == expected for expected, (_, _, index, _) in enumerate(self.entries, self.index + 1))
+
+    @property
+    def last_term(self) -> int:
+        """Return the term of the last entry, or `log_term` if there are no entries."""
+        if not self.entries:
+            return self.log_term
+        _, term, _, _ = self.entries[-1]
+        return term
 
     @property
     def last(self) -> int:
@@ -123,12 +119,12 @@ def message_of(wire: Wire, names: Names, entries: tuple[Entry, ...]) -> AnyMessa
 
 
 def _snapshot(wire: Wire, names: Names) -> InstallSnapshot:
-    held = wire.snapshot
-    if held is None:
+    snapshot = wire.snapshot
+    if snapshot is None:
         return InstallSnapshot(wire.term)
-    conf = held.conf
+    conf = snapshot.conf
     config = names.named(Config(conf.voters, conf.outgoing, conf.learners)) if conf.voters else None
-    return InstallSnapshot(wire.term, held.index, held.term, config=config)
+    return InstallSnapshot(wire.term, snapshot.index, snapshot.term, config=config)
 
 
 _decode: Final = msgspec.json.Decoder(Wire, strict=False).decode
@@ -136,16 +132,9 @@ _decode: Final = msgspec.json.Decoder(Wire, strict=False).decode
 
 def recognises(head: bytes) -> bool:
     """Return whether a file starts with objects that have a time, a kind of message and two nodes."""
-    return any(_looks_so(line) for line in head.splitlines()[:200])
-
-
-def _looks_so(line: bytes) -> bool:
-    return (
-        line.lstrip().startswith(b"{")
-        and b'"t":' in line
-        and b'"type":' in line
-        and (b'"src":' in line or b'"from":' in line)
-        and (b'"dst":' in line or b'"to":' in line)
+    return any(
+        b'"type":' in line and (b'"src":' in line or b'"from":' in line) and (b'"dst":' in line or b'"to":' in line)
+        for line in timed_lines(head)
     )
 
 
@@ -173,24 +162,3 @@ def gather(
             # Replace names with ids only now, because a node's id can first appear in a later line.
             fact.node, fact.args = ids.get(fact.node, fact.node), (ids.get(fact.args[0], fact.args[0]),)
     return [Stream(facts, clock=CLOCK, resolution_us=1) for facts in links.values()]
-
-
-def time_of(stamp: float | str) -> int | None:
-    """Return the microseconds since 1970 for a number of seconds or an ISO 8601 text. Return None if it is invalid."""
-    try:
-        at_us = micros(stamp)
-        if at_us is None:
-            at_us = micros(float(stamp))
-    except (ValueError, OverflowError):
-        return None
-    return at_us if at_us is not None and at_us >= 0 else None
-
-
-def member_id(name: str, identifier: str, ids: dict[str, str], names: Names) -> str:
-    """Return the node's id from this line or an earlier line. If no line has the id, return the name."""
-    if not identifier:
-        return ids.get(name, name)
-    if name and name != identifier:
-        ids[name] = identifier
-        names.say(identifier, name)
-    return identifier

@@ -6,10 +6,11 @@ has that entry, we wait for its answer. In etcd, term 1 has no leader: a new clu
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING
 
 from raftlab.core import events as e
 from raftlab.core.model import LEADER, UNKNOWN, Entry
+from raftlab.importers.etcd.cluster import LogEnd
 from raftlab.importers.etcd.wire.reader import Wire, entries_of
 from raftlab.language import stored
 
@@ -67,16 +68,17 @@ class Replicas:
         key = leader.id, to.id, wire.term
         self.sent[key] = max(self.sent.get(key, 0), wire.last)
         log, last = state.log, state.log.last_index
-        held = max((entry.index for entry in log.tail(1)), default=0) or log.snapshot_index
-        if not len(log) and last is not UNKNOWN:
-            held = last
-        new = tuple(entry for entry in self.entries(wire) if entry.index > held)
+        if len(log):
+            known = log.tail(1)[0].index  # The trace already has the entries up to this index.
+        else:
+            known = log.snapshot_index if last is UNKNOWN else last
+        new = tuple(entry for entry in self.entries(wire) if entry.index > known)
         if new:
             self._append(leader, new, None)
             if last is not UNKNOWN and new[-1].index < last:
                 self.builder.observe_end(leader, last, log.last_term)
-        elif last is UNKNOWN and wire.last >= held:
-            self.builder.observe_end(leader, wire.last, wire.entries[-1][1] if wire.entries else wire.log_term)
+        elif last is UNKNOWN and wire.last >= known:
+            self.builder.observe_end(leader, wire.last, wire.last_term)
         self._commit(leader, wire.commit, None)
 
     # --- the follower ------------------------------------------------------------------------------------------
@@ -90,10 +92,10 @@ class Replicas:
             return
         if commit is not UNKNOWN and wire.index < commit:
             return  # etcd ignores such a message, and answers with its commit index.
-        fits = self._fits(member, wire)
-        if fits is None:
+        has_previous = self._has_previous_entry(member, wire)
+        if has_previous is None:
             self.keep_offer(member, leader, wire)
-        elif fits:
+        elif has_previous:
             self._store(member, wire, receipt)
 
     def takes_heartbeat(self, member: Member, wire: Wire, receipt: int) -> None:
@@ -102,7 +104,7 @@ class Replicas:
         if state.current_term == wire.term and state.commit_index is not UNKNOWN:
             self._commit(member, wire.commit, receipt)
 
-    def _fits(self, member: Member, wire: Wire) -> bool | None:
+    def _has_previous_entry(self, member: Member, wire: Wire) -> bool | None:
         """Return whether the node has the message's previous entry (prevLogIndex), or None if that is unknown."""
         index, term = wire.index, wire.log_term
         if index == 0:
@@ -110,9 +112,9 @@ class Replicas:
         if term == _FIRST_TERM:
             self.fill(member, index)
         log = self.observer.state(member).log
-        held = log.term_at(index)
-        if held is not None and held is not UNKNOWN:
-            return bool(held == term)
+        own = log.term_at(index)
+        if own is not None and own is not UNKNOWN:
+            return bool(own == term)
         if log.last_index is not UNKNOWN and index > log.last_index:
             return False
         return None
@@ -137,8 +139,8 @@ class Replicas:
         if wire.reject:
             offers[:] = [offer for offer in offers if offer.index != wire.index]
             return
-        taken = [offer for offer in offers if offer.term == wire.term and _reach(offer) <= wire.index]
-        offers[:] = [offer for offer in offers if _reach(offer) > wire.index]
+        taken = [offer for offer in offers if offer.term == wire.term and _confirmed_index(offer) <= wire.index]
+        offers[:] = [offer for offer in offers if _confirmed_index(offer) > wire.index]
         for offer in taken:
             if offer.snapshot is not None:
                 self._install(member, offer)
@@ -146,51 +148,51 @@ class Replicas:
                 self._store(member, offer, None)
 
     def _install(self, member: Member, wire: Wire) -> None:
-        held = wire.snapshot
-        assert held is not None
+        snapshot = wire.snapshot
+        assert snapshot is not None
         log = self.observer.state(member).log
-        if held.index > log.snapshot_index:
-            member.emit(e.SnapshotInstalled, index=held.index, term=held.term)
+        if snapshot.index > log.snapshot_index:
+            member.emit(e.SnapshotInstalled, index=snapshot.index, term=snapshot.term)
             self.builder.lose_applied(member)
-            member.known["commit"] = member.snapshot = held.index
+            member.known["commit"] = member.snapshot = snapshot.index
 
     def _store(self, member: Member, wire: Wire, cause: int | None) -> None:
         """Store the entries of an accepted message. Delete old entries that conflict with them."""
         log = self.observer.state(member).log
         last, last_term = log.last_index, log.last_term
-        new = [entry for entry in self.entries(wire) if log.entry(entry.index) != entry]
-        new = [entry for entry in new if entry.index > log.snapshot_index]
-        unsure = False
+        new = [it for it in self.entries(wire) if it.index > log.snapshot_index and log.entry(it.index) != it]
+        can_be_old = False  # The log reaches past the first entry, but no event has shown what the log has there.
         if new:
             first = new[0]
-            held = log.entry(first.index)
-            beyond = last is not UNKNOWN and first.index <= last
-            unsure = beyond and held is None and (last_term is UNKNOWN or first.term <= last_term)
-            if held is not None or (beyond and not unsure):
+            has_other_entry = log.entry(first.index) is not None
+            is_inside_log = last is not UNKNOWN and first.index <= last
+            can_be_old = is_inside_log and not has_other_entry and (last_term is UNKNOWN or first.term <= last_term)
+            if has_other_entry or (is_inside_log and not can_be_old):
                 self._truncate(member, first.index, last, cause)
-            new = self._beyond(member, new)
+            new = self._after_known_entries(member, new)
         if new:
             self._append(member, tuple(new), cause)
-            if unsure and new[-1].index < last:
+            if can_be_old and new[-1].index < last:
                 self.builder.observe_end(member, last, last_term)
             elif last is UNKNOWN and new[-1].term < wire.term:
                 member.emit(e.NodeObserved, cause, unknown=("last_index", "last_term"))
                 member.end, member.tail_known = None, False
         commit = min(wire.commit, wire.last)
-        held_there = self.observer.state(member).log.entry(commit)
-        if self.observer.state(member).commit_index is not UNKNOWN or (held_there and held_there.term == wire.term):
+        state = self.observer.state(member)
+        entry = state.log.entry(commit)
+        if state.commit_index is not UNKNOWN or (entry and entry.term == wire.term):
             self._commit(member, commit, cause)
 
     def conflict(self, member: Member, index: int, term: int, cause: int | None) -> str | None:
         """Delete the entries that a log line reports as conflicting, unless the messages already showed this."""
         log = self.observer.state(member).log
-        held = log.entry(index)
-        if (held is not None and held.term != term) or (log.last_index is not UNKNOWN and log.last_index < index):
+        own = log.entry(index)
+        if (own is not None and own.term != term) or (log.last_index is not UNKNOWN and log.last_index < index):
             return stored("a conflict that earlier messages already show")
         self._truncate(member, index, log.last_index, cause)
         return None
 
-    def _beyond(self, member: Member, entries: list[Entry]) -> list[Entry]:
+    def _after_known_entries(self, member: Member, entries: list[Entry]) -> list[Entry]:
         """Return only the entries after the last known entry, because no event can fill a gap in a log."""
         tail = self.observer.state(member).log.tail(1)
         return [entry for entry in entries if not tail or entry.index > tail[0].index]
@@ -218,17 +220,17 @@ class Replicas:
         if (log.last_index, log.last_term) != (index, term):
             self.builder.observe_end(member, index, term)
 
-    def _truncate(self, member: Member, index: int, last: Any, cause: int | None) -> None:
+    def _truncate(self, member: Member, index: int, last: int, cause: int | None) -> None:
         member.emit(e.LogTruncated, cause, from_index=index, last_index=last)
-        member.end, member.last = None, index - 1
+        member.end, member.last_index = None, index - 1
 
     def _append(self, member: Member, entries: tuple[Entry, ...], cause: int | None) -> None:
         if len(entries) == 1:
             member.emit(e.EntryAppended, cause, entry=entries[0])
         else:
             member.emit(e.EntriesAppended, cause, entries=entries)
-        member.end, member.tail_known = (entries[-1].term, entries[-1].index), True
-        member.last = entries[-1].index
+        member.end, member.tail_known = LogEnd(entries[-1].term, entries[-1].index), True
+        member.last_index = entries[-1].index
 
     def _commit(self, member: Member, index: int, cause: int | None) -> None:
         known = self.observer.state(member).commit_index
@@ -254,6 +256,6 @@ class Replicas:
         self.builder.set_progress(leader, peer.name, wire.index, sent + 1, "replicate", receipt)
 
 
-def _reach(offer: Wire) -> int:
+def _confirmed_index(offer: Wire) -> int:
     """Return the index that a follower confirms when it accepts this message."""
     return offer.snapshot.index if offer.snapshot is not None else offer.last

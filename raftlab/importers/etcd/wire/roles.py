@@ -5,17 +5,20 @@ If a message's term is lower than its sender's current term, the message is old 
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING, Any, Final
 
 from raftlab.core import events as e
 from raftlab.core.model import CANDIDATE, FOLLOWER, LEADER, PRE_CANDIDATE, UNKNOWN
-from raftlab.importers.etcd.messages import FROM_LEADER
-from raftlab.importers.etcd.wire.reader import BY_LEADER, Wire
+from raftlab.importers.etcd.messages import BY_LEADER, FROM_LEADER
+from raftlab.importers.etcd.wire.reader import Wire
 from raftlab.language import stored
 
 if TYPE_CHECKING:
     from raftlab.importers.etcd.cluster import Member
     from raftlab.importers.etcd.wire.events import Observer
+
+_LEADER_HEARTBEATS: Final = 1.5
+"""A leader that only sends can be cut off. So without answers, its state stays known only until its next heartbeat."""
 
 # --- what a message shows of its sender ------------------------------------------------------------------------------
 
@@ -135,7 +138,7 @@ def lead(observer: Observer, member: Member, term: int) -> int | None:
     elif role is not LEADER:
         return None  # This message is old: the node has already stepped down.
     member.known["term"] = term
-    observer.trust(member, 1.5)
+    observer.trust(member, _LEADER_HEARTBEATS)
     return news
 
 

@@ -1,0 +1,199 @@
+"""Turn the lines about a process into events: its start, its settings, its warnings and its end."""
+
+from __future__ import annotations
+
+import re
+from typing import TYPE_CHECKING, Final
+
+from raftlab.core import events as e
+from raftlab.core import notes
+from raftlab.core.etcd_flags import DEFAULT_PEER_URL, ON_COMMAND_LINE
+from raftlab.core.model import FOLLOWER, UNKNOWN, UP
+from raftlab.importers.etcd.cluster import REPEATS, LogEnd
+from raftlab.importers.etcd.line_values import (
+    RaftStart,
+)
+from raftlab.language import stored
+
+if TYPE_CHECKING:
+    from collections.abc import Sequence
+
+    from raftlab.importers.etcd.cluster import Builder, Member
+    from raftlab.importers.fact import Fact
+
+_ONLY_SETTINGS: Final = stored("about the start or the settings of a process")
+_FIRST_ERRORS: Final = (
+    "error verifying flags", "failed to verify flags", "flag provided",  # not translated
+    "error listing data dir", "failed to list data dir",  # not translated
+)  # fmt: skip
+"""Only a process that has not yet logged its start can stop with these errors."""
+_EARLY_ERRORS: Final = ("listen tcp", "discovery failed")  # not translated
+"""etcd can stop with these errors before or after it logs its start."""
+_FIRST_SETTINGS: Final = ("--etcd-version=", f"--{ON_COMMAND_LINE[0]}=")
+"""A new process first logs its version or its command line. The facts of these lines begin like this."""
+_LONG_TIMEOUT: Final = re.compile(r"--election-timeout=([5-9]\d{3}|\d{5,})")
+"""Matches an election timeout of 5000 ms or more."""
+_NO_FLAG: Final = re.compile("^--(?=etcd-version=|listen-peer-urls=[^/]+$)")
+"""These settings must not look like flags. etcd has no flag for its version, and refuses a URL without `http://`."""
+
+
+def process_started(builder: Builder, member: Member, fact: Fact) -> str:
+    """Handle the start of a process. If the node still counts as running, emit the end of its old process."""
+    description, values = fact.args[1:2], fact.args[2:]  # The name comes first. Older versions log only the name.
+    builder.crash(member, earlier=True)
+    member.booting = True
+    if member.introduced and description:
+        member.emit(e.SourceNoted, text=description[0])
+    _note_settings(builder, member, fact, values)
+    return _ONLY_SETTINGS
+
+
+def new_raft(builder: Builder, member: Member, fact: Fact) -> None:
+    """Emit the state that a starting node has read from its disk. The line doesn't show the vote."""
+    start = RaftStart(*fact.args)
+    term, commit, end = int(start.term), int(start.commit), LogEnd(int(start.last_term), int(start.last_index))
+    builder.crash(member, earlier=True)
+    if member.introduced:
+        member.emit(e.NodeRestarted)
+    vote: str | None = UNKNOWN
+    if term == 0:
+        vote = None
+    elif member.saved is not None and member.saved.term == term:
+        vote = member.saved.vote
+    unknown = ["vote"] if vote is UNKNOWN else []
+    if start.applied != start.commit:  # The node now applies its committed entries again, and logs nothing about that.
+        unknown.append("applied")
+    member.introduced = member.up = True
+    member.emit(
+        e.NodeObserved, id=member.id, status=UP, role=FOLLOWER, term=term, vote=vote, leader=None, commit=commit,
+        applied=int(start.applied), last_index=end.last_index, last_term=end.term, unknown=tuple(unknown),
+    )  # fmt: skip
+    member.known = {"term": term, "role": FOLLOWER, "commit": commit, "vote": vote}
+    member.end, member.led_at, member.tail_known = end, None, True
+    member.booting = True
+
+
+def process_ended(builder: Builder, member: Member, fact: Fact) -> str | None:
+    """Emit the end of a process that has shut down."""
+    builder.crash(member)
+    return REPEATS
+
+
+def removed(builder: Builder, member: Member, fact: Fact) -> str | None:
+    """Emit that a node is removed. If its own log file continues, wait until that file shows the removal."""
+    gone = builder.member(fact.args[0] if fact.args else fact.node)
+    own_file_goes_on = gone is not member and builder.last_us.get(gone.id, -1) >= fact.at_us
+    if gone.removed or own_file_goes_on:
+        return REPEATS
+    if fact.form == "removed" and gone is member:
+        return stored("a node applies its own removal (it reports this again when it stops)")
+    gone.removed, gone.up = True, False
+    gone.emit(e.NodeRemoved)
+    gone.known.update(role=UNKNOWN, leader=None)
+    return None
+
+
+def note(builder: Builder, member: Member, fact: Fact) -> None:
+    """Emit a line as a note. After a fatal error, also emit the end of the process."""
+    _end_old_process(builder, member, fact)
+    can_need_repair = fact.form == "fatal" or fact.args[0].startswith("updated member")  # not translated
+    if can_need_repair and (place := builder.places.pop(member.id, None)):
+        builder.trace.emit(e.SourceNoted, member.name, text=place)
+    text = builder.readable(fact.args[0])
+    if fact.form == "fatal":
+        if member.signal is not None and text.startswith(_EARLY_ERRORS):
+            builder.crash(member, earlier=True)
+        member.emit(e.SourceNoted, text=f"fatal: {text}")  # not translated
+        builder.crash(member)
+    elif member.booting:  # The node counts as running only when Raft starts.
+        builder.trace.emit(e.SourceNoted, member.name, text=text)
+    else:
+        member.emit(e.SourceNoted, text=text)
+    if member.up and text.startswith("received signal"):  # not translated
+        member.signal = len(builder.trace.events) - 1
+
+
+def failed_starts(streams: Sequence[Sequence[Fact]]) -> set[Fact]:
+    """Return the first fact of each process that ends before it logs its start."""
+    found = set()
+    for facts in streams:
+        first = None
+        for fact in facts:
+            if fact.form == "settings" and fact.args and fact.args[0].startswith(_FIRST_SETTINGS):
+                first = first or fact
+            elif fact.form not in ("settings", "note"):
+                if first and fact.form in ("fatal", "process_ended"):
+                    found.add(first)
+                elif fact.form == "fatal" and fact.args[0].startswith(_FIRST_ERRORS):
+                    found.add(fact)
+                first = None
+    return found
+
+
+def _end_old_process(builder: Builder, member: Member, fact: Fact) -> None:
+    """If a failed start begins with this line, and the node still counts as running, emit the old process's end."""
+    if member.up and fact in builder.failed_starts:
+        is_sudden = member.signal is None
+        builder.crash(member, earlier=True)
+        if is_sudden:
+            member.emit(e.SourceNoted, text=stored("a new process starts"))
+
+
+def settings(builder: Builder, member: Member, fact: Fact) -> str:
+    """Handle a line with settings. If a failed start begins with this line, emit the end of the old process."""
+    _end_old_process(builder, member, fact)
+    _note_settings(builder, member, fact, fact.args)
+    return _ONLY_SETTINGS
+
+
+def _note_settings(builder: Builder, member: Member, fact: Fact, values: Sequence[str]) -> None:
+    """Emit a note for each risky or unusual setting. A value is `--flag=value`, or a text about a risky timer."""
+    for text in values:
+        if not text.startswith("--"):
+            note = notes.RISKY_SETTING.write(setting=text)
+            builder.trace.emit(e.SourceNoted, member.name, text=note)
+        elif _varies(builder, member, text) or _LONG_TIMEOUT.fullmatch(text) or _has_other_port(builder, member, text):
+            builder.trace.emit(e.SourceNoted, member.name, text=_NO_FLAG.sub("", text))
+        if text.startswith("--data-dir="):  # A repair can need the node's data directory and URL.
+            place = _place_note(text.partition("=")[2], builder.names.urls(member.id))
+            if not member.introduced:  # A note would show the node before its start.
+                builder.places[member.id] = place
+            elif fact.form == "settings" or f"--initial-advertise-peer-urls={DEFAULT_PEER_URL}" in fact.args:
+                builder.trace.emit(e.SourceNoted, member.name, text=place)
+
+
+def _varies(builder: Builder, member: Member, setting: str) -> bool:
+    """Return whether the files show several values for a flag: on this node, or for a flag that all nodes share."""
+    flag = setting.removeprefix("--").partition("=")[0]
+    return any(len(builder.names.settings.get((flag, owner), ())) > 1 for owner in ("", member.id))
+
+
+def _has_other_port(builder: Builder, member: Member, setting: str) -> bool:
+    """Return whether a setting makes the node listen on the host of its peer URL, but not on the port of this URL.
+
+    This is news only if another node does listen on its peer URL. Otherwise all nodes can be behind a proxy.
+    """
+
+    def differs(identifier: str, addresses: str) -> bool:
+        urls = builder.names.urls(identifier)
+        ports = [port for host, port in re.findall(r"([\d.]+:)(\d+)", addresses) if f"//{host}" in urls]
+        return bool(ports) and not any(f":{it}" in urls for it in ports)
+
+    if not (setting.startswith("--listen-peer-urls=") and differs(member.id, setting)):
+        return False
+    others = [
+        differs(identifier, min(values))
+        for (flag, identifier), values in builder.names.settings.items()
+        if flag == "listen-peer-urls" and identifier not in ("", member.id)
+    ]
+    return not all(others)
+
+
+def _place_note(directory: str, url: str) -> str:
+    """Return the text of a note with a node's data directory, and with its peer URL if that is known."""
+    return notes.PLACE.write(directory=directory, url=url) if url else notes.PLACE.write(directory=directory)
+
+
+def is_about_a_directory(text: str) -> bool:
+    """Return whether a note comes from `_place_note`."""
+    return text.startswith(_place_note("", "").removesuffix("`"))
