@@ -12,7 +12,7 @@ from msgspec.structs import replace
 from raftlab.core.events import MessageDropped, NodeObserved, SourceNoted
 from raftlab.core.model import is_etcd_id, original_name
 from raftlab.diagnose.evidence import UNTIMED, has_whole_seconds
-from raftlab.importers.etcd.roles import is_about_a_directory
+from raftlab.importers.etcd.processes import is_about_a_directory
 from raftlab.language import tr
 from raftlab.scene.moment import Moments
 from raftlab.scene.picture import UNTOLD

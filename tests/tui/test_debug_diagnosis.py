@@ -10,6 +10,7 @@ import pytest
 from raftlab.core.etcd_flags import FORCED_START
 from raftlab.core.model import CRASHED, UP
 from raftlab.diagnose import diagnose
+from raftlab.own_raft.rules import RULES
 from raftlab.session import Lane, Session, open_traces
 from raftlab.tui.debug import DebugScreen, details
 from tests.diagnose.test_outages import OUTAGES
@@ -46,11 +47,17 @@ def test_only_a_later_broken_rule_points_to_the_first_one(tmp_path: Path) -> Non
     timeline = open_traces([str(tmp_path / "run.jsonl")]).timeline
     found = diagnose(timeline)
 
-    def points_back(position: int) -> bool:
+    def text_at(position: int) -> str:
         view = SimpleNamespace(timeline=timeline, position=position, event=timeline.event(position), diagnosis=found)
-        return "so begin there" in str(details.diagnosis(view))
+        return str(details.diagnosis(view))
 
-    assert [points_back(it) for it in timeline.postings("InvariantBroken")] == [False, True]
+    first, later = map(text_at, timeline.postings("InvariantBroken"))
+
+    assert "so begin there" not in first
+    assert "so begin there" in later
+    assert "The code for this rule can be correct, because Vote Once was already broken." in later
+    assert RULES["Vote Once"].look_at in later
+    assert RULES["Needless Truncation"].look_at not in later
 
 
 async def test_a_voter_without_a_log_file_is_in_the_picture() -> None:

@@ -14,7 +14,6 @@ from raftlab.core.events import CommandGiven, InvariantBroken
 from raftlab.core.log import UNKNOWN
 from raftlab.core.widths import padded
 from raftlab.language import sentences, shown, tr, tr_as
-from raftlab.own_raft.rules import RULES
 from raftlab.scene.cells import BOLD
 from raftlab.session.clock import full_time, row_time
 from raftlab.session.debug_view import words_of
@@ -66,16 +65,9 @@ def diagnosis(view: DebugView) -> list[Line]:
 
     headline = id_warning(found.findings[:1]) or found.headline
     lines: list[Line] = [(Piece(headline, "ink", BOLD),)]
-    is_recording, broken = view.timeline.header.is_recording, view.timeline.postings("InvariantBroken")
-    if is_recording and isinstance(view.event, InvariantBroken) and view.position > broken[0]:
-        rule = RULES.get(view.event.invariant)
-        own = _muted(sentences(rule.look_at, rule.advice)) if rule else []
-        lines[:0] = [
-            *why(view),
-            *own,
-            (),
-            *_muted(tr("The first broken rule can cause the later ones, so begin there:")),
-        ]
+    is_broken_rule = view.timeline.header.is_recording and isinstance(view.event, InvariantBroken)
+    if is_broken_rule and found.findings and view.position > found.findings[0].main:
+        lines[:0] = _later_broken_rule(view, found.findings[0].main)
     top = len(lines)
     for finding in found.findings[:1]:
         for number, step in enumerate(finding.steps, 1):
@@ -101,6 +93,18 @@ def _advice(action: Action, title: str) -> list[Line]:
     lines += _muted(action.risk) if action.risk else []
     lines += [(Piece(row, "ink", BOLD),) for row in action.command.splitlines()]
     return lines + (_muted(action.reason) if action.reason else [])
+
+
+def _later_broken_rule(view: DebugView, first_position: int) -> list[Line]:
+    """Return the lines for a rule that breaks after the first one. Its own advice could point to correct code."""
+    first = view.timeline.event(first_position)
+    assert isinstance(first, InvariantBroken)
+    warning = tr(
+        "The code for this rule can be correct, because {invariant} was already broken.",
+        invariant=shown(first.invariant),
+    )
+    advice = tr("The first broken rule can cause the later ones, so begin there:")
+    return [*why(view), (), *_muted(sentences(warning, advice))]
 
 
 def line_name(timeline: Timeline, file: str, line: int) -> str:
