@@ -17,7 +17,7 @@ from raftlab.cli.import_ import command
 from raftlab.core.events import MessageReceived
 from raftlab.diagnose import as_text, diagnose
 from raftlab.importers import read
-from raftlab.importers.etcd.clocks import set_right
+from raftlab.importers.etcd.clocks import correct_times
 from raftlab.importers.fact import Fact, Stream
 from raftlab.importers.text_log import Line, correct_clocks
 from raftlab.session import open_traces
@@ -122,13 +122,13 @@ def test_messages_one_way_only_give_the_smallest_correction() -> None:
         Stream([asked("a", "b", 2, 1_000_000 - HOUR_US), asked("a", "b", 3, 2_004_000 - HOUR_US)], "b"),
     ]
 
-    assert set_right(streams).offsets == {"b": -HOUR_US}
+    assert correct_times(streams).offsets == {"b": -HOUR_US}
 
 
 def test_one_way_only_and_late_may_be_the_network() -> None:
     streams = [Stream([vote("a", "b", 2, 0)], "a"), Stream([asked("a", "b", 2, 5_000_000)], "b")]
 
-    assert set_right(streams).offsets == {}
+    assert correct_times(streams).offsets == {}
 
 
 def test_messages_that_occur_twice_say_nothing() -> None:
@@ -137,7 +137,7 @@ def test_messages_that_occur_twice_say_nothing() -> None:
         Stream([asked("a", "b", 2, -HOUR_US)], "b"),
     ]
 
-    assert set_right(streams).offsets == {}
+    assert correct_times(streams).offsets == {}
 
 
 def test_whole_seconds_are_no_proof() -> None:
@@ -146,9 +146,9 @@ def test_whole_seconds_are_no_proof() -> None:
         Stream([asked("a", "b", 2, 0)], "b", resolution_us=1_000_000),
     ]
 
-    assert set_right(streams).offsets == {}
+    assert correct_times(streams).offsets == {}
     streams[1].resolution_us = 1_000
-    assert set_right(streams).offsets == {"b": -900_000}
+    assert correct_times(streams).offsets == {"b": -900_000}
 
 
 OUTAGE = Path(__file__).parents[1] / "data" / "etcd" / "part_leader3-zap"
@@ -294,7 +294,7 @@ def test_rotated_files_keep_the_order_in_which_the_node_wrote_them(
 def test_the_lines_after_a_jump_of_unknown_size_keep_their_intervals() -> None:
     facts = [vote("a", "b", 2, at_us) for at_us in (HOUR_US, HOUR_US + 5, 10, 30, 29, 70)]
 
-    assert set_right([Stream(facts, "a", "a")]).times_contradict
+    assert correct_times([Stream(facts, "a", "a")]).times_contradict
     assert [it.at_us - HOUR_US for it in facts] == [0, 5, 5, 25, 25, 65]
 
 

@@ -9,12 +9,12 @@ import pytest
 from msgspec import convert
 
 from raftlab.importers import shiviz
+from raftlab.importers.etcd.json_lines import TOO_HIGH
 from raftlab.importers.etcd.log.dates import Yearless, years_for
 from raftlab.importers.etcd.log.shapes import is_etcds, passes
 from raftlab.importers.etcd.names import Names
 from raftlab.importers.etcd.status import reader as status
 from raftlab.importers.etcd.wal.frames import Frames
-from raftlab.importers.etcd.wire.reader import MOST
 from raftlab.importers.pasted import _newest_first
 from raftlab.importers.stamps import micros
 
@@ -61,13 +61,13 @@ def test_equal_times_say_nothing_about_the_order() -> None:
     ("fields", "second"),
     [
         ({"index": 0, "dt": 2}, 9),
-        ({"applied": MOST - 1, "dt": -2}, 10),
+        ({"applied": TOO_HIGH - 1, "dt": -2}, 10),
         ({"leader": "", "dt": 3600}, 10),
         ({"index": 1, "dt": 3599}, 0),
         ({"error": "x", "dt": 2}, 10),
-        ({"raft": {"raftState": "StateLeader", "term": MOST - 1}}, 10),
-        *(({key: it}, None) for key in ("index", "applied") for it in (-1, MOST)),
-        *(({"raft": {"raftState": "Leader", key: MOST}}, None) for key in ("term", "commit", "applied")),
+        ({"raft": {"raftState": "StateLeader", "term": TOO_HIGH - 1}}, 10),
+        *(({key: it}, None) for key in ("index", "applied") for it in (-1, TOO_HIGH)),
+        *(({"raft": {"raftState": "Leader", key: TOO_HIGH}}, None) for key in ("term", "commit", "applied")),
         *(({"raft": {"raftState": "Leader", "progress": {"b": {key: -1}}}}, None) for key in ("match", "next")),
         ({"raft": {}}, None),
         ({"index": 1, "n": ""}, None),

@@ -21,7 +21,7 @@ if TYPE_CHECKING:
 _REACHES: Final = frozenset({"became_follower", "became_candidate", "became_leader"})
 
 
-def correct_clocks(streams: Sequence[Stream]) -> Corrections:
+def correct_times(streams: Sequence[Stream]) -> Corrections:
     """Correct the times of all facts, and return the corrections."""
     pairs = _surely_paired(streams) if len({stream.clock for stream in streams}) > 1 else ()
     links = [

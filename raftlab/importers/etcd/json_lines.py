@@ -12,7 +12,7 @@ if TYPE_CHECKING:
     from raftlab.importers.etcd.names import Names
 
 _LINES_TO_LOOK_AT: Final = 200
-_TOO_HIGH: Final = 1 << 63
+TOO_HIGH: Final = 1 << 63
 
 
 def timed_lines(head: bytes) -> Iterator[bytes]:
@@ -22,7 +22,7 @@ def timed_lines(head: bytes) -> Iterator[bytes]:
 
 def are_in_range(numbers: Sequence[int]) -> bool:
     """Return whether each number can be a term or an index."""
-    return min(numbers) >= 0 and max(numbers) < _TOO_HIGH
+    return min(numbers) >= 0 and max(numbers) < TOO_HIGH
 
 
 def time_of(stamp: float | str) -> int | None:

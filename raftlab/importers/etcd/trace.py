@@ -6,7 +6,7 @@ import re
 from typing import TYPE_CHECKING, Final
 
 from raftlab.importers.etcd import processes, replication, roles, votes
-from raftlab.importers.etcd.clocks import correct_clocks
+from raftlab.importers.etcd.clocks import correct_times
 from raftlab.importers.etcd.cluster import NO_STATE, REPEATS, Builder
 from raftlab.importers.etcd.line_values import (
     OBSERVED,
@@ -83,7 +83,7 @@ HANDLERS: Final[dict[str, Handler | str]] = {
 def build_trace(streams: Sequence[Stream], names: Names, reports: list[FileReport]) -> Imported:
     """Return one trace from the facts of all files. Raise TraceError if no file has anything about Raft."""
     joining.settle_names(streams, names)
-    corrections = correct_clocks(streams)
+    corrections = correct_times(streams)
     ordered = [boot_first(stream.facts) for stream in streams if stream.clock is not None]
     wals = placing.wals_of(streams, reports)
     logged = placing.logged(ordered)
