@@ -142,7 +142,9 @@ def write_gradescope(path: Path, runs: list[Run], strict: bool, error: str = "")
         lost = not all(_earns_point(it, strict) for it in each)
         texts = [_test_words(each), _rule_words(each), *(text for _, text in _explanation(each[0]))]
         if any(it.is_undecided for it in each):
-            texts.append(tr("Perhaps a node has acted without a majority. This doubt costs no point."))
+            texts.append(
+                tr("Perhaps a node has acted without a majority. raftlab isn't sure, so you lose no point for this.")
+            )
         status, output = "failed" if lost else "passed", "\n\n".join(filter(None, texts))
         tests.append({"name": name, "score": int(not lost), "max_score": 1, "status": status, "output": output})
     results = {"score": sum(it["score"] for it in tests), "output": error, "tests": tests}

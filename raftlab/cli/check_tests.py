@@ -58,7 +58,7 @@ def run_command(
         if jobs is None and total > 1 and (reason := why_not_together(command)):
             say(
                 reason,
-                tr("So raftlab runs one test at a time. If your tests share none, use `-j 4`."),
+                tr("So raftlab runs one test at a time. If your tests share no ports and no files, use `-j 4`."),
                 err=True,
             )
             jobs = 1

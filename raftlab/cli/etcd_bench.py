@@ -188,8 +188,8 @@ def _given_cluster(loads: Sequence[Load], options: dict[str, Any]) -> Iterator[t
     if puts:
         say(
             tr_count(
-                "It writes up to {count:,} key ({size_mb:,.1f} MB). The key begins with `{prefix}`.",
-                "It writes up to {count:,} keys ({size_mb:,.1f} MB). Each key begins with `{prefix}`.",
+                "The benchmark writes up to {count:,} key ({size_mb:,.1f} MB). The key begins with `{prefix}`.",
+                "The benchmark writes up to {count:,} keys ({size_mb:,.1f} MB). Each key begins with `{prefix}`.",
                 puts,
                 size_mb=size_mb,
                 prefix=generator.prefix,
@@ -201,7 +201,7 @@ def _given_cluster(loads: Sequence[Load], options: dict[str, Any]) -> Iterator[t
             err=True,
         )
     else:
-        say(tr("It writes nothing."), err=True)
+        say(tr("The benchmark writes nothing."), err=True)
     if not (options["yes"] or click.confirm(tr("Start the benchmark?"), err=True)):
         raise click.Abort
     try:

@@ -126,8 +126,8 @@ def attach(
 ) -> None:
     """Watch a running cluster without changing it.
 
-    Twice a second, raftlab asks each node for the node's state. If you give log files, you also see why elections
-    start. If you give data folders, you also see the entries.
+    Twice a second, raftlab reads the state of each node. If you give log files, you also see why elections start. If
+    you give data folders, you also see the entries.
     """
     from raftlab.lab.attach import Attached, read_endpoints
     from raftlab.session.following import Following

@@ -45,8 +45,8 @@ def export(file: Path) -> None:
 def import_(file: Path) -> None:
     """Add the progress from FILE to your own progress.
 
-    If you and FILE have different results for an exam question, raftlab keeps the worse result. So if FILE records a
-    hint or a wrong first try, you lose your right answer to that question.
+    For each exam question, raftlab keeps the worse of the two results. So if FILE records a hint or a wrong first try,
+    you lose your right answer to that question.
     """
     progress = Progress.open()
     copy = progress.add(file)

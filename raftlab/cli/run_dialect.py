@@ -45,7 +45,7 @@ def run_scripts(files: Sequence[str], trace: str | None, form: str) -> None:
 
 def _words(outcome: ScriptOutcome) -> str:
     if outcome.verdict == AGREES:
-        return tr("agrees ({compared} states compared)", compared=outcome.compared)
+        return tr("agrees (states compared: {compared})", compared=outcome.compared)
     return tr("differs: {text}", text=outcome.text) if outcome.verdict == DIFFERS else outcome.text
 
 

@@ -82,7 +82,7 @@ def command(
     events = simulated_us = done = 0
     failed: list[SeedResult] = []
     saved: dict[int, Path] = {}
-    with progress_bar(tr("soaking")) as progress:
+    with progress_bar(tr("running")) as progress:
         for run in runs_of(seed, runs, jobs, off, shrink, dask):
             done += 1
             events += run.events

@@ -95,6 +95,8 @@ def command(
 
 
 def _checked(position: int, length: int) -> int:
+    if not length and position != -1:
+        raise RaftlabError(tr("the trace has no events"))
     if not -1 <= position < length:
         raise RaftlabError(
             tr(
@@ -204,10 +206,10 @@ def _print_text(found: dict[str, Any], opened: Opened) -> None:
         rows.append([name, status, role, *values, last, _log_start(node) + entries])
     say(*table(rows))
     if "config" in found:
-        say(tr("members: {config}", config=_members(found["config"])))
+        say(tr("configuration: {config}", config=_members(found["config"])))
     if found.get("links_cut"):
         links = ", ".join(f"{source} -> {target}" for source, target in found["links_cut"])
-        say(tr("cut: {links}", links=links))
+        say(tr("cut links: {links}", links=links))
     for broken in found["broken_invariants"]:
         say(broken_line(broken))
 

@@ -101,7 +101,7 @@ def started(name: str, voters: Iterable[str], term: int, commit: int, last_index
 
 def soft(name: str, leader: str | None, role: Role) -> Fact:
     """Return the fact that a Ready reports a new role or leader (etcd's SoftState)."""
-    text = tr("node {name} is {role} and follows {leader}", name=name, role=_ROLES[role], leader=_nobody(leader))
+    text = tr("node {name} is a {role} (leader: {leader})", name=name, role=_ROLES[role], leader=_nobody(leader))
     return Fact(name, text)
 
 
@@ -142,9 +142,9 @@ def restores(name: str, index: int, term: int, config: Config) -> Fact:
 def state(name: str, role: Role, voter: bool, term: int, leader: str | None) -> Fact:
     """Return the fact for one line of `raft-state`."""
     if voter:
-        text = tr("node {name} is {role}, a voter, at term {term}, follows {leader}")
+        text = tr("node {name} is a {role} in term {term} (a voter, leader: {leader})")
     else:
-        text = tr("node {name} is {role}, not a voter, at term {term}, follows {leader}")
+        text = tr("node {name} is a {role} in term {term} (not a voter, leader: {leader})")
     return Fact("raft-state", text.format(name=name, role=_ROLES[role], term=term, leader=_nobody(leader)))
 
 
@@ -155,7 +155,11 @@ def logged(entry: Entry) -> Fact:
 
 def empty_log(first_index: int, last_index: int) -> Fact:
     """Return the fact that `raft-log` shows no entries."""
-    text = tr("the log is empty, from {first_index} to {last_index}", first_index=first_index, last_index=last_index)
+    text = tr(
+        "the log is empty (first index {first_index}, last index {last_index})",
+        first_index=first_index,
+        last_index=last_index,
+    )
     return Fact("raft-log", text)
 
 

@@ -38,8 +38,8 @@ _NEEDED: Final = {
 """If a condition uses one of these fields or values, the search needs these limits. The defaults aren't enough."""
 _STUCK: Final = {
     "next_index": tr(
-        "In some steps, a leader must send a message, but believes that the follower has more entries than the leader "
-        "itself. The leader can't build this message."
+        "In some steps, a leader believes that a follower's log is longer than its own log. Then the leader "
+        "can't build its next message to this follower."
     ),
     "commit_index": tr("In some steps, a node must apply a committed entry, but its log doesn't have this entry."),
     "long_log": tr("In some steps, a log gets more than twice as many entries as correct leaders could create."),
@@ -66,7 +66,7 @@ def about_limits(runs: AllRuns) -> Iterator[str]:
     if not limits.messages:
         yield tr("In these runs, no message arrives late or twice.")
     elif limits.step == "round":
-        yield tr("A message can also arrive late, in a step of its own. Then its answer can get lost.")
+        yield tr("A message can also arrive late, in a separate step. The answer to such a late message can get lost.")
     elif limits.messages == 1:
         yield tr("The network carries only one message at a time, and loses all other messages. Also try `messages=2`.")
     if runs.model.n1_begins:
@@ -196,7 +196,7 @@ def _needed_limits(runs: AllRuns, reach: Query) -> Iterator[str]:
         yield advice.format(field=comparison, limit=f"commands={index}")
     term, _ = _highest_need("term", reach)
     if term > runs.limits.terms:
-        yield tr("The limit `terms={terms}` allows no higher term than {terms}.", terms=runs.limits.terms)
+        yield tr("With the limit `terms={terms}`, no node can reach a term above {terms}.", terms=runs.limits.terms)
 
 
 def _untested(runs: AllRuns) -> Iterator[str]:
@@ -242,7 +242,7 @@ def _missing(runs: AllRuns, guarantee: str) -> Iterator[tuple[str, str]]:
         elif limits.commands == 1 and guarantee in ("Log Matching", "State Machine Safety"):
             yield tr("With only one command, no two entries can differ."), "commands=2"
         elif limits.commands == 1 and guarantee == "Leader Completeness" and limits.terms < 2 and runs.off:
-            yield tr("Some variants need two commands to break it."), "commands=2"
+            yield tr("Some variants need two commands to break this guarantee."), "commands=2"
     if guarantee == "Linearizable Read" and not limits.reads:
         yield tr("In these runs, no client reads."), "reads=1"
     if guarantee == "At Most Once" and not limits.retries:
@@ -264,7 +264,7 @@ def _never_happened(runs: AllRuns) -> Iterator[str]:
     for name in ("commands", "retries", "reads", "restarts", "torn", "snapshots", "changes"):
         if getattr(limits, name) and name not in used:
             limit = f"{name}={getattr(limits, name)}"
-            yield tr("No run uses `{limit}`, because the other limits are too small.", limit=limit)
+            yield tr("The limit `{limit}` has no effect, because the other limits are too small.", limit=limit)
 
 
 def _highest_need(fields: str, reach: Query) -> tuple[int, str]:

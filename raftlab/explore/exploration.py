@@ -100,7 +100,7 @@ class AllRuns(SearchedRuns):
             sentences.append(
                 tr(
                     "The limit `torn` counts crashes that damage a disk. After each such crash, the node tries to "
-                    "restart. These restarts don't count toward `restarts`."
+                    "restart. The limit `restarts` doesn't count these restarts."
                 )
             )
         is_complete = bool(path) or (self.done and not self.model.nodes.stuck)
@@ -140,8 +140,8 @@ class AllRuns(SearchedRuns):
         if steps < 2:
             return tr("The run has only one step.") if steps else tr("The condition is already true at the start.")
         return tr(
-            "The run has {steps} steps. One line above can tell several steps, or only a part of a step. No run "
-            "within the limits needs fewer steps.",
+            "The run has {steps} steps. No run within the limits needs fewer steps. Each line above can describe "
+            "several steps, or only a part of a step.",
             steps=steps,
         )
 

@@ -80,7 +80,7 @@ SETTINGS: Final = {
         _CRASHES,
         (
             tr("In these runs, a message takes 15 to 20 ms. The broken rule uses election timeouts of 15 to 30 ms."),
-            tr("All nodes have these timeouts from the start. The story shows one late election as an example."),
+            tr("All nodes have these timeouts from the start. The explanation shows only one election as an example."),
         ),
         mistake=("elect.lost", tr("All timeouts should be longer.")),
     ),

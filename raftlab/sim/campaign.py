@@ -16,6 +16,7 @@ from raftlab.core.invariants import Broken, Checker
 from raftlab.core.linearizability import CheckOutcome, ClientHistory, check
 from raftlab.core.model import LEADER, UP
 from raftlab.core.scenario import Scenario
+from raftlab.core.times import format_us
 from raftlab.language import shown, tr
 from raftlab.sim.simulation import Simulation
 
@@ -105,7 +106,9 @@ def broken_text(broken: Broken) -> str:
 
 def ran_away_text(cluster: Cluster) -> str:
     """Return the text that reports a run with too many events."""
-    return tr("too many events: {most_events} by {now} us", most_events=MOST_EVENTS, now=cluster.now_us)
+    return tr(
+        "too many events: {most_events:,} in the first {now}", most_events=MOST_EVENTS, now=format_us(cluster.now_us)
+    )
 
 
 def run_calm(simulation: Simulation, calm: Calm) -> list[str]:
@@ -142,19 +145,19 @@ def liveness_problems(cluster: Cluster, calm: Calm, commit_before: int) -> list[
     if not leaders:
         return [
             tr(
-                "no leader among {majority} after {calm_timeouts} election timeouts without a new fault (checked "
-                "up to {now} us)",
+                "no leader among {majority} after {calm_timeouts} election timeouts without a new fault (checked up "
+                "to {now})",
                 majority=", ".join(calm.majority),
                 calm_timeouts=CALM_TIMEOUTS,
-                now=cluster.now_us,
+                now=format_us(cluster.now_us),
             )
         ]
     if all(cluster.nodes[name].commit_index <= commit_before for name in leaders):
         return [
             tr(
-                "{leaders} committed nothing after the faults (checked up to {now} us)",
+                "{leaders} committed nothing after the faults (checked up to {now})",
                 leaders=", ".join(leaders),
-                now=cluster.now_us,
+                now=format_us(cluster.now_us),
             )
         ]
     return []

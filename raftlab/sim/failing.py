@@ -32,7 +32,7 @@ if TYPE_CHECKING:
     from raftlab.engine import Rules
     from raftlab.sim.campaign import Campaign
 
-ASSERTION: Final = tr("a rule's own assertion")
+ASSERTION: Final = tr("a check in raftlab's own code failed")
 """This name is for runs in which an `assert` in the engine fails. A broken rule can cause such a failure."""
 
 _ENDLESS_RUN_COSTS: Final = 20

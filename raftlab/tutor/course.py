@@ -67,7 +67,7 @@ def _names_by_group() -> dict[str, list[str]]:
                 else:
                     item.wrong(
                         tr(
-                            "don't name a lesson twice, and use only these lessons: {names}",
+                            "this lesson doesn't exist, or the file names it twice. The lessons are {names}",
                             names=", ".join(lesson_names()),
                         )
                     )

@@ -156,7 +156,11 @@ class StepFields:
                 queries[name] = self._query(value, name)
             else:
                 (value.key or value).wrong(
-                    tr("this step shows {show}, not {name!r}", show=", ".join(self.show), name=name)
+                    tr(
+                        "this step doesn't show {name!r}. Name one of these: {show}",
+                        show=", ".join(self.show),
+                        name=name,
+                    )
                 )
         queries = queries or {self.focus: _NOTHING}
         on_board = queries.pop(self.board, None)

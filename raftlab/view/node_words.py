@@ -249,6 +249,6 @@ def log_words(node: Node, most: int = 40) -> list[str]:
     ]
     if node.log.snapshot_index and len(entries) < most:
         lines.append(
-            tr("{snapshot_index:>4}  and all before it: in the snapshot", snapshot_index=node.log.snapshot_index)
+            tr("{snapshot_index:>4}  and earlier entries: in the snapshot", snapshot_index=node.log.snapshot_index)
         )
     return lines

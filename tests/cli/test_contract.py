@@ -132,7 +132,7 @@ def test_state_of_members_and_snapshots(members: str) -> None:
     assert node["progress"]["n4"] == {"match": 0, "next": 6, "state": "snapshot"}
     assert found["nodes"]["n4"]["snapshot_index"] == 0
     text = raftlab("state", members).stdout
-    assert "members: new voters n1, n2, n4; old voters n1, n2, n3; learner n5" in text
+    assert "configuration: new voters n1, n2, n4; old voters n1, n2, n3; learner n5" in text
     assert "[snapshot up to 5] 4:2 5:2 6:2" in text
 
 

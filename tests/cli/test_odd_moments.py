@@ -161,3 +161,10 @@ def test_import_keeps_the_trace_of_other_logs_but_replaces_a_part_of_the_same_lo
 
     assert "a.trace.old-1" in imported(FOLLOWER_LOG)
     assert Path("a.trace.old-1").read_bytes() == whole
+
+
+def test_state_names_no_event_numbers_for_a_trace_without_events() -> None:
+    with TraceWriter(Path("empty.trace"), TraceHeader(1, source="etcd")):
+        pass
+
+    assert "the trace has no events" in output("state empty.trace --event 0")

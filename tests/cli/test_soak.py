@@ -92,8 +92,8 @@ def test_an_assertion_of_a_rule_is_reported_by_its_seed(monkeypatch: pytest.Monk
 
     lines = soak("--off", VARIANT, code=1).stdout.splitlines()
 
-    assert lines[1].startswith("seed 12: a rule's own assertion: ")
-    assert "a rule's own assertion: " in lines[2]
+    assert lines[1].startswith("seed 12: a check in raftlab's own code failed: ")
+    assert "a check in raftlab's own code failed: " in lines[2]
 
 
 def test_sound_rules_fail_nowhere_and_save_nothing(tmp_path: Path) -> None:

@@ -37,7 +37,7 @@ def bad(tmp_path: Path) -> str:
 def test_what_agrees_ends_with_0(good: str) -> None:
     result = raftlab(good)
 
-    assert (result.exit_code, result.stdout) == (0, f"{good}: agrees (24 states compared)\n")
+    assert (result.exit_code, result.stdout) == (0, f"{good}: agrees (states compared: 24)\n")
 
 
 def test_what_differs_ends_with_1(good: str, bad: str) -> None:

@@ -57,7 +57,7 @@ def test_our_own_scripts(name: str) -> None:
     ("printed", "doctored", "ours"),
     [
         ("1 became follower at term 1", "1 became follower at term 2", "node 1 became follower at term 1"),
-        ("Lead:2 State:StateLeader", "Lead:2 State:StateCandidate", "node 2 is leader and follows 2"),
+        ("Lead:2 State:StateLeader", "Lead:2 State:StateCandidate", "node 2 is a leader (leader: 2)"),
         (
             "Term:1 Vote:2 Commit:6",
             "Term:1 Vote:2 Commit:7",

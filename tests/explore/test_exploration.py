@@ -283,8 +283,8 @@ def test_the_story_ends_with_the_guarantee_of_the_headline(guarantee: str) -> No
     [
         (None, "terms=0", "terms=1", "no node becomes the leader"),
         ("log-matching", "commands=0", "commands=1", "no entry is committed"),
-        (None, "changes=1", "commands=1", "No run uses `changes=1`"),
-        (None, "snapshots=1", "commands=1", "No run uses `snapshots=1`"),
+        (None, "changes=1", "commands=1", "`changes=1` has no effect"),
+        (None, "snapshots=1", "commands=1", "`snapshots=1` has no effect"),
         ("linearizable-read", "commands=1", "reads=1", "no client reads"),
         ("at-most-once", "commands=1", "retries=1", "only commands that a client repeats"),
         (None, "messages=0", "messages=1", "no message arrives late"),
@@ -496,7 +496,7 @@ def test_a_found_run_can_go_on_from_each_event() -> None:
         ),
         ("--off timeout-below-round-trip", 1, "the votes will arrive after the election has ended."),
         ("--off timeout-below-round-trip", 1, "83 terms in a row had no winner. Term 84 begins."),
-        ("--reach n1.term==5 --limit terms=1", 0, "The limit `terms=1` allows no higher term than 1."),
+        ("--reach n1.term==5 --limit terms=1", 0, "`terms=1`, no node can reach a term above 1."),
         ("--limit terms=1", 0, "the facts about its past that this search needs. So two searches with the same limits"),
         ("--off change-before-own-commit --property log-matching", 1, "n4 and n1 share entry 2, but they have diff"),
         (
@@ -608,7 +608,7 @@ def test_a_found_run_can_go_on_from_each_event() -> None:
         ("--limit terms=1 --reach len(n1.term)>0", 2, "needs a list"),
         ("--limit terms=1 --reach leader.term>1", 0, "In some states"),
         ("--limit terms=1 --reach n1.reads>0", 0, "`--limit reads=1`"),
-        ("--limit terms=1 --limit commands=0 --limit messages=1", 0, "Then its answer can get lost."),
+        ("--limit terms=1 --limit commands=0 --limit messages=1", 0, "The answer to such a late message can get lost."),
         ("--model tla --limit terms=1", 0, "no node can start an election"),
         ("--model tla --limit nodes=2", 0, "begins in term 1, so only term 2 can have a leader"),
         ("--off vote-twice --reach len(leaders)==3 --limit step=message --limit messages=2", 0, "all lead term 1."),
@@ -693,7 +693,7 @@ def test_a_condition_that_no_run_reaches_names_what_the_search_leaves_out() -> N
 def test_a_hint_names_only_a_limit_that_is_too_small_for_the_condition(condition: str, limits: list[str]) -> None:
     answer = " ".join(finished(explore(limits=Limits(terms=1, commands=1), reach=condition)).sentences)
 
-    assert re.findall(r"(?:The limit `|`--limit )(\w+=\d+)`", answer) == limits
+    assert re.findall(r"(?:With the limit `|`--limit )(\w+=\d+)`", answer) == limits
 
 
 @pytest.mark.parametrize("membership", ["single", "joint"])
@@ -780,7 +780,7 @@ def test_a_search_that_skips_steps_is_not_complete_and_says_why(goal: dict[str, 
     result = search.result()
     assert (result.found, result.complete) == (False, False)
     assert result.sentences[0].startswith("The answer is partial")
-    assert "the follower has more entries than the leader itself" in " ".join(result.sentences)
+    assert "a follower's log is longer than its own log" in " ".join(result.sentences)
     assert "No run within the limits" not in " ".join(result.sentences)
 
 
@@ -819,7 +819,7 @@ def test_a_partial_answer_and_a_complete_answer_have_the_same_warnings(
 
 
 def test_the_answer_says_that_a_torn_disk_includes_a_restart() -> None:
-    assert "don't count toward `restarts`" in " ".join(default_result("start-from-torn-disk").sentences)
+    assert "`restarts` doesn't count these restarts" in " ".join(default_result("start-from-torn-disk").sentences)
 
 
 @pytest.mark.parametrize("terms", [1, 2])

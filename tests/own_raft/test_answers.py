@@ -574,7 +574,7 @@ def test_json_and_gradescope_show_a_doubt_about_a_majority(path, last, is_undeci
 
     (test,) = json.loads(points.read_text())["tests"]
     assert (result.exit_code, json.loads(result.stdout)[0]["undecided"]) == (0, is_undecided)
-    assert (test["score"], "This doubt costs no point" in test["output"]) == (1, is_undecided)
+    assert (test["score"], "you lose no point for this" in test["output"]) == (1, is_undecided)
 
 
 @pytest.mark.parametrize(

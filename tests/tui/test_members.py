@@ -135,7 +135,7 @@ def test_compacting_takes_no_entry_away_in_a_diff() -> None:
     found = differences(state("leads"), state("compacts"))
 
     assert found == ["n2", "snapshot up to + 4"]
-    assert log_words(state("compacts").nodes["n2"])[-1].strip() == "4  and all before it: in the snapshot"
+    assert log_words(state("compacts").nodes["n2"])[-1].strip() == "4  and earlier entries: in the snapshot"
 
 
 def test_a_large_store_is_counted_not_listed() -> None:

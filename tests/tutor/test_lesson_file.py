@@ -79,7 +79,7 @@ MISTAKES = [
     ("until: leader is not None", "until: leader is not", "7:12", "is not a valid search: invalid syntax"),
     ("until: leader is not None", "until: ledaer is not None", "7:12", "a query can't use ledaer. The nodes of"),
     ("until: leader is not None", "until: n4.up", "7:12", "a query can't use n4. The nodes of 'three' are n1"),
-    ("until: leader is not None", "until: {four: n1.up}", "7:13", "this step shows three, not 'four'"),
+    ("until: leader is not None", "until: {four: n1.up}", "7:13", "this step doesn't show 'four'"),
     ("within: 2s\n  - ask", "within: fast\n  - ask", "8:13", "must be a time such as 250ms, 1.5s or 40us"),
     ("wrong: [1, 3]\n", "wrong: [1, 2]\n", "11:12", "must not list the right answer (2)"),
     ("    wrong: [1, 3]\n", "", "10:13", "this question also needs 'wrong'"),

@@ -174,7 +174,7 @@ def test_what_a_crash_takes_along() -> None:
 
 def test_disks_and_clocks() -> None:
     held = e.MessageHeld(40, "n1", None, None, "n2", m.AppendEntriesReply(3, True, 5))
-    assert describe(held) == "n1 can't answer n2 yet: n1 waits for its disk."
+    assert describe(held) == "n1 can't answer n2 yet: n1 must wait for its disk."
     assert (
         at(e.FsyncDone, 4, 3, "n1")
         == "n1 finishes an fsync. It has now saved term 3, its vote for itself and its log up to entry 4."

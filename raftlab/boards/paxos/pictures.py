@@ -52,7 +52,7 @@ def _row(paxos: Paxos, node: Node) -> Row:
 
 
 def _in_words(node: Node) -> str:
-    words = [tr("{name} runs.", name=node.name) if node.is_up else tr("{name} is down.", name=node.name)]
+    words = [tr("{name} is running.", name=node.name) if node.is_up else tr("{name} is down.", name=node.name)]
     if node.promised:
         words.append(tr("It has promised ballot {ballot}.", ballot=node.promised))
     for ballot, value in node.history[-1:]:
@@ -169,7 +169,7 @@ def _after_accepts(before: Paxos, after: Paxos, name: str) -> tuple[str, str]:
     )
     if len(own.accepts) >= after.majority:
         if len(after.chosen) > 1:
-            return tr("Paxos is broken: {chosen} are chosen.", chosen=listed(after.chosen)), count
+            return tr("Paxos is broken: the values {chosen} are chosen.", chosen=listed(after.chosen)), count
         chosen = tr("The value {value} stays chosen.") if before.chosen else tr("The value {value} is chosen.")
         return chosen.format(value=own.value), sentences(count, tr("That is a majority."))
     if refusing := after.refusing(name):

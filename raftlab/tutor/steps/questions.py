@@ -117,10 +117,7 @@ class OrderStep(AskStep, frozen=True, kw_only=True):
             fields["options"].wrong(tr("name 2 to 9 sentences to put in order"))
         elif sorted(parts) != sorted(order) or parts == order:
             fields["answer"].wrong(
-                tr(
-                    "the answer must name each option exactly one time. The answer must also have a "
-                    "different order than 'options'"
-                )
+                tr("'answer' must name each option exactly once, and in a different order from 'options'")
             )
         digits = {name: str(parts.index(name) + 1) for name in order if name in parts}
         answer = "".join(digits.values())
@@ -131,7 +128,7 @@ class OrderStep(AskStep, frozen=True, kw_only=True):
     def read_answer(self, text: str) -> str:
         if sorted(text) != sorted(self.answer):
             raise CommandError(
-                tr("the answer must have each number from 1 to {count} exactly one time", count=len(self.parts))
+                tr("the answer must have each number from 1 to {count} exactly once", count=len(self.parts))
             )
         return text
 

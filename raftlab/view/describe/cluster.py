@@ -45,7 +45,7 @@ def _crashed(event: e.NodeCrashed) -> str:
     if event.never_ran:
         return tr("{node} has not started yet", node=event.node)
     if event.earlier:
-        return tr("{node} has crashed at an earlier time", node=event.node)
+        return tr("{node} crashed at an unknown earlier time", node=event.node)
     if event.stopped:
         return tr("{node} stopped at this time or earlier, after a stop signal", node=event.node)
     if event.torn and event.last_index == 0:
@@ -164,7 +164,7 @@ def _catch_up_round(event: e.CatchUpRound) -> str:
 
 def _catch_up_ended(event: e.CatchUpEnded) -> str:
     if event.outcome == "done":
-        return tr("{node} can now change the voters: each new node has finished a round in time", node=event.node)
+        return tr("{node} can now change the voters: each new node has caught up", node=event.node)
     new = event.new_node or tr("a new node")
     if event.outcome == "silent":
         fact = tr(

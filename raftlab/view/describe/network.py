@@ -126,13 +126,13 @@ def _written(event: e.FsyncStarted | e.FsyncDone) -> str:
 def _held(event: e.MessageHeld) -> str:
     message, _ = message_parts(event.message)
     if is_reply(event.message) and event.next:
-        words = tr("{node} can't answer {to} yet: {node} waits for the next fsync")
+        words = tr("{node} can't answer {to} yet: {node} must wait for the next fsync")
     elif is_reply(event.message):
-        words = tr("{node} can't answer {to} yet: {node} waits for its disk")
+        words = tr("{node} can't answer {to} yet: {node} must wait for its disk")
     elif event.next:
-        words = tr("{node} can't send {message} to {to} yet: {node} waits for the next fsync")
+        words = tr("{node} can't send {message} to {to} yet: {node} must wait for the next fsync")
     else:
-        words = tr("{node} can't send {message} to {to} yet: {node} waits for its disk")
+        words = tr("{node} can't send {message} to {to} yet: {node} must wait for its disk")
     return words.format(node=event.node, message=message, to=event.to)
 
 

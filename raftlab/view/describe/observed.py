@@ -77,7 +77,7 @@ def _noted(event: e.SourceNoted) -> str:
         return tr("{node} starts with `--force-new-cluster`", node=event.node)
     if late := notes.LATE_ANSWER.read(event.text):
         voter = late["peer"]
-        return tr("{node} ignores {voter}'s answer: {node} is already in a later term", node=event.node, voter=voter)
+        return tr("{node} ignores {voter}'s answer: {node} is already in a higher term", node=event.node, voter=voter)
     if event.text.startswith(_SLOW_REQUESTS) and (took_us := logged_duration(event.text)):
         return tr("{node} spends {duration} on a request", node=event.node, duration=span(took_us))
     if event.node and event.text:

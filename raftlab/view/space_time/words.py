@@ -119,7 +119,7 @@ _WORDS: Final[dict[type[e.Event], Callable[[Any], str]]] = {
     ),
     e.NodeRestarted: lambda event: tr_as("mark", "starts"),
     e.NodePaused: lambda event: tr_as("mark", "pauses"),
-    e.NodeResumed: lambda event: tr_as("mark", "goes on"),
+    e.NodeResumed: lambda event: tr_as("mark", "runs again"),
     e.NodeRemoved: lambda event: tr_as("mark", "stops"),
     e.LinkChanged: lambda event: (tr("{link} cut") if event.cut else tr("{link} works")).format(
         link=f"{event.source}→{event.target}"
@@ -148,7 +148,7 @@ _WORDS: Final[dict[type[e.Event], Callable[[Any], str]]] = {
     e.SourceNoted: lambda event: shown(event.text.removeprefix("fatal: ")).split(" (")[0].split("（")[0],
     e.NodeObserved: lambda event: "" if event.role is UNKNOWN else tr("seen: {role}", role=state_word(event.role)),
     e.InvariantBroken: lambda event: shown(event.invariant),
-    e.DiskFoundTorn: lambda event: tr("torn disk"),
+    e.DiskFoundTorn: lambda event: tr("damaged disk"),
     e.FsyncDone: lambda event: tr_as("mark", "on disk"),
 }
 """This table gives the words for each kind of event. Kinds that are missing here get no words."""
