@@ -154,7 +154,7 @@ def with_other_failed_starts(known: Evidence, main: Finding) -> Finding:
     text = tr("{nodes} also failed to start.") if also_fails else tr("{nodes} failed to start.")
     others = sorted({it.node for it in failed} - {*main.nodes})
     unnamed = [node for node in others if all(node not in it.mentions for it in main.do_first)]
-    if advice := fill(tr("Also repair {nodes}. That advice is under “Also found”."), {"nodes": unnamed}):
+    if advice := fill(tr("Also repair {nodes}. The advice for this is under “Also found”."), {"nodes": unnamed}):
         main = replace(main, do_first=(*main.do_first, Action(advice)))
     return replace(main, headline=sentences(main.headline, fill(text, {"nodes": others})))
 

@@ -112,7 +112,7 @@ def _finding_for(known: Evidence, cases: list[Case], together: Collection[str]) 
     )
     actions = actions_for(known, case, values)
     if last.has("other_refusal") and not known.outcomes[last].works_again:
-        actions = (filled(Advice(tr("Look at the later error of {node}'s certificate instead.")), values),)
+        actions = (filled(Advice(tr("Follow the advice for the later problem with {node}'s certificate.")), values),)
     return Finding(
         case.kind, _headline(kind.headline, values), effect, tuple(case.nodes), case.start_us, case.end_us,
         tuple(steps), next((it.event for it in steps), case.first.position),

@@ -39,9 +39,7 @@ _STUCK: Final = tr(
 _TWO_REMAIN: Final = tr("Only 2 voters remain: {voters}. If one of them fails, nobody can write.")
 WRITE_COMMAND: Final = "etcdctl lease grant 10 --endpoints=RUNNING_NODE"  # not translated
 _WRITE_TEST: Final = tr("For a harmless test of writes, run `{command}`.", command=WRITE_COMMAND)
-_WRITES_ALONE: Final = tr(
-    "{leader} is the only voter in its cluster, and can accept writes that {gone} <gone:doesn't|don't> have."
-)
+_WRITES_ALONE: Final = tr("{leader} is the only voter in its cluster. It can accept writes, but {gone} won't get them.")
 NO_SPARE_NODE: Final = tr("If one more node fails, nobody can write.")
 SEEMS_OVER: Final = tr("The trouble seems to be over.")
 _LONG_SILENCE: Final = 18 * SECOND

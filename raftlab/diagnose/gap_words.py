@@ -91,12 +91,12 @@ def _for_several_gaps(gaps: list[Period]) -> str:
     """Return the sentences for several times without a leader, still without their values."""
     if all(it.is_stall for it in gaps):
         return tr(
-            "Nobody could write in {count} periods. Together they last at least {length}. "
+            "There were {count} periods in which nobody could write. Together they lasted at least {length}. "
             "The first period begins at {time}, and the last at {last}."
         )
     return tr(
         "The cluster had no leader at least {count} times, for at least {length} in total. "
-        "The first gap begins at {time}, and the last one at {last}."
+        "The first of these periods begins at {time}, and the last at {last}."
     )
 
 

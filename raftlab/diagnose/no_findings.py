@@ -16,8 +16,7 @@ from raftlab.language import sentences, tr
 
 _NO_TROUBLE: Final = tr("raftlab found no trouble in these files.")
 _UNSEEN_TROUBLE: Final = tr(
-    "Some pauses and failed requests don't appear in these files. "
-    "If clients get errors, send a test request to each node."
+    "A node doesn't log every pause or every failed request. If clients get errors, send a test request to each node."
 )
 _TEST_REQUEST: Final = tr("For example, run `etcdctl endpoint health --cluster`.")
 
@@ -61,7 +60,7 @@ def _lasting_leader(known: Evidence) -> Sign | None:
 
 def _no_leader(known: Evidence) -> str:
     """Say that the files show no leader at the end, and quote their last error."""
-    parts = [tr("raftlab can't tell whether the cluster is healthy: it found no leader at the end.")]
+    parts = [tr("raftlab can't tell whether the cluster is healthy: the files show no leader at the end.")]
     if error := known.history.last("error"):
         parts.append(fill(tr("{node} logs this message: `{text}`."), {"node": error.node, **error.placeholders()}))
     if not known.history.simulated and not known.is_live:

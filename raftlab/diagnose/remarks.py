@@ -107,7 +107,7 @@ def _missing_start(known: Evidence) -> str:
     """Return a warning if a node works after its end. The files then contradict each other, or lack a part."""
     work = next((it.marks["work"] for it in known.history.all("down") if it.has("work")), None)
     text = tr(
-        "{node} stops, but works again in {file}, and raftlab found no start between. "
+        "{node} stops, but {file} shows that it works again later. raftlab found no restart in between. "
         "Check that these files are complete and come from one cluster."
     )
     return fill(text, {"node": work.node, "file": PurePath(known.history.file_of(work)).name}) if work else ""
@@ -126,7 +126,7 @@ def owner_remarks(known: Evidence) -> str:
     files = {it.node: PurePath(at.file).name for it in lines if it and (at := known.timeline.origin(it.position))}
     if known.is_live or len({*known.history.files, *known.missing}) < 2 or len({*files.values()}) < len(files):
         return ""
-    return sentences(*(fill(tr("{node} wrote {file}."), {"node": it, "file": files[it]}) for it in files))
+    return sentences(*(fill(tr("{file} is the log file of {node}."), {"node": it, "file": files[it]}) for it in files))
 
 
 def zone_remark(known: Evidence, positions: Sequence[int]) -> str:

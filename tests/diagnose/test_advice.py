@@ -226,7 +226,7 @@ def test_the_times_without_a_leader_of_two_clusters_are_not_added_up() -> None:
 def test_the_ending_warns_while_the_forced_node_leads_alone(outage: str, warns: bool, tmp_path: Path) -> None:
     write_logs(outage, tmp_path / "x")
 
-    assert ("c is the only voter in its cluster, and can accept writes" in diagnosed(tmp_path / "x").ending) == warns
+    assert ("c is the only voter in its cluster. It can accept writes" in diagnosed(tmp_path / "x").ending) == warns
 
 
 def test_the_answer_does_not_explain_a_name_that_it_does_not_use(tmp_path: Path) -> None:

@@ -98,7 +98,7 @@ def test_a_finding_does_not_take_the_leader_from_another_time(outage: str, false
     [
         (
             "bridge-34",
-            "n3 logs no failed connection at that time. From 04:57:47 on, n2 had no leader for at least 32.4 s.",
+            "n3, logs no failed connection at that time. From 04:57:47 on, n2 had no leader for at least 32.4 s.",
         ),
         ("bridge-34", "Test the connection between n1 and n2, in both directions."),
         ("bridge-34/n2.log.gz", "asks for votes at least 21 times, and gets no answer from n1 and n3."),
@@ -123,7 +123,7 @@ def test_no_text_of_the_diagnosis_says_that_the_files_lack_an_answer() -> None:
     [
         (
             "tlslisten-35",
-            "^n1 expected TLS.*\nThe files show no new leader after n2.*no sign that this trouble has ended",
+            "^n1 expected TLS.*\nThe files don.t show .* replaced leader n2.*no sign that this trouble has ended",
             "nc -vz|urls=http:",
         ),
         ("token-35", "(?s)^n2 and n3 lost their data.*first: If n1 still runs, stop it", "empty directory"),

@@ -20,7 +20,7 @@ def test_a_node_that_works_in_another_file_is_not_down_at_the_end(tmp_path: Path
     found = diagnosed(tmp_path / "logs")
 
     assert "is down" not in found.ending
-    assert "c stops, but works again in later.log" in found.remarks
+    assert "c stops, but later.log shows that it works again" in found.remarks
 
 
 def test_a_node_that_works_long_after_a_fatal_error_is_not_down_at_the_end(tmp_path: Path) -> None:

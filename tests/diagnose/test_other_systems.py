@@ -71,7 +71,7 @@ def test_a_few_lines_show_the_kind_of_trouble(lines: list[str], kinds: str, tmp_
     [
         ([fails("b", "EOF").replace(":1", ":8201"), VAULT + "failed to contact quorum of nodes"], "vault", "If your"),
         ([VAULT + "failed to send snapshot to b:1: EOF"], "Read the log file of b:1", "the node that should"),
-        ([VAULT + "peer b:1 has newer term, stopping replication"], "hashicorp/raft 1.7", "if your system has"),
+        ([VAULT + "peer b:1 has newer term, stopping replication"], "Since version 1.7", "if your system has"),
         ([RABBIT + "detected a new leader {q,rabbit@b} in term 4"] * 3, "This happens at 02:14:00.", "is an election"),
         (
             [RABBIT + "granting vote for {q,rabbit@b} with last indexterm {7,2} for term 4 previous term was 3"] * 4,

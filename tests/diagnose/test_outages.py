@@ -240,7 +240,7 @@ def test_another_data_directory_is_no_loss_of_data(tmp_path: Path) -> None:
             logger = '"logger":"raft",' if at % 4 else ""
             file.write(f'{{"level":"info","ts":"2026-03-09T02:00:0{at}.000Z",{logger}"msg":"{text}",{fields}}}\n')
 
-    assert "another data directory" in diagnosed(tmp_path).headline
+    assert "a different data directory" in diagnosed(tmp_path).headline
 
 
 @pytest.mark.parametrize(

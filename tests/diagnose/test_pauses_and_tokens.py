@@ -42,7 +42,7 @@ def test_each_pause_of_the_leader_counts(tmp_path: Path) -> None:
 
     remarks = diagnosed(tmp_path / "logs").remarks
 
-    assert remarks.startswith("Nobody could write in 2 periods. Together they last at least 28 s.")
+    assert remarks.startswith("There were 2 periods in which nobody could write. Together they lasted at least 28 s.")
 
 
 def test_a_node_is_not_cut_off_while_the_other_nodes_are_paused() -> None:

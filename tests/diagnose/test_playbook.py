@@ -325,7 +325,7 @@ def test_a_shutdown_of_all_nodes_begins_with_the_first_signal(tmp_path: Path) ->
     )
     of_lines(tmp_path, LEADS, *QUIET, stop)
 
-    assert "a signal to stop. raftlab found no later start. Some pauses" in diagnosed(tmp_path).headline
+    assert "a signal to stop. raftlab found no later start. A node doesn't log" in diagnosed(tmp_path).headline
 
 
 @pytest.mark.parametrize(("took", "count", "findings"), [("3.5ms", 1, 0), ("3.5ms", 3, 1), ("350ms", 1, 1)])

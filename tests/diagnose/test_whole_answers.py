@@ -147,4 +147,4 @@ def test_the_answer_says_which_file_belongs_to_an_id(tmp_path: Path) -> None:
         lines = f"I | raft: {node} became candidate at term 3", "C | etcdmain: boom"
         (tmp_path / file).write_text("".join(f"2026-03-09 02:14:00.000000 {it}\n" for it in lines))
 
-    assert f"{'a' * 16} wrote x.log. {'b' * 16} wrote y.log." in diagnosed(tmp_path).remarks
+    assert f"x.log is the log file of {'a' * 16}. y.log is the log file of {'b' * 16}." in diagnosed(tmp_path).remarks

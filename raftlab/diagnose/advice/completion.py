@@ -35,7 +35,7 @@ def _with_earlier_error(known: Evidence, main: Finding, others: list[Finding]) -
     if not earlier or not {*main.nodes} <= {*known.ending.down}:
         return main
     text = tr("Follow the advice for this other finding: “{headline}”", headline=earlier.headline)
-    reason = tr("If the node still can't start after that, go on here.")
+    reason = tr("If the node still can't start after that, return here and do the next step.")
     return main.with_action(0, Action(text, reason=reason, repair_first=main.nodes))
 
 

@@ -63,7 +63,7 @@ def with_other_voters_first(known: Evidence, finding: Finding, findings: tuple[F
     if remove:
         text = tr(
             "If you must replace {nodes}, too, remove {nodes} before you add any node. "
-            "Later, follow the advice for {nodes} without `etcdctl member remove`."
+            "Later, follow the advice for {nodes}, but skip `etcdctl member remove`."
         )
         finding = finding.with_action(place, filled(Advice(text, reason=why), {"nodes": sorted(remove)}))
     if repair:

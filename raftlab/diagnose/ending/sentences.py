@@ -56,7 +56,7 @@ LAST_LEADER: Final = (
 )
 LEADS: Final = tr("Near the end of these files ({time}), {leader} seems to lead a majority.")
 NO_PROOF: Final = (
-    tr("{leader} probably still has a majority: {half_cut} began to follow it, despite the connection errors."),
+    tr("{leader} probably still has a majority: {half_cut} began to follow it, although some connections failed."),
     tr("raftlab found no proof that a majority still follows {leader}."),
 )
 ENDS_EARLY: Final = tr("raftlab can't tell whether {early} still <early:runs|run> after {time}.")

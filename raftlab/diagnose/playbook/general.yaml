@@ -13,7 +13,7 @@ advice:
   leader-unknown: [{text: Check whether the cluster has a leader now.}]
   broken-rule: &bug
     - text: Check that the files come from one run of one cluster.
-    - text: Open this step with `raftlab debug`, and follow its causes.
+    - text: Open the files with `raftlab debug`. Go to the event that breaks the rule, and follow its causes.
       reason: A node must save its vote before it answers. A candidate must ignore a late answer from an older term.
   two-leaders: *bug
   fatal:
@@ -53,7 +53,7 @@ advice:
       purpose: start-if-down
     - text: "{?back}Find out who sent the signal to stop {signalled}: a person, an automatic update, or a liveness probe."
       reason: Stop a node only while all other nodes are healthy.
-    - text: "{?back}{?!commanded}{?!signalled}{?!ended}{?!failed}Check whether one fault has caused the errors of {nodes}, such as a shared disk or setting."
+    - text: "{?back}{?!commanded}{?!signalled}{?!ended}{?!failed}Check whether the errors of {nodes} have the same cause, such as a shared disk or setting."
     - &why-ended
       text: "{?back}Find out why {ended} stopped."
       command: &killed journalctl -t kernel | grep -i -E 'oom|killed process'
@@ -68,7 +68,7 @@ advice:
     - text: "If {learners} should vote, promote <learners:it|them> when the cluster has a leader again."
   leaders-lost:
     - text: "Check that {nodes} are running. Look for restarts in their log files."
-    - text: If they have restarted, find out what ended the processes. Otherwise test the network between the nodes.
+    - text: If these nodes have restarted, find out what ended the processes. Otherwise test the network between the nodes.
       command: *killed
       reason: &leader-memory A leader can need more memory than a follower. In Kubernetes, also read `kubectl describe pod`.
   leaders-killed:
@@ -90,7 +90,7 @@ advice:
     - &why-paused
       text: "Find out what {all_paused} share, such as a host or its storage. Look there for a pause at {time} or earlier."
       command: journalctl -k
-      reason: Common causes are swapping, the signal STOP, and a migration or snapshot of the virtual machine.
+      reason: Common causes are memory swapping, the signal STOP, and a migration or snapshot of the virtual machine.
     - {<<: *why-paused, text: "{?!all_paused}Find out what paused {node}'s process or machine at {time} or earlier."}
   silent-leader: [&hangs {text: "Check that {node}'s machine and its process are running.", command: "ps -eo pid,stat,comm", reason: "The column `STAT` shows the state of each process. `T` means that the process is paused. To continue it, run `kill -CONT` with its process ID. `D` usually means that the process is waiting for a disk."}]
   paused-leader: *paused
@@ -163,11 +163,11 @@ advice:
     - {text: "{?moved}Turn on PreVote, if your system has it.", reason: "With PreVote, a node raises the term only if a majority would vote for it.", risk: *restarts}
     - text: "Find out why {node}'s log was behind."
       reason: A node misses entries while it is down or cut off. So check the node's log file and its network.
-  votes-refused: [{text: "Read the log files of {others} at {refusal.time}. These files can show why the candidate didn't get the votes.", reason: "A node refuses if the candidate's log is behind, if the candidate's term is too low, or if it has already voted."}]
+  votes-refused: [{text: "Read the log files of {others} at {refusal.time}. These files can show why the candidate didn't get the votes.", reason: "A node refuses if it has already voted for another node in this term. It also refuses if the candidate's log is behind, or if the candidate's term is too low."}]
   many-elections: &check-timeouts [{text: Check that the election timeouts are random and much longer than a round trip.}]
   late-answers: *check-timeouts
   stuck-followers:
-    - {text: "Look for a hanging disk on {stuck}.", command: iostat -x 1 5; dmesg | tail, reason: "The files don't show the cause. But a node that waits for its disk can stop its timers and its answers."}
+    - {text: "Check whether a disk hangs on {stuck}.", command: iostat -x 1 5; dmesg | tail, reason: "The files don't show the cause. But while a node waits for its disk, it can stop answering, and its timers can stop."}
     - text: "{?!back}If a disk hangs, repair its storage first. Don't delete the data on this disk."
     - text: "{?!back}If the disks work, restart {stuck} with <stuck:its|their> old data."
       risk: "Risk: if this step leaves no majority running, nobody can write until you start enough nodes."

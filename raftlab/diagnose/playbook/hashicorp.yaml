@@ -56,7 +56,7 @@ advice:
     - text: "Read {node}'s log file, and find out why {node} raised its term."
     - &pre-vote
       text: Use a version of your system that has PreVote.
-      reason: With PreVote, a node raises its term only if a majority would vote for it. The library hashicorp/raft 1.7 (June 2024) and newer uses PreVote by default. Search your system's release notes for `prevote` and `pre-vote`.
+      reason: With PreVote, a node raises its term only if a majority would vote for it. Since version 1.7 (June 2024), the library hashicorp/raft uses PreVote by default. Search your system's release notes for `prevote` and `pre-vote`.
       risk: "Risk: a restart can stop the cluster if another node is down. So begin only when all nodes are running. Restart one node at a time, and wait until it is healthy. Restart the leader last: this causes one short election."
   log-behind:
     - text: "Check that {unreached} <unreached:is|are> running, and that {callers} can reach <unreached:it|them>. If a node is down, start it with its old data."

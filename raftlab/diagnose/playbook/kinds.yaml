@@ -107,16 +107,16 @@ empty-majority:
   when: [find_empty_majority]
   add: [add_the_old_cluster]
   headline:
-    - "{nodes} started with another data directory than before, and formed a new, empty cluster.{?has_new_directory}"
+    - "{nodes} started with a different data directory than before, and formed a new, empty cluster.{?has_new_directory}"
     - "{nodes} probably lost their data and formed a new, empty cluster.{?without_file}"
     - "{nodes} lost <nodes:its|their> data and formed a new, empty cluster."
   effect: ["From {time} on, the cluster lacked the old keys. Perhaps these keys are still on {rest}.", "From {time} on, the cluster lacked the old keys."]
   steps:
     last_start:
-      - "{?is_etcd}{seen} <seen:starts|start> without data. An empty etcd node begins in term 0 or 1."
+      - "{?is_etcd}{seen} <seen:starts|start> without data. The term shows this: an empty etcd node begins in term 0 or 1."
       - "{seen} <seen:starts|start> without data."
     new_leader:
-      - "{new_leader} leads the empty cluster in term {new_leader.term}. {without_file} took part in this election for an old term, so it probably lost data, too."
+      - "{new_leader} leads the empty cluster in term {new_leader.term}. This is an old term, but {without_file} took part in the election. So {without_file} probably lost data, too."
       - "{new_leader} leads the empty cluster in term {new_leader.term}. Term numbers restart in a new cluster."
     joins: "{joins} follows the new leader. New entries can now mix with {joins}'s old data."
     before: "{before} leads the old cluster in term {before.term}."
@@ -484,7 +484,7 @@ expects-tls:
   when: [find_failed_connection, find_plain_http]
   unless: [node]
   headline: "{node} expected TLS, but got connections without TLS. {others} could not connect to it."
-  effect: "{?enough}The files show no new leader after {kept}, so perhaps writes still work. The files show failed connections from {time} to {end}."
+  effect: "{?enough}The files don't show that another node replaced leader {kept}, so perhaps writes still work. The files show failed connections from {time} to {end}."
   steps:
     plain: "{node} refuses a connection without TLS."
     first: "{first} can't connect to {node}: `{error}`."
@@ -510,7 +510,7 @@ majority-removed:
   add: [add_line_of_the_removal]
   unless: [old-id, removed-still-running]
   headline: "{nodes} stopped: another node told them that they were removed."
-  effect: "The files show this at {time}. Another node was probably started with `--force-new-cluster`, because a normal removal affects only one node."
+  effect: "The files show this at {time}. A normal removal affects only one node. So somebody probably started another node with `--force-new-cluster`."
   steps: {first: "{first} learns that it was removed, and stops.", last: "{last} also learns that it was removed, and stops."}
 removal-unseen:
   traits: [data-can-differ, forces-out, removal]
@@ -721,7 +721,7 @@ short-timeout:
 rare-heartbeats:
   when: [find_elections_between_heartbeats]
   headline: "Leader {node} was set to send a heartbeat only every {setting}, and {asks} started an election."
-  effect: ["The rare heartbeats made followers ask for votes at least {rounds} times. The first time was at {asks.time}.", "This election begins at {asks.time}."]
+  effect: ["Because of the long time between heartbeats, followers asked for votes at least {rounds} times. The first time was at {asks.time}.", "This election begins at {asks.time}."]
   steps: {asks: "{asks} asks for votes.", first: "{node} starts with a heartbeat interval of {setting}.", timeout: "{timeout} starts with an election timeout of {timeout.value} ms.", new_leader: *leads, leads: "{node} becomes the leader.", stop: *stops}
 term-won-twice:
   traits: [data-can-differ]
@@ -865,8 +865,8 @@ slow-disk:
   add: [add_earlier_delay]
   headline: ["{node}'s disk was slow, so {new_leader} replaced it as the leader.", "{node}'s disk was slow."]
   effect:
-    - "{node} already sent a heartbeat too late at {late.time}. From {time} on, at least {count} writes to disk were slow. One of them took {took}.{?last}"
-    - "{node} already sent a heartbeat too late at {late.time}. Later, a write to disk took {took}."
+    - "At {late.time}, {node} sent a heartbeat too late. From {time} on, at least {count} writes to disk were slow. One of them took {took}.{?last}"
+    - "At {late.time}, {node} sent a heartbeat too late. Later, a write to disk took {took}."
     - "From {time} on, at least {count} writes to disk were slow. One of them took {took}.{?last}"
     - "A write to disk began at {time} and took {took}."
   steps:
@@ -895,8 +895,8 @@ defragmentation:
   each: sign
   when: [find_end_of_defragmentation]
   headline: "{node} was busy with a defragmentation for at least {length}."
-  effect: "From {time} on, {node} answered no requests."
-  steps: {first: "{node} starts the defragmentation.", back: "{node} is done."}
+  effect: "The defragmentation began at {time}. During a defragmentation, a node can't read or write any keys."
+  steps: {first: "{node} starts the defragmentation.", back: "{node} finishes the defragmentation."}
 pause:
   traits: [reads-old-requests]
   each: sign
@@ -932,7 +932,7 @@ paused-leader:
   when: [find_late_step_down]
   unless: [node]
   headline: "{node} was probably paused, so {first} replaced it as the leader."
-  effect: "{node} didn't notice the election at {time} until {length} later. A leader that is only cut off would have stepped down earlier. So {node} was probably paused."
+  effect: "The election was at {time}, but {node} noticed it only {length} later. If {node} had only been cut off, it would have stepped down earlier. So {node} was probably paused."
   steps: *takeover
 updated-address:
   sign: unreachable
@@ -963,7 +963,7 @@ not-listening:
   headline: ["{node} listened at {new_address}, but other nodes looked for it at {old_address}.", "{node} was running, but its address refused connections."]
   together: ["{?new_address}{?!other_port}{nodes} changed their `--listen-peer-urls`, but other nodes looked for them at the earlier addresses.", "{nodes} were running, but their addresses refused connections."]
   effect:
-    - "{?opens}{others} could not open a connection to {node}. But {node} opened a connection itself. So {node} can often still get entries. But if {node} falls behind, it can't get a snapshot."
+    - "{?opens}{others} could not connect to {node}, but {node} opened a connection itself. Such a node can often still get entries. But if it falls behind, it can't get a snapshot."
     - "{others} could not connect to {node}."
   steps: {first: *no-connection, listens: "{node} starts with the listen address {new_address}.", runs: "{node} writes to its log file, so it is running.", connected: "{connected} has a connection with {node}, so {node} is running.", stop: *stops}
 crashed:
@@ -1048,7 +1048,7 @@ rolling-restart:  # Other kinds become this kind: see their `merges_into`.
     - "{nodes} were restarted, one at a time. {changed} changed to etcd {version}."
     - "{nodes} were restarted, one at a time. This changed {new_flags}."
     - "{nodes} were restarted, one at a time."
-  effect: "This lasted from {time} to {end}. The longest time from a node's shutdown to its restart was {longest}."
+  effect: "The restarts lasted from {time} to {end}. The longest time from a node's shutdown to its restart was {longest}."
   steps:
     first: "{first} gets a signal. It shuts down, and then restarts."
     second: "{second} gets a signal. It shuts down, and then restarts."
@@ -1064,8 +1064,8 @@ broken-link:
   unless: [node]
   headline: "{nodes} could not reach each other."
   effect:
-    - "The files show this at {time}. {observer} logs no failed connection at that time. From {asks.time} on, {asks} had no leader for at least {leaderless}."
-    - "The files show this at {time}. {observer} logs no failed connection at that time."
+    - "The files show this at {time}. A third node, {observer}, logs no failed connection at that time. From {asks.time} on, {asks} had no leader for at least {leaderless}."
+    - "The files show this at {time}. A third node, {observer}, logs no failed connection at that time."
   steps: {first: *no-connection, other: "{other} can't reach {other.peer} either.", back: "{back} is connected to {node} again."}
 paused-follower:
   traits: [pause, unseen-pause, reads-old-requests]
@@ -1080,7 +1080,7 @@ paused-follower:
     first: "{first} gets no answer from {node}."
     last: "{last} gets no answer from {node}."
     wakes:
-      - "{wakes} writes to its log file again. This is its first sign of life since {before_wakes.time}. A voter that is only cut off would have asked for votes. So {wakes} was probably paused."
+      - "{wakes} writes to its log file again. This is its first sign of life since {before_wakes.time}. If {wakes} had only been cut off, it would have asked for votes. So {wakes} was probably paused."
       - "{wakes} writes to its log file again."
 paused-voter:
   traits: [pause, unseen-pause, reads-old-requests]
@@ -1092,7 +1092,7 @@ paused-voter:
   headline: "{node} was probably paused while {peer} asked for its vote."
   effect: "{node} continues at {first.time}."
   steps:
-    first: "{node} reads several vote requests from {peer} at the same time. It still thinks that {peer} is the leader, and it has started no election. A voter that is only cut off would have asked for votes. So {node} was probably paused."
+    first: "{node} reads several vote requests from {peer} at the same time. It still thinks that {peer} is the leader, and it has started no election. If {node} had only been cut off, it would have asked for votes. So {node} was probably paused."
     asks: "{asks} finds no majority."
 paused-together:  # Other kinds become this kind: see their `merges_into`.
   traits: [unseen-pause]
@@ -1100,8 +1100,8 @@ paused-together:  # Other kinds become this kind: see their `merges_into`.
   effect: "The first pause begins at {time} or earlier, and the last pause ends at {end}."
   steps:
     wakes:
-      - "{?wakes_reads}{wakes} reads several vote requests from {wakes.peer} at the same time, and ignores them. While these requests waited, {wakes} started no election. A voter that is only cut off would have asked for votes. So {wakes} was probably paused."
-      - "{wakes} writes to its log file again. This is its first sign of life since {before_wakes.time}. A voter that is only cut off would have asked for votes. So {wakes} was probably paused."
+      - "{?wakes_reads}{wakes} reads several vote requests from {wakes.peer} at the same time, and ignores them. While these requests waited, {wakes} started no election. If {wakes} had only been cut off, it would have asked for votes. So {wakes} was probably paused."
+      - "{wakes} writes to its log file again. This is its first sign of life since {before_wakes.time}. If {wakes} had only been cut off, it would have asked for votes. So {wakes} was probably paused."
       - "{wakes} writes to its log file again."
     also_wakes:
       - "{?also_wakes_reads}{also_wakes} reads several vote requests from {also_wakes.peer} at the same time. While these requests waited, {also_wakes} started no election either. So {also_wakes} was probably paused, too."
@@ -1168,7 +1168,7 @@ cut:
   about: cluster
   each: at_us
   add: [add_end_of_cut]
-  headline: ["The network was cut between {near} and {far}.", "The network blocked messages in the direction of each arrow: {links}."]
+  headline: ["The network was cut between {near} and {far}.", "The network blocked the messages on these links: {links}."]
   effect:
     - "This lasted from {time} to {back.time}. {new_leader} became the leader {until_leader} after the network failed."
     - "This lasted from {time} to {back.time}."
@@ -1181,7 +1181,7 @@ stuck-followers:
   when: [find_stuck_followers]
   unless: [cut]
   headline: "{stuck} seemed to hang, and didn't notice that {node} was no longer the leader."
-  effect: ["{?are_needed}So nobody could win an election. From {time} to at least {end}, nobody could write.", "From {time} to {end}, {node} asked for votes several times."]
+  effect: ["{?are_needed}So nobody could win an election. From {time} until at least {end}, nobody could write.", "From {time} to {end}, {node} asked for votes several times."]
   steps:
     first: "{node} asks for votes. {first} ignores this, because it still believes that {node} is the leader."
     gave_up: "{node} steps down, because no majority answers."
@@ -1197,7 +1197,7 @@ one-way-network:
   headline:
     - "In region {region}, peer {node} tried to become the leader, but <others:peer|peers> {others} ignored its requests."
     - "{node} could not hear leader {leader}, but its own messages reached {others}."
-    - "{node} heard nothing from a leader, but {others} still believed in a leader."
+    - "{node} heard nothing from a leader, but {others} still believed that there was one."
   effect:
     - "From {time} to {end}, peer {node} knew no leader and asked for votes. But {others} believed that region {region} still had a leader. raftlab can't tell whether the region really had a leader. Without a leader, nobody can write to this region."
     - "From {time} to {end}, {node} asked for votes several times."
@@ -1289,7 +1289,7 @@ no-majority:
   headline:
     - "{?gave_up}Leader {node} lost its majority: {silent} didn't answer."
     - "{?gave_up}{node} lost its majority and stepped down."
-    - "Somebody added voter {new}, but it didn't answer. Then leader {ended} went down, and {reached} of {size} voters were no majority."
+    - "Somebody added voter {new}, but it didn't answer. Then leader {ended} went down. That left {reached} of {size} voters: too few for a majority."
     - "{node} could not reach a majority: {silent} didn't answer."
     - "{node} could not reach a majority."
   effect: *no-leader
@@ -1394,7 +1394,7 @@ all-time-out:
   when: [find_timeouts_at_once]
   unless: [node]
   headline: "{node}'s connections to {others} failed at the same moment. Perhaps {node} itself was paused."
-  steps: {first: "{node} gets no answer from {peer}. In the seconds before this, {node} started no election. A voter that is only cut off would have asked for votes. So perhaps {node} was paused."}
+  steps: {first: "{node} gets no answer from {peer}. In the seconds before this, {node} started no election. If {node} had only been cut off, it would have asked for votes. So perhaps {node} was paused."}
 unreachable:
   traits: [needs-only-a-start, no-answer, explains-earlier-election]
   merges_into: leaders-lost
@@ -1519,13 +1519,13 @@ connection-broke:
 leaders-lost:  # Other kinds become this kind: see their `merges_into`.
   traits: [series]
   symptom: true
-  headline: "At least {count} times in a row, the connection to the leader broke, and another node took over."
+  headline: "At least {count} times in a row, the connection to the leader broke, and another node became the leader."
   effect: "This happened to the leaders {nodes}. raftlab can't tell whether their processes ended, or the network failed."
   steps:
-    first: "{first} takes over (case 1 of {count})."
-    second: "{second} takes over (case 2 of {count})."
-    last: "{last} takes over (case {count} of {count})."
-    third: "{third} takes over (case 3 of {count})."
+    first: "{first} becomes the leader (case 1 of {count})."
+    second: "{second} becomes the leader (case 2 of {count})."
+    last: "{last} becomes the leader (case {count} of {count})."
+    third: "{third} becomes the leader (case 3 of {count})."
 many-elections:
   symptom: true
   sign: search

@@ -157,7 +157,7 @@ tls-35:
 - The certificate from n3's address 10.99.0.3 didn't allow client authentication.
 - 'n3 could not start because of a setting: `open /var/lib/etcd.crt: no such file or directory`.'
 toolarge-35:
-- raftlab found no trouble in these files. n2 leads term 2. Just before the files end, n2 and n3 lose their connections to n1. If you didn't stop n1, check whether it still runs. The last log line that raftlab uses is from 07:25:10. raftlab can't tell what happened later. Some pauses and failed requests don't appear in these files. If clients get errors, send a test request to each node. For example, run `etcdctl endpoint health --cluster`.
+- raftlab found no trouble in these files. n2 leads term 2. Just before the files end, n2 and n3 lose their connections to n1. If you didn't stop n1, check whether it still runs. The last log line that raftlab uses is from 07:25:10. raftlab can't tell what happened later. A node doesn't log every pause or every failed request. If clients get errors, send a test request to each node. For example, run `etcdctl endpoint health --cluster`.
 torn-35:
 - 'n2 could not start: its Raft log on disk (the WAL) had a damaged record. n1 also failed to start.'
 - 'n1 could not start: it didn''t find its Raft log on disk (the WAL).'
@@ -299,7 +299,7 @@ slowlinks-34:
 addghost-34:
 - Somebody added a new node, but it didn't answer. Another node, n3, was stopped with a signal, so leader n2 lost its majority.
 addleaderkill-34:
-- Somebody added voter 5004395e016e3021, but it didn't answer. Then leader n3 went down, and 2 of 4 voters were no majority.
+- "Somebody added voter 5004395e016e3021, but it didn't answer. Then leader n3 went down. That left 2 of 4 voters: too few for a majority."
 - n3 ended suddenly.
 addkill-34:
 - Somebody added a new node, but it didn't answer. n1 didn't answer either, so leader n2 lost its majority.
@@ -387,9 +387,9 @@ copyends-35:
 - Two processes seem to use n1's ID at the same time.
 - n3 was stopped with a signal.
 oomonefile-34:
-- At least 4 times in a row, the connection to the leader broke, and another node took over.
+- At least 4 times in a row, the connection to the leader broke, and another node became the leader.
 oomagain-34:
-- At least 3 times in a row, the connection to the leader broke, and another node took over.
+- At least 3 times in a row, the connection to the leader broke, and another node became the leader.
 urlthenkill-34:
 - All 3 nodes ended suddenly. raftlab can't tell why.
 - Somebody changed the address of n3 to http://127.0.0.1:28479. n2 could not reach this address.
