@@ -227,7 +227,7 @@ def _print_text(result: Result, trace: str | None) -> None:
         from raftlab.scene.story import tell
 
         beats = [
-            (tr("{sentence}.", sentence=it.sentence.rstrip(".。")), it.reason, *it.printed_notes)
+            (tr("{sentence}.", sentence=it.sentence.rstrip(".。")), it.reason, *it.wording.printed_notes)
             for it in tell(result.timeline).beats
         ]
         lines = [*_about_cluster(result.timeline.event(0)), *(sentences(*beat) for beat in beats)]

@@ -14,10 +14,11 @@ from msgspec.structs import replace
 from raftlab.core import events as e
 from raftlab.core.messages import RequestVote
 from raftlab.scene.acts.choosing import act_for
-from raftlab.scene.acts.director import Act, landed
-from raftlab.scene.acts.elections import ROUND_TRIP_MS
+from raftlab.scene.acts.director import Act, landed, with_old_logs
+from raftlab.scene.acts.messages import ROUND_TRIP_MS
 from raftlab.scene.picture import ASK
-from raftlab.scene.reach import runs
+from raftlab.scene.reach import messages_on_their_way, runs
+from raftlab.scene.story.beat_families import Commit, WaitingEntries
 from raftlab.view.quorum import configuration
 
 if TYPE_CHECKING:
@@ -27,6 +28,8 @@ if TYPE_CHECKING:
     from raftlab.scene.acts.director import Director, Flight
     from raftlab.scene.picture import Picture, Row
     from raftlab.scene.story.beat import Beat
+    from raftlab.scene.story.beat_families import EntryBeat
+
 
 ARRIVED_US: Final = 300_000
 """A beat waits at most this long for its messages."""
@@ -76,57 +79,63 @@ class ActOrder:
         del self._stops[number + 1 :]
 
     def _find(self, number: int) -> Stop:
+        """Return the stop of a beat. The stops of all earlier beats must exist."""
         director, beat = self._director, _origin(self._beats[number])
-        act = act_for(director, self._beats[number])
-        earlier = self._stops[-1] if self._stops else Stop(act, self._start - 1, self._start - 1)
         following = next((it for it in map(_origin, self._beats[number + 1 :]) if it is not beat), None)
-        start = self._moved(act.start, earlier.shown) if act.start.position < earlier.shown else act.start
-        if (number == 0 and beat.is_about("entry.commit")) or (self._is_lecture and beat.resume_position is not None):
-            act = _without_arrived(act, start)
-        down = {row.name for row in start.rows if row.status == "crashed"}
-        # A node has answered before it crashed. The answer must not fly out of the crashed node.
-        answered = [it for it in act.flights if it.kind == "vote" and it.source in down]
-        for flight in answered:
-            start = landed(start, flight)
-        still_down = down & {row.name for row in act.end.rows if row.status == "crashed"}
-        arriving = (it for it in act.flights if it not in answered and (it.text == ASK or it.target not in still_down))
-        act = replace(act, flights=tuple(arriving))
+        planned = act_for(director, self._beats[number])
+        earlier = self._stops[-1] if self._stops else Stop(planned, self._start - 1, self._start - 1)
+        act = Act(self._not_before(planned.start, earlier.shown), planned.end, planned.flights)
+        if self._is_interrupted_commit(beat, number):
+            act = _without_arrived(act)
+        act = _without_crashed_ends(act)
         last = max(earlier.last, director.after(max(beat.position, beat.action_end)))
-        if (
-            beat.is_about("down.term")
-            and following
-            and following.is_about("log.drop")
-            and following.action_start <= last
-        ):
-            # One message makes the leader step down and delete entries. The next beat shows the deletion.
-            pairs = ((start.row(row.name) or row, row) for row in self._moved(act.end, last).rows)
-            rows = tuple(new.with_log_of(old) for old, new in pairs)
-            shown = max(earlier.shown, director.before(beat.position))
-            return Stop(Act(start, replace(act.end, rows=rows), act.flights), last, shown)
+        if following and (stop := self._stop_inside_step(act, beat, following, earlier.shown, last)):
+            return stop
         if beat.is_about(*_SENDING):
             last = max(last, self._arrival(beat, following))
         elif beat.is_about("elect.no") and following is not None and following.position > last:
             # Other voters get the same request at the same time. They must not keep their old term in the picture.
             last = max(last, min(self._timeline.index_at(beat.at_us), director.before(following.first_position)))
-        elif following is not None and following.position <= last:
-            # Here one step of a node is split into two beats, such as the last vote and the win.
-            shown = max(earlier.shown, min(act.end.position, director.before(beat.position)))
-            end = self._moved(act.end, shown) if act.end.position < shown else act.end
-            if self._moved(end, last).rows != end.rows:
-                return Stop(Act(start, end, act.flights), last, shown)
         end = self._moved(act.end, last)
-        if act.start == act.end and not act.flights:
-            start = end
-        if beat.is_about("entry.wait") and not self._have_entry(beat, end):
-            # A later beat shows how the entry arrives, such as after a deletion. So nobody can confirm it here.
-            node = beat.node
-            bars = director.reach_bars(self._timeline.state(beat.position), node, (node, *beat.nodes))
-            start, end = replace(start, bars=bars), replace(end, bars=bars)
-            act = replace(act, flights=tuple(it for it in act.flights if it.kind == "entry"))
-        act = Act(start, end, tuple(_checked(it, start, end) for it in act.flights))
+        is_still = planned.start == planned.end and not act.flights
+        act = Act(end if is_still else act.start, end, act.flights)
+        if isinstance(beat, WaitingEntries) and not self._have_entry(beat, end):
+            act = self._without_confirmations(act, beat)
+        act = replace(act, flights=tuple(_checked(it, act.start, act.end) for it in act.flights))
         return Stop(_with_slow_requests(act, self._timeline.state(last)), last, last)
 
-    def _have_entry(self, beat: Beat, picture: Picture) -> bool:
+    def _is_interrupted_commit(self, beat: Beat, number: int) -> bool:
+        """Return whether the beat shows a commit whose first messages can have arrived before the user's action."""
+        has_waited = isinstance(beat, Commit) and beat.resume_position is not None
+        return (number == 0 and beat.is_about("entry.commit")) or (self._is_lecture and has_waited)
+
+    def _stop_inside_step(self, act: Act, beat: Beat, following: Beat, shown: int, last: int) -> Stop | None:
+        """If the following beat shows the rest of a node's step, return a stop that doesn't show this rest yet.
+
+        The step ends at `last`. The previous beat has shown the position `shown`.
+        """
+        before_step = self._director.before(beat.position)
+        if beat.is_about("down.term") and following.is_about("log.drop") and following.action_start <= last:
+            # One message makes the leader step down and delete entries. The next beat shows the deletion.
+            rows = with_old_logs(self._moved(act.end, last).rows, act.start)
+            return Stop(replace(act, end=replace(act.end, rows=rows)), last, max(shown, before_step))
+        if following.position > last or beat.is_about(*_SENDING):
+            return None
+        # Two beats share the step, such as the last vote and the win. This matters only if the rest changes a node.
+        shown = max(shown, min(act.end.position, before_step))
+        end = self._not_before(act.end, shown)
+        return Stop(replace(act, end=end), last, shown) if self._moved(end, last).rows != end.rows else None
+
+    def _without_confirmations(self, act: Act, beat: WaitingEntries) -> Act:
+        """Return the act with a bar for the nodes that the leader reaches, and without their confirmations.
+
+        A later beat shows how the entry arrives, such as after a deletion. So nobody can confirm it here.
+        """
+        bars = self._director.reach_bars(self._timeline.state(beat.position), beat.node, (beat.node, *beat.nodes))
+        entries = tuple(it for it in act.flights if it.kind == "entry")
+        return replace(act, flights=entries).changed(lambda it: replace(it, bars=bars))
+
+    def _have_entry(self, beat: EntryBeat, picture: Picture) -> bool:
         """Return whether all nodes that the picture's bars count really have the beat's entry."""
         nodes, index = self._timeline.state(picture.position).nodes, beat.index
         term = self._timeline.state(beat.position).nodes[beat.node].log.term_at(index)
@@ -143,6 +152,7 @@ class ActOrder:
                 limit, timeline.index_at(following.at_us) if is_refusal else director.before(following.first_position)
             )
         flights = [it for it in act_for(director, beat).flights if not it.is_late]
+        # We follow the real message for each flight, as a pair of sender and receiver. Answers must wait for a request.
         answers = {(it.source, it.target) for it in flights if it.after_ms}
         unsent = {(it.source, it.target) for it in flights if not it.after_ms}
         flying, last = set[int | None](), beat.position
@@ -158,6 +168,10 @@ class ActOrder:
                 last = position  # Otherwise a restart after this beat would let the node get the message.
         return director.after(last)
 
+    def _not_before(self, picture: Picture, position: int) -> Picture:
+        """Return the picture. If it shows an earlier state than `position`, move it there."""
+        return self._moved(picture, position) if picture.position < position else picture
+
     def _moved(self, picture: Picture, position: int) -> Picture:
         """Return the picture with the nodes as they are at `position`. Keep its bars and its highlights."""
         stage, cluster = self._stage, self._timeline.state(position)
@@ -169,14 +183,26 @@ class ActOrder:
 
 def _origin(beat: Beat) -> Beat:
     """Return the beat that owns this beat's picture. An author's beat can reuse the picture of another beat."""
-    while other := beat.picture_of:
+    while other := beat.look.picture_of:
         beat = other
     return beat
 
 
-def _without_arrived(act: Act, start: Picture) -> Act:
-    """Return a commit's animation. If the entry has already arrived in the picture `start`, keep only the answers."""
-    have = {(row.name, it.term) for row in start.rows for it in row.log if it.index == start.lit}
+def _without_crashed_ends(act: Act) -> Act:
+    """Return the act without messages from or to crashed nodes. Only vote requests still fly to such nodes."""
+    start, down = act.start, {row.name for row in act.start.rows if row.status == "crashed"}
+    # A node has answered before it crashed. The answer counts, but must not fly out of the crashed node.
+    answered = [it for it in act.flights if it.kind == "vote" and it.source in down]
+    for flight in answered:
+        start = landed(start, flight)
+    still_down = down & {row.name for row in act.end.rows if row.status == "crashed"}
+    flights = (it for it in act.flights if it not in answered and (it.text == ASK or it.target not in still_down))
+    return Act(start, act.end, tuple(flights))
+
+
+def _without_arrived(act: Act) -> Act:
+    """Return a commit's animation. If the entry has already arrived in its first picture, keep only the answers."""
+    have = {(row.name, it.term) for row in act.start.rows for it in row.log if it.index == act.start.lit}
     if not all((it.target, it.term) in have for it in act.flights if it.kind == "entry"):
         return act
     answers = (replace(it, after_ms=it.after_ms - ROUND_TRIP_MS) for it in act.flights if it.kind != "entry")
@@ -185,7 +211,7 @@ def _without_arrived(act: Act, start: Picture) -> Act:
 
 def _with_slow_requests(act: Act, cluster: Cluster) -> Act:
     """If only some vote requests have arrived, stop the others early. Their receivers would seem to ignore them."""
-    sent = (it for it in cluster.flights.values() if isinstance(it, e.MessageSent))
+    sent = messages_on_their_way(cluster)
     slow = {(it.node, it.to) for it in sent if isinstance(it.message, RequestVote) and runs(cluster, it.to)}
     asked = {(it.node, to) for it in act.end.bars for to in it.asked if runs(cluster, to)}
     if not asked - slow or not asked & slow:

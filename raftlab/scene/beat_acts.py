@@ -13,7 +13,7 @@ from msgspec.structs import replace
 from raftlab.scene.act_order import ARRIVED_US, ActOrder
 from raftlab.scene.acts.choosing import act_for
 from raftlab.scene.acts.director import Act, Director
-from raftlab.scene.acts.elections import SOON_US
+from raftlab.scene.acts.messages import SOON_US
 from raftlab.scene.details.checks import with_check_answer
 from raftlab.scene.hiding import without, without_terms
 from raftlab.scene.lecture_details import after_timeout, entries_on_their_way, of_recording, with_timers
@@ -113,9 +113,9 @@ class BeatActs:
         act, beat = self.plain_act(number), self._beats[number]
         if self._lecture:
             act = self._lecture.detailed(act, number) if self._order else act.changed(of_recording)
-        elif beat.has_timers:
+        elif beat.look.has_timers:
             act = act.changed(lambda it: with_timers(it, self._timeline))
-        if number and self._beats[number - 1].has_timers and beat.is_about("elect.start", "elect.two"):
+        if number and self._beats[number - 1].look.has_timers and beat.is_about("elect.start", "elect.two"):
             act = replace(act, start=after_timeout(act.start, self.act(number - 1).end))
         for detail in self.details:
             act = detail(act, beat, self._timeline)

@@ -22,6 +22,7 @@ from raftlab.scene.lecture_details import (
     with_timers,
     without_covered_groups,
 )
+from raftlab.scene.story.beat_families import Read
 from raftlab.scene.tickets import sales_in, uncollected
 
 if TYPE_CHECKING:
@@ -65,9 +66,9 @@ class LectureActs:
         act = with_late_votes(Act(start, end, act.flights), beat, timeline)
         if beat.is_about("message"):
             return with_check(act, beat, timeline)
-        if beat.coming_position:
-            return with_coming_check(act, timeline.event(beat.coming_position))
-        if number and self._beats[number - 1].coming_position:
+        if beat.look.coming_position:
+            return with_coming_check(act, timeline.event(beat.look.coming_position))
+        if number and self._beats[number - 1].look.coming_position:
             return replace(act, flights=())  # The previous beat has already shown the message.
         return act
 
@@ -98,7 +99,7 @@ class LectureActs:
         """Return the picture with the bars, clients, labels and timers that suit the beat."""
         if beat.is_about("stays") and any(it.is_waiting for it in picture.waiting):
             picture = replace(picture, bars=())  # A bar would hide the buyer.
-        if beat.shows_reach and picture.waiting:  # A bar makes room only for `client`.
+        if beat.look.shows_reach and picture.waiting:  # A bar makes room only for `client`.
             picture = replace(picture, client=picture.waiting[0], waiting=picture.waiting[1:])
         if beat.is_about("client.told"):  # The copies on the other nodes are the reason for the answer.
             picture = picture.without_pale_nodes()
@@ -108,14 +109,14 @@ class LectureActs:
         if beat.reason in self._authors_reasons:
             picture = with_named_nodes(picture, beat)
         picture = with_groups(picture, self._groups)
-        shown = beat.picture_of or beat
-        if self._sales and shown.is_about("read.answer"):
+        shown = beat.look.picture_of or beat
+        if self._sales and isinstance(shown, Read):
             picture = with_answer(picture, shown)
-        if beat.shows_only_nodes:
+        if beat.look.shows_only_nodes:
             picture = replace(picture, bars=(), lit=0, client=None, waiting=())
-        if beat.frames:  # The labels of the frames need the room of the bars.
-            picture = replace(picture.without_pale_nodes(), frames=beat.frames, bars=())
-        if beat.has_timers:  # A script can change timers, so only its author knows when to show them.
+        if beat.look.frames:  # The labels of the frames need the room of the bars.
+            picture = replace(picture.without_pale_nodes(), frames=beat.look.frames, bars=())
+        if beat.look.has_timers:  # A script can change timers, so only its author knows when to show them.
             return with_timers(picture, self._timeline)
         is_race = self.follows_action and shown.is_about("fault")  # In later beats, the clocks would come and go.
         racing = racing_followers(picture, self._timeline) if is_race else []

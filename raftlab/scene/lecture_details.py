@@ -24,6 +24,7 @@ if TYPE_CHECKING:
     from raftlab.scene.acts.director import Act, Flight
     from raftlab.scene.picture import Picture, Row
     from raftlab.scene.story import Beat
+    from raftlab.scene.story.beat_families import Read
     from raftlab.scene.tickets import Sale
     from raftlab.trace import Timeline
 
@@ -189,11 +190,11 @@ def with_named_nodes(picture: Picture, beat: Beat) -> Picture:
     return replace(picture, rows=tuple(replace(it, is_dim=False) if it.name in words else it for it in picture.rows))
 
 
-def with_answer(picture: Picture, beat: Beat) -> Picture:
+def with_answer(picture: Picture, beat: Read) -> Picture:
     """Return the picture of an answer to a read. The reader's words say who owns the seat."""
     if picture.client is None or not picture.client.has_answer:
         return picture
-    seat, owner, is_free = beat.key, beat.answer.replace("`", ""), beat.is_key_missing
+    seat, owner, is_free = beat.key, beat.label.replace("`", ""), beat.is_key_missing
     words = tr("hears: {seat} is free", seat=seat) if is_free else tr("hears: {person}", person=owner)
     return replace(picture, client=replace(picture.client, words=words))
 

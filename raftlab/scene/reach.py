@@ -6,6 +6,7 @@ from typing import TYPE_CHECKING, Final
 
 from msgspec.structs import replace
 
+from raftlab.core.events import MessageSent
 from raftlab.core.log import UNKNOWN
 from raftlab.core.model import CANDIDATE, CRASHED, LEADER, REMOVED, UP
 from raftlab.language import tr_as
@@ -73,6 +74,17 @@ def has_stopped_leading(cluster: Cluster, name: str) -> bool:
 def own_copy(leader: Node, index: int) -> tuple[str, ...]:
     """Return (the leader's name,) if its disk has the entry, or else (). Only then does a leader count itself."""
     return (leader.name,) if leader.durable_index is UNKNOWN or leader.durable_index >= index else ()
+
+
+def confirmed_by(leader: Node, index: int) -> list[str]:
+    """Return the nodes that have confirmed the entry at `index` to this leader."""
+    matches = {name: it.match_index for name, it in leader.progress.items()}
+    return [name for name, match in matches.items() if match is not UNKNOWN and match >= index]
+
+
+def messages_on_their_way(cluster: Cluster) -> list[MessageSent]:
+    """Return the messages that are in the network."""
+    return [it for it in cluster.flights.values() if isinstance(it, MessageSent)]
 
 
 def config_of(cluster: Cluster, name: str) -> Config:

@@ -10,7 +10,7 @@ from raftlab.language import tr
 from raftlab.scene.acts.director import Act
 from raftlab.scene.picture import Picture
 from raftlab.scene.show import Show
-from raftlab.scene.story.beat import Beat
+from raftlab.scene.story.beat import Beat, Wording
 from raftlab.trace import Timeline, TraceHeader
 from raftlab.trace.codec import VERSION
 
@@ -57,7 +57,8 @@ class Sheet(Struct, frozen=True):
 def _beat(sheet: Sheet) -> Beat:
     """Return a sheet's beat. A result of Paxos must not appear before the bar has counted the answers."""
     is_counting = sheet.act and sheet.act.end.has_ballots and any(it.kind == "vote" for it in sheet.act.flights)
-    return Beat("sheet", -1, 0, sheet.sentence, sheet.reason, lead_in=tr("The nodes answer.") if is_counting else "")
+    wording = Wording(lead_in=tr("The nodes answer.") if is_counting else "")
+    return Beat("sheet", -1, 0, sheet.sentence, sheet.reason, wording=wording)
 
 
 class SheetShow(Show):

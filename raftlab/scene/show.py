@@ -12,13 +12,14 @@ from msgspec.structs import replace
 
 from raftlab.core.widths import words_to_read
 from raftlab.language import tr
-from raftlab.scene import captions
+from raftlab.scene import audience
 from raftlab.scene.beat_acts import COMMIT_KINDS, BeatActs, Detail
 from raftlab.scene.lecture_acts import LectureActs
 from raftlab.scene.movement import CHANGE_MS, Movement, ease
 from raftlab.scene.scene import LETTERS, STAYS_AT, Flying, Scene
 from raftlab.scene.stage import Stage
 from raftlab.scene.story import recite, tell
+from raftlab.scene.story.beat_families import Commit
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Collection, Sequence
@@ -108,19 +109,19 @@ class Show:
     def simplify_commits(self) -> None:
         """Explain entries of older terms more simply, for people who don't know the commit rule yet."""
         for beat in self.beats:
-            captions.simplify_commit(beat, self.timeline, is_lecture=self.is_lecture)
+            audience.simplify_commit(beat, self.timeline, is_lecture=self.is_lecture)
 
     def hide_terms(self, *, explains_ring: bool = True) -> None:
         """Show no terms in the pictures and sentences, for people who don't know elections yet."""
         self._acts.hide_terms()
-        captions.remove_terms(self.beats, self.timeline, self._authors_reasons, explains_ring=explains_ring)
+        audience.remove_terms(self.beats, self.timeline, self._authors_reasons, explains_ring=explains_ring)
 
     def explain_filled_copies(self) -> None:
         """Give a new reason to each commit that fills an entry which people don't expect."""
         for number, beat in enumerate(self.beats):
-            if beat.is_about(*COMMIT_KINDS):
+            if isinstance(beat, Commit) and beat.is_about(*COMMIT_KINDS):
                 before, after = self.shown_before(number), self.act(number).end
-                surprise = captions.surprise_of_commit(beat, self.timeline, self._term(beat), before, after)
+                surprise = audience.surprise_of_commit(beat, self.timeline, self._term(beat), before, after)
                 beat.reason = surprise or beat.reason
 
     def add_detail(self, detail: Detail) -> None:
@@ -141,9 +142,8 @@ class Show:
         The question is about the future, so its picture has no bar and no buyer from an earlier sale.
         """
         beat = self.beats[number]
-        self.beats.insert(
-            number + 1, replace(asked, position=beat.position, at_us=beat.at_us, picture_of=beat, shows_only_nodes=True)
-        )
+        look = replace(asked.look, picture_of=beat, shows_only_nodes=True)
+        self.beats.insert(number + 1, replace(asked, position=beat.position, at_us=beat.at_us, look=look))
         self.terms = tuple(map(self._term, self.beats))
         self._acts.forget_after(number)
 
@@ -203,7 +203,7 @@ class Show:
 
     def reading_ms(self, number: int, *, by_key: bool = False) -> int:
         """Return how long people can read the sentence before the first message leaves."""
-        by_key = by_key or self.beats[number].is_immediate
+        by_key = by_key or self.beats[number].wording.is_immediate
         words = words_to_read(self.lead_in(number) or self.beats[number].sentence)
         return max(self.stepping_ms(number), AFTER_A_KEY_MS if by_key else max(LEAST_READING_MS, WORD_MS * words))
 
@@ -237,13 +237,13 @@ class Show:
         """Return the sentence to show while a commit's messages are on their way.
 
         Without this sentence, people would read "n1 commits" beside a bar that shows no majority yet.
-        For other beats, return their field `lead_in`.
+        For other beats, return `Wording.lead_in`.
         """
         beat = self.beats[number]
-        if not beat.is_about(*COMMIT_KINDS) or beat.question or not self.act(number).flights:
-            return beat.lead_in
+        if not (isinstance(beat, Commit) and beat.is_about(*COMMIT_KINDS) and self.act(number).flights):
+            return beat.wording.lead_in
         shown, hides_terms = self.shown_before(number), self._acts.hides_terms
-        return captions.before_commit(beat, self.timeline, shown, is_lecture=self.is_lecture, hides_terms=hides_terms)
+        return audience.before_commit(beat, self.timeline, shown, is_lecture=self.is_lecture, hides_terms=hides_terms)
 
     def best_scene(self) -> Scene:
         """Return the final scene of the most important beat. It serves as a preview of the whole run."""
@@ -277,8 +277,8 @@ class Show:
         if beat.question is not None:
             if is_revealed is None:
                 is_revealed = at_ms > self.result_ms(number) + ANSWER_MS
-            if is_revealed and beat.marked:
-                before, after = replace(before, marked=beat.marked), replace(after, marked=beat.marked)
+            if is_revealed and beat.look.marked:
+                before, after = replace(before, marked=beat.look.marked), replace(after, marked=beat.look.marked)
             hands_up = "" if lit is None else tr("Hands up for {letter}!", letter=LETTERS[lit])
             reason = beat.question.because if is_revealed else hands_up
         stopped = tuple(Flying(it, STAYS_AT) for it in self._stopped_messages(number))
@@ -310,13 +310,13 @@ class Show:
             return "" if by_key else self.beats[number - 1].caption, ""
         # A commit's caption appears while its entry fills.
         result_ms = movement.duration_ms - (CHANGE_MS if beat.is_about(*COMMIT_KINDS) else 0)
-        if moved_ms < result_ms and (movement.is_counting or beat.reason_waits or self.lead_in(number)):
-            return self.lead_in(number) or beat.caption, beat.command_origin
+        if moved_ms < result_ms and (movement.is_counting or beat.wording.reason_waits or self.lead_in(number)):
+            return self.lead_in(number) or beat.caption, beat.wording.command_origin
         return beat.caption, beat.reason
 
     def _stopped_messages(self, number: int) -> list[Flight]:
         """Return the messages that stand just before their receivers during the whole beat."""
-        flight = self.beats[number].waiting_flight
+        flight = self.beats[number].look.waiting_flight
         return [flight] if flight else self._acts.slow_messages(number)
 
     def _shown_terms(self) -> tuple[int, ...]:

@@ -70,7 +70,7 @@ class SlideShow(SheetShow):
         self.slides, self.style = slides, style
         self.terms = tuple(max((row.term or 0 for row in it.end.rows), default=0) for it in self._sheet_acts)
         for beat, slide in zip(self.beats, slides, strict=True):
-            beat.question, beat.lead_in = slide.question, slide.lead_in
+            beat.question, beat.wording.lead_in = slide.question, slide.lead_in
             beat.at_us = slide.moment[0].time_of(slide.moment[1]) if slide.moment else 0
 
     def moment(self, number: int) -> tuple[Timeline, int] | None:

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import re
-from typing import TYPE_CHECKING, Any, Final
+from typing import TYPE_CHECKING, Final
 
 from raftlab.language import LANGUAGE, listed, tr, tr_count
 
@@ -36,11 +36,6 @@ def as_sentence(text: str) -> str:
         # In a sentence, a node with the name "a" would look like the English article.
         return f"Node{'s' * several} {text}"
     return text
-
-
-def subject(names: list[str]) -> dict[str, Any]:
-    """Return the facts `who` and `nodes` for a sentence such as "{who} votes for n1"."""
-    return {"who": list_or_count(names), "nodes": names}
 
 
 def first_sentence_and_rest(text: str) -> list[str]:

@@ -20,14 +20,9 @@ from raftlab.scene.story.after_action import (
     who_caught_up,
 )
 from raftlab.scene.story.beat import Beat
-from raftlab.scene.story.gaps import (
-    explain_gaps,
-    explain_lost_answers,
-    explain_surprises,
-    name_skipped_elections,
-    with_late_entries,
-    with_open_election,
-)
+from raftlab.scene.story.explanations.buyers import explain_lost_answers
+from raftlab.scene.story.explanations.lost_terms import explain_gaps, name_skipped_elections, with_open_election
+from raftlab.scene.story.explanations.surprises import explain_surprises, with_late_entries
 from raftlab.session.live_questions import ask_if_due, open_questions
 
 if TYPE_CHECKING:

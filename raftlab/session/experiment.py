@@ -20,7 +20,7 @@ from raftlab.core.rulebook import RULES
 from raftlab.documents.settings import PARAMETERS
 from raftlab.language import tr
 from raftlab.scene.show import Show
-from raftlab.scene.story.choose import damage_in
+from raftlab.scene.story.ending import damage_in
 from raftlab.scene.tickets import buyer_of
 from raftlab.session.changes import LEAST_HEARTBEAT_US, OFFERED
 from raftlab.session.lane import Lane

@@ -25,7 +25,7 @@ from raftlab.scene.details.nodes import (
 )
 from raftlab.scene.sheet import Box
 from raftlab.scene.show import Show
-from raftlab.scene.story.gaps import explain_late_votes, explain_results, name_old_candidates
+from raftlab.scene.story.explanations.lessons import explain_late_votes, explain_results, name_old_candidates
 
 if TYPE_CHECKING:
     from raftlab.scene.acts.director import Act

@@ -65,10 +65,10 @@ def adapt_beats(play: LessonPlay, show: Show) -> None:
     """Change the captions of the beats, and the moments at which they appear, for the current step."""
     is_open_task = play.allowed and play.verdict is None
     for beat in show.beats:
-        beat.is_side_by_side = len(play.session.lanes) > 1 and beat.kind == "own"
+        beat.look.is_side_by_side = len(play.session.lanes) > 1 and beat.kind == "own"
         if beat.kind == "fault" and play.step.tables:
             # The tables would contradict the caption while people read it.
-            beat.is_immediate = beat.reason_waits = True
+            beat.wording.is_immediate = beat.wording.reason_waits = True
         if is_open_task and beat.kind == "stays" and longer_logs(show.timeline.state(beat.position)):
             beat.reason = ""  # The reason says how to repair the logs, and this can be the task.
     if play.lesson.has_simple_commits:

@@ -21,6 +21,7 @@ from raftlab.scene.sheet import Box, Sheet
 from raftlab.scene.slides import Slide, Values
 from raftlab.scene.story import status
 from raftlab.scene.story.beat import Question
+from raftlab.scene.story.beat_families import Deletion
 from raftlab.scene.tables import of_each_node
 from raftlab.session.lesson_outlook import outcome
 from raftlab.session.lesson_show import LessonShow
@@ -156,7 +157,7 @@ def _beat(show: LessonShow, cluster: int, number: int) -> Slide:
         values = Values(table.names[0], of_each_node(story.timeline.state(moment[1]), table.names[0]))
     rows = tuple(row for table in tables for row in table.rows(*moment, heading=True) if row)
     title = lane.title if len(show.players) > 1 or (show.board and show.board.sheet.act) else play.label
-    if beat.kind == "log.drop" and act.end.check:  # The students must look at the conflict, and not at the check.
+    if isinstance(beat, Deletion) and act.end.check:  # The students must look at the conflict, and not at the check.
         act = replace(act, end=replace(act.end, check=None, lit=beat.index))
     elif act.flights and (check := act.end.check) and check.node == act.end.rows[-1].name:  # Its arrows have room.
         act = with_check_answer(replace(act, flights=tuple(replace(it, stays=True) for it in act.flights)))

@@ -10,8 +10,8 @@ import pytest
 from raftlab.lab.attach import read_endpoints
 from raftlab.lab.cluster import EtcdCluster, NodeExitedError, find_etcd
 from raftlab.lab.endpoint import EtcdError
-from raftlab.scene.story import Beat
-from raftlab.scene.story.choose import _whole_elections
+from raftlab.scene.story.beat_families import Answers
+from raftlab.scene.story.elections.selection import with_whole_elections
 from tests.lab.conftest import etcd_of
 
 
@@ -33,12 +33,12 @@ def test_a_win_brings_its_start_and_the_candidate_whose_log_was_behind() -> None
         ("start", "n2", 36, ""), ("win", "n2", 36, ""),
     ]  # fmt: skip
     found = [
-        Beat(f"elect.{kind}", at, at, node=node, term=term, refusal_reason=refusal)
+        Answers(f"elect.{kind}", at, at, node=node, term=term, nodes=[], refusal_reason=refusal)
         for at, (kind, node, term, refusal) in enumerate(rows)
     ]
 
-    assert _whole_elections(found, found[-1:]) == found[2:]
-    assert _whole_elections(found, found[:1]) == found[:2]
+    assert with_whole_elections(found, found[-1:]) == found[2:]
+    assert with_whole_elections(found, found[:1]) == found[:2]
 
 
 def test_a_program_that_ends_at_once_without_an_error_is_reported() -> None:

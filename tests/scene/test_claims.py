@@ -61,7 +61,7 @@ class Moment:
         self.cluster = timeline.state(beat.action_end or beat.position)
         self.nodes = self.cluster.nodes
         self.node: Any = self.nodes.get(beat.node) or self.cluster.leader()
-        self.term, self.index = beat.term, beat.index
+        self.term, self.index = beat.term, getattr(beat, "index", 0)
         self.running = {name for name, node in self.nodes.items() if node.status is UP}
 
     def end_of_log(self, name: str) -> tuple[int, int]:

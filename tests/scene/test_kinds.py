@@ -3,16 +3,15 @@
 from __future__ import annotations
 
 import ast
-import re
 from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
-from msgspec.structs import astuple
 
 from raftlab.explore.random_runs import SETTINGS
 from raftlab.scene.kinds import KINDS, NAMES
-from raftlab.scene.story import Beat
+from raftlab.scene.story import Beat, tell
+from tests.scene.shows import show
 from tests.test_house import SOURCES
 from tests.texts import tree_of
 
@@ -45,10 +44,12 @@ def test_the_code_names_only_known_kinds() -> None:
     assert named - NAMES == {""}
 
 
-def test_each_placeholder_is_a_field_of_a_beat() -> None:
-    texts = " ".join(str(it) for kind in KINDS.values() for it in astuple(kind))
+@pytest.mark.parametrize("name", ["figure-8", "split-vote", "joint-consensus", "follower-read", "snapshot-install"])
+def test_each_beat_has_the_class_that_its_act_names(name: str) -> None:
+    for beat in tell(show(name).timeline, most=999).beats:
+        wanted = set(beat.definition.act.__annotations__["beat"].split(" | "))
 
-    assert set(re.findall(r"\{(\w+)\}", texts)) <= set(Beat.__struct_fields__)
+        assert wanted & {it.__name__ for it in type(beat).__mro__}, beat.kind
 
 
 def test_only_a_name_with_a_full_stop_stands_for_a_group() -> None:

@@ -39,7 +39,7 @@ def nodes_with(shape: str, show: Show, step: int) -> list[str]:
 
 @pytest.mark.parametrize(("number", "nodes"), [(1, ["n1", "n2"]), (11, ["n1", "n2", "n3", "n4", "n5"])])
 def test_the_entries_of_two_owners_are_marked(number: int, nodes: list[str]) -> None:
-    step = next(step for step, beat in enumerate(scene(number).beats) if beat.marked)
+    step = next(step for step, beat in enumerate(scene(number).beats) if beat.look.marked)
     assert nodes_with("mark", scene(number), step) == nodes
 
 
@@ -425,11 +425,11 @@ def test_a_wrong_answer_is_red_beside_its_reader() -> None:
 
 def test_a_readers_words_dont_depend_on_the_wording_of_other_texts() -> None:
     show = lecture_parts(data_path("lessons", "lecture", "lecture.yaml"))[12].without.begin().show
-    picture, beat = show.act(2).end, show.beats[2].picture_of or show.beats[2]
+    picture, beat = show.act(2).end, show.beats[2].look.picture_of or show.beats[2]
     assert picture.client is not None
     picture = replace(picture, client=replace(picture.client, words="other words"))
 
-    client = with_answer(picture, replace(beat, answer="other words")).client
+    client = with_answer(picture, replace(beat, label="other words")).client
 
     assert client is not None
     assert client.words == "hears: y is free"

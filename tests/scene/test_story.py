@@ -28,7 +28,7 @@ def kinds(name: str) -> list[str]:
 def test_a_scenario_is_told_in_4_to_16_short_sentences(name: str) -> None:
     beats = show(name).beats
 
-    assert 4 <= len(beats) <= (21 if all(it.is_written for it in beats) else 16)
+    assert 4 <= len(beats) <= (21 if all(it.wording.is_written for it in beats) else 16)
     assert [beat.sentence for beat in beats if not 0 < len(beat.sentence) <= SENTENCE] == []
     assert [beat.reason for beat in beats if len(beat.reason) > REASON] == []
     assert [beat.position for beat in beats] == sorted(beat.position for beat in beats)

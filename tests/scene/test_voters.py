@@ -90,7 +90,8 @@ def test_candidates_can_need_different_numbers_of_votes(monkeypatch: pytest.Monk
     timeline = story("split-vote").timeline
     voters = {"n1": ("n1", "n2", "n3", "n4", "n5")}
     monkeypatch.setattr(
-        "raftlab.scene.story.elections.config_of", lambda _, name: Config(voters=voters.get(name, voters["n1"][:4]))
+        "raftlab.scene.story.elections.records.config_of",
+        lambda _, name: Config(voters=voters.get(name, voters["n1"][:4])),
     )
 
     beat = next(it for it in Show(timeline).beats if it.kind == "elect.two")

@@ -1103,7 +1103,7 @@ def test_a_long_reason_takes_two_lines_that_the_last_row_can_read() -> None:
 
 
 def test_a_live_run_says_once_that_the_colours_repeat(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr("raftlab.scene.story.gaps.TERMS", range(6))  # This run doesn't reach term 13.
+    monkeypatch.setattr("raftlab.scene.story.explanations.surprises.TERMS", range(6))  # This run doesn't reach term 13.
     it = scenario_at("symmetric-partition", 9)
     press(it, "4", "c")
 
@@ -1147,7 +1147,7 @@ def test_a_leader_that_steps_down_never_moves_behind_a_label() -> None:
 
 
 def test_a_lost_election_names_its_start_and_the_colours_are_explained_once(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr("raftlab.scene.story.gaps.TERMS", range(6))  # This run doesn't reach term 13.
+    monkeypatch.setattr("raftlab.scene.story.explanations.surprises.TERMS", range(6))  # This run doesn't reach term 13.
     it = presenter("figure-8")
     it.player.go(12)
     press(it, "5", "r")

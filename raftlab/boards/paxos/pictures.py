@@ -12,7 +12,7 @@ from msgspec.structs import replace
 
 from raftlab.language import listed, sentences, tr
 from raftlab.scene.acts.director import Act, Flight
-from raftlab.scene.acts.general import APART_MS
+from raftlab.scene.acts.messages import APART_MS
 from raftlab.scene.picture import Bar, Cell, Picture, Role, Row, Status
 from raftlab.scene.sheet import Box, Rows, Sheet
 

@@ -6,43 +6,52 @@ from typing import TYPE_CHECKING
 
 from msgspec.structs import replace
 
-from raftlab.language import tr_as
-from raftlab.scene.acts.director import Act, Director, Flight, majority_bars
-from raftlab.scene.acts.elections import ROUND_TRIP_MS
-from raftlab.scene.acts.general import answer_flights, client_of
+from raftlab.scene.acts.director import Act, Flight, majority_bars
+from raftlab.scene.acts.general import client_of
+from raftlab.scene.acts.messages import ROUND_TRIP_MS, answer_flights
 from raftlab.scene.picture import shortened
 from raftlab.scene.reach import config_of, enough, reached
 
 if TYPE_CHECKING:
-    from raftlab.scene.story import Beat
+    from raftlab.scene.acts.director import Director
+    from raftlab.scene.story.beat_families import ClientBeat, Exchange
 
 
-def show_client(words: str, label: str, director: Director, beat: Beat, *, to_client: bool = False) -> Act:
-    """Show how a client sends a request, or gets an answer. The client has `words`, and the message has `label`."""
-    node = beat.node
-    is_answer = beat.is_about("read.answer", "read.no", "client.told", "watch")
-    # The next beat shows how the node reacts to a request.
-    position = director.after(beat.position) if is_answer else director.before(beat.position)
-    picture = director.show(position)
+def show_request(director: Director, beat: ClientBeat) -> Act:
+    """Show how a client sends a request. The next beat shows how the node reacts."""
+    return _show_client(director, beat, director.before(beat.position), to_client=False)
+
+
+def show_refusal(director: Director, beat: ClientBeat) -> Act:
+    """Show how a client learns that a node can't take its request."""
+    return _show_client(director, beat, director.before(beat.position), to_client=True)
+
+
+def show_answer(director: Director, beat: ClientBeat) -> Act:
+    """Show how a client gets the result of its request, or news about a watched key."""
+    return _show_client(director, beat, director.after(beat.position), to_client=True)
+
+
+def _show_client(director: Director, beat: ClientBeat, position: int, *, to_client: bool) -> Act:
+    """Show the client beside its node, and the message between them. Without such a node, show only the cluster."""
+    node, picture = beat.node, director.show(position)
     if picture.row(node) is None:
         return Act(picture, picture)
-    words, text = beat.fill(words), beat.fill(label).replace("`", "")
-    picture = director.show(position, about=(node,), client=client_of(beat, words))
-    if not text:
-        return Act(picture, picture)
-    return Act(picture, picture, (Flight("value", node, node, shortened(text), back=to_client),))
+    client = client_of(beat.client, beat.words, node, has_answer=beat.is_about("read.answer", "client.told"))
+    picture, text = director.show(position, about=(node,), client=client), beat.label.replace("`", "")
+    return Act(picture, picture, (Flight("value", node, node, shortened(text), back=to_client),) if text else ())
 
 
-def show_ask_leader(director: Director, beat: Beat) -> Act:
+def show_ask_leader(director: Director, beat: Exchange) -> Act:
     """Show how a follower asks the leader for its commit index before a read."""
-    node, leader = beat.node, beat.leader
+    node, leader = beat.node, beat.other
     position = director.after(beat.position)
     picture = director.show(position, about=(node, leader))
     term = director.state(position).nodes[node].current_term
     return Act(picture, picture, (Flight("ask", node, leader, "?", term, back=True),))
 
 
-def show_prove(director: Director, beat: Beat) -> Act:
+def show_prove(director: Director, beat: ClientBeat) -> Act:
     """Show how a leader prepares a read: it checks that a majority still follows it."""
     node = beat.node
     position = director.before(beat.position)
@@ -50,7 +59,7 @@ def show_prove(director: Director, beat: Beat) -> Act:
     near = reached(cluster, node)
     term = cluster.nodes[node].current_term
     yes = [name for name in enough(config_of(cluster, node), [node, *near]) if name != node]
-    client = client_of(beat, tr_as("client", "waits")) if beat.client else None
+    client = client_of(beat.client, beat.words, node) if beat.client else None
     start = director.show(position, bars=majority_bars(cluster, node, (node,), term, "follow", yes), client=client)
     full = tuple(replace(it, has_votes=True) for it in majority_bars(cluster, node, (node, *yes), term, "follow"))
     answers = answer_flights(yes, node, term, ROUND_TRIP_MS)

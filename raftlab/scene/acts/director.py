@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import re
 from bisect import bisect_right
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING
 
 from msgspec import Struct
 from msgspec.structs import replace
@@ -13,15 +13,16 @@ from raftlab.core import events as e
 from raftlab.core.log import UNKNOWN
 from raftlab.core.model import CANDIDATE, PRE_CANDIDATE
 from raftlab.scene.marks import Marks
-from raftlab.scene.picture import HAS_VOTED, LONGEST, NEWER_LOG, NO, Bar, Picture, Row
+from raftlab.scene.picture import HAS_VOTED, LONGEST, NEWER_LOG, NO, Bar, Picture
 from raftlab.scene.reach import config_of, groups, share_of
 from raftlab.view.quorum import configuration, counted_voters
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Collection, Sequence
+    from collections.abc import Callable, Collection, Iterable, Sequence
 
     from raftlab.core.log import Entry
     from raftlab.core.model import Cluster
+    from raftlab.scene.picture import Client, Row
     from raftlab.scene.stage import Stage
 
 
@@ -92,7 +93,16 @@ class Director:
             position += 1
         return position
 
-    def show(self, position: int, lit: int = 0, *, near: int = 0, about: Collection[str] = (), **more: Any) -> Picture:
+    def show(
+        self,
+        position: int,
+        lit: int = 0,
+        *,
+        near: int = 0,
+        about: Collection[str] = (),
+        bars: tuple[Bar, ...] = (),
+        client: Client | None = None,
+    ) -> Picture:
         """Return the picture of the cluster after the event at `position`.
 
         The entry with the index `lit` is highlighted. The entry `near` is visible, but not highlighted.
@@ -103,11 +113,18 @@ class Director:
         rows = self.stage.rows_at(position, columns)
         if about and not self.stage.is_recording:
             rows = tuple(row if row.name in about else replace(row, is_dim=True) for row in rows)
-        more["config"] = configuration(cluster)
-        cuts, longest = self.stage.cuts(cluster), self.stage.longest
-        return Picture(rows, columns=columns, lit=lit, cuts=cuts, longest=longest, position=position, **more)
+        return Picture(
+            rows, columns=columns, lit=lit, cuts=self.stage.cuts(cluster), longest=self.stage.longest,
+            position=position, config=configuration(cluster), bars=bars, client=client,
+        )  # fmt: skip
+
+    def step(self, position: int, *, near: int = 0, about: Collection[str] = ()) -> Act:
+        """Return the pictures before and after the step that contains `position`. No message flies."""
+        before, after = self.before(position), self.after(position)
+        return Act(self.show(before, near=near, about=about), self.show(after, near=near, about=about))
 
     def state(self, position: int) -> Cluster:
+        """Return the cluster after the event at `position`."""
         return self.timeline.state(position)
 
     def with_candidates(self, picture: Picture, position: int) -> Picture:
@@ -157,10 +174,12 @@ class Director:
     def entry_bars(
         self, cluster: Cluster, node: str, have: Sequence[str], index: int, coming: Collection[str] = ()
     ) -> tuple[Bar, ...]:
+        """Return a leader's bars for one entry. The nodes `have` have confirmed it, and `coming` will confirm it."""
         term = cluster.nodes[node].log.term_at(index) or cluster.nodes[node].current_term
         return majority_bars(cluster, node, have, term, "confirmed", coming)
 
-    def entries(self, cluster: Cluster, node: str, to: Sequence[str], index: int) -> tuple[Flight, ...]:
+    def entry_flights(self, cluster: Cluster, node: str, to: Sequence[str], index: int) -> tuple[Flight, ...]:
+        """Return the messages in which a leader sends one entry to the nodes `to`."""
         entry = cluster.nodes[node].log.entry(index)
         text = f"#{index}" if entry is None else short_entry(entry)
         term = cluster.nodes[node].current_term if entry is None else entry.term
@@ -200,6 +219,7 @@ def _following(picture: Picture, name: str, leader: str) -> Picture:
 
 
 def _counted(bar: Bar, name: str) -> Bar:
+    """Return the bar after it has counted one more node. The number in its label rises, too."""
     if name not in bar.voters or name in bar.counted:
         return bar
     counted = (*bar.counted, name)
@@ -208,14 +228,20 @@ def _counted(bar: Bar, name: str) -> Bar:
 
 
 def majority_bars(
-    cluster: Cluster, node: str, counted: Collection[str], term: int, what: str = "", coming: Collection[str] = ()
+    cluster: Cluster, node: str, counted: Collection[str], term: int, what: str, coming: Collection[str] = ()
 ) -> tuple[Bar, ...]:
-    """Return a node's majority bar. During joint consensus, return one bar each for the old and the new voters."""
+    """Return a node's majority bar. During joint consensus, return one bar each for the old and the new voters.
+
+    `what` picks the label from `reach.share_of`, such as "votes". The answers of the nodes `coming` are on their way.
+    """
     found = []
     for title, group in groups(config_of(cluster, node)):
         have = tuple(name for name in counted if name in group)
-        kind = f"{what}-{title}" if title and what in ("reaches", "confirmed") else title or what
-        kind = "reaches-voters" if kind == "reaches" and len(group) < len(cluster.nodes) else kind
+        kind = what
+        if title:  # "old" or "new"
+            kind = f"{what}-{title}" if what in ("reaches", "confirmed") else title
+        elif what == "reaches" and len(group) < len(cluster.nodes):
+            kind = "reaches-voters"
         label = share_of(len(have), len(group), kind, node=node, term=term)
         on_the_way = sum(name in group for name in coming)
         found.append(Bar(node, group, have, term, label, on_the_way, has_votes=what in ("votes", "pre-votes")))
@@ -253,7 +279,13 @@ def crossed_out(picture: Picture, names: Collection[str], lost: Collection[tuple
 
 
 def with_changed_rows(picture: Picture, names: Collection[str], change: Callable[[Row], Row]) -> Picture:
+    """Return the picture with the same change in the rows of these nodes."""
     return replace(picture, rows=tuple(change(row) if row.name in names else row for row in picture.rows))
+
+
+def with_old_logs(rows: Iterable[Row], old: Picture) -> tuple[Row, ...]:
+    """Return the rows, with the logs that their nodes have in an older picture."""
+    return tuple(row.with_log_of(old.row(row.name) or row) for row in rows)
 
 
 def refusal_words(refusal: e.VoteRefused, cluster: Cluster) -> str:

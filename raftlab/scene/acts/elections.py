@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import re
-from typing import TYPE_CHECKING, Final
+from typing import TYPE_CHECKING
 
 from msgspec.structs import replace
 
@@ -11,22 +11,21 @@ from raftlab.core import events as e
 from raftlab.core.log import UNKNOWN
 from raftlab.core.model import CANDIDATE
 from raftlab.language import tr, tr_as
-from raftlab.scene.acts.director import Act, Director, Flight, asking, majority_bars, with_changed_rows, with_roles
-from raftlab.scene.acts.general import APART_MS, answer_flights, is_forward, leader_bars
-from raftlab.scene.acts.messages import look_of
-from raftlab.scene.picture import ASK, NO, Picture
-from raftlab.scene.reach import config_of, runs
-from raftlab.view.quorum import counted_voters, voters_of
+from raftlab.scene.acts.director import Act, Flight, asking, majority_bars, with_changed_rows, with_old_logs, with_roles
+from raftlab.scene.acts.general import leader_bars
+from raftlab.scene.acts.messages import APART_MS, ROUND_TRIP_MS, SOON_US, answer_flights, is_back, look_of
+from raftlab.scene.picture import ASK, NO, Bar
+from raftlab.scene.reach import config_of, confirmed_by, runs
+from raftlab.view.quorum import counted_voters, majority, voters_of
 
 if TYPE_CHECKING:
     from collections.abc import Collection
 
-    from raftlab.scene.story import Beat
-
-SOON_US: Final = 200_000
-"""We assume that a request reaches a running node within this time."""
-ROUND_TRIP_MS: Final = 1_150
-"""This is the time from sending the requests to sending the first answer."""
+    from raftlab.core.model import Cluster, Node
+    from raftlab.scene.acts.director import Director
+    from raftlab.scene.picture import Picture
+    from raftlab.scene.story.beat import Beat
+    from raftlab.scene.story.beat_families import Answers, ElectionResult, Exchange, SplitVote, StepDown
 
 
 def show_ask_votes(director: Director, beat: Beat) -> Act:
@@ -40,7 +39,7 @@ def show_ask_votes(director: Director, beat: Beat) -> Act:
     is_pre = beat.is_about("pre.")
     start = asking(director.show(position), cluster, node, (node,), is_pre=is_pre)
     soon = director.state(director.timeline.index_at(beat.at_us + SOON_US)).nodes
-    heard = [
+    heard = [  # These nodes will take the new term, and won't start an election of their own.
         name
         for name in others
         if runs(cluster, name) and (soon[name].current_term or 0) >= term and soon[name].voted_for != name
@@ -50,7 +49,7 @@ def show_ask_votes(director: Director, beat: Beat) -> Act:
     return Act(start, _asked(end, flights), flights)
 
 
-def show_votes(director: Director, beat: Beat) -> Act:
+def show_votes(director: Director, beat: Answers) -> Act:
     """Show how the votes reach the candidate and fill its majority bar, one by one."""
     position = director.before(beat.position + 1)
     cluster = director.state(position)
@@ -62,7 +61,7 @@ def show_votes(director: Director, beat: Beat) -> Act:
     return Act(start, replace(start, bars=full), answer_flights(who, node, term))
 
 
-def show_refuse_vote(director: Director, beat: Beat) -> Act:
+def show_refuse_vote(director: Director, beat: Answers) -> Act:
     """Show how some nodes refuse to vote for a candidate."""
     position = director.after(beat.position)
     cluster = director.state(position)
@@ -77,30 +76,23 @@ def show_refuse_vote(director: Director, beat: Beat) -> Act:
     return Act(picture, director.with_reasons(replace(picture, refused=tuple(who)), node), flights)
 
 
-def show_win(director: Director, beat: Beat) -> Act:
+def show_result(director: Director, beat: ElectionResult) -> Act:
     """Show the result of an election: the candidate's votes, and a crown if it becomes the leader."""
     position = director.after(beat.position)
-    cluster = director.state(position)
-    node, yes = beat.node, tuple(beat.voters)
-    bars = () if beat.has_unknown_votes else majority_bars(cluster, node, yes, beat.term, "votes")
-    # If the author's caption names another candidate, people must be able to compare the votes.
-    named = re.findall(r"[a-z]+\d+", beat.reason) if beat.is_written else ()
-    others = (it for it in cluster.nodes.values() if it.name != node and it.name in named)
-    rivals = [it for it in others if it.role is CANDIDATE and it.current_term == beat.term]
+    cluster, node = director.state(position), beat.node
+    bars = () if beat.has_unknown_votes else majority_bars(cluster, node, beat.voters, beat.term, "votes")
+    rivals = _named_rivals(cluster, beat)
     for rival in rivals:
         bars += majority_bars(cluster, rival.name, counted_voters(rival), rival.current_term, "votes")
-    about = (node, *yes, *(it.name for it in cluster.leaders()), *(name for bar in bars for name in bar.counted))
-    end = with_roles(director.show(position, about=about, bars=bars), {it.name: "candidate" for it in rivals})
+    about = (node, *beat.voters, *(it.name for it in cluster.leaders()), *(it for bar in bars for it in bar.counted))
     role = "candidate" if beat.is_about("elect.lost", "elect.seen") else "leader"
-    end = with_roles(end, {node: role})
-    can_compare = any(it.last for it in end.rows)
-    if (
-        can_compare
-        and cluster.nodes[node].log.last_index is UNKNOWN
-        and (winner := director.show(beat.position).row(node))
-    ):
-        # Log files don't show what a leader adds to its log. So we show where the log ends when the node wins.
-        end = replace(end, rows=tuple(replace(it, last=winner.last) if it.name == node else it for it in end.rows))
+    end = with_roles(
+        director.show(position, about=about, bars=bars), {it.name: "candidate" for it in rivals} | {node: role}
+    )
+    # Log files don't show what a leader adds to its log. To compare the logs, we show where it ends at the win.
+    is_end_missing = cluster.nodes[node].log.last_index is UNKNOWN and any(it.last for it in end.rows)
+    if is_end_missing and (winner := director.show(beat.position).row(node)):
+        end = with_changed_rows(end, (node,), lambda row: replace(row, last=winner.last))
     start = with_roles(end, {node: "candidate"})
     if (last := director.state(director.before(beat.position)).nodes[node].log.last_index) is not UNKNOWN:
         # Only a leader adds the empty entry of its term.
@@ -109,79 +101,96 @@ def show_win(director: Director, beat: Beat) -> Act:
     return Act(start, with_roles(start, {node: role}) if beat.stores_later else end)
 
 
-def show_rivals(director: Director, beat: Beat) -> Act:
-    """Show several candidates that ask for votes or count votes in the same term."""
-    position = director.after(beat.position)
-    cluster = director.state(position)
-    term, counted = beat.term, beat.votes_by_candidate
-    empty = tuple(bar for node in counted for bar in majority_bars(cluster, node, (node,), term, "votes"))
-    full = tuple(bar for node, yes in counted.items() for bar in majority_bars(cluster, node, yes, term, "votes"))
-    start = director.show(position, bars=empty)
-    earlier = {row.name: "follower" for row in start.rows if row.role == "candidate"}
-    start = with_roles(start, earlier | dict.fromkeys(counted, "candidate"))
-    if beat.is_about("elect.two"):
-        voters = voters_of(config_of(cluster, next(iter(counted))))
-        flights = [
-            Flight("ask", node, name, ASK, term)
-            for node in counted
-            for name in voters
-            if name != node and not cluster.is_cut(node, name)
-        ]
-        return Act(start, _asked(start, flights), tuple(flights))
-    end = replace(start, bars=full)
-    if beat.is_about("elect.split"):
-        end = replace(end, refused=beat.refusers)
-        return Act(end, end)
-    votes = [
-        Flight("vote", name, node, name, term, back=True, after_ms=place * APART_MS)
-        for place, (node, name) in enumerate((node, name) for node, yes in counted.items() for name in yes[1:])
-    ]
-    coming = tuple(
-        bar for node, yes in counted.items() for bar in majority_bars(cluster, node, (node,), term, "votes", yes[1:])
+def _named_rivals(cluster: Cluster, beat: Beat) -> list[Node]:
+    """Return the other candidates of this term that an author's reason names. People want to compare their votes."""
+    named = re.findall(r"[a-z]+\d+", beat.reason) if beat.wording.is_written else ()
+    others = (it for it in cluster.nodes.values() if it.name != beat.node and it.name in named)
+    return [it for it in others if it.role is CANDIDATE and it.current_term == beat.term]
+
+
+def show_rivals(director: Director, beat: SplitVote) -> Act:
+    """Show how several candidates ask for votes in the same term."""
+    start = _rivals_picture(director, beat)
+    cluster = director.state(start.position)
+    voters = voters_of(config_of(cluster, beat.node))
+    flights = tuple(
+        Flight("ask", node, name, ASK, beat.term)
+        for node in beat.votes_by_candidate
+        for name in voters
+        if name != node and not cluster.is_cut(node, name)
     )
-    return Act(replace(start, bars=coming), end, tuple(votes))
+    return Act(start, _asked(start, flights), flights)
 
 
-def show_step_down(director: Director, beat: Beat) -> Act:
-    """Show how a leader steps down. If a message with a higher term is the cause, animate this message.
+def show_rival_votes(director: Director, beat: SplitVote) -> Act:
+    """Show how the votes reach several candidates, one by one."""
+    picture, term, votes = _rivals_picture(director, beat), beat.term, beat.votes_by_candidate
+    cluster = director.state(picture.position)
+    coming, flights = list[Bar](), list[Flight]()
+    for node, (_, *others) in votes.items():
+        coming += majority_bars(cluster, node, (node,), term, "votes", others)
+        flights += answer_flights(others, node, term, after_ms=len(flights) * APART_MS)
+    return Act(
+        replace(picture, bars=tuple(coming)), replace(picture, bars=_vote_bars(cluster, votes, term)), tuple(flights)
+    )
 
-    If this message is an answer, first animate the leader's own message.
-    """
+
+def show_split(director: Director, beat: SplitVote) -> Act:
+    """Show the votes of several candidates, of which none has a majority."""
+    picture = _rivals_picture(director, beat)
+    bars = _vote_bars(director.state(picture.position), beat.votes_by_candidate, beat.term)
+    picture = replace(picture, bars=bars, refused=beat.refusers)
+    return Act(picture, picture)
+
+
+def _rivals_picture(director: Director, beat: SplitVote) -> Picture:
+    """Return the picture in which only these rivals look like candidates. Each has only its own vote."""
+    position, own_votes = director.after(beat.position), {node: [node] for node in beat.votes_by_candidate}
+    picture = director.show(position, bars=_vote_bars(director.state(position), own_votes, beat.term))
+    earlier = {row.name: "follower" for row in picture.rows if row.role == "candidate"}
+    return with_roles(picture, earlier | dict.fromkeys(own_votes, "candidate"))
+
+
+def _vote_bars(cluster: Cluster, votes: dict[str, list[str]], term: int) -> tuple[Bar, ...]:
+    return tuple(bar for node, yes in votes.items() for bar in majority_bars(cluster, node, yes, term, "votes"))
+
+
+def show_step_down(director: Director, beat: StepDown) -> Act:
+    """Show how a leader steps down, with the cause: a message with a higher term, or a bar that counts nodes."""
     node, sender = beat.node, beat.sender if beat.is_about("down.term") else None
-    start = director.show(director.before(beat.position), about=(node, sender) if sender else (node,))
-    end = director.show(director.after(beat.position), about=(node, sender) if sender else (node,))
+    act = director.step(beat.position, about=(node, sender) if sender else (node,))
     if beat.is_about("down.quorum"):
-        bars = leader_bars(director, director.state(director.before(beat.position)), start)
-        few = tuple(bar for bar in bars if bar.node == node and len(bar.counted) <= len(bar.voters) // 2)
-        start, end = replace(start, bars=few), replace(end, bars=few)
+        bars = leader_bars(director, director.state(act.start.position), act.start)
+        few = tuple(bar for bar in bars if bar.node == node and len(bar.counted) < majority(len(bar.voters)))
+        return act.changed(lambda it: replace(it, bars=few))
     if beat.is_about("down.left"):
         # The leader steps down because the new voters have confirmed their list.
         cluster = director.state(beat.position - 1)
-        index, progress = cluster.nodes[node].commit_index, cluster.nodes[node].progress
-        have = [name for name, it in progress.items() if it.match_index >= index]
-        bars = director.entry_bars(cluster, node, have, index)
-        start, end = (replace(it.without_pale_nodes(), bars=bars) for it in (start, end))
-    if sender is None or start.row(sender) is None:
-        return Act(start, end)
+        index = cluster.nodes[node].commit_index
+        bars = director.entry_bars(cluster, node, confirmed_by(cluster.nodes[node], index), index)
+        return act.changed(lambda it: replace(it.without_pale_nodes(), bars=bars))
+    if sender is None or act.start.row(sender) is None:
+        return act
     # The node can delete entries in the same step. The next beat shows the deletion, so we keep the old log here.
-    pairs = ((start.row(new.name) or new, new) for new in end.rows)
-    rows = tuple(new.with_log_of(old) for old, new in pairs)
-    end = replace(end, rows=rows, columns=start.columns)
-    term = beat.term
-    text = tr("term {term}", term=term)
-    higher = Flight("term", sender, node, text, term, back=is_forward(start, node), stays=True)
-    request = beat.answered_message
+    end = replace(act.end, rows=with_old_logs(act.end.rows, act.start), columns=act.start.columns)
+    return Act(act.start, end, _higher_term(beat, sender, back=is_back(act.start, node)))
+
+
+def _higher_term(beat: StepDown, sender: str, *, back: bool) -> tuple[Flight, ...]:
+    """Return the message with the higher term. If it is an answer, the leader's own message flies first."""
+    node, term, request = beat.node, beat.term, beat.answered_message
+    higher = Flight("term", sender, node, tr("term {term}", term=term), term, back=back, stays=True)
     if request is None or request.message is None or (request.sender, request.node) != (node, sender):
-        return Act(start, end, (higher,))
+        return (higher,)
     text = look_of(request.message, node, sender).flight.text
     sent = Flight("term", node, sender, text, request.message.term, stays=True, is_paired=True)
     text = tr_as("flight", "no: term {term}", term=term)
-    return Act(start, end, (sent, replace(higher, text=text, after_ms=ROUND_TRIP_MS, is_paired=True)))
+    return sent, replace(higher, text=text, after_ms=ROUND_TRIP_MS, is_paired=True)
 
 
-def show_transfer(director: Director, beat: Beat) -> Act:
+def show_transfer(director: Director, beat: Exchange) -> Act:
     """Show how a leader asks another node to become the leader."""
-    node, target = beat.node, beat.target
+    node, target = beat.node, beat.other
     position = director.after(beat.position)
     picture = director.show(position, about=(node, target))
     term = director.state(position).nodes[node].current_term

@@ -7,56 +7,59 @@ from typing import TYPE_CHECKING
 from msgspec.structs import replace
 
 from raftlab.language import tr, tr_as
-from raftlab.scene.acts.director import Act, Director, Flight, majority_bars, with_copied_log
-from raftlab.scene.acts.elections import SOON_US
-from raftlab.scene.acts.general import answer_flights
+from raftlab.scene.acts.director import Act, Flight, majority_bars, with_copied_log
+from raftlab.scene.acts.messages import SOON_US, answer_flights
 from raftlab.scene.picture import JOINT, Bar
 from raftlab.scene.reach import own_copy
 from raftlab.view.quorum import majority
 
 if TYPE_CHECKING:
-    from raftlab.scene.story import Beat
+    from raftlab.scene.acts.director import Director
+    from raftlab.scene.story.beat_families import ConfigEntry, JointConfirmations, NewNodes
 
 
-def show_learn(director: Director, beat: Beat) -> Act:
+def show_learn(director: Director, beat: NewNodes) -> Act:
     """Show how the leader sends its log to new nodes."""
-    node, who, reached = beat.node, beat.nodes, beat.caught_up
+    node, who, caught_up = beat.node, beat.nodes, beat.caught_up
     position = director.after(beat.position)
     picture = director.show(position, about=(node, *who))
     term = director.state(position).nodes[node].current_term
     end, leader = picture, picture.row(node)
     if leader is not None and not leader.snapshot:  # If the leader has a snapshot, the new nodes need that first.
-        end = with_copied_log(picture, node, reached)
+        end = with_copied_log(picture, node, caught_up)
     flights = tuple(
-        Flight("entry", node, name, tr_as("flight", "log"), term, is_late=name not in reached) for name in who
+        Flight("entry", node, name, tr_as("flight", "log"), term, is_late=name not in caught_up) for name in who
     )
     return Act(picture, end, flights)
 
 
-def show_joint(director: Director, beat: Beat) -> Act:
-    """Show how the leader sends a joint configuration, or how the old and new voters confirm it."""
-    node, index = beat.node, beat.index
-    confirmed = beat.is_about("conf.yes")
-    position = director.before(beat.position + 1) if confirmed else director.after(beat.position)
+def show_send_joint(director: Director, beat: ConfigEntry) -> Act:
+    """Show how the leader sends a joint configuration to the old and the new voters."""
+    node, index, position = beat.node, beat.index, director.after(beat.position)
+    cluster = director.state(position)
+    term, own = cluster.nodes[node].current_term, own_copy(cluster.nodes[node], index)
+    start = director.show(position, index, bars=majority_bars(cluster, node, own, term, "confirmed"))
+    voters = dict.fromkeys(beat.voters)  # A node can be both an old and a new voter.
+    others = [name for name in voters if name != node and not cluster.is_cut(node, name)]
+    soon = director.state(director.timeline.index_at(beat.at_us + SOON_US)).nodes
+    have = [name for name in others if name in soon and soon[name].log.term_at(index) == term]
+    flights = tuple(Flight("entry", node, name, JOINT, term, is_late=name not in have) for name in others)
+    return Act(start, with_copied_log(start, node, have), flights)
+
+
+def show_confirm_joint(director: Director, beat: JointConfirmations) -> Act:
+    """Show how some of the old and the new voters confirm a joint configuration."""
+    node, who, already = beat.node, beat.nodes, beat.confirmed_before
+    position = director.before(beat.position + 1)
     cluster = director.state(position)
     term = cluster.nodes[node].current_term
-    who, already = beat.nodes, beat.confirmed_before if confirmed else own_copy(cluster.nodes[node], index)
-    about = (node, *already, *who) if confirmed else ()
-    start = director.show(
-        position, index, about=about, bars=majority_bars(cluster, node, already, term, "confirmed", who)
-    )
-    if not confirmed:
-        voters = dict.fromkeys(beat.voters)  # A node can be both an old and a new voter.
-        others = [name for name in voters if name != node and not cluster.is_cut(node, name)]
-        soon = director.state(director.timeline.index_at(beat.at_us + SOON_US)).nodes
-        have = [name for name in others if name in soon and soon[name].log.term_at(index) == term]
-        flights = tuple(Flight("entry", node, name, JOINT, term, is_late=name not in have) for name in others)
-        return Act(start, with_copied_log(start, node, have), flights)
+    bars = majority_bars(cluster, node, already, term, "confirmed", who)
+    start = director.show(position, beat.index, about=(node, *already, *who), bars=bars)
     full = majority_bars(cluster, node, (*already, *who), term, "confirmed")
     return Act(start, replace(start, bars=full), answer_flights([it for it in who if it != node], node, term))
 
 
-def show_new_members(director: Director, beat: Beat) -> Act:
+def show_new_members(director: Director, beat: ConfigEntry) -> Act:
     """Show the new list of voters, and how many of them are a majority."""
     position = director.after(beat.position)
     node, voters = beat.node, tuple(beat.voters)

@@ -1,4 +1,4 @@
-"""Choose the look of a flying message."""
+"""Choose the look and the timing of flying messages."""
 
 from __future__ import annotations
 
@@ -13,17 +13,25 @@ if TYPE_CHECKING:
     from collections.abc import Sequence
 
     from raftlab.core.log import Entry
+    from raftlab.scene.picture import Picture
+
 
 HEARTBEAT: Final = tr("heartbeat")
+SOON_US: Final = 200_000
+"""We assume that a request reaches a running node within this time."""
+ROUND_TRIP_MS: Final = 1_150
+"""In an animation, the first answer leaves this long after the requests."""
+APART_MS: Final = 450
+"""Answers leave one after another, with this time between them."""
 
 
 class MessageLook(NamedTuple):
-    """How a picture shows a message. The bar counts the votes of `candidate`. `show_show` uses `lit` and `near`."""
+    """How a picture shows a message."""
 
     flight: Flight
-    candidate: str
-    lit: int
-    near: int
+    candidate: str  # If the message belongs to an election, a bar counts the votes of this node.
+    lit: int  # The picture highlights the entry with this index, unless it is 0.
+    near: int  # The picture must have room for the entry with this index, unless it is 0.
 
 
 def look_of(message: m.Message, sender: str, node: str) -> MessageLook:
@@ -62,5 +70,20 @@ def entries_label(entries: Sequence[Entry]) -> str:
     return text if len(entries) < 2 or (len(entries) == 2 and len(text) <= LONGEST) else amount(len(entries))
 
 
+def answer_flights(who: Sequence[str], node: str, term: int, after_ms: int = 0) -> tuple[Flight, ...]:
+    """Return a vote or a confirmation from each node in `who` to `node`. They leave one after another."""
+    return tuple(
+        Flight("vote", name, node, name, term, back=True, after_ms=after_ms + place * APART_MS)
+        for place, name in enumerate(who)
+    )
+
+
+def is_back(picture: Picture, receiver: str) -> bool:
+    """Return the value of `Flight.back` for a message to `receiver`: whether the picture shows it as no follower."""
+    row = picture.row(receiver)
+    return row is not None and row.role != "follower"
+
+
 def amount(count: int) -> str:
+    """Return a number of entries in words, such as "3 entries"."""
     return tr("1 entry") if count == 1 else tr("{count} entries", count=count)

@@ -10,8 +10,7 @@ from raftlab.core import messages as m
 from raftlab.core.events import Event, MessageReceived
 from raftlab.language import tr
 from raftlab.scene.acts.director import Act, Flight
-from raftlab.scene.acts.elections import ROUND_TRIP_MS
-from raftlab.scene.acts.messages import look_of
+from raftlab.scene.acts.messages import ROUND_TRIP_MS, look_of
 from raftlab.scene.picture import NO, YES, Check
 
 if TYPE_CHECKING:

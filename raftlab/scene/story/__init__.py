@@ -1,7 +1,10 @@
 """Turn the events of a run into a short story. A story usually has at most 15 beats: its important moments.
 
-`Walk` reads all events once. It passes them to observers such as `Elections`, which create a `Beat` for each
-interesting moment. Then `weights` picks the most important beats, and `choose` writes their sentences.
+`choose.tell` does this in three steps:
+
+1. `finding` reads all events once. Observers such as `clients.Clients` create a `Beat` for each interesting moment.
+2. `weights` picks the most important beats.
+3. `captions` turns the drafts of these beats into the captions for the screen.
 """
 
 from __future__ import annotations

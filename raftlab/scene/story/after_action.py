@@ -1,13 +1,14 @@
-"""Add sentences to the beats that follow a user's action."""
+"""Write the sentences about a user's action and its result, and say who has sent the commands that follow it."""
 
 from __future__ import annotations
 
 import re
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Final
 
 from raftlab.core.events import ClientAsked
 from raftlab.language import listed, sentences, tr, tr_count
 from raftlab.scene.reach import config_of, members, reached, runs, share_in_words
+from raftlab.scene.story.beat_families import Commit
 from raftlab.scene.words import is_person, off_screen, tight
 from raftlab.view.quorum import configuration, is_quorum
 
@@ -17,6 +18,10 @@ if TYPE_CHECKING:
     from raftlab.scene.picture import Picture
     from raftlab.scene.story.beat import Beat
     from raftlab.trace import Timeline
+
+
+_QUOTED: Final = re.compile("`([^`]*)`")
+"""A caption puts each command in backticks."""
 
 
 def waits_for_new_entry(cluster: Cluster) -> bool:
@@ -68,7 +73,7 @@ def name_own_entry(beats: list[Beat], command: str) -> None:
     """Say that `command` is the user's, in the first caption that names it."""
     if beat := next((it for it in beats if f"`{command}`" in it.sentence), None):
         yours = tr("`{command}` is the entry that you have added.", command=command)
-        beat.command_origin = sentences(yours, beat.command_origin)
+        beat.wording.command_origin = sentences(yours, beat.wording.command_origin)
         beat.reason = sentences(yours, beat.reason)
 
 
@@ -79,7 +84,7 @@ def name_buyers(beats: list[Beat]) -> None:
         return tr("{person}'s entry", person=command[1]) if is_person(command[1]) else command[0]
 
     for beat in beats:
-        beat.sentence, beat.reason = (tight(re.sub("`([^`]*)`", named, it)) for it in (beat.sentence, beat.reason))
+        beat.sentence, beat.reason = (tight(_QUOTED.sub(named, it)) for it in (beat.sentence, beat.reason))
 
 
 def name_other_client(timeline: Timeline, beats: list[Beat], own: list[str], seen: list[Beat]) -> None:
@@ -91,17 +96,19 @@ def name_other_client(timeline: Timeline, beats: list[Beat], own: list[str], see
     writers = {name for name, it in timeline.state(0).clients.items() if it.workload and not it.workload.reads}
     requests = map(timeline.event, timeline.postings("ClientAsked"))
     sent = {it.text for it in requests if isinstance(it, ClientAsked) and it.client in writers} - set(own)
-    unnamed = {it for it in sent if not any(f"`{it}`" in beat.sentence + beat.command_origin for beat in seen)}
+    told = " ".join(it.sentence + it.wording.command_origin for it in seen)
+    unnamed = {it for it in sent if f"`{it}`" not in told}
     for beat in beats:
-        if new := [it for it in dict.fromkeys(f"{beat.sentence} {beat.reason}".split("`")[1::2]) if it in unnamed]:
+        quoted = _QUOTED.findall(f"{beat.sentence} {beat.reason}")
+        if new := [it for it in dict.fromkeys(quoted) if it in unnamed]:
             unnamed -= set(new)
-            beat.command_origin = tr("An automatic client sent {what}.", what=listed([f"`{it}`" for it in new]))
-            beat.reason = sentences(beat.command_origin, beat.reason)
-        if own and beat.is_about("entry.commit", "entry.can"):
+            beat.wording.command_origin = tr("An automatic client sent {what}.", what=listed([f"`{it}`" for it in new]))
+            beat.reason = sentences(beat.wording.command_origin, beat.reason)
+        if own and isinstance(beat, Commit) and beat.is_about("entry.commit", "entry.can"):
             leader = timeline.state(beat.position).nodes[beat.node]
             entry = leader.log.entry(beat.index)
             is_missing = not leader.log.snapshot_index and all(it.text != own[-1] for it in leader.log)
             if is_missing and entry and entry.text in sent:
                 text = tr("An automatic client sent {what}. Your `{command}` is not in {leader}'s log.")
                 beat.reason = text.format(what=beat.what, command=own[-1], leader=leader.name)
-                beat.compares_logs = True
+                beat.look.compares_logs = True

@@ -2,15 +2,17 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING
 
 from raftlab.core import events as e
 from raftlab.core import messages as m
+from raftlab.core.events.replication import appended_by
+from raftlab.language import tr
+from raftlab.scene.story.beat import Beat, Draft
 from raftlab.scene.words import entry_name
 
 if TYPE_CHECKING:
-    from raftlab.core.log import Entry
-    from raftlab.scene.story.walk import Walk
+    from raftlab.scene.story.walk import Handlers, Walk
 
 
 class Disks:
@@ -18,30 +20,46 @@ class Disks:
 
     def __init__(self, walk: Walk) -> None:
         self.walk = walk
-        self.handlers: dict[type[e.Event], Any] = {
+        self.handlers: Handlers = {
             e.MessageHeld: self.hold,
-            e.EntryAppended: lambda event: self.store_again(event, event.entry),
-            e.EntriesAppended: lambda event: self.store_again(event, event.entries[0]),
-            e.DiskFoundTorn: lambda event: walk.note("disk.torn", node=event.node),
+            e.DiskFoundTorn: self.refuse_to_start,
+            e.EntryAppended: self.store_again,
+            e.EntriesAppended: self.store_again,
         }
 
-    def store_again(self, event: e.Event, entry: Entry) -> None:
-        """Add a beat if a disabled rule makes a follower store an entry that is already in its snapshot."""
-        if "append-compacted-again" not in self.walk.cluster.off or event.cause is None:
-            return
-        arrival = self.walk.timeline.event(event.cause)
-        message = arrival.message if isinstance(arrival, e.MessageReceived) else None
-        snapshot_index = self.walk.cluster.nodes[str(event.node)].log.snapshot_index
-        if isinstance(message, m.AppendEntries) and message.entries and message.entries[0].index <= snapshot_index:
-            first = message.entries[0]
-            self.walk.once(
-                "log.again", node=event.node, what=entry_name(first), index=entry.index, first_index=first.index
-            )
-
     def hold(self, event: e.MessageHeld) -> None:
-        """Add a beat the first time that a node must save an entry before it can confirm it."""
-        node = self.walk.cluster.nodes[event.node]
-        last = node.log.tail(1)
-        is_answer = isinstance(event.message, m.AppendEntriesReply)
-        if is_answer and last and last[0].kind == "normal" and last[0].index > node.durable_index:
-            self.walk.once("disk.wait", node=event.node, what=entry_name(last[0]))
+        """Add a beat the first time that a node must save a client's entry before it can confirm it."""
+        walk, name = self.walk, str(event.node)
+        if walk.has("disk.wait") or not isinstance(event.message, m.AppendEntriesReply):
+            return
+        node = walk.cluster.nodes[name]
+        for last in node.log.tail(1):
+            if last.kind == "normal" and last.index > node.durable_index:
+                draft = Draft(
+                    tr("{node} writes {what} to its disk before it answers.", node=name, what=entry_name(last)),
+                    tr("If {node} crashes after the answer, the entry must still be on its disk.", node=name),
+                )
+                walk.note(Beat("disk.wait", *walk.now, node=name, draft=draft))
+
+    def refuse_to_start(self, event: e.DiskFoundTorn) -> None:
+        """Add a beat when a node doesn't start, because its disk is damaged."""
+        draft = Draft(
+            tr("{node} does not start. Its disk has lost data.", node=event.node),
+            tr("Perhaps {node} has lost entries that it had already confirmed to a leader.", node=event.node),
+        )
+        self.walk.note(Beat("disk.torn", *self.walk.now, node=str(event.node), draft=draft))
+
+    def store_again(self, event: e.EntryAppended | e.EntriesAppended) -> None:
+        """Add a beat the first time that a wrong rule makes a follower store an entry that is in its snapshot."""
+        walk, name = self.walk, str(event.node)
+        if "append-compacted-again" not in walk.cluster.off or event.cause is None:
+            return
+        arrival = walk.timeline.event(event.cause)
+        message = arrival.message if isinstance(arrival, e.MessageReceived) else None
+        sent = message.entries[0] if isinstance(message, m.AppendEntries) and message.entries else None
+        if sent and sent.index <= walk.cluster.nodes[name].log.snapshot_index:
+            text = tr("{node} stores {what} again, now as entry {index}.")
+            because = tr("That is a mistake: the node's snapshot already has this entry, at index {first_index}.")
+            text = text.format(node=name, what=entry_name(sent), index=appended_by(event)[0].index)
+            draft = Draft(text, because.format(first_index=sent.index))
+            walk.note_once(Beat("log.again", *walk.now, node=name, draft=draft))

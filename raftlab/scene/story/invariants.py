@@ -3,16 +3,17 @@
 from __future__ import annotations
 
 from itertools import islice
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING
 
 from raftlab.core import events as e
 from raftlab.core.rulebook import RULES
 from raftlab.language import sentences, shown, tr
+from raftlab.scene.story.beat import Beat, Draft
 from raftlab.scene.words import first_sentence_and_rest
 from raftlab.trace.looking_back import Past
 
 if TYPE_CHECKING:
-    from raftlab.scene.story.walk import Walk
+    from raftlab.scene.story.walk import Handlers, Walk
 
 
 class Invariants:
@@ -20,7 +21,7 @@ class Invariants:
 
     def __init__(self, walk: Walk) -> None:
         self.walk = walk
-        self.handlers: dict[type[e.Event], Any] = {e.InvariantBroken: self.broken}
+        self.handlers: Handlers = {e.InvariantBroken: self.broken}
 
     def broken(self, event: e.InvariantBroken) -> None:
         """Add a beat for a broken invariant. If a disabled rule or a lease can explain it, say so in the reason."""
@@ -40,11 +41,11 @@ class Invariants:
         elif len(wrong) == 1 and event.invariant == "Liveness":
             because = tr("A rule is off, so this happens: {sentence}", sentence=wrong[0].sentence)
         elif cluster.off:
-            text, *details = first_sentence_and_rest(text)  # A hall can't read two sentences in one line.
+            text, *details = first_sentence_and_rest(text)  # Two sentences don't fit into the first line.
             because = sentences(*details, tr("A rule of Raft is off in this run."))
         elif event.invariant == "Linearizable Read" and cluster.parameters.read_mode == "lease":
             because = tr("A lease is safe only if all clocks run at about the same speed.")
-        self.walk.note("broken", node=event.node, draft_sentence=text, draft_reason=because)
+        self.walk.note(Beat("broken", *self.walk.now, node=event.node or "", draft=Draft(text, because)))
 
     def _lease_read(self, name: str | None, text: str) -> tuple[str, str]:
         """Return the sentence and the reason for a read that gets old data because of a lease.

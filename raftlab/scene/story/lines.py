@@ -2,14 +2,14 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Final
 
 from raftlab.core.errors import ScenarioError
 from raftlab.core.events import ClientAsked, MessageReceived
 from raftlab.language import tr
 from raftlab.scene.kinds import NAMES
 from raftlab.scene.marks import Marks
-from raftlab.scene.story.beat import Beat, Question
+from raftlab.scene.story.beat import Beat, Look, Question
 from raftlab.trace.query import Query
 
 if TYPE_CHECKING:
@@ -18,9 +18,10 @@ if TYPE_CHECKING:
     from raftlab.core.scenario import StoryLine
     from raftlab.trace import Timeline
 
-WRITTEN = 90
+
+WRITTEN: Final = 90
 """An author's beats get this weight. It is higher than the weight of normal beats, so the story keeps them."""
-ALL = "all"
+ALL: Final = "all"
 """With `skip: all`, a story has only the author's beats."""
 
 
@@ -30,25 +31,26 @@ def add_lines(found: list[Beat], lines: Sequence[StoryLine], timeline: Timeline)
     Raises:
         ScenarioError: A line names a beat that doesn't exist, or its `check` is false.
     """
-    is_complete = any(line.skip == ALL for line in lines)
+    skips_all = any(line.skip == ALL for line in lines)
     for line in lines:
-        if line.skip and not is_complete:
-            after = timeline.time_of(0) + (line.at_us or 0)
-            gone = [beat for beat in found if line.skip in NAMES and beat.is_about(line.skip) and beat.at_us >= after]
-            gone = gone if line.at_us is None else gone[:1]
-            if not gone:
-                raise ScenarioError(
-                    tr(
-                        "the story has no beat {skip!r}, so raftlab can't skip it. Correct or remove this `skip`",
-                        skip=line.skip,
-                    )
-                )
-            found = [beat for beat in found if beat not in gone]
+        if line.skip and not skips_all:
+            skipped = _skipped(found, line, timeline)
+            found = [beat for beat in found if beat not in skipped]
     written = follow(found, lines, timeline)
     for beat in written:
         beat.weight = WRITTEN
-    kept = [] if is_complete else [beat for beat in found if beat not in written]
+    kept = [] if skips_all else [beat for beat in found if beat not in written]
     return sorted([*written, *kept], key=lambda beat: (beat.position, beat.question is None))
+
+
+def _skipped(found: list[Beat], line: StoryLine, timeline: Timeline) -> list[Beat]:
+    """Return the beats that a line skips: all beats of its kind, or only the first one from the line's time on."""
+    after_us = timeline.time_of(0) + (line.at_us or 0)
+    beats = [beat for beat in found if line.skip in NAMES and beat.is_about(line.skip) and beat.at_us >= after_us]
+    if not beats:
+        text = tr("the story has no beat {skip!r}, so raftlab can't skip it. Correct or remove this `skip`")
+        raise ScenarioError(text.format(skip=line.skip))
+    return beats if line.at_us is None else beats[:1]
 
 
 def follow(found: Sequence[Beat], lines: Sequence[StoryLine], timeline: Timeline) -> list[Beat]:
@@ -58,63 +60,61 @@ def follow(found: Sequence[Beat], lines: Sequence[StoryLine], timeline: Timeline
         ScenarioError: A line names a beat or a message that doesn't exist, or its `check` is false.
     """
     beats: list[Beat] = []
-    start, position = timeline.time_of(0), -1
-    for line in lines:
-        if line.skip:
-            continue  # `add_lines` handles `skip`. A story that has only the author's lines has nothing to skip.
-        after = start + (line.at_us or 0)
-        last = beats[-1] if beats else None
-        if line.see:
-            beat = next(
-                (it for it in found if it.kind == line.see and it.position > position and it.at_us >= after), None
-            )
-            if beat is None:
-                raise ScenarioError(
-                    tr(
-                        "the story has no beat {see!r} after {time}. "
-                        "Check the name in `see`, the time in `at`, and the order of your `beats`",
-                        see=line.see,
-                        time=_seconds(timeline, position),
-                    )
-                )
-        elif line.message:
-            place = _next_message(timeline, line.message, max(position + 1, timeline.index_at(after - 1) + 1))
-            beat = Beat("message", place, timeline.time_of(place))
-            if line.timers:  # Heartbeats arrive together. The picture must show all restarted timers.
-                beat.action_end = timeline.index_at(beat.at_us)
-            if line.on_its_way:
-                before = timeline.index_at(beat.at_us - 1)
-                beat = Beat("own", before, timeline.time_of(before), coming_position=place)
-        elif line.at_us is not None:
-            place = timeline.index_at(after)
-            beat = Beat("own", place, timeline.time_of(place), shows_reach=line.bars)
-        else:
-            place = max(0, position)
-            beat = Beat("own", place, timeline.time_of(place), picture_of=last)
-        position = beat.position
-        if line.ask:
-            question = Question(tuple(map(tr, line.options)), line.right - 1, tr(line.because))
-            beat = Beat("ask", beat.position, beat.at_us, tr(line.ask), question=question, picture_of=beat)
-        elif line.say:
-            beat.sentence, beat.reason = tr(line.say), tr(line.why)
-        elif line.why:
-            beat.reason = tr(line.why)
-        beat.is_written = True
-        beat.marked, beat.has_timers = _marks(line.mark, timeline), line.timers
-        beat.frames = tuple((tr(label), nodes) for label, nodes in line.frames)
-        if line.check and not Query(line.check).holds(timeline.state(timeline.step_end(position))):
-            raise ScenarioError(
-                tr(
-                    "the check `{check}` isn't true at {time}. Correct this check, or the time of its beat",
-                    check=line.check,
-                    time=_seconds(timeline, position),
-                )
-            )
+    for line in (it for it in lines if not it.skip):
+        beat = _with_words(_beat_for(line, beats[-1] if beats else None, found, timeline), line)
+        beat.wording.is_written = True
+        beat.look.marked, beat.look.has_timers = _marks(line.mark, timeline), line.timers
+        beat.look.frames = tuple((tr(label), nodes) for label, nodes in line.frames)
+        if line.check and not Query(line.check).holds(timeline.state(timeline.step_end(beat.position))):
+            text = tr("the check `{check}` isn't true at {time}. Correct this check, or the time of its beat")
+            raise ScenarioError(text.format(check=line.check, time=_seconds(timeline, beat.position)))
         beats.append(beat)
     return beats
 
 
+def _beat_for(line: StoryLine, previous: Beat | None, found: Sequence[Beat], timeline: Timeline) -> Beat:
+    """Return the beat with the picture that a line asks for. Without a wish, the line keeps the `previous` picture."""
+    after_position = -1 if previous is None else previous.position
+    after_us = timeline.time_of(0) + (line.at_us or 0)
+    if line.see:
+        for beat in found:
+            if beat.kind == line.see and beat.position > after_position and beat.at_us >= after_us:
+                return beat
+        text = tr(
+            "the story has no beat {see!r} after {time}. "
+            "Check the name in `see`, the time in `at`, and the order of your `beats`"
+        )
+        raise ScenarioError(text.format(see=line.see, time=_seconds(timeline, after_position)))
+    if line.message:
+        arrival = _next_message(timeline, line.message, max(after_position, timeline.index_at(after_us - 1)) + 1)
+        at_us = timeline.time_of(arrival)
+        if line.on_its_way:
+            return _still(timeline, timeline.index_at(at_us - 1), Look(coming_position=arrival))
+        # Heartbeats arrive together. With timers, the picture must show that all of them restart.
+        return Beat("message", arrival, at_us, action_end=timeline.index_at(at_us) if line.timers else 0)
+    if line.at_us is not None:
+        return _still(timeline, timeline.index_at(after_us), Look(shows_reach=line.bars))
+    return _still(timeline, max(0, after_position), Look(picture_of=previous))
+
+
+def _still(timeline: Timeline, position: int, look: Look) -> Beat:
+    return Beat("own", position, timeline.time_of(position), look=look)
+
+
+def _with_words(beat: Beat, line: StoryLine) -> Beat:
+    """Put the line's words into the beat, and return it. For a question, return a new beat with the same picture."""
+    if line.ask:
+        question = Question(tuple(map(tr, line.options)), line.right - 1, tr(line.because))
+        return Beat("ask", beat.position, beat.at_us, tr(line.ask), question=question, look=Look(picture_of=beat))
+    if line.say:
+        beat.sentence = tr(line.say)
+    if line.say or line.why:
+        beat.reason = tr(line.why)
+    return beat
+
+
 def _next_message(timeline: Timeline, way: tuple[str, ...], start: int) -> int:
+    """Return the position of the next arrival from `start` on. `way` has the sender and the receiver."""
     for place, event in enumerate(timeline.events(start), start):
         if isinstance(event, MessageReceived) and (event.sender, event.node) == way:
             return place

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from itertools import pairwise
-from typing import TYPE_CHECKING, Final
+from typing import TYPE_CHECKING, Final, NamedTuple
 
 from raftlab.core import events as e
 from raftlab.core.errors import RaftlabError
@@ -11,23 +11,33 @@ from raftlab.core.messages import AppendEntriesReply
 from raftlab.core.model import FOLLOWER, UP
 from raftlab.core.rulebook import RULES
 from raftlab.language import sentences, tr
+from raftlab.scene.kinds import ALWAYS
 from raftlab.scene.story.beat import Beat
+from raftlab.scene.story.beat_families import Answers, FoundStep
 from raftlab.view.message_words import is_heartbeat
 
 if TYPE_CHECKING:
     from collections.abc import Sequence
 
     from raftlab.core.model import Node
-    from raftlab.scene.story.node_step import NodeStep
+    from raftlab.scene.story.found.node_step import NodeStep
 
-Played = tuple["Node", list[e.Event]]
-"""A replayed step gives the node's new state and the events of the step."""
 
 _VARIANTS: Final = {variant.id: variant for rule in RULES for variant in rule.variants}
 
 
+class _Replay(NamedTuple):
+    """The result of a step that runs again, perhaps with other rules: the node's new state, and the events."""
+
+    node: Node
+    events: list[e.Event]
+
+
 def add_timing_mistake(beats: list[Beat], variant: str) -> None:
-    """Add a "makes a mistake" beat to the story of a random run that a search has found for one variant."""
+    """Add a "makes a mistake" beat to the story of a random run that a search has found for one variant.
+
+    Also remove the beats and the reasons that would distract from this mistake, or contradict it.
+    """
     from raftlab.explore.random_runs import SETTINGS  # We import this late, because other stories need no search.
 
     kind, correction = SETTINGS[variant].mistake if variant in SETTINGS else ("", "")
@@ -36,8 +46,8 @@ def add_timing_mistake(beats: list[Beat], variant: str) -> None:
     if kind == "elect.lost" and any(it.kind == kind for it in beats):  # A split vote would suggest another cause.
         beats[:] = [it for it in beats if not it.is_about("elect.two", "elect.split")]
     for beat in [it for it in beats if it.kind == kind][:1]:
-        name = beat.nodes[0] if kind == "elect.no" else beat.node
-        mistake = _beat(beat, name, _corrected(name, correction), variant)
+        name = beat.nodes[0] if isinstance(beat, Answers) and kind == "elect.no" else beat.node
+        mistake = _beat(beat.position, beat.at_us, name, _corrected(name, correction), variant)
         for it in beats:
             it.reason = "" if it.reason == mistake.reason else it.reason
         if kind == "down.term":  # The usual reason says that the leader must step down. But here that is the mistake.
@@ -45,9 +55,9 @@ def add_timing_mistake(beats: list[Beat], variant: str) -> None:
         beats.insert(beats.index(beat) + 1, mistake)
 
 
-def _beat(cause: Beat, name: str, sentence: str, variant: str) -> Beat:
+def _beat(position: int, at_us: int, name: str, sentence: str, variant: str) -> Beat:
     reason = tr("A rule is off, so this happens: {sentence}", sentence=_VARIANTS[variant].sentence)
-    return Beat("found.mistake", cause.position, cause.at_us, sentence, reason, 99, node=name)
+    return Beat("found.mistake", position, at_us, sentence, reason, ALWAYS, node=name)
 
 
 def _corrected(name: str, correction: str) -> str:
@@ -60,10 +70,11 @@ def add_mistakes(steps: list[NodeStep], beats: list[Beat]) -> None:
     for variant in [it for it in _VARIANTS if it in off]:
         for step, (right, correct) in _wrong_steps(steps, off, variant).items():
             own = [it for it in beats if it.action_start <= step.start <= it.position]
-            # Show the mistake before the beats that follow from it.
+            # The mistake comes after the beat that shows it, and before the beats that follow from it.
             place = next((beats.index(it) + 1 for it in own if _is_wrong(it, step, correct)), len(beats))
-            cause = (own or [step.beat("")])[-1 if _applies_twice(step) else 0]  # Applying comes after the commit.
-            mistake = _beat(cause, step.name, _mistake(step, right, correct), variant)
+            moments = [(it.position, it.at_us) for it in own] or [(step.last, step.at_us)]
+            moment = moments[-1] if _applies_twice(step) else moments[0]  # Applying comes after the commit.
+            mistake = _beat(*moment, step.name, _mistake(step, right, correct), variant)
             mistake.action_start = step.start
             beats.insert(place, mistake)
     for first, second in pairwise([it for it in beats if it.is_about("found.mistake")]):
@@ -78,7 +89,7 @@ def _is_wrong(beat: Beat, step: NodeStep, correct: list[e.Event]) -> bool:
     if any(it.match_index not in right for it in step.all(e.ProgressChanged)):
         return True
     kinds = set(map(type, correct))
-    is_wrong_commit = beat.is_commit and e.CommitAdvanced not in kinds
+    is_wrong_commit = isinstance(beat, FoundStep) and beat.is_commit and e.CommitAdvanced not in kinds
     return beat.is_about("elect.win") or is_wrong_commit or e.ConfigRefused in kinds
 
 
@@ -137,14 +148,14 @@ def _confirmed(events: Sequence[e.Event]) -> int:
     return max((it.match_index for it in sent if isinstance(it, AppendEntriesReply) and it.success), default=0)
 
 
-def _wrong_steps(steps: list[NodeStep], off: tuple[str, ...], variant: str) -> dict[NodeStep, Played]:
+def _wrong_steps(steps: list[NodeStep], off: tuple[str, ...], variant: str) -> dict[NodeStep, _Replay]:
     """Find the important steps in which a variant makes its mistake. Map each step to what correct Raft does."""
     if variant == "no-sessions":  # A replay can't show this mistake, because the nodes have stored no sessions.
-        return {it: (it.after, it.events) for it in steps if _applies_twice(it)}
+        return {it: _Replay(it.after, it.events) for it in steps if _applies_twice(it)}
     others = tuple(it for it in off if it != variant)
-    correct: dict[NodeStep, Played] = {}
+    correct: dict[NodeStep, _Replay] = {}
     for step in steps:
-        real, again, with_rule = _outcome(step.after, step.events), _played(step, off), _played(step, others)
+        real, again, with_rule = _outcome(step.after, step.events), _replay(step, off), _replay(step, others)
         # A replay proves a mistake only if it can repeat the real step, and this one rule changes the outcome.
         if again and with_rule and _outcome(*again) == real != _outcome(*with_rule):
             correct[step] = with_rule
@@ -152,7 +163,7 @@ def _wrong_steps(steps: list[NodeStep], off: tuple[str, ...], variant: str) -> d
     restarts = {it.name: it.start for it in steps if it.all(e.NodeRestarted)}
     # A shortest run has no needless restart. So the important mistake is probably on the node that restarts.
     last = ([it for it in wrong if it.start <= restarts.get(it.name, 0)] or wrong)[-1:]
-    return {it: correct[it] for it in wrong if it in last or _matters(it, correct[it][1])}
+    return {it: correct[it] for it in wrong if it in last or _matters(it, correct[it].events)}
 
 
 def _outcome(node: Node, events: Sequence[e.Event]) -> tuple[object, ...]:
@@ -176,7 +187,7 @@ def _matters(step: NodeStep, correct: list[e.Event]) -> bool:
     )
 
 
-def _played(step: NodeStep, off: tuple[str, ...]) -> Played | None:
+def _replay(step: NodeStep, off: tuple[str, ...]) -> _Replay | None:
     """Replay a step with the rules in `off` turned off. Return the node and its events, or None if the replay fails."""
     from raftlab.engine import Rules  # We import this late, because other stories don't need the engine.
     from raftlab.sim import Simulation
@@ -187,4 +198,4 @@ def _played(step: NodeStep, off: tuple[str, ...]) -> Played | None:
         simulation = Simulation.resume(before, events.append, done=step.events[:1], rules=Rules(off))
     except (AssertionError, IndexError, KeyError, RaftlabError):
         return None  # Even correct rules can fail if the state is already broken, or comes from a damaged file.
-    return simulation.cluster.nodes[step.name], events
+    return _Replay(simulation.cluster.nodes[step.name], events)

@@ -19,7 +19,7 @@ from raftlab.scene.reach import (
     sides,
     weakest,
 )
-from raftlab.scene.story.faults import NO_PART
+from raftlab.scene.story.faults.majority import NO_PART
 from raftlab.scene.words import entry_name, list_or_count
 from raftlab.view.quorum import configuration, is_quorum, majority, voters_of
 

@@ -3,28 +3,32 @@
 from __future__ import annotations
 
 from bisect import bisect_left, bisect_right
+from collections import defaultdict
+from collections.abc import Callable
 from functools import partial
-from operator import attrgetter
-from typing import TYPE_CHECKING, Any, Final
+from typing import TYPE_CHECKING, Any, Final, TypeAlias, TypeVar, cast
 
 from raftlab.core import events as e
 from raftlab.core.log import UNKNOWN
 from raftlab.core.model import LEADER, Cluster, Config
 from raftlab.scene.kinds import KINDS
 from raftlab.scene.story.beat import Beat
+from raftlab.scene.story.beat_families import ClientBeat
 from raftlab.view.quorum import configuration, voters_of
 
 if TYPE_CHECKING:
-    from collections.abc import Callable
+    from collections.abc import Iterable, Sequence
 
     from raftlab.core.log import Entry, Log
     from raftlab.core.model import Link, Node, Role
     from raftlab.trace import Timeline
 
-    Handler = Callable[[Any], None]
 
+Handlers: TypeAlias = dict[type[e.Event], Callable[[Any], object]]
+"""An observer has one function for each type of event that it wants. The function gets events of only this type."""
+_Family = TypeVar("_Family", bound=Beat)
 
-_LAST: Final = 100
+_EARLIER_COMMITS: Final = 100
 """If a story starts in the middle of a run, we also read up to this many earlier commit events."""
 _SLICE: Final = 4_096
 """We read this many events at a time."""
@@ -64,7 +68,7 @@ class Commits:
         highest = self.highest
         if 0 < log.snapshot_index <= index and log.snapshot_term:
             self._terms.setdefault(log.snapshot_index, log.snapshot_term)
-        at = min(index, highest)
+        at = min(index, highest)  # Go back through the older entries, until two neighbours are already known.
         while at and (term := log.term_at(at)) and (self._terms.get(at) != term or at - 1 not in self._terms):
             if self._terms.setdefault(at, term) != term:  # An entry of another term was committed at this index.
                 self._second.setdefault((at, term), position)
@@ -104,6 +108,7 @@ class Walk:
         cluster: This is the state after the current event.
         before: This has some values from before the current event.
         situation: This number rises with each fault, repair, change of leader and membership change.
+        actions: These are the positions of the faults and repairs that have a beat.
         returned: These nodes may have missed entries. Each value is the highest index that the node may lack.
     """
 
@@ -117,6 +122,7 @@ class Walk:
         self.position = start
         self.now_us = 0
         self.situation = 0
+        self._shown_in_situation: dict[tuple[object, ...], int] = {}
         self.returned: dict[str, int] = {}
         if start > 1 and timeline.header.is_simulation:  # A node can have restarted just before this story.
             self.note_return(*(it.name for it in self.cluster.nodes.values() if it.leader is None))
@@ -126,7 +132,9 @@ class Walk:
             self._add_commit(start - 1, node, node.commit_index)
         # A node forgets its commit index when it crashes. So we also read the last commit events.
         postings = timeline.postings("CommitAdvanced")
-        for position in postings[max(0, bisect_left(postings, start) - _LAST) : bisect_left(postings, start)]:
+        for position in postings[
+            max(0, bisect_left(postings, start) - _EARLIER_COMMITS) : bisect_left(postings, start)
+        ]:
             event = timeline.event(position)
             if isinstance(event, e.CommitAdvanced):
                 # If a rule is off, the node may have replaced its committed entries after this event.
@@ -138,18 +146,34 @@ class Walk:
         if index is not UNKNOWN and (node.role is LEADER or not self.cluster.off):
             self.commits.add(position, node.log, index)
 
-    def note(self, kind: str, position: int | None = None, **facts: Any) -> Beat:
-        """Add a beat about the current event, or about an earlier one."""
-        at_us = self.now_us if position is None else self.timeline.time_of(position)
-        beat = Beat(kind, self.position if position is None else position, at_us, **facts)
+    @property
+    def now(self) -> tuple[int, int]:
+        """Return the position and the time of the current event, as the constructor of a beat needs them."""
+        return self.position, self.now_us
+
+    def at(self, position: int) -> tuple[int, int]:
+        """Return the same pair as `now`, for the event at `position`."""
+        return position, self.timeline.time_of(position)
+
+    def note(self, beat: _Family) -> _Family:
+        """Add a beat, and return it."""
         self.beats.append(beat)
-        self._kinds[kind].append(beat)
+        self._kinds[beat.kind].append(beat)
         return beat
 
-    def once(self, kind: str, **facts: Any) -> None:
+    def note_once(self, beat: Beat) -> None:
         """Add a beat, unless an earlier beat has the same kind."""
-        if not self._kinds[kind]:
-            self.note(kind, **facts)
+        if not self.has(beat.kind):
+            self.note(beat)
+
+    def note_once_per_situation(self, beat: Beat, *subject: object) -> bool:
+        """Add a beat, unless this situation has a beat with the same kind and `subject`. Return whether it is new."""
+        key = (beat.kind, *subject)
+        if self._shown_in_situation.get(key) == self.situation:
+            return False
+        self._shown_in_situation[key] = self.situation
+        self.note(beat)
+        return True
 
     def forget(self, beat: Beat) -> None:
         """Remove a beat that has turned out to be unimportant."""
@@ -161,27 +185,35 @@ class Walk:
         ends = [node.log.last_index for node in self.cluster.nodes.values() if node.log.last_index is not UNKNOWN]
         self.returned.update(dict.fromkeys(names, max(ends, default=0)))
 
-    def noted(self, kind: str) -> list[Beat]:
-        """Return all beats that were created with this kind."""
-        return self._kinds[kind]
+    def noted(self, kind: str, family: type[_Family]) -> Sequence[_Family]:
+        """Return all beats that were created with this kind. `family` is their class, for the type checker."""
+        return cast("list[_Family]", self._kinds[kind])
 
-    def has(self, kind: str, **facts: Any) -> bool:
-        """Return whether there is already a beat of this kind with these facts."""
-        beats = self._kinds[kind]
-        return (kind, *facts.values()) in map(attrgetter("kind", *facts), reversed(beats)) if facts else bool(beats)
+    def has(self, kind: str) -> bool:
+        """Return whether a beat was created with this kind."""
+        return bool(self._kinds[kind])
+
+    def client_asking(self, kind: str, node: str) -> str:
+        """If the last beat of this kind shows a client that asks `node` right now, return the client. Otherwise ""."""
+        last = self.noted(kind, ClientBeat)[-1:]
+        return next((it.client for it in last if (it.at_us, it.node) == (self.now_us, node)), "")
 
     @property
     def voters(self) -> tuple[str, ...]:
         """Return all nodes whose votes count now."""
         return voters_of(configuration(self.cluster))
 
-    def run(self, handlers: dict[type[e.Event], list[Handler]], tick: Callable[[int], None]) -> None:
+    def run(self, observers: Iterable[Handlers], tick: Callable[[int], None]) -> None:
         """Go through all events, and call their handlers.
 
         Args:
-            handlers: These functions get the events of their type, after the event has changed the cluster.
+            observers: Their functions get each event after it has changed the cluster, in the order of this list.
             tick: This function gets the time of each event, before the event changes the cluster.
         """
+        handlers: dict[type[e.Event], list[Callable[[Any], object]]] = defaultdict(list)
+        for observer in observers:
+            for kind, handler in observer.items():
+                handlers[kind].append(handler)
         cluster = self.cluster
         for first in range(self.start, self.stop, _SLICE):
             for event in self.timeline.events(first, min(self.stop, first + _SLICE)):
@@ -199,6 +231,7 @@ class Walk:
         self.position -= 1
 
     def _remember(self, event: e.Event) -> None:
+        """Fill `before` with the values that this event is about to replace."""
         node = self.cluster.nodes.get(event.node) if event.node else None
         before = self.before
         before.role = None if node is None else node.role

@@ -3,17 +3,32 @@
 Each kind of beat has a basic weight in `scene.kinds`. `weigh` changes this weight, and `lift_causes` protects the
 causes of heavy beats. Then `heaviest` keeps as many beats as the story has room for.
 
-We chose the numbers by reading the stories of all scenarios. The tests keep these stories in tests/data/expected.
-So if you change a number, a diff shows its effect.
+We chose the numbers by reading the stories of all scenarios. If you change a number, run tests/scene.
 """
 
 from __future__ import annotations
 
 from collections import defaultdict
-from typing import Final
+from typing import TYPE_CHECKING, Final
 
-from raftlab.scene.story.beat import Beat
+from raftlab.scene.kinds import kinds_named
+from raftlab.scene.story.beat_families import (
+    CatchUp,
+    Commit,
+    Deletion,
+    ElectionBeat,
+    Exchange,
+    Fault,
+    JointConfirmations,
+    Read,
+)
 from raftlab.scene.story.lines import WRITTEN
+
+if TYPE_CHECKING:
+    from collections.abc import Iterator, Sequence
+
+    from raftlab.scene.story.beat import Beat
+
 
 ENOUGH: Final = 6
 """A story leaves out all beats whose weight is lower than this."""
@@ -21,11 +36,11 @@ _ON_TOPIC: Final = 3
 """A beat about the story's topic gains this weight. So it wins against a slightly more important beat."""
 _REPEATED: Final = 2
 """The second beat of a kind loses this weight, and all later beats lose twice as much."""
-_REPEATED_TURN: Final = 1
+_REPEATED_FAULT_OR_WIN: Final = 1
 """A repeated fault or win loses less, because the viewer can't follow the rest of the run without it."""
 _REPAIR: Final = 4
 """A restart or a repair loses this weight, because its results matter more. It never falls below `ENOUGH`."""
-_BY_ITSELF: Final = (
+_ORDINARY: Final = (
     "elect.",
     "entry.send",
     "entry.yes",
@@ -44,85 +59,97 @@ def weigh(found: list[Beat], about: tuple[str, ...], *, has_setup: bool) -> None
     With `has_setup`, the first election is only an introduction and gets few beats.
     Pass False if a user started the election.
     """
-    action = next((beat.position for beat in found if not beat.is_about(*_BY_ITSELF)), None)
-    contested = any(
-        beat.is_about("elect.split", "elect.lost", "elect.no") and action is not None and beat.position < action
-        for beat in found
-    )
-    seen: dict[str, int] = defaultdict(int)
-    for beat in found:
-        kind = beat.kind
-        cost = _REPEATED_TURN if beat.is_about("elect.win", "fault") else _REPEATED
-        beat.weight = beat.definition.weight + _ON_TOPIC * beat.is_about(*about) - cost * min(2, seen[kind])
-        seen[kind] += not beat.is_about("conf.new")  # Even a repeated change of the voters is important.
+    setup = _setup_beats(found) if has_setup else []
+    for beat in setup:
+        beat.weight = beat.definition.setup_weight
+    seen: dict[str, int] = defaultdict(int)  # how often the viewer has seen each kind
+    for beat in found[len(setup) :]:
+        beat.weight = _weight(beat, about, seen[beat.kind])
+        if not beat.is_about("conf.new"):  # Even a repeated change of the voters is important.
+            seen[beat.kind] += 1
         if beat.is_about("fault"):
-            # After a fault or a repair, an election no longer counts as a repetition.
-            for other in seen:
-                if not other.startswith(("fault", "entry", "read", "log")):
-                    seen[other] = 0
-                elif other != "fault":
-                    seen[other] = min(1, seen[other])
-            if beat.is_return:
-                beat.weight = max(ENOUGH, beat.weight - _REPAIR)
-        if beat.was_committed:
-            beat.weight = WRITTEN - 1  # A story must never leave out the loss of a committed entry.
-        if (beat.is_about("entry.more") and beat.count < 2) or (
-            beat.is_about("elect.start", "elect.again", "pre.") and beat.is_alone
-        ):
-            beat.weight = 0
-        if has_setup and action is not None and beat.position < action and not contested:
-            beat.weight = beat.definition.setup_weight
-            seen[kind] = 0
+            _make_new_again(seen)
+
+
+def _setup_beats(found: list[Beat]) -> list[Beat]:
+    """Return the beats before the first special event. Return none if they have a failed election or a refusal."""
+    special = next((beat.position for beat in found if not beat.is_about(*_ORDINARY)), 0)
+    setup = [beat for beat in found if beat.position < special]
+    return [] if any(beat.is_about("elect.split", "elect.lost", "elect.no") for beat in setup) else setup
+
+
+def _weight(beat: Beat, about: tuple[str, ...], repetitions: int) -> int:
+    """Return the weight of a beat that comes after `repetitions` beats of the same kind."""
+    if isinstance(beat, Deletion) and beat.was_committed:
+        return WRITTEN - 1  # A story must never leave out the loss of a committed entry.
+    if isinstance(beat, Commit) and beat.is_about("entry.more") and beat.count == 1:
+        return 0
+    if isinstance(beat, ElectionBeat) and beat.is_about("elect.start", "elect.again", "pre.") and beat.is_alone:
+        return 0  # The only voter asks nobody.
+    cost = _REPEATED_FAULT_OR_WIN if beat.is_about("elect.win", "fault") else _REPEATED
+    weight = beat.definition.weight + _ON_TOPIC * beat.is_about(*about) - cost * min(2, repetitions)
+    return max(ENOUGH, weight - _REPAIR) if isinstance(beat, Fault) and beat.is_return else weight
+
+
+def _make_new_again(seen: dict[str, int]) -> None:
+    """After a fault or a repair, forget the repetitions. Entries, logs and reads still count as seen once."""
+    for kind in seen.keys() - {"fault"}:
+        seen[kind] = min(1, seen[kind]) if kind in kinds_named(("entry.", "log.", "read.")) else 0
 
 
 def lift_causes(found: list[Beat]) -> None:
     """Raise the weight of each cause to the weight of its important effect, so that the story keeps the cause."""
-    all_faults = [it for it in reversed(found) if it.is_about("fault")]
     for beat in found:
-        if beat.weight < ENOUGH:
-            continue
-        faults = [it for it in all_faults if it.position < beat.position]
-        earlier = [it for it in reversed(found) if it.position < beat.position]
-        node, nodes = beat.node, set(beat.nodes)
-        causes = [[it for it in faults if it.is_return and node in it.affected_nodes]]
-        if beat.is_about("entry.wait", "entry.old", "log.", "read.", "snap.send", "conf."):
-            causes.append([it for it in earlier if it.is_about("elect.win", "elect.many") and it.node == node])
-        if beat.is_about("log.", "snap.send"):
-            causes.append([it for it in faults if it.changes_links or nodes & set(it.affected_nodes)])
-        if beat.is_about("read.no", "read.answer"):
-            asked = [it for it in earlier if it.is_about("read.ask") and it.key == beat.key]
-            # The client may have asked another node, which has forwarded the read.
-            causes.append([it for it in asked if it.node == node] or asked)
-        if beat.is_about("broken"):  # For example, an old answer makes sense only after the commit that it misses.
-            causes.append([it for it in earlier if it.is_about("entry.can") and node and it.node != node])
-        if beat.is_about("elect.again"):  # Otherwise a leader loses its crown in this beat, and no sentence says so.
-            causes.append([it for it in found if it.is_about("down.term") and it.term == beat.term])
-        if beat.is_about("conf.yes"):
-            # If a beat says that the confirmations aren't enough, a later beat must show the missing ones.
-            later = (it for it in found if it.kind == beat.kind and it.position > beat.position)
-            causes.append([it for it in later if it.index == beat.index])
-        for latest, *_ in filter(None, causes):
-            latest.weight = max(latest.weight, beat.weight)
+        if beat.weight >= ENOUGH:
+            for nearest, *_ in filter(None, _causes(beat, found)):
+                nearest.weight = max(nearest.weight, beat.weight)
+
+
+def _causes(beat: Beat, found: list[Beat]) -> Iterator[Sequence[Beat]]:
+    """Yield a list for each thing that the viewer must know to understand a beat. Its first beat tells this best."""
+    node, earlier = beat.node, [it for it in reversed(found) if it.position < beat.position]
+    faults = [it for it in earlier if isinstance(it, Fault)]
+    yield [it for it in faults if it.is_return and node in it.affected_nodes]
+    if beat.is_about("entry.wait", "entry.old", "log.", "read.", "snap.send", "conf."):
+        yield [it for it in earlier if it.is_about("elect.win", "elect.many") and it.node == node]
+    if beat.is_about("log.", "snap.send"):
+        followers = set(_repaired_followers(beat))
+        yield [it for it in faults if it.changes_links or followers & set(it.affected_nodes)]
+    if isinstance(beat, Read) and beat.is_about("read.no", "read.answer"):
+        asked = [it for it in earlier if isinstance(it, Read) and it.is_about("read.ask") and it.key == beat.key]
+        # The client may have asked another node, which has forwarded the read.
+        yield [it for it in asked if it.node == node] or asked
+    if beat.is_about("broken") and node:  # For example, an old answer makes sense only after the commit that it misses.
+        yield [it for it in earlier if it.is_about("entry.can") and it.node != node]
+    if beat.is_about("elect.again"):  # Otherwise a leader loses its crown in this beat, and no sentence says so.
+        yield [it for it in found if it.is_about("down.term") and it.term == beat.term]
+    if isinstance(beat, JointConfirmations):
+        # If a beat says that the confirmations aren't enough, a later beat must show the missing ones.
+        later = (it for it in found if isinstance(it, JointConfirmations) and it.position > beat.position)
+        yield [it for it in later if it.index == beat.index]
+
+
+def _repaired_followers(beat: Beat) -> list[str]:
+    """Return the followers that refuse, delete or catch up in this beat."""
+    if isinstance(beat, Deletion | CatchUp):
+        return beat.nodes
+    return [beat.other] if isinstance(beat, Exchange) else []
 
 
 def heaviest(found: list[Beat], most: int) -> list[Beat]:
-    """Return the `most` beats with the highest weights, in their original order. Drop beats that lack their cause."""
-
-    def makes_sense(beat: Beat, among: list[Beat]) -> bool:
-        if beat.is_written:  # The author knows best.
-            return True
-        cause = beat.definition.needs
-        if beat.is_about("elect.two"):  # Two rival candidates are interesting only together with the result.
-            return any(it.is_about("elect.split", "elect.lost") and it.term == beat.term for it in among)
-        return not cause or any(
-            it.kind == cause and it.term == beat.term and (cause == "elect.two" or it.node == beat.node) for it in among
-        )
-
+    """Return up to `most` beats with the highest weights, in their original order. Drop beats that make no sense."""
     best = sorted((beat for beat in found if beat.weight >= ENOUGH), key=lambda beat: -beat.weight)
-    while True:
-        kept = best[:most]
-        lost = [beat for beat in kept if not makes_sense(beat, kept)]
-        if not lost:
-            return sorted(kept, key=found.index)
-        # The next best beats replace the dropped ones.
-        best = [beat for beat in best if not any(beat is it for it in lost)]
+    while senseless := [beat for beat in best[:most] if not _makes_sense(beat, best[:most])]:
+        best = [beat for beat in best if not any(beat is it for it in senseless)]  # The next best beats move up.
+    return sorted(best[:most], key=found.index)
+
+
+def _makes_sense(beat: Beat, kept: list[Beat]) -> bool:
+    """Return whether the story keeps the other beat that this beat needs, or the beat needs none."""
+    needs = beat.definition.needs
+    same_term = [it for it in kept if it.term == beat.term]
+    if beat.wording.is_written:  # The author knows best.
+        return True
+    if beat.is_about("elect.two"):  # Two rival candidates are interesting only together with the result.
+        return any(it.is_about("elect.split", "elect.lost") for it in same_term)
+    return not needs or any(it.kind == needs and (needs == "elect.two" or it.node == beat.node) for it in same_term)

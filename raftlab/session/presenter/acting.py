@@ -12,6 +12,7 @@ from raftlab.core.model import CRASHED, LEADER, PAUSED, UP
 from raftlab.language import listed, sentences, tr, tr_as
 from raftlab.scene.lecture_screens import Key, LectureScreen
 from raftlab.scene.reach import sides
+from raftlab.scene.story.beat_families import Commit
 from raftlab.session.presenter.layer import Layer
 
 if TYPE_CHECKING:
@@ -32,7 +33,7 @@ class Action:
         if not player.finish_step():
             return
         beat, self.skipped = player.show.beats[player.beat], player.scene().sentence.replace("`", "")
-        if beat.commits_older:
+        if isinstance(beat, Commit) and beat.commits_older:
             self.skipped = sentences(self.skipped, tr("All entries before it are committed, too."))
         elif player.show.is_lecture and beat.kind == "entry.commit":
             self.skipped = sentences(self.skipped, tr("A majority had already confirmed it."))

@@ -12,7 +12,7 @@ from msgspec.structs import replace
 
 from raftlab.core.commands import Propose
 from raftlab.language import sentences, tr
-from raftlab.scene.captions import OLD_ENTRY
+from raftlab.scene.audience import OLD_ENTRY
 from raftlab.scene.lecture_screens import Key, LectureScreen
 from raftlab.session.presenter.acting import Action, PlannedCut
 from raftlab.session.presenter.keys import BACK, COMMAND_HINTS, CRASH, HELP, NEXT, UNDO, WRITE

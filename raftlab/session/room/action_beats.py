@@ -24,6 +24,8 @@ from raftlab.scene.acts.messages import look_of
 from raftlab.scene.details.checks import check_in
 from raftlab.scene.picture import shortened
 from raftlab.scene.story import Beat
+from raftlab.scene.story.beat import Look
+from raftlab.scene.story.beat_families import FoundStep
 from raftlab.scene.story.found.beats import step_beats
 from raftlab.session.lane import Lane
 from raftlab.session.room.content import NODES
@@ -65,7 +67,7 @@ def _on_its_way(timeline: Timeline, beat: Beat) -> Iterator[Beat]:
     The picture of `beat` then highlights this different entry.
     """
     start = beat.action_start
-    if beat.arrival_positions != [start]:  # The beat must show exactly one message.
+    if not isinstance(beat, FoundStep) or beat.arrival_positions != [start]:  # The beat must show exactly one message.
         return
     event = timeline.event(start)
     if not isinstance(event, MessageReceived) or not isinstance(message := event.message, AppendEntries):
@@ -76,20 +78,18 @@ def _on_its_way(timeline: Timeline, beat: Beat) -> Iterator[Beat]:
     if timeline.state(start - 1).nodes[name].log.term_at(check.index) in (None, check.term):
         return
     flight, entry = replace(look_of(message, event.sender, name).flight, stays=True), message.entries[0]
-    beat.lit_index = check.index
+    beat.look.lit_index = check.index
     if any(isinstance(it, AppendRefused) and it.reason == "log" for it in timeline.events(start, beat.position + 1)):
-        beat.check = replace(check, matches=False)
+        beat.look.check = replace(check, matches=False)
     what = tr("the empty entry") if entry.kind == "noop" else f"`{shortened(entry.text)}`"
     own = partial(Beat, "own", start - 1, beat.at_us)
     yield own(
-        waiting_flight=flight,
+        look=Look(waiting_flight=flight),
         sentence=tr("{leader}'s message is on its way to {name}.", leader=event.sender, name=name),
         reason=tr("The message says: “Store {entry} as entry {index}.”", entry=what, index=entry.index),
     )
     yield own(
-        waiting_flight=flight,
-        check=check,
-        lit_index=check.index,
+        look=Look(waiting_flight=flight, check=check, lit_index=check.index),
         sentence=tr("The message also asks: “Is your entry {index} from term {term}, like mine?”").format(
             index=check.index, term=check.term
         ),
@@ -113,7 +113,7 @@ def _name_lost_election(beat: Beat, events: list[Event]) -> None:
     winners = {it.node for it in events if isinstance(it, BecameLeader)}
     for it in events:
         if isinstance(it, BecameCandidate) and it.node not in winners:
-            beat.lead_in = beat.sentence
+            beat.wording.lead_in = beat.sentence
             beat.sentence = tr("{name} starts an election in term {term}, but doesn't win.", name=it.node, term=it.term)
 
 
@@ -135,7 +135,9 @@ def _vote_after_restart(timeline: Timeline, start: int, name: str) -> str:
 def still_beat(lane: Lane, sentence: str, reason: str = "", client_waits_at: str = "") -> Beat:
     """Return a beat that shows the cluster as it is now. A client can wait at the node `client_waits_at`."""
     words = tr_as("client", "waits") if client_waits_at else ""
-    return Beat("own", lane.position, lane.now_us, sentence, reason, node=client_waits_at, client_words=words)
+    return Beat(
+        "own", lane.position, lane.now_us, sentence, reason, node=client_waits_at, look=Look(client_words=words)
+    )
 
 
 def _quiet_words(command: AnyCommand, before: Cluster) -> str:

@@ -21,6 +21,7 @@ from raftlab.scene.acts.messages import look_of
 from raftlab.scene.details.commits import with_own_commits
 from raftlab.scene.picture import Picture, Row
 from raftlab.scene.story import Beat
+from raftlab.scene.story.beat_families import FoundStep
 from raftlab.trace import Timeline
 
 _CONFIRMS: Final = tr_as("flight", "I have it")
@@ -29,9 +30,9 @@ _NEEDS: Final = tr("needs 2")
 
 def with_game_look(act: Act, beat: Beat, timeline: Timeline) -> Act:
     """Return the act in the game's look, with the beat's own bars, check and highlight."""
-    end = replace(act.end, bars=beat.bars or act.end.bars, check=beat.check)
+    end = replace(act.end, bars=beat.look.bars or act.end.bars, check=beat.look.check)
     # A highlight helps only if the caption picks one of several entries.
-    lit = beat.lit_index if any(len(it.log) > 1 for it in end.rows) else 0
+    lit = beat.look.lit_index if any(len(it.log) > 1 for it in end.rows) else 0
     end = replace(end, lit=lit)
     flights = act.flights
     if not end.bars:  # A confirmation has its sender's name only so that it can land in a bar.
@@ -145,7 +146,7 @@ def _votes(row: Row, timeline: Timeline, position: int) -> str:
 
 def _refusals(timeline: Timeline, beat: Beat) -> Iterator[tuple[str, str]]:
     """Yield each node that refuses to vote when a message of the beat arrives, and the label of its answer."""
-    for start in beat.arrival_positions:
+    for start in beat.arrival_positions if isinstance(beat, FoundStep) else ():
         rest_of_step = takewhile(lambda event: not event.starts_step, timeline.events(start + 1))
         for at, event in enumerate(rest_of_step, start + 1):
             if isinstance(event, VoteRefused):

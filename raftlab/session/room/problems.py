@@ -78,14 +78,16 @@ def problem_beat(timeline: Timeline, problem: Problem) -> Beat:
         beat.sentence, beat.reason = beat.reason, _NEVER_HAPPENS
         leader = cluster.leader()
         right = {it.text for it in leader.log.between(1, leader.log.last_index)} if leader else set()
-        beat.marked = Marks(commands=tuple(it for it in _commands_at(cluster, beat.lit_index) if it not in right))
+        beat.look.marked = Marks(
+            commands=tuple(it for it in _commands_at(cluster, beat.look.lit_index) if it not in right)
+        )
     elif event.invariant == DIFFERENT_DATA:
-        index = beat.lit_index
-        beat.marked = Marks(
+        index = beat.look.lit_index
+        beat.look.marked = Marks(
             entries=tuple((it.name, index) for it in cluster.nodes.values() if it.commit_index >= index)
         )
     elif event.invariant == "Election Safety":  # not translated
-        beat.bars = double_vote_bars(timeline, position, cluster.nodes[str(event.node)].current_term)
+        beat.look.bars = double_vote_bars(timeline, position, cluster.nodes[str(event.node)].current_term)
     return beat
 
 

@@ -67,10 +67,10 @@ class Home(Page):
         scene, beat = self._player.scene(), self._player.show.beats[self._player.beat]
         if beat.kind == "entry.yes":  # The logs show more copies of the entry than the bar counts.
             text = tr("{node} can't see the other logs. So it waits until the others confirm the entry.")
-            scene = replace(scene, reason=beat.fill(text))
+            scene = replace(scene, reason=text.format(node=beat.node))
         elif beat.kind == "entry.commit" and scene.reason:
             text = tr("A majority has confirmed the entry, so {node} doesn't wait for more answers.")
-            scene = replace(scene, reason=beat.fill(text))
+            scene = replace(scene, reason=text.format(node=beat.node))
         elif beat.kind == "stays" and waits_for_new_entry(self._player.state()):
             scene = replace(scene, reason=tr("A new leader commits older entries only together with a new entry."))
         words = caption(scene)
@@ -153,9 +153,6 @@ class Home(Page):
         self._player.act(command)
         self._player.show.simplify_commits()
         self._player.show.hide_terms()
-        for beat in self._player.show.beats:
-            if beat.kind == "entry.commit":  # The usual sentence can also name an entry of an older term.
-                beat.sentence = beat.fill(tr("{node} commits {what}."))
 
     def _play_or_pause(self) -> None:
         self._is_playing, self._since_click = not self._is_playing, 0

@@ -6,11 +6,11 @@ from typing import TYPE_CHECKING
 
 from raftlab.core import events as e
 from raftlab.core import messages as m
-from raftlab.core.model import LEADER, UNKNOWN, UP, Config
+from raftlab.core.log import UNKNOWN
+from raftlab.core.model import LEADER, UP, Config
 from raftlab.language import tr
 from raftlab.scene.story.found.messages import effects_of
-from raftlab.scene.story.found.names import entry_names, list_sentence
-from raftlab.scene.story.node_step import NodeStep
+from raftlab.scene.story.found.names import MOST_NAMES, entry_names, list_sentence
 from raftlab.scene.words import list_or_count
 from raftlab.view.message_words import is_heartbeat
 from raftlab.view.quorum import voters_of
@@ -19,6 +19,7 @@ if TYPE_CHECKING:
     from collections.abc import Iterable, Iterator
 
     from raftlab.core.model import Node
+    from raftlab.scene.story.found.node_step import NodeStep
 
 
 def old_leader(node: Node, leaders: Iterable[Node]) -> Iterator[str]:
@@ -28,7 +29,7 @@ def old_leader(node: Node, leaders: Iterable[Node]) -> Iterator[str]:
 
 
 def action_words(step: NodeStep, *, has_timers: bool) -> tuple[str, ...]:
-    """Return the sentence and the notes for a step that no message has caused."""
+    """Return the sentence and the notes for a step that no message has caused. Return () if it is unimportant."""
     name, node = step.name, step.after
     if step.all(e.BecameCandidate) and has_timers and step.timeline.state(step.start).leaders():
         return (
@@ -54,7 +55,7 @@ def action_words(step: NodeStep, *, has_timers: bool) -> tuple[str, ...]:
     for taken in step.all(e.SnapshotTaken):
         return (tr("{name} replaces its log up to entry {index} with a snapshot.", name=name, index=taken.index),)
     for done in step.all(e.FsyncDone):
-        return _saving(step, done)
+        return tuple(_saving(step, done))
     return tuple(_sent(step)) if isinstance(step.events[0], e.TimerFired) else ()
 
 
@@ -83,7 +84,7 @@ def _request(step: NodeStep, asked: e.ClientAsked) -> tuple[str, ...]:
         return sentence, tr("{name} knows no leader that it could ask. So it refuses the read.", name=name)
     if asked.reads:
         sentence = tr("A client asks {name} for `{text}`.", name=name, text=asked.text)
-        if not step.new_entries() and any(it.read_index is UNKNOWN for it in step.all(e.ReadStarted)):
+        if any(it.read_index is UNKNOWN for it in step.all(e.ReadStarted)):
             return sentence, tr("{leader} must first commit an entry of its own term.", leader=name)
         return (sentence,)
     if node.role is not LEADER:
@@ -115,30 +116,25 @@ def _crash(step: NodeStep) -> tuple[str, ...]:
     return tr("{name} crashes.", name=name), *notes
 
 
-def _saving(step: NodeStep, done: e.FsyncDone) -> tuple[str, ...]:
-    """Return the sentence and the notes for the end of an fsync."""
+def _saving(step: NodeStep, done: e.FsyncDone) -> Iterator[str]:
+    """Yield the sentence and the notes for the end of an fsync."""
     name, node = step.name, step.after
     saved = node.log.between(step.before.durable_index + 1, done.up_to)
     later = node.log.between(node.durable_index + 1, node.log.last_index)
     not_saved = tr(
         "{name} began to save before it got {entries}. So a crash would keep the term, but delete {entries}."
     )
-    return (
-        tr("{name} finishes saving {entries} on its disk.", name=name, entries=entry_names(saved))
-        if saved
-        else tr("{name} finishes saving its term and vote.", name=name),
-        *([not_saved.format(name=name, entries=entry_names(later))] if later else []),
-        *(
-            [tr("{name} can become the leader only when its own vote is on its disk.", name=name)]
-            if step.all(e.BecameLeader)
-            else []
-        ),
-        *(
-            tr("Now {name} sends its vote to {candidate}.", name=name, candidate=it.to)
-            for it in step.all(e.MessageSent)
-            if isinstance(it.message, m.RequestVoteReply) and it.message.granted
-        ),
-    )
+    if saved:
+        yield tr("{name} finishes saving {entries} on its disk.", name=name, entries=entry_names(saved))
+    else:
+        yield tr("{name} finishes saving its term and vote.", name=name)
+    if later:
+        yield not_saved.format(name=name, entries=entry_names(later))
+    if step.all(e.BecameLeader):
+        yield tr("{name} can become the leader only when its own vote is on its disk.", name=name)
+    for it in step.all(e.MessageSent):
+        if isinstance(it.message, m.RequestVoteReply) and it.message.granted:
+            yield tr("Now {name} sends its vote to {candidate}.", name=name, candidate=it.to)
 
 
 def _sent(step: NodeStep) -> Iterator[str]:
@@ -148,7 +144,7 @@ def _sent(step: NodeStep) -> Iterator[str]:
     if entries := [entry for it in sent if isinstance(it.message, m.AppendEntries) for entry in it.message.entries]:
         yield tr("{name} sends {entries}.", name=name, entries=entry_names(entries))
     if behind := sorted({it.to for it in sent if isinstance(it.message, m.InstallSnapshot)}):
-        yield tr("{name} sends its snapshot to {nodes}.", name=name, nodes=list_or_count(behind, 9))
+        yield tr("{name} sends its snapshot to {nodes}.", name=name, nodes=list_or_count(behind, MOST_NAMES))
     for it in arriving:
         message = it.message
         # Such a heartbeat calls an entry committed, but the follower can't check that it has the same entry.
@@ -172,7 +168,7 @@ def _sent(step: NodeStep) -> Iterator[str]:
         text = tr("{name} sends a heartbeat: a message without entries.")
         if not all(is_heartbeat(it.message) for it in step.all(e.MessageSent)):
             text = tr("{name} sends {nodes} a heartbeat: a message without entries.")
-        yield text.format(name=name, nodes=list_or_count([it.to for it in sent], 9))
+        yield text.format(name=name, nodes=list_or_count([it.to for it in sent], MOST_NAMES))
 
 
 def _voter_changes(old: Config, new: Config, index: int) -> Iterator[str]:
@@ -181,9 +177,9 @@ def _voter_changes(old: Config, new: Config, index: int) -> Iterator[str]:
         yield tr("Entry {index} has both lists: old and new.", index=index)
         return
     if removed := [it for it in voters_of(old) if it not in new.voters]:
-        yield tr("This removes {nodes}.", nodes=list_or_count(removed, 9))
+        yield tr("This removes {nodes}.", nodes=list_or_count(removed, MOST_NAMES))
     if added := [it for it in new.voters if it not in old.voters]:
-        yield tr("This adds {nodes}.", nodes=list_or_count(added, 9))
+        yield tr("This adds {nodes}.", nodes=list_or_count(added, MOST_NAMES))
 
 
 def missing_messages(step: NodeStep) -> Iterator[str]:
@@ -199,7 +195,7 @@ def missing_messages(step: NodeStep) -> Iterator[str]:
             else tr("{sender}'s messages to {nodes} are lost.", sender=sent[0].node, nodes=list_or_count(lost))
         )
     model = step.timeline.state(step.start).link_model
-    for it in sent:
+    for it in sent:  # A message is slow if it takes more than twice the usual time.
         if (it.due_us or 0) > it.at_us + 2 * model.latency_us:
             yield tr("The message to {to} is slow.", to=it.to)
     if step.all(e.MessageHeld):

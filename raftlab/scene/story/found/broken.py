@@ -11,9 +11,10 @@ from raftlab.core.model import LEADER
 from raftlab.core.operations import Add, Delete, Put, parse
 from raftlab.core.rulebook.rule import GUARANTEES
 from raftlab.language import sentences, shown, tr
+from raftlab.scene.kinds import ALWAYS
 from raftlab.scene.marks import Marks
 from raftlab.scene.story.beat import Beat
-from raftlab.scene.story.found.names import client_label, entry_content, names_key
+from raftlab.scene.story.found.names import MOST_NAMES, client_label, entry_content, names_key
 from raftlab.scene.words import entry_name, list_or_count
 
 if TYPE_CHECKING:
@@ -49,16 +50,18 @@ def broken_beat(timeline: Timeline, position: int, broken: e.InvariantBroken) ->
     elif broken.invariant == "Leader Completeness":  # A lost command is easier to understand than other entries.
         found = sorted(_lacking_entries(timeline, position), key=lambda it: it[0].kind != "normal")
     elif broken.invariant == "Log Matching" and broken.node:
-        found = [*_log_differences(timeline, position, broken.node), *_earlier_twins(timeline, position, broken.node)]
+        found = [
+            *_log_differences(timeline, position, broken.node),
+            *_earlier_differences(timeline, position, broken.node),
+        ]
         found += _snapshot_differences(timeline, position, broken.node)
     elif broken.invariant == "State Machine Safety":
         found = list(_applied_differences(timeline, position))
     lit, reason = next(((entry.index, sentence) for entry, sentence in found), (0, reason))
-    beat = Beat(
-        "broken", position, timeline.time_of(position), _broken_sentence(broken), reason, 99, node=node, lit_index=lit
-    )
+    beat = Beat("broken", position, timeline.time_of(position), _broken_sentence(broken), reason, ALWAYS, node=node)
+    beat.look.lit_index = lit
     if client_words:
-        beat.client_words, beat.marked = client_words, Marks(clients=(tr("client"),))
+        beat.look.client_words, beat.look.marked = client_words, Marks(clients=(tr("client"),))
     return beat
 
 
@@ -67,7 +70,7 @@ def _several_leaders(cluster: Cluster, name: str | None) -> str:
     term = next((it.current_term for it in cluster.leaders() if it.name == name), None)
     names = sorted(it.name for it in cluster.leaders() if it.current_term == term)
     text = tr("{nodes} both lead term {term}.") if len(names) == 2 else tr("{nodes} all lead term {term}.")
-    return text.format(nodes=list_or_count(names, 9), term=term) if len(names) > 1 else ""
+    return text.format(nodes=list_or_count(names, MOST_NAMES), term=term) if len(names) > 1 else ""
 
 
 def _last_read(timeline: Timeline, position: int) -> e.ReadAnswered | None:
@@ -105,12 +108,8 @@ def missed_commands(timeline: Timeline, position: int, read: e.ReadAnswered) -> 
             return
         if isinstance(event, e.ClientAnswered) and event.outcome == "ok" and event.result == "ok" and event.node:
             entry = timeline.state(at).nodes[event.node].log.entry(event.index) if event.index else None
-            if (
-                entry
-                and names_key(entry, read.key)
-                and entry.index > reader.log.snapshot_index
-                and entry not in applied
-            ):
+            is_applied = entry is not None and (entry.index <= reader.log.snapshot_index or entry in applied)
+            if entry and names_key(entry, read.key) and not is_applied:
                 yield event.node, entry
 
 
@@ -214,7 +213,7 @@ def _snapshot_differences(timeline: Timeline, position: int, name: str) -> Itera
                 yield last, text.format(name=name, other=other.name, last=last.index, index=own.index, **contents)
 
 
-def _earlier_twins(timeline: Timeline, position: int, name: str) -> Iterator[tuple[Entry, str]]:
+def _earlier_differences(timeline: Timeline, position: int, name: str) -> Iterator[tuple[Entry, str]]:
     """Yield each entry of a node whose index and term another entry had earlier in the run. Add a sentence."""
     log = timeline.state(position).nodes[name].log
     text = tr(

@@ -8,99 +8,20 @@ from raftlab.core import events as e
 from raftlab.core import messages as m
 from raftlab.core.model import CANDIDATE, FOLLOWER, LEADER
 from raftlab.language import tr, tr_count
-from raftlab.scene.story.found.names import entry_content, entry_names, voter_names
-from raftlab.scene.story.node_step import NodeStep
+from raftlab.scene.story.found.names import MOST_NAMES, entry_names, voter_names
 from raftlab.scene.words import entry_name, list_or_count
 from raftlab.view.message_words import is_heartbeat
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator, Sequence
+    from collections.abc import Iterator
 
     from raftlab.core.log import Entry, Log
+    from raftlab.scene.story.found.node_step import NodeStep
     from raftlab.trace import Timeline
 
+
 REQUESTS: Final = (m.RequestVote, m.AppendEntries, m.InstallSnapshot)
-_LOGS_DIFFER: Final = tr("{name} refuses {leader}'s message: their logs differ at entry {index}.")
-
-
-def sent_again(step: NodeStep, event: e.MessageReceived) -> Sequence[Entry]:
-    """Return the entries of a message if the leader has sent it because this node refused an earlier message."""
-    if not isinstance(event.message, m.AppendEntries):
-        return ()
-    earlier = (step.timeline.event(at) for at in range(event.cause or 0, -1, -1))
-    first = next((it for it in earlier if it.starts_step), None)
-    if isinstance(first, e.MessageReceived) and isinstance(first.message, m.AppendEntriesReply):
-        return () if first.message.success or first.sender != step.name else event.message.entries
-    return ()
-
-
-def noticed_conflict(step: NodeStep, event: e.MessageReceived) -> tuple[str, str] | None:
-    """Return a sentence and its reason if a message's previous entry has another term in the node's log."""
-    message, refusals = event.message, [it.reason for it in step.all(e.AppendRefused)]
-    if not isinstance(message, m.AppendEntries):
-        return None
-    own = step.before.log.entry(message.prev_log_index)
-    if own is None or own.term == message.prev_log_term:
-        return None
-    if message.entries and "log" in refusals:
-        sentence = _LOGS_DIFFER
-    elif message.entries and step.new_entries():
-        sentence = tr("{name} accepts {leader}'s message, although their logs differ at entry {index}.")
-    elif not (message.entries or refusals) and step.after.leader == event.sender:
-        sentence = tr("{name} accepts {leader}'s heartbeat, although their logs differ at entry {index}.")
-    else:
-        return None
-    facts = {"name": step.name, "leader": event.sender, "index": own.index}
-    why = tr("Entry {index} has term {term} on {leader}, but term {own_term} on {name}.")
-    return sentence.format(**facts), why.format(term=message.prev_log_term, own_term=own.term, **facts)
-
-
-def unnoticed_conflict(step: NodeStep, message: m.Message | None) -> tuple[str, str] | None:
-    """Return a sentence and its reason if a follower confirms an entry, but keeps another entry of the same term."""
-    if not (isinstance(message, m.AppendEntries) and message.entries) or step.all(e.AppendRefused):
-        return None
-    sent = message.entries[-1]
-    own = step.before.log.entry(sent.index)
-    if step.after.role is LEADER or own is None or own == sent or own.term != sent.term or step.new_entries():
-        return None
-    sentence = tr("{name} confuses {what} with {own}: both are entry {index} of term {term}.")
-    why = tr("Raft compares only an entry's number and term. So {name} keeps {own}.")
-    values = {
-        "name": step.name,
-        "what": entry_content(sent),
-        "own": entry_content(own),
-        "index": sent.index,
-        "term": sent.term,
-    }
-    return sentence.format(**values), why.format(**values)
-
-
-def arrival_sentence(step: NodeStep, event: e.MessageReceived, *, is_copy: bool, is_late: bool) -> str:
-    """Return the sentence for a message that has a beat of its own. Name what is special about the message."""
-    name, sender, message = event.node, event.sender, event.message
-    if is_copy and isinstance(message, m.RequestVoteReply) and message.granted:
-        return tr("{sender}'s vote reaches {name} more than once.", name=name, sender=sender)
-    if is_copy:
-        return tr("{name} gets another copy of an old message from {sender}.", name=name, sender=sender)
-    if is_late:
-        return tr("{name} gets a late message from {sender}.", name=name, sender=sender)
-    if gone := deleted_entries(step):
-        return tr(
-            "{sender}'s message makes {name} delete {entries}.", sender=sender, name=name, entries=entry_names(gone)
-        )
-    if message and is_heartbeat(message) and any(it.reason == "log" for it in step.all(e.AppendRefused)):
-        return tr("{sender}'s heartbeat shows that {name}'s log is different.", sender=sender, name=name)
-    if message and is_heartbeat(message):
-        return tr("{sender}'s heartbeat tells {name}: “I lead”.", sender=sender, name=name)
-    if isinstance(message, m.RequestVote):
-        return tr("{name} gets a vote request from {sender}.", name=name, sender=sender)
-    if isinstance(message, m.AppendEntries) and (stored := [it for it in step.new_entries() if it in message.entries]):
-        return tr("{name} gets {entries} from {sender}.", name=name, entries=entry_names(stored), sender=sender)
-    if isinstance(message, (*REQUESTS, m.ReadIndex)):
-        return tr("{name} gets a message from {sender}.", name=name, sender=sender)
-    if isinstance(message, m.AppendEntriesReply) and not message.success:
-        return tr("{name} gets {sender}'s refusal.", name=name, sender=sender)
-    return tr("{name} gets an answer from {sender}.", name=name, sender=sender)
+LOGS_DIFFER: Final = tr("{name} refuses {leader}'s message: their logs differ at entry {index}.")
 
 
 def deleted_entries(step: NodeStep) -> list[Entry]:
@@ -109,17 +30,22 @@ def deleted_entries(step: NodeStep) -> list[Entry]:
     return next((list(log.between(it.from_index, log.last_index)) for it in step.all(e.LogTruncated)), [])
 
 
+def deletion_note(name: str, entries: list[Entry]) -> str:
+    """Return the sentence for a node that deletes these entries."""
+    return tr("{name} deletes {entries}.", name=name, entries=entry_names(entries))
+
+
 def effects_of(step: NodeStep, *, shows_applying: bool = True) -> Iterator[str]:
     """Yield sentences that say how a message or a restart changes a node."""
     name, old, new = step.name, step.before, step.after
     if step.all(e.BecameLeader) and old.role is not LEADER:
         return  # The win has its own beat.
-    message = getattr(step.events[0], "message", None)
+    message = step.message
     if step.steps_down():
         is_request = isinstance(message, REQUESTS)  # The story has already named the term of a request's sender.
         text = tr("{name} steps down.") if is_request else tr("{name} sees term {term} and steps down.")
         yield text.format(name=name, term=new.current_term)
-    if step.leads_on():
+    if step.stays_leader():
         yield tr("The message has a higher term, so {name} moves to term {term}.", name=name, term=new.current_term)
     if old.role is CANDIDATE and step.all(e.BecameFollower) and new.current_term == old.current_term and new.leader:
         yield tr(
@@ -140,7 +66,7 @@ def effects_of(step: NodeStep, *, shows_applying: bool = True) -> Iterator[str]:
             yield text.format(name=name, peer=wrong.peer, index=wrong.match_index)
         return
     if deleted := deleted_entries(step):
-        yield tr("{name} deletes {entries}.", name=name, entries=entry_names(deleted))
+        yield deletion_note(name, deleted)
     for entry in step.new_entries():
         what = entry_name(entry)
         yield (
@@ -181,7 +107,7 @@ def _check_results(step: NodeStep, message: m.Message | None) -> Iterator[str]:
             text = (
                 tr("{name} refuses {leader}'s message: {name} has no entry {index}.")
                 if refused.prev_log_index > old.log.last_index
-                else _LOGS_DIFFER
+                else LOGS_DIFFER
             )
             yield text.format(name=name, leader=refused.leader, index=refused.prev_log_index)
         else:
@@ -270,14 +196,14 @@ def _same_refusals(timeline: Timeline, refusal: e.VoteRefused) -> str:
             "{nodes} refuses to vote for {candidate}: {candidate} has a lower term.",
             "{nodes} refuse to vote for {candidate}: {candidate} has a lower term.",
             len(names),
-            nodes=list_or_count(names, 9),
+            nodes=list_or_count(names, MOST_NAMES),
             candidate=refusal.candidate,
         )
     return tr_count(
         "{nodes} has already voted in term {term}, so it refuses to vote for {candidate}.",
         "{nodes} have already voted in term {term}, so they refuse to vote for {candidate}.",
         len(names),
-        nodes=list_or_count(names, 9),
+        nodes=list_or_count(names, MOST_NAMES),
         candidate=refusal.candidate,
         term=refusal.term,
     )
@@ -293,7 +219,7 @@ def _late_votes(step: NodeStep) -> Iterator[str]:
             "This message arrives before the vote of {nodes}.",
             "This message arrives before the votes of {nodes}.",
             len(late),
-            nodes=list_or_count(late, 9),
+            nodes=list_or_count(late, MOST_NAMES),
         )
 
 

@@ -3,21 +3,26 @@
 from __future__ import annotations
 
 import re
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Final
 
 from raftlab.core import events as e
 from raftlab.core.model import Config
-from raftlab.language import tr, tr_as
-from raftlab.scene.story.node_step import NodeStep
-from raftlab.scene.words import entry_name, list_or_count
+from raftlab.language import listed, tr, tr_as
+from raftlab.scene.words import entry_name
 
 if TYPE_CHECKING:
     from collections.abc import Iterable
 
     from raftlab.core.log import Entry
+    from raftlab.scene.story.found.node_step import NodeStep
+
+
+MOST_NAMES: Final = 9
+"""In a found run, each node matters. So a sentence counts the nodes only if there are more than this."""
 
 
 def names_key(entry: Entry, key: str) -> bool:
+    """Return whether the entry's command has the key as one of its words."""
     return key in re.split(r"[\s=,;]+", entry.text)
 
 
@@ -38,6 +43,7 @@ def list_sentence(name: str, config: Config) -> str:
 
 
 def client_label(read: e.ReadAnswered) -> str:
+    """Return the words beside a client that gets the answer to its read."""
     return tr("gets {key}={value}", key=read.key, value=read.value) if read.value is not None else tr("has the answer")
 
 
@@ -62,4 +68,4 @@ def entry_names(entries: Iterable[Entry]) -> str:
     names = {it: empty.format(term=it.term) if it.kind == "noop" else entry_name(it) for it in entries}
     if len(set(names.values())) < len(names):  # A client has repeated its command.
         names = {entry: tr("entry {index}", index=entry.index) for entry in names}
-    return list_or_count(list(names.values()) or [tr_as("entries", "nothing")], 99)
+    return listed(names.values()) or tr_as("entries", "nothing")

@@ -8,6 +8,7 @@ from typing import TYPE_CHECKING, Final
 from raftlab.core.model import CANDIDATE
 from raftlab.language import listed, sentences, tr, tr_count
 from raftlab.scene.reach import reached
+from raftlab.scene.story.beat_families import Commit, OldEntry
 from raftlab.scene.tickets import buyer_without_ticket
 from raftlab.scene.words import RING, as_sentence, entry_name
 
@@ -23,10 +24,10 @@ OLD_ENTRY: Final = tr("For safety, a leader commits an older term's entry only w
 
 def simplify_commit(beat: Beat, timeline: Timeline, *, is_lecture: bool) -> None:
     """Give a beat the caption for people who don't know the commit rule (5.4.2) yet."""
-    beat.is_simple = True
-    if beat.simple_reason is not None:
-        beat.reason = beat.simple_reason
-    if beat.is_about("entry.old"):
+    beat.wording.is_simple = True
+    if beat.wording.simple_reason is not None:
+        beat.reason = beat.wording.simple_reason
+    if isinstance(beat, OldEntry):
         entry = timeline.state(beat.position).nodes[beat.node].log.entry(beat.index)
         if is_lecture and entry:
             beat.sentence = tr("{node} can't commit {what} yet.", node=beat.node, what=entry_name(entry))
@@ -34,7 +35,7 @@ def simplify_commit(beat: Beat, timeline: Timeline, *, is_lecture: bool) -> None
         else:
             beat.sentence = as_sentence(tr("{node} can't commit entry {index} yet.", node=beat.node, index=beat.index))
             beat.reason = tr("A new leader commits older entries only together with a new entry. Lesson 11 shows why.")
-    elif beat.is_about("entry.commit") and beat.commits_older:
+    elif isinstance(beat, Commit) and beat.commits_older:
         if is_lecture:
             beat.reason = tr("A majority has an entry of the leader's own term. So all earlier entries are safe, too.")
         else:
@@ -50,9 +51,7 @@ def remove_terms(
     """
     ring = RING if explains_ring else ""
     for beat in beats:
-        beat.sentence = beat.without_term or beat.sentence
-        if beat.definition.without_term:
-            beat.sentence = beat.fill(beat.definition.without_term)
+        beat.sentence = beat.wording.without_term or beat.sentence
         if beat.is_about("elect.start", "elect.two") and beat.reason not in authors_reasons:
             beat.reason, ring = ring, ""  # Explain the ring only once.
         elif re.search(rf"(?<![a-z]){tr('term')}", beat.reason):
@@ -74,7 +73,7 @@ def _about_rivals(beat: Beat, timeline: Timeline) -> str:
     return ""
 
 
-def surprise_of_commit(beat: Beat, timeline: Timeline, term: int, before: Picture, after: Picture) -> str:
+def surprise_of_commit(beat: Commit, timeline: Timeline, term: int, before: Picture, after: Picture) -> str:
     """Return a reason for a commit in `term` that fills an entry which people don't expect. Otherwise return "".
 
     Such an entry is from an older term and its buyer gets no ticket, or it is on a node that the leader can't reach.
@@ -103,19 +102,19 @@ def surprise_of_commit(beat: Beat, timeline: Timeline, term: int, before: Pictur
     return ""
 
 
-def before_commit(beat: Beat, timeline: Timeline, shown: Picture, *, is_lecture: bool, hides_terms: bool) -> str:
+def before_commit(beat: Commit, timeline: Timeline, shown: Picture, *, is_lecture: bool, hides_terms: bool) -> str:
     """Return the sentence that says what a leader waits for. `shown` is on the screen when the beat begins."""
     node, index = beat.node, beat.index
     leader = timeline.state(beat.position).nodes[node]
     entry = leader.log.entry(index)
     if entry and entry.term != leader.current_term and not hides_terms:
-        if beat.is_simple:
+        if beat.wording.is_simple:
             return tr("{node} waits until a majority has a new entry.", node=node)
         return tr("{node} waits until a majority has an entry of its own term.", node=node)
     # We quote only a command such as `x=Ann`. A name alone would sound like a person.
     if entry and is_lecture and "=" in entry.text:
         return tr("{node} waits until a majority has confirmed {what}.", node=node, what=entry_name(entry))
-    author_skips_arrival = beat.is_written and all(it.index != index for row in shown.rows for it in row.log)
+    author_skips_arrival = beat.wording.is_written and all(it.index != index for row in shown.rows for it in row.log)
     if entry and author_skips_arrival and "=" in entry_name(entry):
         return tr("A client sends {what}. {node} waits for a majority.", node=node, what=entry_name(entry))
     return tr("{node} waits until a majority has confirmed entry {index}.", node=node, index=index)

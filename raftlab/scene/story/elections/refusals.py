@@ -1,0 +1,130 @@
+"""Say why a node refuses to vote for a candidate."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+from msgspec import Struct
+
+from raftlab.core import events as e
+from raftlab.core.log import UNKNOWN
+from raftlab.core.model import LEADER
+from raftlab.language import sentences, tr, tr_count
+from raftlab.scene.words import list_or_count
+
+if TYPE_CHECKING:
+    from raftlab.core.model import Cluster, Node
+    from raftlab.scene.story.elections.records import Election
+    from raftlab.trace import Timeline
+
+
+class Refusal(Struct, frozen=True):
+    """A node's refusal to vote for a candidate."""
+
+    node: str
+    reason: str  # This is the reason from `VoteRefused`. But "lease" can become "leads" or "restarted".
+    position: int
+    logs: str  # If the logs are the reason and both are known, this text compares them.
+    is_longer: bool  # If true, the logs end with the same term, so their lengths decide.
+
+
+def refusal_of(event: e.VoteRefused, cluster: Cluster, position: int) -> Refusal:
+    """Return the refusal for an event, with the details that only the state at this moment shows."""
+    voter, candidate, reason = cluster.nodes[event.node], cluster.nodes[event.candidate], event.reason
+    if reason == "lease" and voter.role is LEADER:
+        reason = "leads"
+    elif reason == "lease" and voter.heard_us is None and voter.leader is None:
+        reason = "restarted"
+    logs = _compare(voter, candidate) if reason == "log" else ""
+    is_longer = bool(logs) and voter.log.last_term == candidate.log.last_term
+    return Refusal(voter.name, reason, position, logs, is_longer)
+
+
+def _compare(voter: Node, candidate: Node) -> str:
+    """Return a text that shows why the voter's log is newer than the candidate's. Return "" if a log is unknown."""
+    log, other = voter.log, candidate.log
+    if log.last_index is UNKNOWN or other.last_index is UNKNOWN:
+        return ""
+    if not other.last_index:
+        return tr(
+            "{voter} has entry {last_index}, and {candidate}'s log is empty.",
+            voter=voter.name,
+            last_index=log.last_index,
+            candidate=candidate.name,
+        )
+    if log.last_term != other.last_term:
+        return tr(
+            "{voter}'s last entry is from term {last_term}. {candidate}'s last entry is from term {other_last_term}.",
+            voter=voter.name,
+            last_term=log.last_term,
+            candidate=candidate.name,
+            other_last_term=other.last_term,
+        )
+    return tr(
+        "{voter}'s log ends with entry {last_index}, but {candidate}'s log ends with entry {other_last_index}.",
+        voter=voter.name,
+        last_index=log.last_index,
+        candidate=candidate.name,
+        other_last_index=other.last_index,
+    )
+
+
+def why_refused(refusals: list[Refusal], election: Election) -> str:
+    """Return a text that explains some refusals with the same reason. Return "" for an unknown reason."""
+    if len(refusals) == 1 and refusals[0].logs:
+        return refusals[0].logs
+    reason = "longer" if all(it.is_longer for it in refusals) else refusals[0].reason
+    count, nodes = len(refusals), list_or_count([it.node for it in refusals])
+    return {
+        "voted": tr_count(
+            "{nodes} has already voted in term {term}.",
+            "{nodes} have already voted in term {term}.",
+            count,
+            nodes=nodes,
+            term=election.term,
+        ),
+        "log": tr_count(
+            "{nodes} has a newer log than {node}.",
+            "{nodes} have newer logs than {node}.",
+            count,
+            nodes=nodes,
+            node=election.node,
+        ),
+        "longer": tr(
+            "The last entries have the same term, but {nodes} have longer logs than {node}.",
+            nodes=nodes,
+            node=election.node,
+        ),
+        "term": sentences(
+            tr_count("{nodes} is in a higher term.", "{nodes} are in a higher term.", count, nodes=nodes),
+            tr("Next, {node} must move to this term, and become a follower.", node=election.node),
+        ),
+        "lease": tr("{nodes} heard from the leader a short time ago.", nodes=nodes),
+        "leads": tr_count(
+            "{nodes} leads and ignores vote requests.",
+            "{nodes} lead and ignore vote requests.",
+            count,
+            nodes=nodes,
+        ),
+        "restarted": tr("Perhaps the old leader is still running."),
+        "learner": tr_count(
+            "The log of {nodes} says that it isn't a voter yet.",
+            "The logs of {nodes} say that they aren't voters yet.",
+            count,
+            nodes=nodes,
+        ),
+    }.get(reason, "")
+
+
+def why_pre_vote_fails(election: Election, timeline: Timeline) -> str:
+    """Return the reason for a PreVote round that fails. If some nodes refuse because they hear a leader, name them."""
+    heard = (it for it in election.no if not timeline.state(it.position).is_cut(it.node, election.node))
+    with_leader = sorted(it.node for it in heard if it.reason == "lease")
+    if not with_leader:
+        return tr("This is PreVote: a node starts a new term only if a majority says yes.")
+    return tr_count(
+        "This PreVote needs a majority. {nodes} says no: it still hears from a leader.",
+        "This PreVote needs a majority. {nodes} say no: they still hear from a leader.",
+        len(with_leader),
+        nodes=list_or_count(with_leader),
+    )

@@ -1,0 +1,79 @@
+"""Complete or shorten the elections among the beats of a story."""
+
+from __future__ import annotations
+
+from bisect import bisect_right
+from collections import defaultdict
+from itertools import dropwhile, takewhile
+from typing import TYPE_CHECKING, Final
+
+from raftlab.language import tr
+from raftlab.scene.story.beat import Draft
+from raftlab.scene.story.beat_families import Answers, ElectionBeat, ElectionResult, ManyWins
+
+if TYPE_CHECKING:
+    from collections.abc import Sequence
+
+    from raftlab.scene.story.beat import Beat
+
+
+_SHOWN_WINS: Final = 2
+"""If the leader changes again and again, a story shows this many wins, and counts the others."""
+_PARTS: Final = ("elect.start", "elect.no", "elect.lost", "elect.win")
+_STARTS: Final = ("elect.start", "elect.two", "elect.again")
+_FAILURES: Final = ("elect.lost", "elect.split")
+
+
+def with_merged_wins(found: list[Beat], actions: Sequence[int]) -> list[Beat]:
+    """Return the beats, with one beat for all later wins of a long series. The positions in `actions` end a series."""
+    series: dict[int, list[ElectionResult]] = defaultdict(list)
+    for beat in found:
+        if isinstance(beat, ElectionResult) and beat.is_about("elect.win"):
+            series[bisect_right(actions, beat.position)].append(beat)
+    for wins in series.values():
+        if (count := len(wins) - _SHOWN_WINS) > 1:
+            last_shown, last = wins[_SHOWN_WINS - 1], wins[-1]
+            merged = range(last_shown.position + 1, last.position + 1)
+            kinds = ("elect.", "down.", "entry.", "log.", "pre.")
+            found = [it for it in found if not (it.position in merged and it.is_about(*kinds))]
+            found.append(_many_wins(last, count, last.at_us - last_shown.at_us))
+    return sorted(found, key=lambda beat: beat.position)
+
+
+def _many_wins(last: ElectionResult, count: int, duration_us: int) -> ManyWins:
+    """Return the beat for `count` wins. It has the picture of the `last` one."""
+    seconds = max(1, round(duration_us / 1e6))
+    draft = Draft(
+        tr("In {seconds} s, the nodes elect a leader {count} more times.", seconds=seconds, count=count),
+        tr("Each election raises the term, even a failed one. The term is {term} now.", term=last.term),
+    )
+    return ManyWins(
+        "elect.many", last.position, last.at_us, node=last.node, term=last.term, config=last.config,
+        voters=last.voters, has_unknown_votes=last.has_unknown_votes, count=count, draft=draft,
+    )  # fmt: skip
+
+
+def with_whole_elections(found: list[Beat], kept: list[Beat]) -> list[Beat]:
+    """Return `kept` and the beats that complete its elections, so that each election has a start and a result.
+
+    Before a win, also add each candidate's last election that it lost because its log was behind.
+    """
+    shown = [it for it in kept if isinstance(it, ElectionBeat) and it.is_about("elect.start", "elect.win")]
+    behind: dict[str, ElectionBeat] = {}
+    for beat in found:
+        if isinstance(beat, Answers) and beat.refusal_reason == "log":
+            behind[beat.node] = beat
+        elif beat.is_about("elect.win"):
+            shown += behind.values() if beat in kept else []
+            behind = {}
+    tries = {(it.node, it.term) for it in shown if not it.is_alone}
+    return [it for it in found if it in kept or (it.is_about(*_PARTS) and (it.node, it.term) in tries)]
+
+
+def without_repeated_elections(beats: list[Beat]) -> list[Beat]:
+    """If a story ends with failed elections, keep only the first election and the start of the last one."""
+    parts = (*_STARTS, *_FAILURES, "elect.no", "elect.pair", "elect.votes")
+    tail = list(takewhile(lambda it: it.is_about(*parts), reversed(beats[:-1])))[::-1]
+    after_first_failure = list(dropwhile(lambda it: not it.is_about(*_FAILURES), tail))[1:]
+    last_start = [it for it in after_first_failure if it.is_about(*_STARTS)][-1:]
+    return [*beats[: -1 - len(after_first_failure)], *last_start, beats[-1]] if last_start else beats

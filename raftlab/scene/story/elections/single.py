@@ -1,0 +1,126 @@
+"""Make the beats of an election that isn't part of a split vote: its start, the answers, and its result."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+from msgspec.structs import replace
+
+from raftlab.core.messages import RequestVote
+from raftlab.core.origin import OWN_RAFT
+from raftlab.language import sentences, tr, tr_count
+from raftlab.scene.reach import enough, messages_on_their_way
+from raftlab.scene.story.beat import Draft, Wording
+from raftlab.scene.story.beat_families import Answers, ElectionBeat
+from raftlab.scene.story.elections.losses import add_loss
+from raftlab.scene.story.elections.records import win_beat
+from raftlab.scene.story.elections.refusals import why_refused
+from raftlab.scene.words import list_or_count
+from raftlab.view.quorum import count_words, is_quorum, need_words, voters_of
+
+if TYPE_CHECKING:
+    from raftlab.scene.story.beat import Beat
+    from raftlab.scene.story.elections.records import Election
+    from raftlab.scene.story.elections.refusals import Refusal
+    from raftlab.scene.story.walk import Walk
+    from raftlab.trace import Timeline
+
+
+def add_single_election(walk: Walk, election: Election, rivals: list[Election], cause: str) -> Beat:
+    """Add the beats of an election, and return the first one. `cause` says why the election starts.
+
+    `rivals` has the other elections that overlap with it. If there are any, one of all these candidates wins.
+    """
+    start = election.note(walk, _start_beat(walk, election, rivals, cause))
+    # If a rival won, its beats already show who voted for it. So we skip the refusals of these nodes.
+    rival_win = max((rival.won for rival in rivals), default=0)
+    names = [rival.node for rival in rivals]
+    no = [it for it in election.no if it.node not in names and (it.reason != "voted" or it.position > rival_win)]
+    _add_refusals(walk, election, no)
+    if election.won:
+        _add_win(walk, election)
+    elif not rivals and not no and election.position + 1 < len(walk.timeline):
+        add_loss(walk, election, max(election.last_vote, election.position + 1))
+    return start
+
+
+def _start_beat(walk: Walk, election: Election, rivals: list[Election], cause: str) -> ElectionBeat:
+    name = election.node
+    text = tr("{node} asks the others for their votes.", node=name)
+    if any(it.position < election.position for it in rivals):
+        text = tr("{node} also asks the others for their votes.", node=name)
+    outlook = _later_rivals(election, rivals) or _unheard_rival(walk.timeline, election, rivals) or _goal(election)
+    return ElectionBeat(
+        "elect.start",
+        *walk.at(election.position),
+        draft=Draft(text, sentences(cause, outlook)),
+        wording=Wording(without_term=tr("{node} starts a new election, and asks for votes.", node=name)),
+    )
+
+
+def _later_rivals(election: Election, rivals: list[Election]) -> str:
+    """Return a sentence about the rivals that start after a winner, or else "".
+
+    The story can leave out the beats of these losers, but the picture still shows their rings.
+    """
+    later = [it.node for it in rivals if it.position > election.position]
+    if not (election.won and later):
+        return ""
+    return tr_count(
+        "Just after this, {nodes} starts an election, too.",
+        "Just after this, {nodes} start elections, too.",
+        len(later),
+        nodes=list_or_count(sorted(later)),
+    )
+
+
+def _unheard_rival(timeline: Timeline, election: Election, rivals: list[Election]) -> str:
+    """Return a sentence about a rival's vote request that is still on its way to a new candidate, or else ""."""
+    if not (rivals and timeline.header.is_simulation):
+        return ""
+    for it in messages_on_their_way(timeline.state(election.position)):
+        if isinstance(it.message, RequestVote) and (it.to, it.message.term) == (election.node, election.term):
+            return tr("{rival}'s request hasn't reached {node} yet.", rival=it.node, node=election.node)
+    return ""
+
+
+def _goal(election: Election) -> str:
+    """Return a sentence that says how many votes the candidate needs."""
+    needs = need_words(election.config)
+    if election.config.outgoing:
+        return tr("{node} needs votes from {needs} voters.", node=election.node, needs=needs)
+    return tr("{node} needs {needs} votes.", node=election.node, needs=needs)
+
+
+def _add_refusals(walk: Walk, election: Election, no: list[Refusal]) -> None:
+    """Add one beat for each reason for refusing a vote. If the candidate wins, skip the reasons "voted" and "term"."""
+    for reason in dict.fromkeys(it.reason for it in no):
+        same = [it for it in no if it.reason == reason]
+        because = why_refused(same, election)
+        if not because or (election.won and reason in ("voted", "term")):
+            continue
+        who, position = [it.node for it in same], max(it.position for it in same)
+        text = tr("{who} do not vote for {node}.") if len(who) > 1 else tr("{who} does not vote for {node}.")
+        draft = Draft(text.format(who=list_or_count(who), node=election.node), because)
+        election.note(walk, Answers("elect.no", *walk.at(position), nodes=who, refusal_reason=reason, draft=draft))
+
+
+def _add_win(walk: Walk, election: Election) -> None:
+    """Add the beat in which the deciding votes arrive, and the beat for the win."""
+    name, config = election.node, election.config
+    if walk.timeline.header.source == OWN_RAFT and not is_quorum(config, election.yes):
+        # A recording can lack the lines of some votes.
+        election.note(walk, win_beat(*walk.at(election.won), name, election.term, voters=[name], share=""))
+        return
+    yes = enough(config, election.yes)
+    share, others = count_words(config, yes), yes[1:]
+    no_voter = (
+        "" if name in voters_of(config) else tr("{node} isn't a voter, so its own vote doesn't count.", node=name)
+    )
+    if others:
+        text = tr("{who} vote for {node}.") if len(others) > 1 else tr("{who} votes for {node}.")
+        because = tr("With its own vote, {node} gets {share} votes.", node=name, share=share)
+        draft = Draft(text.format(who=list_or_count(others), node=name), because, sure_reason=no_voter)
+        election.note(walk, Answers("elect.votes", *walk.at(election.won - 1), nodes=others, draft=draft))
+    win = election.note(walk, win_beat(*walk.at(election.won), name, election.term, yes, share))
+    win.draft = replace(win.draft, sure_reason=no_voter)

@@ -1,0 +1,63 @@
+"""Make the last beat of a story. It describes the final state, sums up the scenario, or names a broken guarantee."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+from raftlab.core import events as e
+from raftlab.core.origin import LIVE_ETCD, RANDOM_RUN
+from raftlab.language import sentences, shown, tr
+from raftlab.scene.kinds import ALWAYS
+from raftlab.scene.story.beat import Beat, Draft
+from raftlab.scene.story.status import no_majority, rival_leaders, status, why_it_leads, why_logs_differ
+from raftlab.scene.words import first_sentence_and_rest
+
+if TYPE_CHECKING:
+    from raftlab.scene.story.finding import AllBeats
+    from raftlab.trace import Timeline
+
+
+def last_beat(timeline: Timeline, found: AllBeats, teaches: str) -> Beat:
+    """Return the last beat. `teaches` has the two sentences that sum up the scenario, or is ""."""
+    cluster, end = found.cluster, found.end
+    beat = Beat("stays", end, timeline.time_of(end), weight=ALWAYS)
+    # The usual sentence could hide that a guarantee is broken. So we replace it, unless it names rival leaders.
+    if not rival_leaders(cluster) and (damage := damage_in(timeline, end)) is not None:
+        beat.draft = _damage_draft(timeline, found, damage)
+        return beat
+    beat.wording.is_summary = bool(teaches) and not cluster.off  # If a rule is off, `teaches` can be false.
+    text, *rest = first_sentence_and_rest(teaches) if beat.wording.is_summary else [status(cluster)]
+    because = "".join(rest)
+    if timeline.header.source == LIVE_ETCD:
+        because = why_it_leads(cluster)
+    elif not teaches and timeline.header.is_simulation:
+        because = no_majority(cluster) or why_logs_differ(cluster)
+    beat.draft = Draft(text if text.endswith((".", "。")) else tr("{sentence}.", sentence=text), because)
+    return beat
+
+
+def damage_in(timeline: Timeline, end: int) -> int | None:
+    """Return the position of a run's damage up to the position `end`, or None if the run breaks no guarantee.
+
+    One broken guarantee often leads to another. So the damage is the first break of the guarantee that breaks last.
+    """
+    first: dict[str, int] = {}
+    for position in timeline.postings("InvariantBroken"):
+        if position <= end and isinstance(broken := timeline.event(position), e.InvariantBroken):
+            first.setdefault(broken.invariant, position)
+    return max(first.values(), default=None)
+
+
+def _damage_draft(timeline: Timeline, found: AllBeats, damage: int) -> Draft:
+    """Return the words for the last beat of a run that breaks a guarantee at the position `damage`."""
+    broken = timeline.event(damage)
+    assert isinstance(broken, e.InvariantBroken)
+    texts = (it.draft.sentence for it in found.beats if it.is_about("broken") and it.position == damage)
+    what = next(texts, tr("{sentence}.", sentence=shown(broken.text)))
+    verdict = tr("This run breaks {invariant}.", invariant=shown(broken.invariant))
+    if broken.invariant == "Liveness" or timeline.header.scenario == RANDOM_RUN:  # An earlier beat has the details.
+        return Draft(verdict)
+    if timeline.time_of(found.end) == broken.at_us:
+        first, *rest = first_sentence_and_rest(what)
+        return Draft(first, sentences(*rest, verdict))
+    return Draft(verdict, tr("This is what went wrong: {sentence}", sentence=what))

@@ -1,0 +1,101 @@
+"""Find the beats about a leader that reaches too few voters to commit its new entries."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING, Final
+
+from raftlab.core import events as e
+from raftlab.core.events.replication import appended_by
+from raftlab.core.model import LEADER
+from raftlab.language import listed, tr, tr_count
+from raftlab.scene.reach import config_of, loses_all, reached, share_in_words, weakest
+from raftlab.scene.story.beat import Draft
+from raftlab.scene.story.beat_families import WaitingEntries
+from raftlab.scene.words import entry_name, list_or_count
+from raftlab.view.quorum import is_quorum
+
+if TYPE_CHECKING:
+    from collections.abc import Sequence
+
+    from raftlab.core.log import Entry
+    from raftlab.core.model import Cluster
+    from raftlab.scene.story.walk import Handlers, Walk
+
+
+NAMED_ENTRIES: Final = 2
+"""A caption names at most this many entries. If there are more, it counts them."""
+
+
+class BlockedLeaders:
+    """Creates a beat when a leader stores a client's entry, but no majority can answer."""
+
+    def __init__(self, walk: Walk) -> None:
+        self.walk = walk
+        self.handlers: Handlers = {e.EntryAppended: self.store, e.EntriesAppended: self.store}
+
+    def store(self, event: e.EntryAppended | e.EntriesAppended) -> None:
+        """Add a beat if the leader can't commit its newest entry. Several such entries in a row share one beat."""
+        walk, name, entry = self.walk, str(event.node), appended_by(event)[-1]
+        if walk.before.role is not LEADER or entry.kind != "normal":
+            return
+        near = [it for it in reached(walk.cluster, name) if it == name or self._can_answer(it, name)]
+        if is_quorum(config_of(walk.cluster, name), near):
+            return
+        # When the leader sends a new entry, this can add beats about its older entries. They show no new event.
+        last = next((it for it in reversed(walk.beats) if not it.is_about("entry.old", "entry.copy")), None)
+        if isinstance(last, WaitingEntries) and last.node == name:
+            last.entries.append(entry)
+            last.position, last.at_us = walk.now
+            last.draft = _draft(walk.cluster, name, last.entries, near)
+            return
+        beat = WaitingEntries(
+            "entry.wait", *walk.now, node=name, index=entry.index, entries=[entry],
+            nodes=[it for it in near if it != name], client=walk.client_asking("client.ask", name),
+            draft=_draft(walk.cluster, name, [entry], near),
+        )  # fmt: skip
+        walk.note_once_per_situation(beat, name)
+
+    def _can_answer(self, follower: str, leader: str) -> bool:
+        """Return whether the follower's disk works, and its links to and from the leader deliver some messages."""
+        cluster = self.walk.cluster
+        is_lost = loses_all(cluster.link(leader, follower)) or loses_all(cluster.link(follower, leader))
+        return cluster.nodes[follower].stalled_us <= self.walk.now_us and not is_lost
+
+
+def names_or_count(names: Sequence[str]) -> str:
+    """Return the names of a few entries as one text, such as "`x=1` and `x=2`", or else "3 entries"."""
+    return tr("{count} entries", count=len(names)) if len(names) > NAMED_ENTRIES else listed(names)
+
+
+def _draft(cluster: Cluster, leader: str, entries: list[Entry], near: list[str]) -> Draft:
+    """Return the words for a leader that can't commit `entries`, because it can count only on the nodes `near`."""
+    parameters, config = cluster.parameters, config_of(cluster, leader)
+    what, others = names_or_count([entry_name(it) for it in entries]), [name for name in near if name != leader]
+    # With these settings, the leader perhaps never sends some of the entries.
+    if parameters.batch_delay_us or parameters.max_inflight or len(entries) > parameters.max_entries_per_message:
+        text = tr("{leader} stores {what}, but too few voters can answer.", leader=leader, what=what)
+    elif others:
+        text = tr(
+            "{leader} sends {what}, but only {nodes} can answer.", leader=leader, what=what, nodes=list_or_count(others)
+        )
+    else:
+        text = tr("{leader} sends {what}, but nobody can answer.", leader=leader, what=what)
+    count, total, group = weakest(config, near)
+    share = share_in_words(count, total, group or ("voters" if config.learners else "nodes"))
+    if len(entries) == 1:
+        because = tr_count(
+            "{share} is not a majority, so {leader} can't commit it.",
+            "{share} are not a majority, so {leader} can't commit it.",
+            count,
+            share=share,
+            leader=leader,
+        )
+    else:
+        because = tr_count(
+            "{share} is not a majority, so {leader} can't commit them.",
+            "{share} are not a majority, so {leader} can't commit them.",
+            count,
+            share=share,
+            leader=leader,
+        )
+    return Draft(text, because)

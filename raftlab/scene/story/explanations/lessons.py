@@ -1,0 +1,80 @@
+"""Add the explanations that learners need: in some lessons, and in the story of `etcd up`."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING, Final
+
+from raftlab.core import events as e
+from raftlab.core.model import CANDIDATE
+from raftlab.language import listed, sentence_count, sentences, tr, tr_count
+from raftlab.scene.story.beat_families import Answers, Commit
+from raftlab.scene.words import as_sentence
+from raftlab.view.quorum import uncounted_voters
+
+if TYPE_CHECKING:
+    from raftlab.scene.story.beat import Beat
+    from raftlab.trace import Timeline
+
+
+_MOST_SENTENCES: Final = 2
+"""A win's reason has room for this many sentences."""
+
+
+def explain_late_votes(timeline: Timeline, beats: list[Beat]) -> None:
+    """If a winner hasn't counted a vote yet, say so. Otherwise the missing arrow would look like a refusal."""
+    for win in (it for it in beats if it.is_about("elect.win") and sentence_count(it.reason) < _MOST_SENTENCES):
+        name = win.node
+        if late := uncounted_voters(timeline.state(win.position), name):
+            text = tr_count(
+                "{late} has voted for {node}, too, but this vote hasn't arrived.",
+                "{late} have voted for {node}, too, but these votes haven't arrived.",
+                len(late), late=listed(late), node=name,
+            )  # fmt: skip
+            win.reason = sentences(win.reason, as_sentence(text))
+
+
+def explain_results(timeline: Timeline, beats: list[Beat]) -> None:
+    """At the commit of a transaction, say whether its check succeeds. At the end of a lease, say what this means."""
+    applied = map(timeline.event, timeline.postings("EntryApplied"))
+    outcomes = {it.index: it.result.outcome for it in applied if isinstance(it, e.EntryApplied)}
+    commits = (it for it in beats if isinstance(it, Commit) and it.is_about("entry.commit", "entry.can"))
+    for beat in (it for it in commits if not it.wording.is_written):
+        entry = timeline.state(beat.position).nodes[beat.node].log.entry(beat.index)
+        text, outcome = entry.text if entry else "", outcomes.get(beat.index)
+        if outcome == "else":
+            beat.reason = tr("But the check in `{text}` fails.", text=text)
+        elif outcome == "ok" and text.startswith("if "):
+            beat.reason = tr("The check in `{text}` succeeds.", text=text)
+        elif outcome == "ok" and text.startswith("lease revoke"):  # not translated
+            beat.reason = tr("This entry ends the lease, and deletes its keys.")
+
+
+def name_old_candidates(timeline: Timeline, beats: list[Beat]) -> None:
+    """In a split vote, explain the ring of a node that is still a candidate in a lower term."""
+    for beat in (it for it in beats if it.is_about("elect.two", "elect.split") and not it.wording.is_written):
+        candidates = (it for it in timeline.state(beat.position).nodes.values() if it.role is CANDIDATE)
+        if old := [it.name for it in candidates if it.current_term < beat.term]:
+            text = tr_count(
+                "{nodes} is still a candidate in a lower term.",
+                "{nodes} are still candidates in lower terms.",
+                len(old),
+                nodes=listed(old),
+            )
+            beat.reason = sentences(beat.reason, text)
+
+
+def explain_terms(timeline: Timeline, beats: list[Beat]) -> None:
+    """Explain in some beats what a Raft term means. Perhaps a user of `etcd up` hasn't done the lessons."""
+    for number, win in enumerate(it for it in beats if it.is_about("elect.win")):
+        leaders = timeline.state(win.position).leaders()
+        if old := next((it for it in leaders if it.current_term < win.term), None):
+            text = tr(
+                "{old} is still the leader of the older term {term}. "
+                "This is safe: without a majority, {old} can't commit new entries."
+            )
+            win.reason = sentences(win.reason, text.format(old=old.name, term=old.current_term))
+        elif number == 0:
+            win.reason = sentences(win.reason, tr("A term is the number of an election period."))
+    for beat in beats:
+        if isinstance(beat, Answers) and beat.refusal_reason == "log":
+            beat.reason = tr("{node}'s log is behind. A high term isn't enough to get a vote.", node=beat.node)

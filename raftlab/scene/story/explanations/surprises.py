@@ -1,0 +1,195 @@
+"""Explain what would look like a mistake, such as a shorter log that wins, or an entry from a crashed node."""
+
+from __future__ import annotations
+
+from itertools import pairwise
+from typing import TYPE_CHECKING, Final
+
+from raftlab.core import events as e
+from raftlab.core.events.replication import appended_by
+from raftlab.core.messages import RequestVote
+from raftlab.core.model import CANDIDATE
+from raftlab.language import listed, sentence_count, sentences, tr, tr_count
+from raftlab.scene.colours import TERMS
+from raftlab.scene.marks import Marks
+from raftlab.scene.reach import has_majority, messages_on_their_way, runs, sides
+from raftlab.scene.story.beat import Beat
+from raftlab.scene.story.beat_families import Commit, ElectionResult
+from raftlab.scene.story.explanations.lost_terms import won_terms
+from raftlab.scene.words import entry_name, list_or_count
+
+if TYPE_CHECKING:
+    from collections.abc import Iterator
+
+    from raftlab.core.model import Cluster, Node
+    from raftlab.trace import Timeline
+
+
+_NAMED_NODES: Final = 4
+_MOST_SENTENCES: Final = 3
+"""An election's reason has room for this many short sentences."""
+
+
+def with_late_entries(timeline: Timeline, beats: list[Beat]) -> list[Beat]:
+    """Return the beats, and one more beat wherever nodes get an entry from a node that has crashed or paused."""
+    found = beats[:1]
+    for before, beat in pairwise(beats):
+        found += [*_late_entries(timeline, before.position + 1, timeline.step_start(beat.first_position)), beat]
+    return found
+
+
+def _late_entries(timeline: Timeline, start: int, stop: int) -> Iterator[Beat]:
+    """Yield a beat for the entries that arrive in this range of positions, although their sender doesn't run."""
+    late: dict[tuple[str, str], dict[str, int]] = {}  # For a sender and an entry: each receiver and its position.
+    for at, event in enumerate(timeline.events(start, max(start, stop)), start):
+        if entries := appended_by(event):
+            arrival = timeline.event(timeline.step_start(at))
+            if isinstance(arrival, e.MessageReceived) and not runs(timeline.state(at), arrival.sender):
+                what = entry_name(entries[0]) if len(entries) == 1 else tr("{count} entries", count=len(entries))
+                late.setdefault((arrival.sender, what), {})[str(event.node)] = at
+    for (sender, what), who in late.items():
+        at, nodes = max(who.values()), list_or_count(sorted(who), _NAMED_NODES)
+        sentence = tr_count("{nodes} gets {what}.", "{nodes} get {what}.", len(who), nodes=nodes, what=what)
+        yield Beat(
+            "own", at, timeline.time_of(at), sentence, tr("{node}'s message was already on its way.", node=sender)
+        )
+
+
+def explain_surprises(timeline: Timeline, beats: list[Beat], action: int, seen: list[Beat]) -> None:
+    """Replace or extend the reasons of the beats that would surprise the user."""
+    if timeline.header.modified:
+        return  # These reasons rely on the rules of Raft.
+    first, cluster = beats[0], timeline.state(beats[0].position)
+    if len(sides(cluster)) == 1:  # After a repair, people expect the candidate to win.
+        first.reason = first.reason or _lost_requests(timeline, action)
+    first.reason = _request_after_restart(timeline.state(action), cluster) or first.reason
+    for beat, following in pairwise(beats):
+        beat.reason = sentences(beat.reason, _second_commit(beat, following))
+    for beat in beats:
+        if isinstance(beat, ElectionResult) and beat.is_about("elect.win"):
+            _explain_shorter_log(timeline, beat)
+        elif beat.is_about("elect.start"):
+            beat.reason = _why_term_is_old(timeline.state(beat.position), beat.node, beat.term) or beat.reason
+        elif beat.is_about("fault"):
+            _explain_unknown_commit(timeline, beat)
+        elif isinstance(beat, Commit) and beat.is_about("entry.commit", "entry.can"):
+            beat.reason = _old_confirmations(timeline.state(beat.position), beat) or beat.reason
+    _explain_repeated_colours(beats, seen)
+
+
+def _lost_requests(timeline: Timeline, action: int) -> str:
+    """If a partition has stopped requests of a candidate that won't win, name all candidates that won't win."""
+    cluster = timeline.state(action)
+    won = won_terms(timeline)
+    terms = {name: it.current_term for name, it in cluster.nodes.items() if it.role is CANDIDATE}
+    # If a rival wins the term, lost requests don't explain why a candidate loses.
+    losers = {name: term for name, term in terms.items() if runs(cluster, name) and term not in won}
+    if not losers or len(cluster.leaders()) > 1:  # With two crowns, nobody looks at a candidate.
+        return ""
+    fates = {
+        (it.node, it.to): it.fate
+        for it in timeline.events(0)
+        if isinstance(it, e.MessageSent) and isinstance(it.message, RequestVote)
+        if losers.get(str(it.node)) == it.message.term
+    }
+    cut = [to for (_, to), fate in fates.items() if fate == "cut" and runs(cluster, to)]
+    if not cut:
+        return ""
+    cause = tr("Some vote requests never arrived.")
+    if len(losers) == 1:
+        cause = tr(
+            "{node}'s vote requests never reached {nodes}.", node=min(losers), nodes=list_or_count(cut, _NAMED_NODES)
+        )
+    results = (
+        tr(
+            "Our nodes ask once per term, so {nodes} won't win term {term}.",
+            nodes=listed([it for it in losers if losers[it] == term]),
+            term=term,
+        )
+        for term in sorted(set(losers.values()))
+    )
+    return sentences(cause, *results)
+
+
+def _request_after_restart(before: Cluster, after: Cluster) -> str:
+    """If a node restarts while a vote request is on its way to it, say so. Otherwise return ""."""
+    for it in messages_on_their_way(after):
+        will_arrive = it.fate == "deliver" and not after.is_cut(str(it.node), it.to)
+        has_restarted = runs(after, it.to) and not runs(before, it.to)
+        if isinstance(it.message, RequestVote) and will_arrive and has_restarted:
+            return tr("That is just in time: {sender}'s vote request is still on its way.", sender=it.node)
+    return ""
+
+
+def _second_commit(beat: Beat, following: Beat) -> str:
+    """If the beat's picture already shows the one commit of the following beat, say so. Otherwise return ""."""
+    if not (isinstance(following, Commit) and following.is_about("entry.more") and following.count == 1):
+        return ""
+    text = tr("{node} commits {what} at the same time.", node=following.node, what=following.what)
+    return text if following.position == beat.position else ""
+
+
+def _nodes_before(timeline: Timeline, beat: Beat) -> dict[str, Node]:
+    """Return the nodes just before the step that the beat shows."""
+    return timeline.state(max(0, timeline.step_start(beat.position) - 1)).nodes
+
+
+def _explain_shorter_log(timeline: Timeline, win: ElectionResult) -> None:
+    """If a node with more entries has voted for the winner, say why, and mark the last entries of both nodes."""
+    nodes = _nodes_before(timeline, win)
+    winner = nodes[win.node]
+    longer = (nodes[name] for name in win.voters if nodes[name].log.last_index > winner.log.last_index)
+    if voter := next((it for it in longer if it.log.last_term < winner.log.last_term), None):
+        text = tr("{voter} has more entries. But {node}'s log is newer, because its last entry has a higher term.")
+        win.reason = text.format(voter=voter.name, node=winner.name)
+        win.look.marked = Marks(compared=(winner.name, voter.name))
+
+
+def _why_term_is_old(cluster: Cluster, node: str, term: int) -> str:
+    """If a candidate starts a term that is too low or already has a leader, say why. Otherwise return ""."""
+    highest, leader = max(it.current_term for it in cluster.nodes.values()), cluster.leader()
+    if term < highest:
+        text = tr("{node} hasn't heard of term {highest}, so it starts only term {term}.")
+        return text.format(node=node, highest=highest, term=term)
+    if leader is None or leader.current_term != term:
+        return ""
+    text = tr("{node} starts term {term}. It doesn't know that {winner} won this term.")
+    return text.format(node=node, term=term, winner=leader.name)
+
+
+def _explain_unknown_commit(timeline: Timeline, fault: Beat) -> None:
+    """If the only node that knew about a commit crashes, say why the entry stays filled."""
+    crash = timeline.event(fault.position)
+    if not isinstance(crash, e.NodeCrashed):
+        return
+    nodes = _nodes_before(timeline, fault)
+    node = nodes[str(crash.node)]
+    others = [it.commit_index for it in nodes.values() if it.name != node.name]
+    if others and node.commit_index > max(others) and (entry := node.log.entry(node.commit_index)):
+        cluster = timeline.state(fault.position)
+        problem = "" if has_majority(cluster) and len(sides(cluster)) == 1 else fault.reason
+        if sentence_count(problem) > 1:
+            return  # A third sentence would make the line too small.
+        text = tr("{what} stays filled: it is committed, so it is safe.")
+        if entry.index > 1:
+            text = tr("All committed entries stay filled, because they are safe.")
+        fault.wording.simple_reason = fault.reason
+        fault.reason = sentences(problem, text.format(what=entry_name(entry)))
+
+
+def _old_confirmations(cluster: Cluster, commit: Commit) -> str:
+    """If a leader counts nodes that are now in a higher term, say why it can do that. Otherwise return ""."""
+    term = cluster.nodes[commit.node].current_term
+    if not (ahead := [it for it in commit.voters if cluster.nodes[it].current_term > term]):
+        return ""
+    text = tr("{nodes} confirmed the entry in term {term}, before the new election. A late confirmation still counts.")
+    return text.format(nodes=list_or_count(ahead), term=term)
+
+
+def _explain_repeated_colours(beats: list[Beat], seen: list[Beat]) -> None:
+    """Say once that the colours of the terms repeat, in an election whose term has the colour of an earlier term."""
+    text = tr("After term {count}, our colours repeat.", count=len(TERMS))
+    high = (it for it in beats if it.is_about("elect.") and it.term > len(TERMS))
+    beat = next((it for it in high if sentence_count(it.reason) < _MOST_SENTENCES), None)
+    if beat and not any(text in it.reason for it in seen):
+        beat.reason = sentences(beat.reason, text)

@@ -1,0 +1,103 @@
+"""Say whether the nodes that run and can reach each other are a majority."""
+
+from __future__ import annotations
+
+from itertools import permutations
+from typing import TYPE_CHECKING, Final
+
+from raftlab.core.log import UNKNOWN
+from raftlab.language import sentences, tr, tr_as, tr_count
+from raftlab.scene.reach import loses_all, runs, share_in_words, sides, weakest
+from raftlab.scene.words import list_or_count
+from raftlab.view.quorum import configuration, count_words, is_quorum, voters_of
+
+if TYPE_CHECKING:
+    from raftlab.core.model import Cluster, Config
+
+
+NO_PART: Final = tr("No part of the network has enough running nodes for a majority.")
+_NAMED_SIDE: Final = 5
+"""The reason has room for the names of this many nodes."""
+
+
+def who_is_left(cluster: Cluster, config: Config, *, has_returns: bool) -> str:
+    """Return a text that says how many voters run after a crash or a pause, and whether they are a majority.
+
+    `has_returns` is true if other nodes run again from the same moment on.
+    """
+    live = [name for name in voters_of(config) if runs(cluster, name)]
+    if not live:
+        are_all_voters = len(voters_of(config)) == len(cluster.nodes)
+        return tr("No node is running now.") if are_all_voters else tr("No voter is running now.")
+    parts = sides(cluster, only_running=True)
+    side = next((part for part in parts if is_quorum(config, part)), None)  # This part of the network can go on.
+    if side is None and (text := _majority_of_other_list(cluster, parts)):
+        return text
+    running = _running_voters(cluster, config, live, has_returns=has_returns)
+    if not is_quorum(config, live) and _commit_is_near(cluster, config):
+        return sentences(running, tr("A leader can commit only what a majority already has."))
+    if not is_quorum(config, live):
+        return sentences(running, tr("Without a majority, no leader can commit new entries."))
+    if side is None and config.outgoing:
+        return tr("No part of the network has a majority of both the old voters and the new voters.")
+    if side is None:
+        return sentences(running, tr("But no part of the network has a majority."))
+    if config.outgoing:
+        return tr("A majority of the old voters and a majority of the new voters still run.")
+    has_all_links = not any(loses_all(cluster.link(*ends)) for ends in permutations(side, 2))
+    if len(parts) > 1 and len(config.voters) > 1 and has_all_links:
+        nodes = list_or_count([name for name in side if name in live], _NAMED_SIDE)
+        return tr("{nodes} can reach each other. They are a majority.", nodes=nodes)
+    if not can_elect(cluster, config, live):
+        return running
+    return sentences(
+        running, tr("That is a majority.") if has_returns else tr_as("after a crash", "That is a majority.")
+    )
+
+
+def _running_voters(cluster: Cluster, config: Config, live: list[str], *, has_returns: bool) -> str:
+    """Return a sentence such as "2 of 3 nodes still run"."""
+    left, total, group = weakest(config, live)
+    noun = "voters" if total < len(cluster.nodes) or config.learners else "nodes"
+    share = share_in_words(left, total, group or noun)
+    if has_returns:
+        return tr_count("{share} runs now.", "{share} run now.", left, share=share)
+    return tr_count("{share} still runs.", "{share} still run.", left, share=share)
+
+
+def _majority_of_other_list(cluster: Cluster, parts: list[list[str]]) -> str:
+    """Return a text if a part of the network is a majority of its own list of voters. Otherwise return "".
+
+    This happens if the nodes of this part have missed a membership change.
+    """
+    for part in parts:
+        own = configuration(cluster, part)
+        if is_quorum(own, part):
+            who = [name for name in part if name in voters_of(own)]
+            known = tr_count(
+                "{nodes} uses a different list of voters: {voters}.",
+                "{nodes} use a different list of voters: {voters}.",
+                len(who),
+                nodes=list_or_count(who),
+                voters=list_or_count(voters_of(own)),
+            )
+            return sentences(known, tr("{count} nodes are a majority.", count=count_words(own, who)))
+    return ""
+
+
+def _commit_is_near(cluster: Cluster, config: Config) -> bool:
+    """Return whether a majority has stored the first uncommitted entry of the leader's own term."""
+    leader = cluster.leader()
+    if leader is None or leader.commit_index is UNKNOWN or leader.log.last_index is UNKNOWN:
+        return False
+    waiting = leader.log.between(leader.commit_index + 1, leader.log.last_index)
+    entry = next((it for it in waiting if it.term == leader.current_term), None)
+    return entry is not None and is_quorum(
+        config, [it.name for it in cluster.nodes.values() if it.log.entry(entry.index) == entry]
+    )
+
+
+def can_elect(cluster: Cluster, config: Config, names: list[str]) -> bool:
+    """Return whether one of these nodes can get answers from a majority."""
+    lost = [set(ends) for ends in permutations(names, 2) if loses_all(cluster.link(*ends))]
+    return any(is_quorum(config, [it for it in names if {name, it} not in lost]) for name in names)

@@ -1,0 +1,92 @@
+"""Find the beats in which the old and the new voters confirm a joint configuration."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+from raftlab.core.model import LEADER
+from raftlab.language import tr, tr_count
+from raftlab.scene.reach import groups, own_copy, share_in_words
+from raftlab.scene.story.beat import Draft
+from raftlab.scene.story.beat_families import JointConfirmations
+from raftlab.scene.words import list_or_count
+from raftlab.view.quorum import is_quorum, majority, voters_of
+
+if TYPE_CHECKING:
+    from collections.abc import Sequence
+
+    from raftlab.core.model import Config
+    from raftlab.scene.story.walk import Walk
+
+
+class JointEntry:
+    """Counts the confirmations of one entry that has both lists of voters. It creates up to two beats.
+
+    The first beat shows that a majority of only one list isn't enough. The second beat shows the missing confirmations.
+    """
+
+    def __init__(self, walk: Walk, index: int, config: Config) -> None:
+        self.walk, self._index, self._config = walk, index, config
+        self._leader = ""  # This node counts the confirmations. A new leader must count again.
+        self._followers: list[str] = []  # These voters have confirmed the entry.
+        self._own: tuple[str, ...] = ()  # This has the leader's name if the entry is on its disk.
+        self._half: JointConfirmations | None = None  # the first beat
+
+    def is_reached(self, name: str, index: int) -> bool:
+        """Return whether the node leads with this configuration, and `index` includes its entry."""
+        is_leader = self.walk.before.role is LEADER
+        return index >= self._index and is_leader and self.walk.cluster.nodes[name].config == self._config
+
+    def count(self, leader: str, follower: str) -> None:
+        """Count a confirmation. If only one of the two lists has a majority, add or extend the first beat."""
+        if leader != self._leader:
+            self._leader, self._followers, self._half = leader, [], None
+        if follower in (leader, *self._followers) or follower not in voters_of(self._config):
+            return
+        self._followers.append(follower)
+        self._own = own_copy(self.walk.cluster.nodes[leader], self._index)
+        if because := _half_confirmed(self._config, [*self._own, *self._followers]):
+            if self._half is not None:  # One beat shows all confirmations that aren't enough yet.
+                self.walk.forget(self._half)
+            self._half = self._note(list(self._followers), (), Draft(_confirming(self._followers), because))
+
+    def commit(self, leader: str) -> None:
+        """Add the beat for the last confirmations, which let the leader commit the entry."""
+        shown = () if self._half is None else self._half.nodes
+        because = tr("Now majorities of the old voters and of the new voters have sent a confirmation.")
+        if self._leader and not self._own and not is_quorum(self._config, self._followers):
+            draft = Draft(tr("{node} has saved the new list on its own disk.", node=leader), because)
+            beat = self._note([self._leader], self._followers, draft)
+        elif new := [name for name in self._followers if name not in shown]:
+            beat = self._note(new, shown, Draft(_confirming(new, too=bool(shown)), because))
+        else:
+            return
+        beat.position -= 1  # The current event is the commit. The last confirmation comes before it.
+
+    def _note(self, nodes: list[str], earlier: Sequence[str], draft: Draft) -> JointConfirmations:
+        """Add a beat in which `nodes` confirm the entry. The followers `earlier` have already done so."""
+        beat = JointConfirmations(
+            "conf.yes", *self.walk.now, node=self._leader, index=self._index, nodes=nodes,
+            confirmed_before=(*self._own, *earlier), draft=draft,
+        )  # fmt: skip
+        return self.walk.note(beat)
+
+
+def _confirming(who: list[str], *, too: bool = False) -> str:
+    """Return the sentence of a beat in which nodes confirm a joint configuration."""
+    nodes = list_or_count(who)
+    if too:
+        return tr_count('{nodes} confirms "old+new", too.', '{nodes} confirm "old+new", too.', len(who), nodes=nodes)
+    return tr_count('{nodes} confirms "old+new".', '{nodes} confirm "old+new".', len(who), nodes=nodes)
+
+
+def _half_confirmed(config: Config, counted: list[str]) -> str:
+    """Return a text if exactly one group of a joint configuration has a majority. Otherwise return ""."""
+    ready = short = ""
+    for title, group in groups(config):
+        have = len(set(counted) & set(group))
+        if have >= majority(len(group)):
+            ready = share_in_words(have, len(group), title or "voters")
+        else:
+            short = share_in_words(have, len(group), title or "voters")
+    return ready and short and tr("{ready} and {short} have confirmed it. That isn't enough.", ready=ready, short=short)

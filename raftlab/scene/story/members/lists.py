@@ -1,0 +1,206 @@
+"""Find the beats in which a leader changes its list of voters or learners, or refuses to do so."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING, Final
+
+from msgspec.structs import replace
+
+from raftlab.core import events as e
+from raftlab.core.model import LEADER
+from raftlab.language import sentences, tr, tr_count
+from raftlab.scene.reach import confirmed_by, own_copy, share_in_words
+from raftlab.scene.story.beat import Beat, Draft
+from raftlab.scene.story.beat_families import ConfigEntry
+from raftlab.scene.story.members.joint import JointEntry
+from raftlab.scene.words import list_or_count
+from raftlab.view.quorum import majority, voters_of
+
+if TYPE_CHECKING:
+    from collections.abc import Sequence
+
+    from raftlab.core.model import Config, Node
+    from raftlab.scene.story.walk import Handlers, Walk
+
+
+_CHANGE_REFUSED: Final = {
+    "pending": tr("An earlier membership change isn't finished yet."),
+    "own term": tr("It must first commit an entry of its own term."),  # not translated
+    "several": tr("The leader can add or remove only one voter at a time."),
+    "leader": tr("It isn't the leader."),
+    "transferring": tr("It is transferring its leadership."),
+    "joint": tr("An earlier membership change isn't finished yet."),
+}
+_NAMED_VOTERS: Final = 5
+"""A sentence about a list of voters names at most this many nodes."""
+
+
+class Members:
+    """Observes the leader's configuration, and creates beats about its changes."""
+
+    def __init__(self, walk: Walk) -> None:
+        self.walk = walk
+        self._voters = walk.voters  # If the story starts in the middle of a run, the cluster already has voters.
+        self._joint: JointEntry | None = None  # This entry waits for its commit.
+        self.handlers: Handlers = {
+            e.ClusterCreated: self.begin,
+            e.ConfigChanged: self.change,
+            e.ConfigRefused: self.refuse,
+            e.ProgressChanged: self.progress,
+            e.CommitAdvanced: self.commit,
+        }
+
+    def begin(self, event: e.ClusterCreated) -> None:
+        """Remember the voters with which the run starts."""
+        self._voters = tuple(name for name in event.nodes if name not in event.learners)
+
+    def change(self, event: e.ConfigChanged) -> None:
+        """Add a beat when a leader starts to use a new configuration."""
+        walk, config, before = self.walk, event.config, self.walk.before.config
+        if walk.before.role is not LEADER or not event.index:
+            return
+        if _has_two_lists(config):
+            self._note_joint(event)
+            return
+        old = voters_of(before) or self._voters
+        self._voters, self._joint = config.voters, None
+        if set(old) != set(config.voters) or _has_two_lists(before):
+            self._note_new_list(event, old)
+        elif learners := [name for name in config.learners if name not in before.learners]:
+            self._note_learners(str(event.node), learners)
+
+    def _note_learners(self, leader: str, learners: list[str]) -> None:
+        text = tr("{who} join as learners.") if len(learners) > 1 else tr("{who} joins as a learner.")
+        because = tr("A learner gets all entries, but it doesn't count for the majority.")
+        draft = Draft(text.format(who=list_or_count(learners)), because)
+        self.walk.note(Beat("conf.learner", *self.walk.now, node=leader, draft=draft))
+        self.walk.note_return(*learners)
+
+    def _note_joint(self, event: e.ConfigChanged) -> None:
+        """Add the beat for a configuration that has both the old and the new voters. A new situation begins."""
+        walk, old, new = self.walk, event.config.outgoing, event.config.voters
+        if walk.cluster.parameters.config_on == "apply":
+            # In etcd, this entry is already committed, and that needed only a majority of the old voters.
+            kind, self._joint = "conf.both", None
+            text = tr("{node} now also uses the new voters: {who}.")
+            rule = tr(
+                "From now on, a commit needs {old_majority} of {old} old voters and {new_majority} of {new} new voters."
+            )
+        else:
+            kind, self._joint = "conf.joint", JointEntry(walk, event.index, event.config)
+            text = tr("{node} sends both lists. New voters: {who}.")
+            rule = tr("{old_majority} of {old} old voters and {new_majority} of {new} new voters must confirm it.")
+        rule = rule.format(old_majority=majority(len(old)), old=len(old), new_majority=majority(len(new)), new=len(new))
+        draft = Draft(text.format(node=event.node, who=list_or_count(new, _NAMED_VOTERS)), rule)
+        if walk.cluster.off:  # The usual reason names the majorities, and a broken rule can make them false.
+            because = tr('The entry "old+new" also lists the old voters: {old}.', old=list_or_count(old, _NAMED_VOTERS))
+            draft = replace(draft, sure_reason=because)
+        walk.note(
+            ConfigEntry(kind, *walk.now, node=str(event.node), index=event.index, voters=(*old, *new), draft=draft)
+        )
+        walk.situation += 1
+
+    def _note_new_list(self, event: e.ConfigChanged, old: Sequence[str]) -> None:
+        """Add the beat for a configuration that has only the new voters. A new situation begins."""
+        walk, name, index, new = self.walk, str(event.node), event.index, event.config.voters
+        term = walk.cluster.nodes[name].log.term_at(index)
+        if any(
+            (it.index, it.entry_term, it.voters) == (index, term, new) for it in walk.noted("conf.new", ConfigEntry)
+        ):
+            return  # In etcd, the next leader can apply the same entry later.
+        change, result = _what_changes(name, old, new), tr("The cluster has only 1 voter now.")
+        if len(new) > 1:
+            result = tr("{need} of {total} voters are a majority now.", need=majority(len(new)), total=len(new))
+        draft = Draft(change, result)
+        if walk.before.config.outgoing:
+            draft = Draft(tr("A second entry lists only the new voters."), sentences(change, result))
+        walk.note(ConfigEntry("conf.new", *walk.now, node=name, index=index, entry_term=term, voters=new, draft=draft))
+        walk.situation += 1
+
+    def refuse(self, event: e.ConfigRefused) -> None:
+        """Add a beat when a node refuses a membership change."""
+        if because := _CHANGE_REFUSED.get(event.reason):
+            draft = Draft(tr("{node} refuses the membership change.", node=event.node), because)
+            self.walk.note(Beat("conf.no", *self.walk.now, node=str(event.node), draft=draft))
+
+    def progress(self, event: e.ProgressChanged) -> None:
+        """Count a confirmation of the joint configuration."""
+        if self._joint and self._joint.is_reached(str(event.node), event.match_index):
+            self._joint.count(str(event.node), event.peer)
+
+    def commit(self, event: e.CommitAdvanced) -> None:
+        """Add a beat when the leader commits a list of voters. For a joint one, show the last confirmations."""
+        self._commit_new_list(event)
+        if self._joint and self._joint.is_reached(str(event.node), event.index):
+            self._joint.commit(str(event.node))
+            self._joint = None
+
+    def _commit_new_list(self, event: e.CommitAdvanced) -> None:
+        walk = self.walk
+        if not walk.timeline.header.is_simulation or walk.cluster.parameters.config_on == "apply":
+            return  # Log files don't show every commit. In etcd, the commit comes before the change.
+        leader = walk.cluster.nodes[event.node]
+        name, index, voters = leader.name, leader.config_index, leader.config.voters
+        if index > event.index or not self._has_beat("conf.new", leader) or self._has_beat("conf.done", leader):
+            return
+        if name in voters and len(voters) > 1:  # A leader that removes itself gets a beat when it steps down.
+            others = (it for it in confirmed_by(leader, index) if it != name)
+            have = [it for it in (*own_copy(leader, index), *others) if it in voters]
+            draft = Draft(
+                tr("{node} commits the new list of voters.", node=name),
+                tr("{share} have confirmed it.", share=share_in_words(len(have), len(voters), "voters")),
+            )
+            term = leader.current_term
+            walk.note(
+                ConfigEntry("conf.done", *walk.now, node=name, index=index, entry_term=term, voters=have, draft=draft)
+            )
+
+    def _has_beat(self, kind: str, leader: Node) -> bool:
+        """Return whether a beat of this kind shows the leader's own entry with its current list of voters."""
+        entry = (leader.name, leader.config_index, leader.current_term)
+        return any((it.node, it.index, it.entry_term) == entry for it in self.walk.noted(kind, ConfigEntry))
+
+    def finish(self) -> None:
+        """After the last event, correct each beat that announces a new list of voters which isn't committed soon."""
+        walk = self.walk
+        if not walk.timeline.header.is_simulation:
+            return  # Log files don't show every commit.
+        for beat in walk.noted("conf.new", ConfigEntry):
+            soon = walk.timeline.index_at(beat.at_us + walk.cluster.parameters.election_timeout_max_us)
+            if not walk.commits.has(beat.index, beat.entry_term or 0, min(soon, end_of_change(walk, beat))):
+                voters = list_or_count(beat.voters, _NAMED_VOTERS)
+                beat.draft = Draft(
+                    tr("{node} tries to change the voters to {voters}.", node=beat.node, voters=voters),
+                    tr("This change isn't committed yet. Nodes without this entry use an older list."),
+                )
+
+
+def end_of_change(walk: Walk, beat: Beat) -> int:
+    """Return the position of the next fault, new leader or membership change after a beat, or the last position."""
+    news = (it.position for kind in ("fault", "elect.win", "conf.new", "conf.end") for it in walk.noted(kind, Beat))
+    return min((it for it in news if it > beat.position), default=walk.stop - 1)
+
+
+def _has_two_lists(config: Config) -> bool:
+    """Return whether a configuration has old and new voters that differ. They are equal if only learners change."""
+    return bool(config.outgoing) and set(config.outgoing) != set(config.voters)
+
+
+def _what_changes(leader: str, old: Sequence[str], new: Sequence[str]) -> str:
+    """Return a sentence that says how the leader's list of voters changes, or "" if it stays the same."""
+    added, removed = [name for name in new if name not in old], [name for name in old if name not in new]
+    if added and removed:
+        return tr("{node}'s list of voters has only {nodes} now.", node=leader, nodes=list_or_count(new))
+    if added:
+        return tr_count(
+            "{node} now counts {nodes} as a voter.",
+            "{node} now counts {nodes} as voters.",
+            len(added),
+            node=leader,
+            nodes=list_or_count(added),
+        )
+    if removed == [leader]:
+        return tr("{node} removes itself from its list of voters.", node=leader)
+    if removed:
+        return tr("{node} removes {nodes} from its list of voters.", node=leader, nodes=list_or_count(removed))
+    return ""
