@@ -163,6 +163,11 @@ def loses_all(link: Link) -> bool:
     return link.cut or (link.model is not None and link.model.loss_ppm >= 1_000_000)
 
 
+def has_both_links(cluster: Cluster, one: str, other: str) -> bool:
+    """Return whether at least some messages get through in each direction between two nodes."""
+    return not (loses_all(cluster.link(one, other)) or loses_all(cluster.link(other, one)))
+
+
 def reached(cluster: Cluster, name: str) -> list[str]:
     """Return the running voters and learners that a node reaches in both directions. A node always reaches itself."""
     return [

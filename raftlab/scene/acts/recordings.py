@@ -31,8 +31,8 @@ def recorded_act(director: Director, beat: Beat) -> Act:
 
 def _show_commit(director: Director, beat: Commit) -> Act:
     """Show a commit. The bar counts the logs that have the entry, and not the confirmations."""
-    (bar,) = director.entry_bars(director.state(beat.position), beat.node, beat.voters, beat.index)
-    bars = (replace(bar, label=share_of(len(bar.counted), len(bar.voters), "have", index=beat.index)),)
+    usual = director.entry_bars(director.state(beat.position), beat.node, beat.voters, beat.index)
+    bars = tuple(replace(it, label=share_of(len(it.counted), len(it.voters), "have", index=beat.index)) for it in usual)
     return Act(
         director.show(beat.position - 1, beat.index, bars=bars), director.show(beat.position, beat.index, bars=bars)
     )

@@ -24,31 +24,35 @@ class Invariants:
         self.handlers: Handlers = {e.InvariantBroken: self.broken}
 
     def broken(self, event: e.InvariantBroken) -> None:
-        """Add a beat for a broken invariant. If a disabled rule or a lease can explain it, say so in the reason."""
-        cluster, because = self.walk.cluster, ""
+        """Add a beat for a broken invariant."""
+        self.walk.note(Beat("broken", *self.walk.now, node=event.node or "", draft=self._draft(event)))
+
+    def _draft(self, event: e.InvariantBroken) -> Draft:
+        """Say what is broken. If a disabled rule or a lease can explain it, say so in the reason."""
+        cluster, is_old_read = self.walk.cluster, event.invariant == "Linearizable Read"
         text = tr("{sentence}.", sentence=shown(event.text))
-        if event.invariant == "Linearizable Read":  # The checker's text names revisions, but the picture shows none.
+        if is_old_read:  # The checker's text names revisions, but the picture shows none.
             text = tr("{node} answers a read with old data.", node=event.node)
         elif event.invariant == "At Most Once":  # The picture shows no request numbers.
             text = tr("{node} applies the same request twice.", node=event.node)
-        wrong = [it for rule in RULES for it in rule.variants if it.id in cluster.off]
-        if set(cluster.off) == {"no-pre-vote"}:
-            because = tr("PreVote, an extension of Raft, is off in this run.")
-        elif set(cluster.off) == {"no-sessions"}:
-            because = tr("In this cluster, no node checks whether a request has already run.")
-        elif set(cluster.off) == {"lease-without-drift"} and event.invariant == "Linearizable Read":
-            text, because = self._lease_read(event.node, text)
-        elif len(wrong) == 1 and event.invariant == "Liveness":
-            because = tr("A rule is off, so this happens: {sentence}", sentence=wrong[0].sentence)
-        elif cluster.off:
-            text, *details = first_sentence_and_rest(text)  # Two sentences don't fit into the first line.
-            because = sentences(*details, tr("A rule of Raft is off in this run."))
-        elif event.invariant == "Linearizable Read" and cluster.parameters.read_mode == "lease":
-            because = tr("A lease is safe only if all clocks run at about the same speed.")
-        self.walk.note(Beat("broken", *self.walk.now, node=event.node or "", draft=Draft(text, because)))
+        off, variants = set(cluster.off), [it for rule in RULES for it in rule.variants if it.id in cluster.off]
+        if off == {"no-pre-vote"}:
+            return Draft(text, tr("PreVote, an extension of Raft, is off in this run."))
+        if off == {"no-sessions"}:
+            return Draft(text, tr("In this cluster, no node checks whether a request has already run."))
+        if off == {"lease-without-drift"} and is_old_read:
+            return self._lease_read(event.node, text)
+        if len(variants) == 1 and event.invariant == "Liveness":
+            return Draft(text, tr("A rule is off, so this happens: {sentence}", sentence=variants[0].sentence))
+        if off:
+            first, *details = first_sentence_and_rest(text)  # Two sentences don't fit into the first line.
+            return Draft(first, sentences(*details, tr("A rule of Raft is off in this run.")))
+        if is_old_read and cluster.parameters.read_mode == "lease":
+            return Draft(text, tr("A lease is safe only if all clocks run at about the same speed."))
+        return Draft(text)
 
-    def _lease_read(self, name: str | None, text: str) -> tuple[str, str]:
-        """Return the sentence and the reason for a read that gets old data because of a lease.
+    def _lease_read(self, name: str | None, text: str) -> Draft:
+        """Return the words for a read that gets old data because of a lease.
 
         If we find no old and new value to show, the sentence is `text`, unchanged.
         """
@@ -70,4 +74,4 @@ class Invariants:
                     value=value,
                 )
                 because = sentences(newer, because)
-        return text, because
+        return Draft(text, because)

@@ -9,10 +9,10 @@ from raftlab.language import sentences, tr, tr_count
 from raftlab.scene.reach import (
     config_of,
     conflicting_logs,
+    has_both_links,
     has_majority,
     is_voter,
     longer_logs,
-    loses_all,
     members,
     reached,
     runs,
@@ -37,34 +37,45 @@ def status(cluster: Cluster) -> str:
     if not runs(cluster, leader.name):
         return tr("Leader {leader} is paused.", leader=leader.name)
     voters = voters_of(configuration(cluster))
-    logs = {name: cluster.nodes[name].log for name in (*voters, leader.name)}
-    if any(log.last_index is UNKNOWN for log in logs.values()):
+    if any(cluster.nodes[name].log.last_index is UNKNOWN for name in (*voters, leader.name)):
         return tr("{leader} leads term {current_term}.", leader=leader.name, current_term=leader.current_term)
     if voters == (leader.name,):
         return tr("{leader} leads. It is the only voter.", leader=leader.name)
-    near, last = reached(cluster, leader.name), (leader.log.last_index, leader.log.last_term)
-    link = cluster.link
-    lossy = [it for it in near if loses_all(link(it, leader.name)) or loses_all(link(leader.name, it))]
-    near = [it for it in near if it == leader.name or it not in lossy]
+    return (
+        _missing_voters(cluster, leader.name, voters)
+        or _different_logs(cluster, leader, voters)
+        or _same_logs(cluster, leader, voters)
+    )
+
+
+def _missing_voters(cluster: Cluster, leader: str, voters: tuple[str, ...]) -> str:
+    """Return the summary for a leader that gets no answers from some voters. If all can answer, return ""."""
+    near = [it for it in reached(cluster, leader) if it == leader or has_both_links(cluster, leader, it)]
     down = [name for name in voters if not runs(cluster, name)]
     silent = [name for name in voters if name in down or name not in near]
-    behind = [name for name in voters if (logs[name].last_index, logs[name].last_term) != last]
     if silent != down:
-        return tr("{leader} leads. It gets no answers from {nodes}.", leader=leader.name, nodes=list_or_count(silent))
+        return tr("{leader} leads. It gets no answers from {nodes}.", leader=leader, nodes=list_or_count(silent))
+    if not down:
+        return ""
     if len(down) == 1 and any(it.name == down[0] for it in cluster.leaders()):  # A crashed node is no leader.
-        return tr("{leader} leads. {node} is paused and still thinks that it leads.", leader=leader.name, node=down[0])
-    if down:
-        down = [name for name in members(cluster) if not runs(cluster, name)]
-        return tr_count(
-            "{leader} leads. {nodes} is not running.",
-            "{leader} leads. {nodes} are not running.",
-            len(down),
-            leader=leader.name,
-            nodes=list_or_count(down),
-        )
-    if any(logs[name].last_index > leader.log.last_index for name in behind):
-        return tr("{leader} leads, but the logs have different entries.", leader=leader.name)
-    if behind:
+        return tr("{leader} leads. {node} is paused and still thinks that it leads.", leader=leader, node=down[0])
+    with_learners = [name for name in members(cluster) if not runs(cluster, name)]
+    return tr_count(
+        "{leader} leads. {nodes} is not running.",
+        "{leader} leads. {nodes} are not running.",
+        len(with_learners),
+        leader=leader,
+        nodes=list_or_count(with_learners),
+    )
+
+
+def _different_logs(cluster: Cluster, leader: Node, voters: tuple[str, ...]) -> str:
+    """Return the summary for voters whose logs or data differ from the leader's. If there are none, return ""."""
+    nodes, end = [cluster.nodes[name] for name in voters], (leader.log.last_index, leader.log.last_term)
+    different = tr("{leader} leads, but the logs have different entries.", leader=leader.name)
+    if any(it.log.last_index > leader.log.last_index for it in nodes):
+        return different
+    if behind := [it.name for it in nodes if (it.log.last_index, it.log.last_term) != end]:
         return tr_count(
             "{leader} leads. {nodes} does not have the leader's log yet.",
             "{leader} leads. {nodes} do not have the leader's log yet.",
@@ -72,14 +83,19 @@ def status(cluster: Cluster) -> str:
             leader=leader.name,
             nodes=list_or_count(behind),
         )
+    if not cluster.off or not leader.log.last_index:
+        return ""  # If no rule is off, two logs with the same last entry are equal (5.3).
+    if any(leader.log.entry(entry.index) not in (None, entry) for it in nodes for entry in it.log):
+        return different
+    if any(it.last_applied == leader.last_applied and it.machine.items() != leader.machine.items() for it in nodes):
+        return tr("{leader} leads. The logs are the same, but the nodes have different data.", leader=leader.name)
+    return ""
+
+
+def _same_logs(cluster: Cluster, leader: Node, voters: tuple[str, ...]) -> str:
+    """Return the summary for a cluster in which all voters have the leader's entries."""
     if leader.log.last_index == 0:
         return tr("{leader} leads.", leader=leader.name)
-    # If no rule is off, two logs with the same last entry are equal (5.3).
-    if cluster.off and any(leader.log.entry(it.index) not in (None, it) for log in logs.values() for it in log):
-        return tr("{leader} leads, but the logs have different entries.", leader=leader.name)
-    caught_up = [cluster.nodes[name] for name in voters if cluster.nodes[name].last_applied == leader.last_applied]
-    if cluster.off and any(it.machine.items() != leader.machine.items() for it in caught_up):
-        return tr("{leader} leads. The logs are the same, but the nodes have different data.", leader=leader.name)
     if writing := [name for name in voters if _is_writing(cluster.nodes[name])]:
         return tr_count(
             "{leader} leads. {nodes} is still writing entries to its disk.",
@@ -88,7 +104,7 @@ def status(cluster: Cluster) -> str:
             leader=leader.name,
             nodes=list_or_count(writing),
         )
-    if len({logs[name].snapshot_index for name in voters}) > 1:
+    if len({cluster.nodes[name].log.snapshot_index for name in voters}) > 1:
         return tr("{leader} leads, and no voter is behind.", leader=leader.name)
     if len(voters) == len(members(cluster)):
         two, more = (
@@ -118,16 +134,16 @@ def _is_writing(node: Node) -> bool:
 
 
 def no_majority(cluster: Cluster) -> str:
-    """If no part of the network has a majority of running voters, return a text that says so, or else ""."""
+    """If no part of the network has a majority of running voters, return a text that says so.
+
+    Otherwise return "". Also return "" if a rule is off, or if the network is in one part and still has a leader.
+    """
     if cluster.off or has_majority(cluster):
         return ""
     if len(sides(cluster)) < 2:
         running = [it for it in cluster.nodes if runs(cluster, it)]
-        is_stuck = (
-            len(running) < len(cluster.nodes)
-            and not cluster.leader()
-            and not is_quorum(configuration(cluster), running)
-        )
+        are_too_few = len(running) < len(cluster.nodes) and not is_quorum(configuration(cluster), running)
+        is_stuck = are_too_few and not cluster.leader()
         return tr("Too few nodes can vote, so nobody can win an election.") if is_stuck else ""
     if all(is_voter(cluster, node) for node in cluster.nodes.values()):
         return NO_PART

@@ -8,7 +8,7 @@ from raftlab.core import events as e
 from raftlab.core.events.replication import appended_by
 from raftlab.core.model import LEADER
 from raftlab.language import listed, tr, tr_count
-from raftlab.scene.reach import config_of, loses_all, reached, share_in_words, weakest
+from raftlab.scene.reach import config_of, has_both_links, reached, share_in_words, weakest
 from raftlab.scene.story.beat import Draft
 from raftlab.scene.story.beat_families import WaitingEntries
 from raftlab.scene.words import entry_name, list_or_count
@@ -58,8 +58,7 @@ class BlockedLeaders:
     def _can_answer(self, follower: str, leader: str) -> bool:
         """Return whether the follower's disk works, and its links to and from the leader deliver some messages."""
         cluster = self.walk.cluster
-        is_lost = loses_all(cluster.link(leader, follower)) or loses_all(cluster.link(follower, leader))
-        return cluster.nodes[follower].stalled_us <= self.walk.now_us and not is_lost
+        return cluster.nodes[follower].stalled_us <= self.walk.now_us and has_both_links(cluster, leader, follower)
 
 
 def names_or_count(names: Sequence[str]) -> str:

@@ -13,7 +13,7 @@ from raftlab.core.model import LEADER
 from raftlab.core.origin import OWN_RAFT
 from raftlab.language import listed, sentences, tr, tr_count
 from raftlab.scene.reach import config_of, confirmed_by, enough, own_copy, reached
-from raftlab.scene.story.beat import Beat, Draft
+from raftlab.scene.story.beat import Beat, Draft, Look, Wording
 from raftlab.scene.story.beat_families import Commit, WaitingEntries
 from raftlab.scene.story.entries.blocked import NAMED_ENTRIES
 from raftlab.scene.words import entry_name, list_or_count
@@ -147,6 +147,7 @@ class NewCommits:
         if is_own_term and is_sent_at_once and commit.followers and commit.action_start >= walk.start:
             self._note_part(commit, "entry.send", commit.action_start, _send_draft(commit))
             self._note_part(commit, "entry.yes", walk.position - 1, _confirm_draft(commit))
+        # If the previous entry is from another term and wasn't committed before, this commit includes an older term.
         old_commit_index = walk.timeline.state(walk.position - 1).nodes[leader.name].commit_index
         is_previous_new = old_commit_index is not UNKNOWN and old_commit_index < entry.index - 1
         previous = leader.log.entry(entry.index - 1) if is_previous_new else None
@@ -157,11 +158,11 @@ class NewCommits:
 
     def _note_part(self, commit: Commit, kind: str, position: int, draft: Draft) -> None:
         """Add a beat for an earlier moment on the way to this commit."""
-        part = Commit(
-            kind, *self.walk.at(position), node=commit.node, action_start=commit.action_start, index=commit.index,
-            what=commit.what, config=commit.config, voters=commit.voters, draft=draft,
-        )  # fmt: skip
-        self.walk.note(part)
+        at_us = self.walk.timeline.time_of(position)
+        # The copy needs its own wording and look, because an author can change them for each beat.
+        self.walk.note(
+            replace(commit, kind=kind, position=position, at_us=at_us, draft=draft, wording=Wording(), look=Look())
+        )
 
     def _older_commits(self, leader: Node) -> str:
         """Say that the leader commits an entry of its own term. Name the older entries that this commits, too."""
