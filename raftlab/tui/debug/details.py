@@ -100,7 +100,7 @@ def _later_broken_rule(view: DebugView, first_position: int) -> list[Line]:
     first = view.timeline.event(first_position)
     assert isinstance(first, InvariantBroken)
     warning = tr(
-        "The code for this rule can be correct, because {invariant} was already broken.",
+        "Perhaps your code for this rule is correct: {invariant} broke earlier.",
         invariant=shown(first.invariant),
     )
     advice = tr("The first broken rule can cause the later ones, so begin there:")

@@ -40,9 +40,8 @@ def check_states(states: Sequence[State], assumptions: set[Assumption]) -> Verdi
             continue
         found.latest[state.node] = state
         if state.is_first and commits.highest and Assumption.ORDER in found.assumptions:
-            found.assumptions.discard(
-                Assumption.VOTERS
-            )  # The node first appears after a commit, so it may have joined later.
+            # The node first appears after a commit, so it may have joined later.
+            found.assumptions.discard(Assumption.VOTERS)
         elif state.is_first and state.commit and not commits.highest:
             found.assumptions.discard(Assumption.EVERY_CHANGE)  # The recording begins in the middle of a run.
         if state.restarted:
