@@ -26,8 +26,8 @@ if TYPE_CHECKING:
     from raftlab.importers.source import Progress, Source
 
 _KNOWN: Final = tr(
-    "raftlab knows {kinds}. For another format, write a YAML file with patterns. Then add --import-kind with the path "
-    "of this file",
+    "raftlab knows these formats: {kinds}. For another format, write a YAML file with patterns. Then "
+    "add `--import-kind FILE.yaml` to your command",
     kinds=", ".join(KINDS),
 )
 _ARCHIVE: Final = stored("a tar or zip file: unpack it first")
@@ -161,7 +161,7 @@ def _unknown_format_error(source: Source) -> TraceError:
     if source.is_binary:
         return TraceError(tr("raftlab doesn't know this kind of binary file. Use a text file"), file=source.name)
     return UnknownFormatError(
-        sentences(tr("raftlab doesn't know the format of this log. If it isn't a log file, leave it out."), _KNOWN),
+        sentences(tr("raftlab doesn't know the format of this file. If it isn't a log file, leave it out."), _KNOWN),
         file=source.name,
         line=1,
     )
@@ -172,7 +172,7 @@ def _nothing_in(unread: list[Unread]) -> str:
     if not unread:
         return tr("this folder is empty")
     lines = [f"  {it.file}: {shown(it.reason)}" for it in unread if not it.copy_of]
-    first = tr("this folder has no log file that raftlab can read. Name a folder with the log files of your nodes")
+    first = tr("this folder has no log file that raftlab can read. Choose a folder with the log files of your nodes")
     if len(lines) > _MOST_LISTED_FILES:
         lines[_MOST_LISTED_FILES:] = ["  …"]
     return "\n".join([first, *lines])

@@ -85,7 +85,8 @@ class Source:
                         progress(min(raw.tell(), self.size - 1), self.size)
             except READ_ERRORS as error:
                 self.cut_short = stored(
-                    "the compressed file ends too early, after line {number} ({error}). Copy it again",
+                    "the compressed file is damaged or incomplete ({error}). raftlab has read it up to line {number}."
+                    " Copy it again",
                     number=number,
                     error=error,
                 )

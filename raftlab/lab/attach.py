@@ -39,7 +39,11 @@ def tls_context(cacert: str | None, cert: str | None, key: str | None) -> ssl.SS
             context.load_cert_chain(cert, key)
     except OSError as error:
         raise EtcdError(
-            tr("raftlab can't use these certificates ({error}). Use PEM files. --key must match --cert.", error=error)
+            tr(
+                "raftlab can't use these certificates ({error}). Check that the files exist and are PEM files. "
+                "--key must match --cert.",
+                error=error,
+            )
         ) from None
     return context
 
@@ -105,7 +109,11 @@ class Attached:
         except EtcdError as error:
             return {"error": str(error)}
         except msgspec.ValidationError:
-            return {"error": tr("{url}/debug/vars has no `raft.status`.", url=endpoint.url)}
+            return {
+                "error": tr(
+                    "{url} doesn't show its Raft state: the page `/debug/vars` has no `raft.status`.", url=endpoint.url
+                )
+            }
         return {"raft": status}
 
     def _keep_polling(self, endpoint: Endpoint, before: dict[str, Any]) -> None:

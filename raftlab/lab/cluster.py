@@ -57,7 +57,7 @@ def find_etcd() -> Path:
         raise EtcdError(tr("raftlab can't start etcd on Windows. Run raftlab in WSL."))
     if found := installed_etcds():
         return found[0]
-    raise EtcdError(tr("etcd is not installed. Install etcd 3.4 or 3.5, for example with `apt install etcd-server`."))
+    raise EtcdError(tr("raftlab can't find etcd. Install etcd 3.4 or 3.5, for example with `apt install etcd-server`."))
 
 
 def wait_for(condition: Callable[[], T | None], timeout_s: float = 120, every_s: float = _RETRY_S) -> T:

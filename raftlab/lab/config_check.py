@@ -151,6 +151,12 @@ def _addresses(config: ConfigFile) -> Iterator[_Found]:
         has_tls = config.is_on(f"{side}auto-tls") or all(config.line(side + it) for it in ("cert-file", "key-file"))
         if any(it.scheme == "https" for it in listens) and not has_tls:
             text = tr("`https` needs a certificate. Set <{side}cert-file> and <{side}key-file>.", side=side)
+            if config.is_yaml:
+                text = tr(
+                    "`https` needs a certificate. Set `cert-file` and `key-file` in the section "
+                    "`{side}transport-security`.",
+                    side=side or "client-",
+                )
             yield "error", listen, text
         if any(map(_needs_dns, listens)):
             yield (

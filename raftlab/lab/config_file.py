@@ -132,11 +132,11 @@ def open_config(file: str) -> ConfigFile:
     except OSError as error:
         raise Located(tr("raftlab can't read this file: {strerror}", strerror=error.strerror), file=file) from None
     if len(data) > LARGEST_BYTES:
-        raise Located(tr("this file is too large for a configuration. Name a file such as etcd.conf"), file=file)
+        raise Located(tr("this file is too large for a configuration. Choose a file such as etcd.conf"), file=file)
     encoding = "utf-16" if data.startswith((b"\xff\xfe", b"\xfe\xff")) else "utf-8-sig"
     config = read_config(data.decode(encoding, "replace"), file)
     if not any(line.flag or "ETCD_" in line.name for line in config.lines):
-        raise Located(tr("this file has no etcd settings. Name a file with lines such as `ETCD_NAME=n1`"), file=file)
+        raise Located(tr("this file has no etcd settings. Choose a file with lines such as `ETCD_NAME=n1`"), file=file)
     return config
 
 

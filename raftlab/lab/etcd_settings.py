@@ -26,8 +26,11 @@ _KINDS: Final = {
     "number": (f"[-+]?{_NUMBER}", tr("Write a whole number without a unit.")),
     "switch": ("|".join(TRUE) + "|0|f|F|false|False|FALSE", tr("Write `true` or `false`.")),
     "time": (f"0|-?{_TIME}", tr("Write a time with a unit, such as `5s`.")),
-    "urls": (f"{URL}(,{URL})*", tr("Write addresses such as `http://10.0.0.1:2379`.")),
-    "nodes": (f"([^=,]*={URL}(,|$))+", tr("Write nodes such as `n1=http://10.0.0.1:2380`.")),
+    "urls": (f"{URL}(,{URL})*", tr("Write each address as `http://HOST:PORT` or `https://HOST:PORT`.")),
+    "nodes": (
+        f"([^=,]*={URL}(,|$))+",
+        tr("Write each node with its name and address, such as `n1=http://10.0.0.1:2380`."),
+    ),
 }
 
 

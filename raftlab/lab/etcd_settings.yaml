@@ -104,7 +104,7 @@ explained:
   discovery-srv:
     meaning: "At the first start, the node gets the list of nodes from the DNS records of this domain."
   strict-reconfig-check:
-    meaning: "With `true`, etcd refuses a membership change if too few nodes would run for a majority. But a single node can add a second node."
+    meaning: "With `true`, etcd refuses a membership change if the running nodes would no longer be a majority. But a single node can add a second node."
     kind: switch
     default: "true"
   enable-v2:

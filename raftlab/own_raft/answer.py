@@ -117,8 +117,8 @@ def check(*paths: Path | str) -> Answer:
 def limits(answers: Sequence[Answer]) -> str:
     """Return a warning for recordings without a broken rule: their code can still have bugs."""
     untested = tr(
-        "Here no node deletes an entry, so perhaps the logs never conflict. Test this case, too: cut off a leader, "
-        "send commands to both sides, and then reconnect the leader."
+        "Here no node deletes an entry, so perhaps the logs never conflict. Test this case, too. Cut off the leader, "
+        "and send commands to the old and the new leader. Then reconnect the old leader."
     )
     return sentences(
         tr("This doesn't prove that your Raft is correct. Many bugs appear only in some runs."),

@@ -53,9 +53,10 @@ def _follower_behind(events: Sequence[e.Event], logs: Mapping[str, Log], win: e.
     if not behind or win.term not in (log.term_at(commit), log.term_at(max(0, log.last_index - 2))):
         return ""
     return tr(
-        "{leader} stores an entry from term {term}. {node} reaches this term, but its log ends without an entry from "
-        "this term. Perhaps {node} has crashed or is cut off, or the test has ended too early. Otherwise check how the "
-        "leader lowers `nextIndex` and tries again after a follower refuses entries.",
+        "{leader} stores an entry from term {term}. {node} also reaches this term. But at the end, {node}"
+        " has no entry from this term. Perhaps {node} has crashed or is cut off, or the test has ended "
+        "too early. Otherwise check how the leader lowers `nextIndex` and tries again after a follower "
+        "refuses entries.",
         leader=win.node,
         node=behind[0],
         term=win.term,

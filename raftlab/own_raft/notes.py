@@ -32,7 +32,10 @@ _UNCHECKED: Final = {
         "sends a message."
     ),
     Assumption.VOTERS: tr(
-        "The recording doesn't show which nodes are voters. So raftlab can't check the rules about majorities."
+        "The recording doesn't show which nodes are voters. So raftlab can't check the rules about "
+        "majorities. This happens if the voters change, or if the first line of a node comes after a "
+        "commit. It also happens if you give several files, and the total number of nodes is even. Then a"
+        " file might be missing."
     ),
     Assumption.MAJORITIES: tr(
         "In the recording, a node becomes the leader or commits an entry without a majority. But perhaps some lines "

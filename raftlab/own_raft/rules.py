@@ -45,8 +45,8 @@ RULES: Final = {
         _LOSS,
         _REQUEST_VOTE,
         tr(
-            "The node must first compare the terms of the last entries in the two logs. If these terms are equal,"
-            " the node must compare the indices of these entries."
+            "The node must first compare the terms of the last entries in the two logs. The log with the "
+            "lower term is behind. If the terms are equal, the shorter log is behind."
         ),
     ),
     "Monotonic Term": RuleTexts(

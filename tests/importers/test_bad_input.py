@@ -55,8 +55,8 @@ def test_a_text_that_is_no_log(tmp_path: Path) -> None:
     path = write(tmp_path / "letter.txt", "Dear Diego,\n", "thank you for Raft.\n")
 
     assert detect(path) is None
-    advice = "If it isn't a log file, leave it out. raftlab knows etcd-raft-ndjson"
-    assert f"raftlab doesn't know the format of this log. {advice}" in message_of(path)
+    advice = "If it isn't a log file, leave it out. raftlab knows these formats: etcd-raft-ndjson"
+    assert f"raftlab doesn't know the format of this file. {advice}" in message_of(path)
 
 
 def test_a_log_without_a_line_of_rafts(tmp_path: Path) -> None:
@@ -84,7 +84,7 @@ def test_a_trace_without_an_event_of_rafts(tmp_path: Path) -> None:
 def test_an_unknown_kind() -> None:
     message = message_of(logs(COPY)[0], kind="zookeeper")
 
-    assert "raftlab doesn't know the format 'zookeeper'. raftlab knows etcd-raft-ndjson, " in message
+    assert "raftlab doesn't know the format 'zookeeper'. raftlab knows these formats: etcd-raft-ndjson, " in message
 
 
 def test_files_of_two_kinds(tmp_path: Path) -> None:
@@ -125,7 +125,7 @@ def assert_breaks_off(path: Path) -> None:
     report = read([path]).files[0]
     assert report.told > 50
     assert report.lines == report.told + sum(report.skipped.values())
-    assert [count for reason, count in report.skipped.items() if "the compressed file ends too early" in reason] == [1]
+    assert [count for reason, count in report.skipped.items() if "is damaged or incomplete" in reason] == [1]
 
 
 def test_a_packed_file_cut_short(tmp_path: Path) -> None:

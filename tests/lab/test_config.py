@@ -115,6 +115,7 @@ def test_both_forms_are_read_as_windows_saves_them(text: str, encoding: str, tmp
         (b"log-outputs: [stderr]\nmax-txn-ops: 5\ncors:", 0, "no mistake"),
         (b"force-new-cluster: yes", 1, "only one start"),
         (b"name: a\ncert-file: b", 1, "`cert-file` in the section `client-transport-security`"),
+        (b"listen-peer-urls: https://localhost:2380", 1, "`key-file` in the section `peer-transport-security`"),
         (b"name: [", 2, "YAML"),
     ],
 )

@@ -51,7 +51,7 @@ def read(sources: Sequence[Source], progress: Progress | None = None) -> Importe
     nodes = tuple(dict.fromkeys(event.node for event in events if event.node is not None))
     place = {"line": run.line, "text": printable(str(run.text))}
     if not nodes:
-        no_nodes = tr("this script creates no nodes. It needs a command such as: add-nodes 3")
+        no_nodes = tr("this script creates no nodes. Add a command such as `add-nodes 3`")
         stop = tr("raftlab can't follow the script at line {line} ({text})", **place)
         raise TraceError(no_nodes if run.line is None else stop, file=file, line=run.line)
     if run.line is not None:

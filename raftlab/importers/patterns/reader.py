@@ -56,7 +56,7 @@ def read_with(format_: Format, sources: Sequence[Source], progress: Progress | N
     )
     if format_.samples:
         lacks = tr(
-            "this file has no lines about Raft. {name} has lines such as `{sample}`",
+            "raftlab finds no Raft event in this file. The format {name} expects lines such as `{sample}`",
             name=format_.name,
             sample=format_.samples[0].text,
         )

@@ -48,7 +48,12 @@ class LoadGenerator:
         """Send `load.total` requests, or stop after `seconds`. The result says how many requests were really sent."""
         leaders = [it for it in self.endpoints if (it.status(10) or {}).get("raftState") == "StateLeader"]
         if load.target_leader and not leaders:
-            raise EtcdError(tr("None of these endpoints is the leader. Name all nodes in --endpoints."))
+            raise EtcdError(
+                tr(
+                    "raftlab finds no leader at these endpoints. Check that the cluster has a leader, and that "
+                    "--endpoints lists all nodes."
+                )
+            )
         # Put the leader first, so that a single client always talks to the leader.
         targets = leaders[:1] if load.target_leader else sorted(self.endpoints, key=lambda it: it not in leaders)
         if load.kind != PUT and not load.key:
@@ -84,7 +89,11 @@ class LoadGenerator:
                 continue
             return
         raise EtcdError(
-            tr("raftlab can't delete the benchmark's keys. Run `etcdctl del --prefix {prefix}`.", prefix=self.prefix)
+            tr(
+                "raftlab can't delete the benchmark's keys. Run `etcdctl del --prefix {prefix}` with your "
+                "cluster's endpoints.",
+                prefix=self.prefix,
+            )
         )
 
     async def _run(self, load: Load, targets: Sequence[Endpoint], seconds: float) -> Row:

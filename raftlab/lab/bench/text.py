@@ -40,7 +40,7 @@ def tables(rows: Sequence[Row]) -> Iterator[str]:
     ):
         if body := [line for row in rows if (row.load.kind == PUT) == writes for line in _cells(row)]:
             yield from (*columns([head, *body]), "")
-    yield tr("Sizes are in bytes. The latency is an average. RSS is the memory of a node.")
+    yield tr("Sizes are in bytes. The latency is an average. RSS is the memory that a node uses.")
     yield tr("The simulation bases its predictions only on the measurements with 1 client.")
     limited = [row for row in rows if row.limited_by_generator]
     if limited:
@@ -56,7 +56,8 @@ def tables(rows: Sequence[Row]) -> Iterator[str]:
         else:
             waiting, clients = row.waiting, row.load.clients
             yield "  " + tr(
-                "Little's law: {rate:,.0f}/s × {latency:.1f} ms = {waiting:,.0f} of {clients:,} clients waited.",
+                "On average, only {waiting:,.0f} of {clients:,} clients waited for etcd: {rate:,.0f}/s × "
+                "{latency:.1f} ms.",
                 rate=rate,
                 latency=latency,
                 waiting=waiting,
