@@ -14,7 +14,6 @@ from raftlab.cli.help import examples
 from raftlab.cli.options import kind_option, traces_argument
 from raftlab.cli.output import json_time, open_to_read, print_json, say
 from raftlab.core.errors import SeveralClustersError, TraceError
-from raftlab.core.origin import OWN_RAFT
 from raftlab.language import listed, sentences, shown, tr
 
 if TYPE_CHECKING:
@@ -60,7 +59,7 @@ def command(traces: tuple[str, ...], kind: str | None, form: str) -> None:
             raise error from None
         opened = next(iter(clusters.values()))
         found = diagnose_clusters({name: it.timeline for name, it in clusters.items()})
-    if opened.timeline.header.source == OWN_RAFT:
+    if opened.timeline.header.is_own_raft:
         found = replace(found, headline=sentences(found.headline, _used_lines(opened)))
     if form == "json":
         findings = [_finding(it, opened) for it in found.findings]

@@ -7,7 +7,6 @@ from typing import TYPE_CHECKING
 
 from msgspec.structs import replace
 
-from raftlab.core.origin import OWN_RAFT
 from raftlab.diagnose.additions import (
     with_changes,
     with_lost_majority,
@@ -92,7 +91,7 @@ def diagnose(
         history: Pass the result of `history_of` if you already have it.
         has_picture: The answer appears next to a picture, which uses names such as "unnamed-1".
     """
-    if timeline.header.source == OWN_RAFT:
+    if timeline.header.is_own_raft:
         from raftlab.diagnose.own_raft import diagnose_recording
 
         return diagnose_recording(timeline, name)

@@ -9,7 +9,6 @@ from pathlib import PurePath
 from typing import TYPE_CHECKING, Final
 
 from raftlab.core.model import is_etcd_id
-from raftlab.core.origin import LIVE_ETCD
 from raftlab.core.times import format_us
 from raftlab.diagnose.case import Case
 from raftlab.diagnose.changes import never_answered
@@ -59,7 +58,7 @@ class Evidence:
     ) -> None:
         self.timeline, self.name, self.history, self.outcomes = timeline, name, history, outcomes
         self.system = system
-        self.is_live = timeline.header.source == LIVE_ETCD
+        self.is_live = timeline.header.is_live_etcd
         leader = history.last("new-leader")
         voters = [] if history.simulated else history.voters(leader.node if leader else "")
         self.voters = set(voters)

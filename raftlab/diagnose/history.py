@@ -9,7 +9,6 @@ from operator import attrgetter
 from typing import TYPE_CHECKING, Final
 
 from raftlab.core.model import original_name
-from raftlab.core.origin import OWN_RAFT
 from raftlab.diagnose.signs import Sign
 from raftlab.diagnose.windows import EVER
 from raftlab.language import stored
@@ -57,7 +56,7 @@ class ClusterHistory:
         self.signs, self.shutdown, self.simulated, self._timeline = signs, shutdown, simulated, timeline
         self.commanded = {at + 1 for at in timeline.postings("CommandGiven")}
         self.is_etcd = "etcd" in timeline.header.source
-        self.is_recording = timeline.header.source == OWN_RAFT
+        self.is_own_raft = timeline.header.is_own_raft
         self.peer_urls, self.cluster_tokens = timeline.header.peer_urls, timeline.header.cluster_tokens
         self.end_us = shutdown.at_us if shutdown else timeline.end_us
         self.last_us = {it.node: it.at_us for it in signs if it.name not in NO_PROOF_OF_LIFE}

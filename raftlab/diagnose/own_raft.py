@@ -50,7 +50,7 @@ def diagnose_recording(timeline: Timeline, name: str) -> Diagnosis:
             )
     if not timeline.header.nodes:
         return Diagnosis(None, tr("To see the states of the nodes, also give raftlab the recording of the same run."))
-    if timeline.header.unit == "clock" and (unrest := timers.find_unrest(timeline.events(0, len(timeline)))):
+    if timeline.header.has_real_times and (unrest := timers.find_unrest(timeline.events(0, len(timeline)))):
         action = Action(timers.LOOK_AT, reason=timers.ADVICE)
         main = unrest.steps.election.position
         return found("timer-not-reset", timers.HEADLINE, unrest.effect, unrest.steps, main, action)
@@ -66,7 +66,7 @@ def diagnose_recording(timeline: Timeline, name: str) -> Diagnosis:
     if not timeline.postings("BecameLeader"):
         return Diagnosis(None, tr("raftlab finds no broken rule in this recording, but no node becomes the leader."))
     logs = {name: it.log for name, it in timeline.state(len(timeline) - 1).nodes.items()}
-    summary = facts(list(timeline.events(0, len(timeline))), logs, timeline.header.unit == "clock")
+    summary = facts(list(timeline.events(0, len(timeline))), logs, timeline.header.has_real_times)
     return Diagnosis(True, sentences(tr("raftlab finds no broken rule in this recording."), summary))
 
 
@@ -76,6 +76,6 @@ def _sentence(text: str) -> str:
 
 def _step(timeline: Timeline, name: str, position: int, text: str) -> ProofStep:
     at_us, origin = timeline.time_of(position), timeline.origin(position)
-    when = format_clock(at_us) if timeline.header.unit == "clock" else tr("step {number}", number=at_us)
+    when = format_clock(at_us) if timeline.header.has_real_times else tr("step {number}", number=at_us)
     file, line = (origin.file, origin.line) if origin else (name, position + 2)
     return ProofStep(shown(text), position, at_us, when, file, line)

@@ -285,7 +285,7 @@ class _Diagram:
             start=first,
             end=last,
         )
-        if header.unit == "clock":
+        if header.has_real_times:
             shows += f" · {_date(self.timeline.time_of(window.first)):%Y-%m-%d} UTC"
         if hidden:
             shows += " · " + tr_count(

@@ -101,7 +101,7 @@ class BeatActs:
         """Return the act of a beat with its details, before anything is hidden."""
         # Two pictures that look the same must be equal, or the animation would wait for a change.
         act = self._detailed_act(number).changed(lambda it: replace(it, position=0))
-        if self.director.stage.is_recording:  # In a recording, a bug can really make a term or a commit index go down.
+        if self.director.stage.is_own_raft:  # In a recording, a bug can really make a term or a commit index go down.
             return act
         if number and self._start_us(number) - self._beats[number - 1].at_us < SOON_US:
             # The previous beat may have shown a slightly later state. The picture must not jump back in time.

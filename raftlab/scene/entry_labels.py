@@ -29,7 +29,7 @@ class Commands:
     """
 
     def __init__(self, timeline: Timeline) -> None:
-        self._is_recording = timeline.header.is_recording
+        self._is_recording = timeline.header.is_own_raft
         texts: set[str] = set()
         for kind in ("EntryAppended", "EntriesAppended") if self._is_recording else ():
             for event in map(timeline.event, timeline.postings(kind)[:_SAMPLES]):

@@ -65,16 +65,16 @@ class Moments:
     def __init__(self, timeline: Timeline, partitions: Sequence[int] = (), restored: Collection[str] = ()) -> None:
         self.timeline, self.restored = timeline, restored
         self._commits = _KnownCommits()
-        self._first_proven = first_proven(timeline) if timeline.header.is_recording else None
+        self._first_proven = first_proven(timeline) if timeline.header.is_own_raft else None
         ends = (timeline.index_at(timeline.time_of(position)) for position in partitions[:_MOST_PARTITIONS])
         last = timeline.state(len(timeline) - 1).nodes
         names = list(last) or list(timeline.header.nodes)
-        if timeline.header.unit == "clock":  # Log files name nodes in any order, and some files can be missing.
+        if timeline.header.has_real_times:  # Log files name nodes in any order, and some files can be missing.
             configs = (node.config for node in last.values() if node.config is not UNKNOWN)
             names = sorted({*names, *(name for config in configs for name in config.voters)})
         order = side_by_side(names, [sides(timeline.state(position)) for position in ends])
         self._stage = Stage(timeline, self._commits, order)
-        self._is_from_log_files = timeline.header.unit == "clock" and not self._stage.is_recording
+        self._is_from_log_files = timeline.header.has_real_times and not self._stage.is_own_raft
 
     def scene(self, position: int, sentence: str, reason: str = "", cluster: Cluster | None = None) -> Scene:
         """Return the scene after an event, with bars for the votes or confirmations that a node is counting.
@@ -99,7 +99,7 @@ class Moments:
             cluster = cluster.copy()  # A removed node normally has no row. We draw it like a crashed node.
             cluster.nodes[name].status = UP
             e.NodeCrashed(event.at_us, name, None, None).evolve(cluster)
-        votes = _votes(cluster, event, given=self._stage.is_recording)
+        votes = _votes(cluster, event, given=self._stage.is_own_raft)
         bars = votes or _confirmations(cluster, event)
         columns = self._columns(cluster, event)
         rows = self._rows(cluster, position, event, columns)
@@ -108,7 +108,7 @@ class Moments:
                 bars = ()  # The number of voters is unknown, because no log line has listed them yet.
             rows = self._with_membership(rows, cluster, position, removed)
         about = {name for bar in bars for name in (bar.node, *bar.counted)} | _parties(event)
-        if about and not self._stage.is_recording:
+        if about and not self._stage.is_own_raft:
             rows = tuple(replace(row, is_dim=row.name not in about) for row in rows)
         rows, cuts = _with_all_candidates(rows, cluster, votes), self._stage.cuts(cluster)
         return Picture(rows, bars, columns, _entry_of(event), cuts=cuts, is_from_log_files=self._is_from_log_files)

@@ -58,7 +58,7 @@ class Stage:
         self.commits = commits
         # People compare the picture with the lines of the recording.
         # So we dim no node, and use each node's own commit index.
-        self.is_recording = timeline.header.is_recording
+        self.is_own_raft = timeline.header.is_own_raft
         self._end = timeline.state(len(timeline) - 1)
         partitions = partitions_in(timeline, forgets_repaired=rows_return)
         self.order = order or side_by_side(list(self._end.nodes), list(partitions.values()))
@@ -162,7 +162,7 @@ class Stage:
             return ()
         for entry in log.between(max(columns[0], log.snapshot_index + 1), columns[-1]):
             is_committed = self.commits.has(entry.index, entry.term, position)
-            if self.is_recording:
+            if self.is_own_raft:
                 is_committed = not is_beyond_commit(node, entry.index)
             elif entry.term == shared_term:  # The other leader can have another entry with this index and term.
                 is_committed = is_committed and not is_beyond_commit(node, entry.index)

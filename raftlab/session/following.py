@@ -53,7 +53,7 @@ class Following:
         self.is_raftlab_trace = not opened.files
         header = opened.timeline.header
         # Only real systems rotate their log files. If another kind of file starts again, a new run has begun.
-        self._rotates = not self.is_raftlab_trace and header.unit == "clock" and not header.is_recording
+        self._rotates = not self.is_raftlab_trace and header.has_real_times and not header.is_own_raft
         self._kept = KeptLogs((Path(it.file) for it in opened.files if self._rotates and it.kind != "unknown"), kind)
         self._catch_up()
         self._states = self._file_states()

@@ -128,7 +128,7 @@ class LoadedRun:
         if not _TYPED_TIME.fullmatch(text) or (position := position_at(text, timeline)) is None:
             return None
         second = range(0)
-        if timeline.header.unit == "clock" and "." not in text:
+        if timeline.header.has_real_times and "." not in text:
             typed_us = typed_time_us(text, timeline)
             second = range(timeline.index_at(typed_us - 1) + 1, timeline.index_at(typed_us + _SECOND_US - 1) + 1)
         return next((it for it in chain(second, range(position, 0, -1)) if not self.is_own_note(it)), position)
@@ -154,7 +154,7 @@ class LoadedRun:
 
     def _line_lacks_time(self, position: int) -> bool:
         origin = self.timeline.origin(position)
-        if not (origin and self.has_lines and self.timeline.header.unit == "clock"):
+        if not (origin and self.has_lines and self.timeline.header.has_real_times):
             return False
         line = line_of(origin.file, origin.line, is_trusted=True)
         # For a line that matches UNTIMED, `as_exact_as_line` already says "or later".
@@ -170,5 +170,5 @@ class LoadedRun:
         if isinstance(event := self.timeline.event(position), SourceNoted) and UNTIMED.search(event.text):
             return tr("{time} or later", time=in_seconds)
         return (
-            in_seconds if self.timeline.header.unit == "clock" and has_whole_seconds(self.timeline, position) else time
+            in_seconds if self.timeline.header.has_real_times and has_whole_seconds(self.timeline, position) else time
         )

@@ -29,7 +29,7 @@ def is_same_cluster(one: Opened, other: Opened) -> bool:
     The time matters, because a new cluster at the same addresses gets the same IDs.
     The files must also agree about the terms of each node.
     """
-    if not all(it.files and len(it.timeline) and it.timeline.header.unit == "clock" for it in (one, other)):
+    if not all(it.files and len(it.timeline) and it.timeline.header.has_real_times for it in (one, other)):
         return False
     both = one.timeline, other.timeline
     gap_us = max(it.time_of(0) for it in both) - min(it.end_us for it in both)

@@ -9,8 +9,6 @@ command never raises an error. Its CommandGiven event says why nothing happens.
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
-
 from raftlab.core.commands import (
     AnyCommand,
     ChangeMembers,
@@ -51,9 +49,6 @@ from raftlab.core.times import format_us
 from raftlab.engine.applying import can_renew
 from raftlab.engine.leadership import wait_before_vote_us
 from raftlab.language import stored
-
-if TYPE_CHECKING:
-    pass
 
 _NOT_RUNNING = {
     CRASHED: stored("this command needs a running node, but {node} is crashed"),

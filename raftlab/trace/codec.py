@@ -85,7 +85,7 @@ class TraceHeader(Struct, frozen=True, omit_defaults=True):
         return self.source == "raftlab"
 
     @property
-    def is_recording(self) -> bool:
+    def is_own_raft(self) -> bool:
         """Return whether a recorder has written this run, in a user's own Raft."""
         return self.source == OWN_RAFT
 
@@ -103,6 +103,11 @@ class TraceHeader(Struct, frozen=True, omit_defaults=True):
     def is_live_etcd(self) -> bool:
         """Return whether raftlab has recorded this run from a cluster of `raftlab etcd up`."""
         return self.source == LIVE_ETCD
+
+    @property
+    def has_real_times(self) -> bool:
+        """Return whether the times come from real clocks, and not from a simulation or from counting events."""
+        return self.unit == "clock"
 
     @property
     def has_unreliable_times(self) -> bool:

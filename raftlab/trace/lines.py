@@ -2,15 +2,9 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
-
 from raftlab.core.errors import TraceError
 from raftlab.language import tr
 from raftlab.trace.trace_file import TraceFile
-
-if TYPE_CHECKING:
-    pass
-
 
 _FIRST_READ = 1 << 18
 """To find a line break, we read this many bytes. Each further read is twice as large."""

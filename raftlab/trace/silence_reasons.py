@@ -24,7 +24,7 @@ _CONNECTED: Final = "peer became active"  # not translated
 
 def heard_nobody(past: Past, name: str | None) -> list[Reason]:
     """Find what a node heard last before its election timeout, and what stopped the leader's messages."""
-    if past.timeline.header.is_recording:
+    if past.timeline.header.is_own_raft:
         return []  # A recording shows no messages, and doesn't say which leader a node follows.
     learned, leader = _leader_of(past, name)
     if learned is not None and leader is not None and leader == name:

@@ -21,7 +21,7 @@ def date_and_zone(timeline: Timeline) -> str:
     """Return the date of the events and the time zone. Without a year, leave out the date."""
     last = len(timeline) - 1
     origins = (timeline.origin(last * it // _SAMPLES) for it in range(_SAMPLES + 1))
-    stamps = [it.stamp for it in origins if it and it.stamp] if timeline.header.unit == "clock" else []
+    stamps = [it.stamp for it in origins if it and it.stamp] if timeline.header.has_real_times else []
     if not stamps:
         return ""
     start = datetime(1970, 1, 1, tzinfo=UTC)

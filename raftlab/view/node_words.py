@@ -31,7 +31,7 @@ _LARGE: Final = 2_000
 
 def without_guesses(cluster: Cluster, header: TraceHeader) -> Cluster:
     """Return a state without the values that the events imply, but that a recording doesn't show."""
-    if not header.is_recording:
+    if not header.is_own_raft:
         return cluster
     cluster = copy(cluster)
     cluster.nodes = copy(cluster.nodes)

@@ -73,7 +73,7 @@ def _end_at(history: ClusterHistory, sign: Sign, started_us: int) -> Sign | None
     node, is_fatal = sign.node, sign.logged.fatal
     if sign.name == "signal":
         return _down(history, node, sign, "signal")
-    if sign.name == "ended" and (history.is_recording or sign.position in history.commanded):
+    if sign.name == "ended" and (history.is_own_raft or sign.position in history.commanded):
         return _down(history, node, sign, "sudden")
     first = history.first("line", node) or sign
     # If the node's file begins with a start, the other nodes can have seen the end of an earlier process.

@@ -19,7 +19,7 @@ _START_TAKES: Final = 3 * SECOND
 def lifetimes(history: ClusterHistory, timeline: Timeline) -> tuple[dict[str, int], list[Period]]:
     """Return when each node's line in the picture begins, and the "unknown" periods before and after its log file."""
     begins_us, unknown = history.added_us(), []
-    if history.simulated or timeline.header.unit != "clock":
+    if history.simulated or not timeline.header.has_real_times:
         return begins_us, []
     begins_us |= added_nodes(history)
     for node in history.files:
@@ -42,7 +42,7 @@ def last_lines(history: ClusterHistory, timeline: Timeline, times: Sequence[Peri
     """Return restarts, removals, and the time after each node's last line, unless one of `times` covers it."""
     starts = (it.back for it in process_ends(history, ()) if it.back)
     found, gone = [Period("restart", it.node, it.at_us, it.at_us) for it in starts], history.gone()
-    for node in history.files if timeline.header.unit == "clock" else ():
+    for node in history.files if timeline.header.has_real_times else ():
         lasting = (it for it in times if it.node == node and it.to_us >= history.end_us and it.kind != "lost")
         if node in gone and (removal := history.first("removed", node)):
             found.append(Period("removed", node, removal.at_us, timeline.end_us))

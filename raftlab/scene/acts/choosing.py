@@ -18,7 +18,7 @@ if TYPE_CHECKING:
 
 def act_for(director: Director, beat: Beat) -> Act:
     """Return the animation of a beat. The result depends only on the run and the beat."""
-    act = recorded_act(director, beat) if director.stage.is_recording else beat.definition.act(director, beat)
+    act = recorded_act(director, beat) if director.stage.is_own_raft else beat.definition.act(director, beat)
     cells = (it for picture in (act.start, act.end) for row in picture.rows for it in row.log)
     named = tuple(sorted({it.index for it in cells if it.command and f"`{it.command}`" in beat.sentence}))
     if len(named) > 1 and act.end.lit in named:  # The sentence names several entries, so all get the highlight.

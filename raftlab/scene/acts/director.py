@@ -111,7 +111,7 @@ class Director:
         cluster = self.timeline.state(position)
         columns = self.stage.columns(cluster, near or lit)
         rows = self.stage.rows_at(position, columns)
-        if about and not self.stage.is_recording:
+        if about and not self.stage.is_own_raft:
             rows = tuple(row if row.name in about else replace(row, is_dim=True) for row in rows)
         return Picture(
             rows, columns=columns, lit=lit, cuts=self.stage.cuts(cluster), longest=self.stage.longest,

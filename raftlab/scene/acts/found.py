@@ -10,10 +10,10 @@ from raftlab.scene.acts.general import show_arrival, show_still, with_client
 if TYPE_CHECKING:
     from raftlab.scene.acts.director import Director
     from raftlab.scene.story.beat import Beat
-    from raftlab.scene.story.beat_families import FoundStep
+    from raftlab.scene.story.beat_families import SearchedStep
 
 
-def show_found(director: Director, beat: FoundStep) -> Act:
+def show_found(director: Director, beat: SearchedStep) -> Act:
     """Show one step of a node. Animate only the messages that arrive."""
     acts = [show_arrival(director, position) for position in beat.arrival_positions]
     if not acts:

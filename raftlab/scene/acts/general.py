@@ -54,7 +54,7 @@ def show_broken(director: Director, beat: Beat) -> Act:
     """Show a broken guarantee. If a leader has just committed an older term's entry, a bar counts the copies."""
     picture, name = show_still(director, beat).end, beat.node
     old, node = (director.state(it).nodes.get(name) for it in (director.before(beat.position), picture.position))
-    if old and node and node.role is LEADER and not director.stage.is_recording:
+    if old and node and node.role is LEADER and not director.stage.is_own_raft:
         index = node.commit_index
         if index > old.commit_index and node.log.term_at(index) != node.current_term:
             picture = _with_confirmations(director, picture, node.name, index)

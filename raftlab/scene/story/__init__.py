@@ -2,7 +2,7 @@
 
 `choose.tell` does this in three steps:
 
-1. `finding` reads all events once. Observers such as `clients.Clients` create a `Beat` for each interesting moment.
+1. `observers` reads all events once. Observers such as `clients.Clients` create a `Beat` for each interesting moment.
 2. `weights` picks the most important beats.
 3. `captions` turns the drafts of these beats into the captions for the screen.
 """

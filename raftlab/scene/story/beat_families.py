@@ -225,7 +225,7 @@ class Proof(Beat, kw_only=True):
     broken: InvariantBroken
 
 
-class FoundStep(Beat, kw_only=True):
+class SearchedStep(Beat, kw_only=True):
     """A node's step in a run that a search has found: "found" and "found.still"."""
 
     arrival_positions: list[int] = []  # The beat shows the messages that arrive at these positions.

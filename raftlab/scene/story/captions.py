@@ -32,7 +32,7 @@ _BY_RULES: Final = ("elect.win", "elect.pair", "elect.split", "elect.lost", "ent
 """The usual reasons of these kinds of beats are true only if the nodes follow the rules of Raft."""
 
 
-def write_captions(beats: list[Beat], *, has_rule_off: bool, is_recording: bool) -> None:
+def write_captions(beats: list[Beat], *, has_rule_off: bool, is_own_raft: bool) -> None:
     """Write the caption of each beat that has a draft and no sentence yet."""
     _name_terms_of_lost_elections(beats)
     general_reasons: set[str] = set()
@@ -40,7 +40,7 @@ def write_captions(beats: list[Beat], *, has_rule_off: bool, is_recording: bool)
         if beat.sentence or not beat.draft.sentence:
             continue
         draft = _with_tries(beat, beats) if isinstance(beat, RepeatedElection) else beat.draft
-        if is_recording:
+        if is_own_raft:
             draft = recorded_draft(beat)
         if isinstance(beat, ElectionBeat | Commit) and beat.is_alone:
             draft = _for_only_voter(beat, draft)

@@ -8,7 +8,7 @@ from msgspec import Struct
 
 from raftlab.core import events as e
 from raftlab.core.commands import SetTimer
-from raftlab.core.origin import LIVE_ETCD, OWN_RAFT, RANDOM_RUN
+from raftlab.core.origin import RANDOM_RUN
 from raftlab.scene.evidence import first_proven
 from raftlab.scene.kinds import ALWAYS
 from raftlab.scene.reach import has_majority
@@ -18,11 +18,11 @@ from raftlab.scene.story.captions import write_captions
 from raftlab.scene.story.elections.selection import with_whole_elections, without_repeated_elections
 from raftlab.scene.story.ending import damage_in, last_beat
 from raftlab.scene.story.explanations.lessons import explain_terms
-from raftlab.scene.story.finding import find_beats
-from raftlab.scene.story.found.beats import found_beats, is_found
 from raftlab.scene.story.lines import WRITTEN, add_lines, follow
 from raftlab.scene.story.mistakes import add_timing_mistake
+from raftlab.scene.story.observers import find_beats
 from raftlab.scene.story.recordings import proof_beats, way_to_proof
+from raftlab.scene.story.searched.beats import is_from_search, searched_beats
 from raftlab.scene.story.status import status
 from raftlab.scene.story.weights import heaviest, lift_causes, weigh
 
@@ -30,7 +30,7 @@ if TYPE_CHECKING:
     from collections.abc import Sequence
 
     from raftlab.core.scenario import StoryLine
-    from raftlab.scene.story.finding import AllBeats
+    from raftlab.scene.story.observers import AllBeats
     from raftlab.scene.story.walk import Commits
     from raftlab.trace import Timeline
 
@@ -98,11 +98,11 @@ def tell(
         has_short_commits: If true, one beat shows how a leader sends an entry, gets confirmations and commits it.
     """
     header, stop = timeline.header, len(timeline) if stop is None else min(stop, len(timeline))
-    if header.source == OWN_RAFT and (proven := first_proven(timeline)) and start <= proven[0] < stop:
+    if header.is_own_raft and (proven := first_proven(timeline)) and start <= proven[0] < stop:
         return _up_to_broken_rule(timeline, start, *proven)
     found = find_beats(timeline, start, stop)
-    is_from_search = not start and not lines and is_found(timeline, found.end + 1)
-    if is_from_search and (steps := found_beats(timeline, found.end + 1)):
+    is_from_search = not start and not lines and is_from_search(timeline, found.end + 1)
+    if is_from_search and (steps := searched_beats(timeline, found.end + 1)):
         return Story(steps, found.commits)
 
     weigh(found.beats, _ABOUT.get(topic, ()), has_setup=not _begins_with_forced_election(timeline, start))
@@ -113,7 +113,7 @@ def tell(
         possible = add_lines(possible, lines, timeline)
     beats = heaviest(possible, max(most + 1, sum(it.weight >= WRITTEN for it in possible)))
 
-    if header.source == LIVE_ETCD:
+    if header.is_live_etcd:
         story = _story_of(with_whole_elections(possible, beats), found, timeline)
         explain_terms(timeline, story.beats)
         return story
@@ -147,5 +147,5 @@ def _story_of(beats: list[Beat], found: AllBeats, timeline: Timeline) -> Story:
     confirmed = {it.index for it in commits if it.is_about("entry.yes")}
     for commit in commits:
         commit.has_shown_confirmations = commit.index in confirmed
-    write_captions(beats, has_rule_off=bool(found.cluster.off), is_recording=timeline.header.source == OWN_RAFT)
+    write_captions(beats, has_rule_off=bool(found.cluster.off), is_own_raft=timeline.header.is_own_raft)
     return Story(beats, found.commits)

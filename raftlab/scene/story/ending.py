@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from raftlab.core import events as e
-from raftlab.core.origin import LIVE_ETCD, RANDOM_RUN
+from raftlab.core.origin import RANDOM_RUN
 from raftlab.language import sentences, shown, tr
 from raftlab.scene.kinds import ALWAYS
 from raftlab.scene.story.beat import Beat, Draft
@@ -13,7 +13,7 @@ from raftlab.scene.story.status import no_majority, rival_leaders, status, why_i
 from raftlab.scene.words import first_sentence_and_rest
 
 if TYPE_CHECKING:
-    from raftlab.scene.story.finding import AllBeats
+    from raftlab.scene.story.observers import AllBeats
     from raftlab.trace import Timeline
 
 
@@ -28,7 +28,7 @@ def last_beat(timeline: Timeline, found: AllBeats, teaches: str) -> Beat:
     beat.wording.is_summary = bool(teaches) and not cluster.off  # If a rule is off, `teaches` can be false.
     text, *rest = first_sentence_and_rest(teaches) if beat.wording.is_summary else [status(cluster)]
     because = "".join(rest)
-    if timeline.header.source == LIVE_ETCD:
+    if timeline.header.is_live_etcd:
         because = why_it_leads(cluster)
     elif not teaches and timeline.header.is_simulation:
         because = no_majority(cluster) or why_logs_differ(cluster)

@@ -13,14 +13,14 @@ from raftlab.core.rulebook import RULES
 from raftlab.language import sentences, tr
 from raftlab.scene.kinds import ALWAYS
 from raftlab.scene.story.beat import Beat
-from raftlab.scene.story.beat_families import Answers, FoundStep
+from raftlab.scene.story.beat_families import Answers, SearchedStep
 from raftlab.view.message_words import is_heartbeat
 
 if TYPE_CHECKING:
     from collections.abc import Sequence
 
     from raftlab.core.model import Node
-    from raftlab.scene.story.found.node_step import NodeStep
+    from raftlab.scene.story.searched.node_step import NodeStep
 
 
 _VARIANTS: Final = {variant.id: variant for rule in RULES for variant in rule.variants}
@@ -89,7 +89,7 @@ def _is_wrong(beat: Beat, step: NodeStep, correct: list[e.Event]) -> bool:
     if any(it.match_index not in right for it in step.all(e.ProgressChanged)):
         return True
     kinds = set(map(type, correct))
-    is_wrong_commit = isinstance(beat, FoundStep) and beat.is_commit and e.CommitAdvanced not in kinds
+    is_wrong_commit = isinstance(beat, SearchedStep) and beat.is_commit and e.CommitAdvanced not in kinds
     return beat.is_about("elect.win") or is_wrong_commit or e.ConfigRefused in kinds
 
 

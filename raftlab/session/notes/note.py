@@ -6,13 +6,10 @@ A note in a file keeps the position that its event had when the user wrote the n
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 from msgspec import Struct
 from msgspec.structs import replace
-
-if TYPE_CHECKING:
-    pass
 
 JOINERS: Final = "\u200c\u200d"
 """These characters are invisible, but languages such as Persian need them for correct spelling."""

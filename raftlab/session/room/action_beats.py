@@ -25,8 +25,8 @@ from raftlab.scene.details.checks import check_in
 from raftlab.scene.picture import shortened
 from raftlab.scene.story import Beat
 from raftlab.scene.story.beat import Look
-from raftlab.scene.story.beat_families import FoundStep
-from raftlab.scene.story.found.beats import step_beats
+from raftlab.scene.story.beat_families import SearchedStep
+from raftlab.scene.story.searched.beats import step_beats
 from raftlab.session.lane import Lane
 from raftlab.session.room.content import NODES
 from raftlab.session.room.reads import unanswered_reads
@@ -67,7 +67,7 @@ def _on_its_way(timeline: Timeline, beat: Beat) -> Iterator[Beat]:
     The picture of `beat` then highlights this different entry.
     """
     start = beat.action_start
-    if not isinstance(beat, FoundStep) or beat.arrival_positions != [start]:  # The beat must show exactly one message.
+    if not isinstance(beat, SearchedStep) or beat.arrival_positions != [start]:
         return
     event = timeline.event(start)
     if not isinstance(event, MessageReceived) or not isinstance(message := event.message, AppendEntries):

@@ -21,7 +21,7 @@ from raftlab.scene.acts.messages import look_of
 from raftlab.scene.details.commits import with_own_commits
 from raftlab.scene.picture import Picture, Row
 from raftlab.scene.story import Beat
-from raftlab.scene.story.beat_families import FoundStep
+from raftlab.scene.story.beat_families import SearchedStep
 from raftlab.trace import Timeline
 
 _CONFIRMS: Final = tr_as("flight", "I have it")
@@ -146,7 +146,7 @@ def _votes(row: Row, timeline: Timeline, position: int) -> str:
 
 def _refusals(timeline: Timeline, beat: Beat) -> Iterator[tuple[str, str]]:
     """Yield each node that refuses to vote when a message of the beat arrives, and the label of its answer."""
-    for start in beat.arrival_positions if isinstance(beat, FoundStep) else ():
+    for start in beat.arrival_positions if isinstance(beat, SearchedStep) else ():
         rest_of_step = takewhile(lambda event: not event.starts_step, timeline.events(start + 1))
         for at, event in enumerate(rest_of_step, start + 1):
             if isinstance(event, VoteRefused):

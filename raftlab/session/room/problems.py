@@ -18,7 +18,7 @@ from raftlab.language import sentences, tr
 from raftlab.scene.evidence import double_vote_bars
 from raftlab.scene.marks import Marks
 from raftlab.scene.story import Beat
-from raftlab.scene.story.found.broken import broken_beat, missed_commands
+from raftlab.scene.story.searched.broken import broken_beat, missed_commands
 from raftlab.session.room.content import Experiment, content
 from raftlab.trace import Timeline
 

@@ -15,7 +15,7 @@ from raftlab.core.settings import LinkModel, Parameters
 from raftlab.language import tr
 from raftlab.scene.show import Show
 from raftlab.scene.story import Beat
-from raftlab.scene.story.beat_families import FoundStep
+from raftlab.scene.story.beat_families import SearchedStep
 from raftlab.session.lane import Lane
 from raftlab.session.player import Player
 from raftlab.session.room.action_beats import action_beats, closing_beats, still_beat
@@ -123,7 +123,7 @@ class SecretRun:
             # break-raft.yaml has one note for each beat after the first problem.
             beats.insert(len(beats) - len(self.experiment.damage_notes), first)
         for beat in beats:  # The reason says what the receivers do, so it must not appear before the messages arrive.
-            beat.wording.reason_waits = isinstance(beat, FoundStep) and bool(beat.arrival_positions)
+            beat.wording.reason_waits = isinstance(beat, SearchedStep) and bool(beat.arrival_positions)
         show = Show(timeline, beats=beats)
         show.add_detail(with_game_look)
         if self.shows_damage:

@@ -65,7 +65,7 @@ def diagnosis(view: DebugView) -> list[Line]:
 
     headline = id_warning(found.findings[:1]) or found.headline
     lines: list[Line] = [(Piece(headline, "ink", BOLD),)]
-    is_broken_rule = view.timeline.header.is_recording and isinstance(view.event, InvariantBroken)
+    is_broken_rule = view.timeline.header.is_own_raft and isinstance(view.event, InvariantBroken)
     if is_broken_rule and found.findings and view.position > found.findings[0].main:
         lines[:0] = _later_broken_rule(view, found.findings[0].main)
     top = len(lines)
@@ -109,7 +109,7 @@ def _later_broken_rule(view: DebugView, first_position: int) -> list[Line]:
 
 def line_name(timeline: Timeline, file: str, line: int) -> str:
     """Return "n1.log:7". For a recording in one file, return "line 7", because the title names the file."""
-    starts = timeline.postings("NodeObserved")[:_FIRST_STATES] if timeline.header.is_recording else ()
+    starts = timeline.postings("NodeObserved")[:_FIRST_STATES] if timeline.header.is_own_raft else ()
     is_one_file = {it.file for it in map(timeline.origin, starts) if it} == {file}
     return tr("line {line}", line=line) if is_one_file else f"{file.rpartition('/')[2]}:{line}"
 
@@ -232,8 +232,8 @@ def line(view: DebugView) -> list[Line]:
     origin, event = view.timeline.origin(view.position), view.event
     facts = [(tr("event"), f"{view.position:,}, {type(event).__name__}")]
     facts.append((tr("time"), full_time(event.at_us, view.timeline.header.unit)))
-    is_recording = view.timeline.header.is_recording
-    if event.rule and not is_recording:  # Nobody knows which rule the recorded code has followed.
+    is_own_raft = view.timeline.header.is_own_raft
+    if event.rule and not is_own_raft:  # Nobody knows which rule the recorded code has followed.
         facts.append((tr("rule"), f"{event.rule} {section(event)}".rstrip()))
     text = msgspec.json.encode(event).decode()
     if origin is not None:

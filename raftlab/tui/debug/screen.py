@@ -152,7 +152,7 @@ class DebugScreen(Screen[None]):
         """Yield this screen's own symbols for the help window, each with its meaning."""
         yield "─ n1 ─", tr("time scale: in this time, n1 leads")
         yield "▼ / !", tr("time scale: now, a cut, a broken rule")
-        if self.session.timeline.header.is_recording:
+        if self.session.timeline.header.is_own_raft:
             yield tr("filled"), tr("an entry up to its node's own commit index")
             yield tr("dashed"), tr("an entry after its node's own commit index")
 

@@ -41,7 +41,7 @@ def show_title(line: TitleLine, title: str, view: DebugView, opened: Opened | No
 
 def _skipped_note(header: TraceHeader) -> str:
     """Return how many lines gave no event. For a recording, count only the lines that the recorder didn't write."""
-    if header.is_recording:
+    if header.is_own_raft:
         from raftlab.importers.own_raft.lines import OTHER_OUTPUT  # Other traces open faster without the importers.
 
         count = header.skipped.get(OTHER_OUTPUT, 0)

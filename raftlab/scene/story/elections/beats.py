@@ -5,7 +5,6 @@ from __future__ import annotations
 from collections import defaultdict
 from typing import TYPE_CHECKING, Final
 
-from raftlab.core.origin import LIVE_ETCD
 from raftlab.language import tr
 from raftlab.scene.story.beat import Draft
 from raftlab.scene.story.beat_families import ElectionBeat, RepeatedElection
@@ -100,7 +99,7 @@ class ElectionBeats:
         After a user's action, the story shows this reason once for each node. For `etcd up`, it always shows it.
         """
         is_new_after_action = self.walk.start > 0 and election.node not in self._behind
-        return _is_behind(election) and (is_new_after_action or self.walk.timeline.header.source == LIVE_ETCD)
+        return _is_behind(election) and (is_new_after_action or self.walk.timeline.header.is_live_etcd)
 
     def _add_repetition(self, election: Election) -> None:
         """Add the beat "asks again". If the node's last beat is such a beat, move it to this election instead."""

@@ -13,7 +13,6 @@ from raftlab.core.commands import SetTimer
 from raftlab.core.log import UNKNOWN
 from raftlab.core.messages import RequestVote, RequestVoteReply, TimeoutNow
 from raftlab.core.model import CANDIDATE, FOLLOWER, LEADER
-from raftlab.core.origin import LIVE_ETCD
 from raftlab.language import sentences, tr, tr_count
 from raftlab.scene.reach import config_of, runs
 from raftlab.scene.story.beat import Draft, Wording
@@ -162,7 +161,7 @@ class Elections:
             return tr("There is no leader yet.")
         leader = max(self.leader_terms, key=self.leader_terms.__getitem__, default=None)
         is_cut_off = leader is not None and cluster.is_cut(leader, name)
-        if self.walk.timeline.header.source == LIVE_ETCD:  # Perhaps a user of `etcd up` doesn't know about timers.
+        if self.walk.timeline.header.is_live_etcd:  # Perhaps a user of `etcd up` doesn't know about timers.
             waited = tr("Each node waits a random time for a leader, and {node} has waited long enough.", node=name)
             return sentences(tr("It can't hear {leader}.", leader=leader), waited) if is_cut_off else waited
         if is_cut_off:

@@ -7,7 +7,6 @@ from typing import TYPE_CHECKING
 from msgspec.structs import replace
 
 from raftlab.core.messages import RequestVote
-from raftlab.core.origin import OWN_RAFT
 from raftlab.language import sentences, tr, tr_count
 from raftlab.scene.reach import enough, messages_on_their_way
 from raftlab.scene.story.beat import Draft, Wording
@@ -108,7 +107,7 @@ def _add_refusals(walk: Walk, election: Election, no: list[Refusal]) -> None:
 def _add_win(walk: Walk, election: Election) -> None:
     """Add the beat in which the deciding votes arrive, and the beat for the win."""
     name, config = election.node, election.config
-    if walk.timeline.header.source == OWN_RAFT and not is_quorum(config, election.yes):
+    if walk.timeline.header.is_own_raft and not is_quorum(config, election.yes):
         # A recording can lack the lines of some votes.
         election.note(walk, win_beat(*walk.at(election.won), name, election.term, voters=[name], share=""))
         return

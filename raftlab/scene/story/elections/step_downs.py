@@ -8,7 +8,6 @@ from raftlab.core import events as e
 from raftlab.core.log import UNKNOWN
 from raftlab.core.messages import AppendEntriesReply, HeartbeatReply, InstallSnapshotReply
 from raftlab.core.model import FOLLOWER, LEADER
-from raftlab.core.origin import LIVE_ETCD, OWN_RAFT
 from raftlab.language import tr
 from raftlab.scene.story.beat import Beat, Draft, Wording
 from raftlab.scene.story.beat_families import Exchange, StepDown
@@ -44,7 +43,7 @@ class StepDowns:
         """Add a beat if a leader steps down, or if a node of `etcd up` learns of the leader long after the election."""
         if self.walk.before.role is LEADER:
             self._step_down(event)
-        elif self.walk.timeline.header.source == LIVE_ETCD:
+        elif self.walk.timeline.header.is_live_etcd:
             self._follow_late(event)
 
     def _step_down(self, event: e.BecameFollower) -> None:
@@ -72,7 +71,7 @@ class StepDowns:
         if self._elections.leader_terms.get(str(event.node)) != term:
             return "down.term"
         # Log files name no rule. A correct leader gives up in its own term if no majority answers.
-        can_be_wrong = self.walk.cluster.off or self.walk.timeline.header.source == OWN_RAFT
+        can_be_wrong = self.walk.cluster.off or self.walk.timeline.header.is_own_raft
         return "down.seen" if can_be_wrong else "down.quorum"
 
     def _follow_late(self, event: e.BecameFollower) -> None:

@@ -10,7 +10,6 @@ from raftlab.core import events as e
 from raftlab.core.events.replication import appended_by
 from raftlab.core.log import UNKNOWN
 from raftlab.core.model import LEADER
-from raftlab.core.origin import OWN_RAFT
 from raftlab.language import listed, sentences, tr, tr_count
 from raftlab.scene.reach import config_of, confirmed_by, enough, own_copy, reached
 from raftlab.scene.story.beat import Beat, Draft, Look, Wording
@@ -100,7 +99,7 @@ class NewCommits:
 
     def _counted_copies(self, leader: Node, entry: Entry, config: Config) -> list[str]:
         """Return the nodes whose copies of the entry count for its commit. If the leader counts, it comes first."""
-        if self.walk.timeline.header.source == OWN_RAFT:  # A recording has no confirmations, so we look at the logs.
+        if self.walk.timeline.header.is_own_raft:  # A recording has no confirmations, so we look at the logs.
             others = (it for it in self.walk.cluster.nodes.values() if it is not leader)
             return [leader.name, *(it.name for it in others if it.log.term_at(entry.index) == entry.term)]
         voters = voters_of(config)
@@ -124,7 +123,7 @@ class NewCommits:
 
     def _unreachable(self, commit: Commit) -> list[str]:
         """Return the followers that have confirmed the entry, but that the leader can't reach any more."""
-        if self.walk.timeline.header.source == OWN_RAFT:
+        if self.walk.timeline.header.is_own_raft:
             return []
         near = reached(self.walk.cluster, commit.node)
         return [name for name in commit.followers if name not in near]

@@ -47,7 +47,7 @@ def card(cursor: Cursor, draw: Callable[[Callable[[], Scene]], Element], search_
         snapshot_note(scene.after),
         draw(lambda: scene),
         picture_notes(
-            scene.after, cursor.group, run.diagnosed.without_lines, is_recording=run.timeline.header.is_recording
+            scene.after, cursor.group, run.diagnosed.without_lines, is_own_raft=run.timeline.header.is_own_raft
         ),
         data_reveal=cursor.reveals or None,
     )

@@ -11,7 +11,7 @@ from collections import Counter
 from collections.abc import Iterable, Sequence
 from functools import partial
 from pathlib import Path
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 from raftlab.core.errors import TraceError
 from raftlab.core.screen_text import screen_text
@@ -19,9 +19,6 @@ from raftlab.diagnose.answer import history_of
 from raftlab.files import is_notes
 from raftlab.session.opening import Opened
 from raftlab.session.same_cluster import is_same_cluster
-
-if TYPE_CHECKING:
-    pass
 
 _COMPRESSED: Final = (".gz", ".tgz", ".zst", ".zip")
 _COMPRESSION: Final = 10
@@ -94,7 +91,7 @@ def is_log(path: str) -> bool:
         return False
 
 
-def is_recording(path: str) -> bool:
+def is_own_raft(path: str) -> bool:
     """Return whether a recorder has written this file, in the reader's own Raft."""
     from raftlab.importers.own_raft.reader import recognises
     from raftlab.importers.source import Source

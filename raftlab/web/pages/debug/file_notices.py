@@ -5,16 +5,13 @@ from __future__ import annotations
 import shlex
 from collections.abc import Callable, Sequence
 from functools import partial
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 from raftlab.core.errors import TraceError, UnknownFormatError
 from raftlab.core.screen_text import screen_text
 from raftlab.language import tr, tr_as, tr_count
 from raftlab.web.elements import Child, Element, button, marked, tag
 from raftlab.web.finding import Findings, command, headline
-
-if TYPE_CHECKING:
-    pass
 from raftlab.web.pages.debug.chosen_files import short_names
 
 EXAMPLE: Final = "example"

@@ -24,7 +24,7 @@ from raftlab.web.pages.debug.chosen_files import (
     completes,
     format_file,
     is_log,
-    is_recording,
+    is_own_raft,
     joined,
     readable,
     short_names,
@@ -143,7 +143,7 @@ class Debug(Page):
         if not paths:
             return
         # Recordings go to the page "Your own Raft", unless they come with an HTML file from the checker Porcupine.
-        if any(map(is_recording, paths)) and not any(it.endswith(".html") for it in paths):
+        if any(map(is_own_raft, paths)) and not any(it.endswith(".html") for it in paths):
             self._browser.go("#/check", paths)
             return
         self._name, self._names, self._run, self._replay = "", short_names(paths), None, None

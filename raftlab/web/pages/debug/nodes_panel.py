@@ -44,7 +44,7 @@ def nodes_panel(cursor: Cursor) -> Child:
     when: Child = tr("The table shows this moment: {when}", when=moment)
     if run.has_lines or run.timeline.origin(0):  # The run comes from log files, which leave out many values.
         when = tr("The table shows the last known values at this moment: {when}", when=moment)
-        if any(it.log.last_index is not UNKNOWN for it in nodes.values()) and not header.is_recording:
+        if any(it.log.last_index is not UNKNOWN for it in nodes.values()) and not header.is_own_raft:
             note = tr(
                 "While a node has a leader, it can store entries without a log line. "
                 "So its last entry is often unknown."

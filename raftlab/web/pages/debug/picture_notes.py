@@ -34,9 +34,7 @@ def snapshot_note(shown: Picture) -> Child:
     return bool(notes) and tag("p.muted.snapshot-note", marked(sentences(*notes)))
 
 
-def picture_notes(
-    shown: Picture, group: str, without_lines: Sequence[str] = (), *, is_recording: bool = False
-) -> Child:
+def picture_notes(shown: Picture, group: str, without_lines: Sequence[str] = (), *, is_own_raft: bool = False) -> Child:
     """Return a note that explains the names and the colours of the nodes, and the rare marks that the picture has."""
     notes = []
     if group:
@@ -47,7 +45,7 @@ def picture_notes(
         notes.append(screen_text(tr("In the picture, `{short}` means {node}.", short=short_name(name), node=name)))
     drawn = [row.name for row in shown.rows]
     notes.append(tr("A node's colour and number show its term. Only a leader has a crown."))
-    if is_recording and any(row.log for row in shown.rows):
+    if is_own_raft and any(row.log for row in shown.rows):
         notes.append(tr("A node's entries are filled up to its own commit index. Later entries are dashed."))
     at_the_left = [row for row in shown.rows if row.role != "follower"]
     if any(row.role == "former" for row in at_the_left):
@@ -65,7 +63,7 @@ def picture_notes(
         notes.append(tr("`?` means that raftlab doesn't know the node's term."))
     if any(row.status == "crashed" and not (row.is_stopped or row.never_ran) for row in shown.rows):
         notes.append(tr("A red cross marks a node that is down."))
-        if not is_recording:
+        if not is_own_raft:
             notes.append(tr("The cross stays until the node's next start has succeeded."))
     if any(row.is_stopped for row in shown.rows):
         notes.append(tr("A grey square marks a node that has stopped, or that is still starting."))

@@ -11,7 +11,7 @@ from raftlab.core import messages as m
 from raftlab.core.model import LEADER
 from raftlab.language import tr
 from raftlab.scene.kinds import ALWAYS
-from raftlab.scene.story.beat_families import ElectionResult, FoundStep
+from raftlab.scene.story.beat_families import ElectionResult, SearchedStep
 from raftlab.scene.words import tight
 from raftlab.view.quorum import counted_voters
 
@@ -99,7 +99,7 @@ class StepDraft(Struct):
             )  # fmt: skip
             beat.wording.without_term = tr("{node} becomes the leader.", node=step.name)
         else:
-            beat = FoundStep(
+            beat = SearchedStep(
                 self.kind, self.position, at_us, arrival_positions=self.arrival_positions, is_commit=self.is_commit
             )
         beat.sentence, beat.reason, beat.weight = tight(self.sentence), reason, ALWAYS

@@ -9,8 +9,8 @@ from raftlab.core import messages as m
 from raftlab.core.log import UNKNOWN
 from raftlab.core.model import LEADER, UP, Config
 from raftlab.language import tr
-from raftlab.scene.story.found.messages import effects_of
-from raftlab.scene.story.found.names import MOST_NAMES, entry_names, list_sentence
+from raftlab.scene.story.searched.messages import effects_of
+from raftlab.scene.story.searched.names import MOST_NAMES, entry_names, list_sentence
 from raftlab.scene.words import list_or_count
 from raftlab.view.message_words import is_heartbeat
 from raftlab.view.quorum import voters_of
@@ -19,7 +19,7 @@ if TYPE_CHECKING:
     from collections.abc import Iterable, Iterator
 
     from raftlab.core.model import Node
-    from raftlab.scene.story.found.node_step import NodeStep
+    from raftlab.scene.story.searched.node_step import NodeStep
 
 
 def old_leader(node: Node, leaders: Iterable[Node]) -> Iterator[str]:

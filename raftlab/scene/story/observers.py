@@ -7,7 +7,6 @@ from typing import TYPE_CHECKING, Final, NamedTuple
 
 from raftlab.core import events as e
 from raftlab.core.log import UNKNOWN
-from raftlab.core.origin import OWN_RAFT
 from raftlab.language import tr
 from raftlab.scene.reach import runs
 from raftlab.scene.story.beat import Beat, Draft
@@ -66,7 +65,7 @@ def find_beats(timeline: Timeline, start: int, stop: int) -> AllBeats:
         beats, end = _without_shutdown(beats, end)
         cluster = timeline.state(end)
     beats = with_merged_wins(beats, walk.actions)
-    if timeline.header.source == OWN_RAFT:
+    if timeline.header.is_own_raft:
         beats = [it for it in beats if not it.is_about(*NOT_RECORDED)]
     return AllBeats(beats, walk.commits, cluster, end)
 

@@ -9,7 +9,7 @@ from raftlab.core import messages as m
 from raftlab.core.model import LEADER
 from raftlab.language import listed, sentences, tr
 from raftlab.scene.story.beat import Draft
-from raftlab.scene.story.found.messages import (
+from raftlab.scene.story.searched.messages import (
     LOGS_DIFFER,
     REQUESTS,
     deleted_entries,
@@ -18,8 +18,8 @@ from raftlab.scene.story.found.messages import (
     effects_of,
     pipelining_notes,
 )
-from raftlab.scene.story.found.names import committed_before, entry_content, entry_names
-from raftlab.scene.story.found.node_step import StepDraft
+from raftlab.scene.story.searched.names import committed_before, entry_content, entry_names
+from raftlab.scene.story.searched.node_step import StepDraft
 from raftlab.scene.words import entry_name
 from raftlab.view.message_words import is_heartbeat
 
@@ -27,8 +27,8 @@ if TYPE_CHECKING:
     from collections.abc import Iterable, Sequence
 
     from raftlab.core.log import Entry
-    from raftlab.scene.story.found.node_step import NodeStep
-    from raftlab.scene.story.found.style import Style
+    from raftlab.scene.story.searched.node_step import NodeStep
+    from raftlab.scene.story.searched.style import Style
 
 
 _LATE_US: Final = 15_000

@@ -14,7 +14,7 @@ if TYPE_CHECKING:
     from collections.abc import Iterable
 
     from raftlab.core.log import Entry
-    from raftlab.scene.story.found.node_step import NodeStep
+    from raftlab.scene.story.searched.node_step import NodeStep
 
 
 MOST_NAMES: Final = 9

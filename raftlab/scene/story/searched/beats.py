@@ -14,13 +14,13 @@ from raftlab.core.rulebook.rule import GUARANTEES
 from raftlab.core.widths import cells
 from raftlab.language import sentences, shown, tr, tr_as
 from raftlab.scene.story.beat import LONGEST_REASON
-from raftlab.scene.story.found.actions import action_words, missing_messages, old_leader
-from raftlab.scene.story.found.arrivals import Arrival
-from raftlab.scene.story.found.broken import broken_beat
-from raftlab.scene.story.found.node_step import NodeStep, StepDraft
-from raftlab.scene.story.found.results import result_drafts
-from raftlab.scene.story.found.style import GAME_STYLE, REACH_STYLE, Style
 from raftlab.scene.story.mistakes import add_mistakes
+from raftlab.scene.story.searched.actions import action_words, missing_messages, old_leader
+from raftlab.scene.story.searched.arrivals import Arrival
+from raftlab.scene.story.searched.broken import broken_beat
+from raftlab.scene.story.searched.node_step import NodeStep, StepDraft
+from raftlab.scene.story.searched.results import result_drafts
+from raftlab.scene.story.searched.style import GAME_STYLE, REACH_STYLE, Style
 from raftlab.scene.words import tight
 from raftlab.view.message_words import is_heartbeat
 
@@ -31,7 +31,7 @@ if TYPE_CHECKING:
     from raftlab.trace import Timeline
 
 
-def is_found(timeline: Timeline, stop: int) -> bool:
+def is_from_search(timeline: Timeline, stop: int) -> bool:
     """Return whether a search found all events before `stop`. Later events exist if the user continued the run."""
     if timeline.header.scenario != FOUND_RUN or not stop:
         return False
@@ -39,7 +39,7 @@ def is_found(timeline: Timeline, stop: int) -> bool:
     return isinstance(first, e.ClusterCreated) and timeline.time_of(stop - 1) <= (first.end_us or 0)
 
 
-def found_beats(timeline: Timeline, stop: int) -> list[Beat]:
+def searched_beats(timeline: Timeline, stop: int) -> list[Beat]:
     """Return the beats of the events before `stop`."""
     steps = _steps(timeline, 1, stop)
     is_reach = timeline.header.found not in ("", *GUARANTEES)

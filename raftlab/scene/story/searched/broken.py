@@ -14,7 +14,7 @@ from raftlab.language import sentences, shown, tr
 from raftlab.scene.kinds import ALWAYS
 from raftlab.scene.marks import Marks
 from raftlab.scene.story.beat import Beat
-from raftlab.scene.story.found.names import MOST_NAMES, client_label, entry_content, names_key
+from raftlab.scene.story.searched.names import MOST_NAMES, client_label, entry_content, names_key
 from raftlab.scene.words import entry_name, list_or_count
 
 if TYPE_CHECKING:

@@ -8,7 +8,7 @@ from raftlab.core import events as e
 from raftlab.core import messages as m
 from raftlab.core.model import CANDIDATE, FOLLOWER, LEADER
 from raftlab.language import tr, tr_count
-from raftlab.scene.story.found.names import MOST_NAMES, entry_names, voter_names
+from raftlab.scene.story.searched.names import MOST_NAMES, entry_names, voter_names
 from raftlab.scene.words import entry_name, list_or_count
 from raftlab.view.message_words import is_heartbeat
 
@@ -16,7 +16,7 @@ if TYPE_CHECKING:
     from collections.abc import Iterator
 
     from raftlab.core.log import Entry, Log
-    from raftlab.scene.story.found.node_step import NodeStep
+    from raftlab.scene.story.searched.node_step import NodeStep
     from raftlab.trace import Timeline
 
 

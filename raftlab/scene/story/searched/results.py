@@ -11,7 +11,7 @@ from raftlab.core.widths import cells
 from raftlab.language import sentences, tr
 from raftlab.scene.reach import confirmed_by
 from raftlab.scene.story.beat import LONGEST_REASON
-from raftlab.scene.story.found.names import (
+from raftlab.scene.story.searched.names import (
     MOST_NAMES,
     client_label,
     committed_before,
@@ -20,7 +20,7 @@ from raftlab.scene.story.found.names import (
     names_key,
     voter_names,
 )
-from raftlab.scene.story.found.node_step import StepDraft
+from raftlab.scene.story.searched.node_step import StepDraft
 from raftlab.scene.words import list_or_count
 from raftlab.view.quorum import counted_voters, majority, uncounted_voters, voters_of
 
@@ -28,7 +28,7 @@ if TYPE_CHECKING:
     from collections.abc import Iterable, Iterator
 
     from raftlab.core.log import Entry
-    from raftlab.scene.story.found.node_step import NodeStep
+    from raftlab.scene.story.searched.node_step import NodeStep
 
 
 def result_drafts(step: NodeStep) -> Iterator[StepDraft]:
