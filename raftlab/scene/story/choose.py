@@ -101,8 +101,8 @@ def tell(
     if header.is_own_raft and (proven := first_proven(timeline)) and start <= proven[0] < stop:
         return _up_to_broken_rule(timeline, start, *proven)
     found = find_beats(timeline, start, stop)
-    is_from_search = not start and not lines and is_from_search(timeline, found.end + 1)
-    if is_from_search and (steps := searched_beats(timeline, found.end + 1)):
+    tells_each_step = not start and not lines and is_from_search(timeline, found.end + 1)
+    if tells_each_step and (steps := searched_beats(timeline, found.end + 1)):
         return Story(steps, found.commits)
 
     weigh(found.beats, _ABOUT.get(topic, ()), has_setup=not _begins_with_forced_election(timeline, start))
