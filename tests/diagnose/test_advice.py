@@ -142,7 +142,7 @@ def test_each_wiping_action_of_a_repair_has_its_own_mark() -> None:
         ("forcenew-35", "before you add the next one.\n  5b. Or, if you choose the old cluster"),
         ("forcenew-35", "When the old cluster has a leader, remove n3"),
         ("addwrongport-34", "Do this first: Correct the address in n2's `--initial-cluster`"),
-        ("forcenew-35", "Risk: you give up one cluster, and lose the changes"),
+        ("forcenew-35", "Risk: you give up one cluster. You lose the changes"),
         ("forcenew-35", "stop n3, and keep a copy"),
         ("emptymajority-35", "even if no client uses this node"),
         ("wipe-34", "The log files name"),
@@ -252,7 +252,7 @@ def test_no_command_has_a_made_up_address(source: str) -> None:
     [
         ("addstop-35", r"etcdctl member remove [0-9a-f]{12,16} --endpoints=http"),
         ("wipe-34", r"(?s)snapshot save FILE.*etcdctl member remove"),
-        ("forcenew-35", r"you give up one cluster, and lose the changes"),
+        ("forcenew-35", r"you give up one cluster. You lose the changes"),
     ],
 )
 def test_the_advice_has_the_commands_and_the_risks_of_its_steps(name: str, pattern: str) -> None:
@@ -322,7 +322,7 @@ def test_an_action_names_its_purpose_or_its_condition(kind: str, words: str) -> 
 def test_the_advice_repairs_a_node_that_cannot_start_before_it_forces_a_new_cluster() -> None:
     text = as_text(diagnosed(OUTAGES.parent / "port-and-database"), 500).partition("--force-new-cluster")[0]
 
-    assert "So repair n3 first. That advice is under" in text
+    assert "So repair n3 first. This report has separate advice" in text
     assert "If n3 is down and has good data" not in text
 
 
@@ -412,7 +412,7 @@ def test_the_check_for_a_leader_needs_no_leader(kind: str) -> None:
     ("name", "pattern"),
     [
         ("addstop-35", r"2\. If the cluster has a leader again.*3\. If there is still no leader.*4\. Do this only if"),
-        ("forcenew-35", r'3\. If n3 is still running, save its keys.* get "" --prefix.*4\. Choose whose data'),
+        ("forcenew-35", r'3\. If n3 is still running, save its keys.* get "" --prefix.*4\. Choose which cluster'),
         ("nofile-34", r"\d\. Find the client with the most connections now.*when \w+ has run again for a few minutes"),
     ],
 )
@@ -569,12 +569,14 @@ def test_a_node_moves_to_a_wrong_address_only_if_nothing_else_gives_a_majority()
 
     assert start == "The cluster needs a majority. Start each node that is down."
     assert store == "If b should have the address y:1, store this address in the cluster."
-    assert move.endswith("there is no majority, restart b at x:1. Repeat the command. Then restart b at y:1.")
-    assert undo == "If y:1 is a mistake, restart b at x:1."
+    assert move.endswith(
+        "there is no majority, restart b with the address x:1. Repeat the command. Then restart b with the address y:1."
+    )
+    assert undo == "If y:1 is a mistake, restart b with the address x:1."
 
 
 def test_a_node_restarts_at_its_new_address_after_the_cluster_has_stored_it() -> None:
-    assert "this command. Then restart the node at this address" in as_text(diagnosed(OUTAGES / "newips-35"), 500)
+    assert "this command. Then restart the node with this address" in as_text(diagnosed(OUTAGES / "newips-35"), 500)
 
 
 CRC = "fails walpb: crc mismatch"

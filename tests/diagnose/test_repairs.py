@@ -189,3 +189,12 @@ def test_tls_flags_are_advised_unless_clients_use_plain_http(scheme: str, needs_
 
     assert "http://HOST:2379" in text
     assert ("TLS flags" in text) == needs_flags
+
+
+def test_the_missing_nodes_are_restored_with_the_token_of_the_first_restore(tmp_path: Path) -> None:
+    write_logs("0 a restores; 0 a voters 10 11 12; 2 a asks 2; 4 a asks 3; 6 a asks 4", tmp_path / "x")
+
+    restore = diagnosed(tmp_path / "x").findings[0].do_first[0]
+
+    assert "Use the same values for ALL and TOKEN as in the restore of a." in restore.reason
+    assert "new cluster token" not in restore.reason

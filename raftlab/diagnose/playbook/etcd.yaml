@@ -174,7 +174,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
   perhaps-repaired:
     - text: "{later_restore} started from a restored snapshot at {later_restore.time}. Check whether {later_restore} has the old keys before you restore again."
       command: etcdctl --endpoints=CLIENT_URL get OLD_KEY
-      reason: OLD_KEY is the name of an old key. If the old keys are there, don't restore again.
+      reason: OLD_KEY is a key that the cluster had before the trouble. If the old keys are there, don't restore again.
     - text: "{?!later_restore}Check whether somebody has already repaired the cluster. In that case, skip the next steps, because they can delete data."
       command: etcdctl endpoint health --cluster; etcdctl alarm list
       reason: Without a leader, these commands can fail with `context deadline exceeded`. A node can be healthy and still have wrong data. So also read a few important keys from each node.
@@ -195,7 +195,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       command: etcdctl member list -w table
       reason: A copy of a data directory has the same node ID as the original.
   wrong-id:
-    - text: "{?copy_can_run}Check which ID {node} answers with. Don't remove {owner}."
+    - text: "{?copy_can_run}Check the ID of the process at {node}'s address. Don't remove {owner}."
       command: |-
         etcdctl --endpoints=EACH_NODE endpoint status -w table
         etcdctl member list -w table
@@ -211,14 +211,14 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       risk: "Risk: if another node is down, the cluster can lose its majority until that node runs again."
     - text: "{?owner_can_be_down}Check that {owner} is running. If it is down, start it with its old data."
     - text: "{?owner_can_be_down}If {owner} crashes with `tocommit` at its start, restart the leader. Then start {owner} again."
-      reason: "The leader believes that {owner} has the entries of the second process with this ID. A restart makes the leader forget this. Writes pause during this restart."
+      reason: "The leader has mixed up the two processes with this ID. So it expects entries that {owner} doesn't have. A restart makes the leader forget this. Writes pause during this restart."
     - text: "If {node} has a copy of {owner}'s data, wait until the other nodes have a leader. Then remove {node} from the cluster. Add it again with an empty data directory."
       wipes: true
       purpose: add-node
       command: &add-again |-
         etcdctl member remove {id} &&
         etcdctl member add {name} --peer-urls={peer_url}
-      reason: &start-again "If etcd answers `unhealthy cluster`, wait 10 s and repeat only the failed command. Then start {node} with `--initial-cluster-state=existing`. Set `--initial-cluster` to the value that `etcdctl member add` printed."
+      reason: &start-again "If etcd answers `unhealthy cluster`, wait 10 s and continue with the command that failed. Then start {node} with `--initial-cluster-state=existing`. Set `--initial-cluster` to the value that `etcdctl member add` printed."
   unexpected-commit:
     - text: "Check whether a process on another machine has {node}'s ID. Don't remove {node}, and don't delete its data."
       command: etcdctl --endpoints=EACH_NODE endpoint status -w table
@@ -228,7 +228,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - {text: "If no other process has this ID, give raftlab the log files of all nodes. Each file must include the same 5 minutes.", is_fallback: true}
   empty-majority:
     - text: "{?rest_is_down}Keep {rest} stopped. Copy <rest:its|their> data <rest:directory|directories> to a safe place."
-      reason: &old-data-changes A leader without the old data can send entries to each running node. These entries can change the node's old data, even if no client uses this node. To check your copy, run `grep -cF OLD_KEY member/snap/db` in it. OLD_KEY is the name of an old key. If the result is above 0, you can probably restore this key.
+      reason: &old-data-changes A leader without the old data can send entries to each running node. These entries can change the node's old data, even if no client uses this node. To check your copy, run `grep -cF OLD_KEY member/snap/db` in it. OLD_KEY is a key that the cluster had before the trouble. If the result is above 0, you can probably restore this key.
     - text: "{?!rest_is_down}If {rest} still <rest:runs|run>, stop <rest:it|them> at once. Then copy <rest:its|their> data <rest:directory|directories> to a safe place."
       reason: *old-data-changes
     - text: Look for the old data on the machines of the empty nodes. Perhaps only `--data-dir` or a mount is wrong. If you find all old data, start the nodes with it, and skip the restore.
@@ -239,7 +239,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
         etcdutl snapshot restore FILE --name NAME --data-dir NEW_DIR \
           --initial-cluster ALL --initial-cluster-token NEW \
           --initial-advertise-peer-urls PEER_URL
-      reason: &from-copy "If you have no recent snapshot, use etcd's database file as FILE, and add `--skip-hash-check`. The database file is `member/snap/db` in the data directory. Take this file from a node with good data. If your etcd is older than 3.5, use `etcdctl` instead of `etcdutl`."
+      reason: &from-copy "If you have no recent snapshot, use etcd's database file as FILE, and add `--skip-hash-check`. The database file is `member/snap/db` in the data directory. Take this file from a node that still has the keys that you need. If your etcd is older than 3.5, use `etcdctl` instead of `etcdutl`."
       risk: &from-copy-risk "Risk: you lose all changes that are not in FILE."
     - text: Set `--initial-cluster-state=existing` on all nodes, so that this can't happen again.
   term-won-twice:
@@ -257,7 +257,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - &repair
       - text: "{?cannot_commit}The cluster has another problem: data is missing on {misplaced}. Look for the old data directory, with its folder `member/wal`. If you find it, correct `--data-dir` or the mount, and start {misplaced}."
         reason: "With this data, the cluster can have a majority again. This step deletes nothing."
-      - text: "{?cannot_commit}Without {to_repair}, the cluster has no majority. So repair {to_repair} first. That advice is under “Also found”."
+      - text: "{?cannot_commit}Without {to_repair}, the cluster has no majority. So repair {to_repair} first. This report has separate advice for that."
         repair_first: [to_repair]
       - text: &start-others "{?cannot_commit}The cluster needs a majority. If {to_start} <to_start:is|are> down and <to_start:has|have> good data, start <to_start:it|them>."
         starts: [to_start]
@@ -287,17 +287,17 @@ advice:  # A list inside a list is a group of actions that several kinds share.
         text: "{?cannot_commit}{?!can_recover}If only {survivor} has good data, stop all nodes. Then copy {survivor}'s data directory to a safe place. Start {survivor} with `--force-new-cluster`."
         is_fallback: false
       - <<: *one-survivor
-        text: "{?cannot_commit}{?can_recover}If too few nodes have good data, stop all nodes. Then copy the data directories of {survivors} to a safe place. Choose the node with the newest good data. Start only this node, and add `--force-new-cluster`."
-        reason: &newest "To choose, first start each node briefly without this flag, and find its log line with `newRaft`. The highest `commit` shows the newest data. After the forced start, remove the flag."
+        text: "{?cannot_commit}{?can_recover}If too few nodes have good data, stop all nodes. Then copy the data directories of {survivors} to a safe place. Choose the node with the newest good data. Start only this node, and use the flag `--force-new-cluster`."
+        reason: &newest "To choose, first start each node briefly without this flag. Find the last line in its log file that contains `newRaft`. The node with the highest `commit` has the newest data. After the forced start, remove the flag."
       - <<: *one-survivor
         reason: *newest
-        text: "{?cannot_commit}{?!can_recover}If too few nodes have good data, stop all nodes. Then copy the data directories of {survivors} to a safe place. Choose the node with the newest good data. Start only this node, and add `--force-new-cluster`."
+        text: "{?cannot_commit}{?!can_recover}If too few nodes have good data, stop all nodes. Then copy the data directories of {survivors} to a safe place. Choose the node with the newest good data. Start only this node, and use the flag `--force-new-cluster`."
         is_fallback: false
       - text: "{?cannot_commit}{?several}{?has_survivor}If you used `--force-new-cluster`, add the other nodes again, one by one."
         wipes: true
         purpose: add-node
         command: &add-one etcdctl member add NAME --peer-urls=PEER_URL
-        reason: &start-one "Start the added node with an empty directory and `--initial-cluster-state=existing`. Set `--initial-cluster` to the value that `etcdctl member add` printed. If etcd answers `unhealthy cluster`, wait 10 s and repeat the command. Wait until the node runs before you add the next one."
+        reason: &start-one "If etcd answers `unhealthy cluster`, wait 10 s and repeat the command. Start the added node with an empty directory and `--initial-cluster-state=existing`. Set `--initial-cluster` to the value that `etcdctl member add` printed. Wait until the node runs before you add the next one."
         risk: &start-one-risk "Risk: if the cluster has only one node, nobody can write until the added node runs. So check the command for typing mistakes before you run it."
       - &from-backup
         text: "{?no_survivor}{?no_other_way}If too few nodes have good data, restore the cluster from a backup."
@@ -348,7 +348,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - {text: "Find out what removed {node}'s files, for example a cleanup job. Otherwise this can happen again."}
   inconsistent-data:
     - *copy
-    - text: If other nodes stop with the same error, skip the next steps. Look for this error in etcd's changelog.
+    - text: If other nodes stop with the same error, skip the next steps. In that case, look for this error in etcd's changelog.
     - *repair
   damaged-snapshot:
     - {text: "Check that {node} is healthy.", command: etcdctl endpoint health --cluster, reason: "etcd skips the damaged snapshot. It tries to load an older snapshot, or the node's log."}
@@ -358,7 +358,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: "Check that {node}'s flags name a certificate, the matching key and a CA file. Correct the flags, and start {node}."
       command: openssl x509 -noout -pubkey -in CERT; openssl pkey -pubout -in KEY
       reason: If the key matches the certificate, both commands print the same public key. Don't delete any data.
-    - text: If `openssl` asks for a password, make a copy of the key that needs no password. Give etcd this copy.
+    - text: If `openssl` asks for a password, etcd can't read this key. Save a copy of the key without a password, and give etcd this copy.
   certificate-revoked:
     - text: Find the node or client that has the certificate with this serial number. Give it a new certificate.
       command: openssl x509 -noout -serial -in CERT
@@ -389,7 +389,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
   cleanup-fails: [{text: "Check {node}'s free disk space, and the size of its database.", command: "df -h; etcdctl --endpoints={client_url} endpoint status -w table"}]
   memory-fault:
     - text: Look for `bolt` in the lines after the error. If you don't find this word, check the machine's memory and skip the next steps.
-      reason: etcd's database library is called `bolt`. It causes a memory fault if the database file is too short.
+      reason: etcd's database library is called `bolt`. It can cause a memory fault if the database file is too short.
     - *copy
     - *repair
   unknown-peer-removal: [*copy, *repair]
@@ -402,7 +402,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - {text: Save a snapshot of each node. Use a different file for each node., purpose: save-snapshot, command: etcdctl --endpoints=CLIENT_URL snapshot save FILE}
     - text: Find the node whose hash differs from the other hashes at the same revision.
       command: etcdctl endpoint hashkv --cluster --rev=REVISION -w json
-      reason: REVISION is the lowest `revision` in the output of `etcdctl endpoint status --cluster -w json`. Without `--rev`, a node that only lags has a different hash, too. Compare only hashes that have the same `compact_revision`. The alarm doesn't prove which node is wrong. The node with bad data can give clients wrong values.
+      reason: REVISION is the lowest `revision` in the output of `etcdctl endpoint status --cluster -w json`. Without `--rev`, a healthy node that is behind can have a different hash, too. Compare only hashes that have the same `compact_revision`. The alarm doesn't prove which node is wrong. The node with bad data can give clients wrong values.
     - text: If all other nodes are running, remove the node with the different hash, and add it again.
       wipes: true
       purpose: add-node
@@ -432,6 +432,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       reason: The column `ENDPOINT` shows the URLs. The leader has `true` in the column `IS LEADER`.
     - text: "{?!back}Shrink the database file on one node at a time. Do this on the leader last."
       command: etcdctl defrag --endpoints=CLIENT_URL
+      reason: By default, `etcdctl` waits only 5 s. For a large database, add `--command-timeout=5m`.
       risk: "Risk: a node doesn't answer during its `defrag`."
     - {text: "{?!back}Remove the alarm.", command: etcdctl alarm disarm}
     - text: Turn on `--auto-compaction-retention`, or raise `--quota-backend-bytes`.
@@ -444,11 +445,11 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       wipes: true
       purpose: new-cluster
       command: *restore
-      reason: "`--initial-cluster` must list all nodes."
+      reason: &old-tool "If your etcd is older than 3.5, use `etcdctl` instead of `etcdutl`."
       risk: "Risk: you lose the changes that only the other nodes have."
     - &watchers
       text: If the cluster now uses restored data, restart all programs that watch keys, such as kube-apiserver.
-      reason: If the revision is now lower than before, these programs can miss changes. Next time, restore with `--bump-revision` and `--mark-compacted`.
+      reason: If the revision is now lower than before, these programs can miss changes. Next time, restore with `--bump-revision` and `--mark-compacted`, if your version of etcd has these flags.
   restored-differently:
     - text: If a majority has a leader and the right data, don't stop these nodes. Remove each node that isn't in this majority, and add it again with an empty directory.
       wipes: true
@@ -457,6 +458,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       wipes: true
       purpose: new-cluster
       command: *restore
+      reason: *old-tool
       risk: "Risk: you lose all changes that are newer than the snapshot. Keep the old data directories."
     - *watchers
   different-snapshots:
@@ -466,6 +468,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       wipes: true
       purpose: new-cluster
       command: *restore
+      reason: *old-tool
       risk: "Risk: you lose all changes that are newer than the snapshot. Keep the old data directories."
     - *watchers
   not-restored: [*save-each, *restore-again, *watchers]
@@ -473,7 +476,11 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: "If the whole cluster is lost, restore the same snapshot on {rest}, too. Then start all nodes."
       wipes: true
       purpose: new-cluster
-      command: *restore
+      command: |-
+        etcdutl snapshot restore FILE --name NAME --data-dir NEW_DIR \
+          --initial-cluster ALL --initial-cluster-token TOKEN \
+          --initial-advertise-peer-urls PEER_URL
+      reason: "Use the same values for ALL and TOKEN as in the restore of {nodes}. Otherwise the nodes get different cluster IDs. If that restore had no `--initial-cluster-token`, leave out this flag. If your etcd is older than 3.5, use `etcdctl` instead of `etcdutl`."
       risk: "Risk: you lose all changes that are newer than the snapshot. Keep the old data directories."
     - text: "If you have already restored all nodes, check that they are running and can reach each other."
       is_fallback: true
@@ -488,9 +495,10 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       wipes: true
       purpose: new-cluster
       command: *restore
+      reason: *old-tool
       risk: "Risk: you lose all changes that are newer than the snapshot. Keep the old data directories."
   new-instead-of-join:
-    - text: "Stop {node}, and move `{directory}` to another place. Start {node} with `--initial-cluster-state=existing`."
+    - text: "Stop {node}, and move its data directory `{directory}` to another place. Start {node} with `--initial-cluster-state=existing`."
       stops: [node]
       wipes: true
       reason: "Set `--initial-cluster` to the value that `etcdctl member add` printed. Don't change {added}'s data."
@@ -498,15 +506,15 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - &compare-clusters
       text: "{?token}Compare the data of the nodes before you delete anything."
       command: etcdctl --endpoints=EACH_NODE endpoint status -w json
-      reason: Look at `cluster_id` and `revision`. Perhaps only a smaller cluster has the data that you need.
+      reason: Look at `cluster_id` and `revision`. Perhaps the data that you need is in the cluster with fewer nodes.
     - <<: *compare-clusters
       text: "{?!token}Compare the data of the nodes before you delete anything."
-      reason: Look at `cluster_id` and `revision`. Perhaps only a smaller cluster has the data that you need. To find the cause, compare `--initial-cluster` and `--initial-cluster-token` on all nodes. A different token or different URLs give a different cluster ID.
-    - text: "{?token}{?starts_alone}Check {node}'s `--initial-cluster`. If it lists only {node}, an empty {node} forms its own cluster, even with the right token."
+      reason: Look at `cluster_id` and `revision`. Perhaps the data that you need is in the cluster with fewer nodes. To find the cause, compare `--initial-cluster` and `--initial-cluster-token` on all nodes. A different token or different URLs give a different cluster ID.
+    - text: "{?token}{?starts_alone}Check {node}'s `--initial-cluster`. If this flag lists only {node} and the node starts without data, it forms its own cluster. The right token doesn't prevent this."
     - text: "{?no_leader_yet}If the cluster is new and has no data, give all nodes the same `--initial-cluster` and `--initial-cluster-token`."
       wipes: true
-      reason: Then start all nodes with empty data directories.
-    - text: "{?defaults}If {node} has lost only its settings, stop the node `{defaults}`. Start {node} with its old settings and data, and skip the next steps."
+      reason: Then start all nodes with empty data directories, and skip the next steps.
+    - text: "{?defaults}If {node} has lost only its settings, stop the etcd process with the name `{defaults}`. Start {node} with its old settings and data, and skip the next steps."
       reason: One possible cause is `--config-file`. With this flag, etcd ignores all other flags and all `ETCD_` variables.
     - text: Choose the cluster whose data you need. Stop each node outside this cluster, and keep a copy of its data.
       wipes: true
@@ -527,7 +535,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       risk: *from-copy-risk
   stranger: *two-clusters
   forced-new-cluster:
-    - text: "{?!only_one}Stop the clients, and keep the data of all nodes. Remove `--force-new-cluster` on all nodes."
+    - text: "{?!only_one}Stop the clients, and keep the data of all nodes. Remove `--force-new-cluster` from the flags of all nodes."
       reason: "Each cluster can have keys that the other clusters don't have."
     - text: "{?only_one}{?gone}Keep the data of {old_nodes}, even if etcd tells you to delete this data. Stop the clients until you have finished the repair."
       reason: "The data of {old_nodes} can contain changes that {node} doesn't have."
@@ -539,10 +547,10 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: "{?only_one}{?!old_side}If {node} is still running, save its keys in a file."
       command: etcdctl --endpoints={client_url} get "" --prefix -w json > keys.json
       reason: "Perhaps clients have written to {node} since {time}. If you choose the old cluster, you can copy the missing keys from `keys.json`. This file has the keys and values in Base64."
-    - text: "{?only_one}{?!old_side}Choose whose data you keep: the old cluster or {node}'s cluster. If the flag was a mistake, you usually keep the old cluster."
+    - text: "{?only_one}{?!old_side}Choose which cluster you keep: the old cluster or {node}'s cluster. If the flag was a mistake, you usually keep the old cluster."
       wipes: true
-      reason: "The old cluster lacks what clients have written to {node} since {time}. {node} can lack the last writes from before that time."
-      risk: "Risk: you give up one cluster, and lose the changes that only this cluster has, even confirmed ones."
+      reason: "The old cluster doesn't have the changes that {node} has made since {time}. And perhaps {node} doesn't have the old cluster's newest changes."
+      risk: "Risk: you give up one cluster. You lose the changes that only this cluster has, even if it confirmed them to a client."
     - text: "{?only_one}{?!old_side}If you choose {node}'s cluster, stop the other nodes, and keep a copy of their data. Make sure that {node} runs, and add the other nodes to its cluster one by one. The command below adds the first node. Send it to {node}."
       wipes: true
       purpose: add-node
@@ -550,12 +558,12 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       reason: *start-one
       risk: *start-one-risk
     - text: "{?only_one}{?!old_side}Or, if you choose the old cluster, stop {node}, and keep a copy of its data. Start the other nodes with their old data. When the old cluster has a leader, remove {node} from it. Then add {node} again. Send both commands to a node of the old cluster."
-      risk: "Risk: nobody can write until the old cluster has a leader. If {node} starts again with its present data, the other nodes stop."
+      risk: "Risk: nobody can write until the old cluster has a leader. If {node} starts again with its current data, the other nodes stop."
       is_fallback: true
       wipes: true
       purpose: add-node
       command: *add-again
-      reason: "The other nodes can start, because only {node}'s data says that they were removed. If etcd answers `unhealthy cluster`, wait 10 s and repeat the failed command. Then start {node} with an empty directory and `--initial-cluster-state=existing`. Set `--initial-cluster` to the value that `etcdctl member add` printed."
+      reason: "The other nodes can start, because only {node}'s data says that they were removed. If etcd answers `unhealthy cluster`, wait 10 s and continue with the command that failed. Then start {node} with an empty directory and `--initial-cluster-state=existing`. Set `--initial-cluster` to the value that `etcdctl member add` printed."
     - text: "{?only_one}{old_side} leads the old cluster again. Keep a copy of {node}'s data, but don't start {node} with this data."
       wipes: true
       reason: "If {node} starts with this data, the other nodes stop. Remove {node} from their cluster, and add it again. Use `etcdctl member remove` and `etcdctl member add`. Then start {node} with an empty directory and `--initial-cluster-state=existing`."
@@ -567,7 +575,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       reason: *start-one
       risk: *start-one-risk
     - text: "{?works_again}Check whether clients have lost writes from around {time} or later."
-      reason: For some time, the nodes were in two separate clusters. If you emptied a node's data directory during the repair, look for missing writes in its old copy.
+      reason: For some time, the nodes were in two separate clusters. If you emptied a node's data directory during the repair, look for the missing data in your copy of that directory.
     - text: "{?same_id}{?no_later_start}Remove `--force-new-cluster` from {node}'s flags."
       reason: With this flag, each restart removes all other nodes again. You don't need to restart the node now.
   certificate-expired:
@@ -604,7 +612,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
   key-usage:
     - text: Replace this certificate with one that allows client authentication.
       command: openssl x509 -noout -ext extendedKeyUsage -in CERT
-      reason: A node also connects to other nodes, so it needs both `serverAuth` and `clientAuth`.
+      reason: A node accepts connections, and it also connects to other nodes. So its certificate needs both `serverAuth` and `clientAuth`.
   client-expired:
     - text: "{?refusal}On each node, check the dates of the certificate in `--cert-file`. If a certificate has expired, renew it and skip the next step."
       reason: etcd also connects to itself. For that connection, it uses this certificate as its client certificate.
@@ -637,7 +645,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: "{?!back}Stop {node}, and move its data directory to another place. Then start {node} with `--initial-cluster-state=existing`."
       stops: [node]
       wipes: true
-      reason: Even a failed start keeps the old ID in this directory. You don't need to run `etcdctl member add` again.
+      reason: The old ID stays in this directory, even after a failed start. You don't need to run `etcdctl member add` again.
     - text: "Check that {node} has the status `started`."
       command: etcdctl member list -w table
   updated-address: &correct-address
@@ -663,7 +671,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       command: "etcdctl member add {name} --peer-urls={peer_url}"
       reason: Set `--initial-cluster` to the value that this command prints. If `etcdctl member list` already shows this peer URL, skip `etcdctl member add`.
   majority-removed: &keep-data
-    - text: "Keep the data of {nodes}, although etcd tells you to delete this data. Stop the clients."
+    - text: "Keep the data of {nodes}, even if etcd tells you to delete this data. Stop the clients."
     - text: Look for `--force-new-cluster` in the flags of the other nodes. Also give raftlab their log files.
   removal-unseen: *keep-data
   other-address:
@@ -674,9 +682,9 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: "{?!corrected}If {node} should have the address {address}, store this address in the cluster."
       command: "etcdctl member update {id} --peer-urls={url}"
       reason: This command needs a majority. Don't delete any data.
-    - text: "{?!corrected}{?cannot_commit}If this command fails because there is no majority, restart {node} at {tried}. Repeat the command. Then restart {node} at {address}."
+    - text: "{?!corrected}{?cannot_commit}If this command fails because there is no majority, restart {node} with the address {tried}. Repeat the command. Then restart {node} with the address {address}."
       is_fallback: true
-    - text: "{?!corrected}If {address} is a mistake, restart {node} at {tried}."
+    - text: "{?!corrected}If {address} is a mistake, restart {node} with the address {tried}."
       stops: [node]
       is_fallback: true
       reason: &address-flags A node gets its address from `--listen-peer-urls` and `--initial-advertise-peer-urls`.
@@ -687,9 +695,9 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: "If {also_down} <also_down:is|are> still down, start <also_down:it|them> with <also_down:its|their> old data."
       purpose: start-if-down
       starts: [also_down]
-    - text: "If the cluster has no leader, restart {nodes} at the addresses that the cluster has stored. Don't delete any data."
+    - text: "If the cluster has no leader, restart {nodes} with the addresses that the cluster has stored. Don't delete any data."
       reason: *address-flags
-    - text: If the cluster has a leader and the addresses in the flags are right, correct one node at a time. Store the node's address with this command. Then restart the node at this address, and wait until it is healthy.
+    - text: If the cluster has a leader and the addresses in the flags are right, correct one node at a time. Store the node's address with this command. Then restart the node with this address, and wait until it is healthy.
       stops: [nodes]
       command: etcdctl member update ID --peer-urls=PEER_URL
     - text: If there is no leader after 5 minutes, stop all nodes. Restore each node from the same snapshot, with the addresses that you want to use.
@@ -717,7 +725,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: "{?!other_error}{?!in_bytes}{?!in_ms}{?!tls_file}Correct the setting that the error describes, and start {node}."
       reason: The setting can also come from an environment variable that begins with `ETCD_`. Don't delete any data.
   not-added:
-    - text: "Add {node} to the cluster. If `etcdctl member list` shows an earlier {node}, or a node that will never run again, first remove that node."
+    - text: "Run `etcdctl member list`. If it still shows {node}, or a node that will never run again, remove that node. Add {node} to the cluster with the command below."
       wipes: true
       purpose: add-node
       command: "etcdctl member add {name} --peer-urls={peer_url}"
@@ -726,13 +734,13 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: "{?cannot_commit}Correct the address in {node}'s `--initial-cluster`: this flag must list {stored_url}. Then start {node}."
       reason: "If this is the address of {node} itself, also use it in `--initial-advertise-peer-urls` and `--listen-peer-urls`. Without a majority, you can't change the stored address."
     - &copy-urls
-      text: "{?enough}List the nodes with the command below. Copy their names and peer URLs to `--initial-cluster` and `--initial-advertise-peer-urls`."
+      text: "{?enough}List the nodes with the command below. Copy all names and peer URLs to {node}'s `--initial-cluster`. Put only {node}'s own URL into `--initial-advertise-peer-urls`."
       command: etcdctl member list -w table
-      reason: "A line without a name is a node that was added, but has never started. Such a line can be meant for {node}. Run `etcdctl member add` only if no line is meant for {node}."
+      reason: "A line without a name shows a node that was added, but has never joined. Perhaps this node is {node}. Run `etcdctl member add` only if no line belongs to {node}."
     - <<: *copy-urls
-      text: "{?cannot_commit}If {node} still can't start, list the nodes with the command below. Copy their names and peer URLs to `--initial-cluster` and `--initial-advertise-peer-urls`. Without a majority, the command can fail."
+      text: "{?cannot_commit}If {node} still can't start, list the nodes with the command below. Copy all names and peer URLs to {node}'s `--initial-cluster`. Put only {node}'s own URL into `--initial-advertise-peer-urls`. Without a majority, the command can fail."
   already-running:
-    - {text: "{?back}{node} has started at {back.time}. Find out which program blocked it before, so that this doesn't happen again."}
+    - {text: "{?back}{node} started at {back.time}. Find out which program blocked it before, so that this doesn't happen again."}
     - {text: "{?!back}Find the other process that blocks {node} on its machine.", command: ss -ltnp; lslocks; pgrep -a etcd, reason: Don't stop this process yet. Perhaps it is an etcd node that the cluster needs.}
     - text: "{?!address}{?!back}If that process is an older, healthy copy of {node}, keep it, and stop the new one. If it is another program, such as a backup, end it, so that {node} can start."
       reason: "If the older copy hangs or doesn't answer, end it with `kill -9`. Then start {node} with its old data."
@@ -756,9 +764,12 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: "{?!wrong_type}Check that the directory and its files belong to the user who runs etcd."
       command: "namei -l {directory}; ls -lR {directory}"
       reason: Also check the mount. Don't delete any data.
-  no-memory: [{text: "Check {node}'s free memory and its memory limits.", command: free -m; cat /sys/fs/cgroup/memory.max, reason: Don't delete any data.}]
+  no-memory:
+    - text: "Check {node}'s free memory and its memory limits."
+      command: free -m; cat /sys/fs/cgroup/memory.max
+      reason: The file `memory.max` shows the limit of a container. If this file is missing, look for a limit in the settings of etcd's service or container. Don't delete any data.
   new-voter-missing:
-    - text: "Run the command below, and check that each listed voter is running. The cluster got a leader again at {back.time}."
+    - text: "The cluster got a leader again at {back.time}. Run the command below, and check that each listed voter is running."
       command: etcdctl member list -w table
       reason: If a voter will never start, remove it with `etcdctl member remove`. Next time, use `--learner` when you add a node.
     - text: "{?!back}{?only_stopped}Start {also} with <also:its|their> old data."
@@ -810,31 +821,33 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - &fsync
       text: "Measure the speed of the <same_trouble:disk|disks> on {same_trouble}."
       command: curl -s {client_url}/metrics | grep -E 'wal_fsync.*(0.008"|count)'
-      reason: Run this command twice, one minute apart. It counts the writes within 8 ms (`le="0.008"`) and all writes (`_count`). If more than 1% of the new writes took longer, the disk is probably too slow for etcd.
+      reason: Run this command twice, one minute apart. It counts all disk writes (`_count`), and those that took at most 8 ms (`le="0.008"`). If over 1% of the writes in this minute took longer, the disk is probably too slow.
     - text: Move other programs to another disk, or give etcd its own SSD.
   slow-disks:
     - text: "Check what these nodes share: a disk, a storage system, or a job such as a backup."
       command: iostat -x 1 5
     - text: Check whether clients wrote much more than usual at this time.
   overloaded: &load
-    - {text: "Check whether {node} gets enough CPU time.", command: vmstat 1 5; cat /sys/fs/cgroup/cpu.stat, reason: "Run this command twice. If `st` is above 0 or `nr_throttled` grows, programs must wait for the CPU."}
+    - text: "Check whether {node} gets enough CPU time."
+      command: vmstat 1 5; cat /sys/fs/cgroup/cpu.stat
+      reason: If the column `id` is near 0, or `st` is above 0, programs must wait for the CPU. In a container, run the command twice. If `nr_throttled` grows, the container has reached its CPU limit.
     - &own-fsync {<<: *fsync, text: "Measure the speed of {node}'s disk."}
   heartbeat-late: *load
   too-many-requests: *load
   slow-requests:
     - {text: "{?reads_wait}Measure the network delay between the nodes.", command: ping ADDRESS, reason: &ping "Run this command on one node. ADDRESS is the address of another node."}
-    - text: "Compare the keys of the slow requests in the log file. If the keys are always the same, one client asks for too much data."
+    - text: "Compare the keys of the slow requests in the log file. If the keys are always the same, perhaps one client asks for too much data."
     - *own-fsync
     - text: If the disks are fast, measure the bandwidth between the nodes.
   slow-writes:
     - {text: "Measure the network delay between the nodes.", command: ping ADDRESS, reason: *ping}
     - {<<: *fsync, text: "Measure the speed of each node's disk."}
-  defragmentation: [{text: "Let the defragmentation finish. Defragment only one node at a time. Defragment the leader last."}]
+  defragmentation: [{text: "If the defragmentation is still running, let it finish. Defragment only one node at a time. Defragment the leader last."}]
   returning-node:
     - &pre-vote
       text: Turn on PreVote on all nodes.
       command: --pre-vote=true
-      reason: With PreVote, a slow or cut-off node can't disturb a working leader. The flag exists in etcd 3.4 and newer.
+      reason: With PreVote, a slow or cut-off node can't disturb a working leader. Add this flag to each node's settings. The flag exists in etcd 3.4 and newer.
       risk: >-
         Risk: a restart can stop the cluster if another node is down. So begin only when all nodes are running.
         Restart one node at a time, and wait until it is healthy. Restart the leader last: this causes one short election.
@@ -870,7 +883,8 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       reason: If the node has moved, run `etcdctl member update`. If the addresses match, look for a firewall or a proxy.
     - text: "{?still_searches}{?!new_address}If no node leads, `member update` fails. In that case, let each node listen at the peer URL that the cluster has stored."
   snapshot-fails: &smaller
-    - {text: "Check the bandwidth, and make the database smaller with `etcdctl compact` and `etcdctl defrag`.", risk: "Risk: a node doesn't answer during its `defrag`."}
+    - text: Check the bandwidth between the nodes. If the database is large, make it smaller with `etcdctl compact` and `etcdctl defrag`.
+      risk: "Risk: after `compact`, you can't read older values. And a node doesn't answer during its `defrag`."
   snapshot-slow: *smaller
   learner-not-ready: [{text: "Don't change anything. {node} became a voter at {promoted.time}, so it needs no repair.", needs_nothing: true}, {text: "{?!promoted}Check that the learner is running. Promote it when its `RAFT INDEX` is almost the same as the leader's.", command: etcdctl endpoint status --cluster -w table}]
   member-change-refused:
