@@ -144,7 +144,7 @@ def test_an_input_is_found_by_every_way_that_leads_to_it(tmp_path: Path) -> None
     for name in ("logs/n1.log", "link", "hard", "folder/../logs/n1.log", "folder/n1.log"):
         with pytest.raises(RaftlabError, match="this is an input file"):
             refuse_input(tmp_path / name, ["-", None, path])
-    with pytest.raises(RaftlabError, match="are input files"):
+    with pytest.raises(RaftlabError, match="is in the input folder"):
         refuse_input(path, [tmp_path])
     refuse_input(tmp_path / "logs" / "new", [tmp_path, path, tmp_path / "gone"])
     refuse_input("-", [path])

@@ -44,7 +44,7 @@ def check_unpacked(unpacked: int, packed: int, file: str, lines: int = 0) -> Non
     """
     if lines > max(_MANY_LINES, packed):
         text = tr(
-            "this compressed file has more lines than bytes. That is unusual for a log. "
+            "this compressed file has very many lines for its size. That is unusual for a log file. "
             "If you trust the file, unpack it yourself"
         )
         raise TraceError(text, file=file)

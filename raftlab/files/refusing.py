@@ -56,7 +56,7 @@ def refuse_input(output: Path | str | None, inputs: Iterable[Path | str | None])
             if not is_standard and source.is_dir() and source.resolve() in target.resolve().parents:
                 raise RaftlabError(
                     tr(
-                        "{output}: all files in {name} are input files, so raftlab doesn't replace them. "
+                        "{output}: this file is in the input folder {name}, so raftlab doesn't replace it. "
                         "Choose another name",
                         output=output,
                         name=name,

@@ -67,7 +67,7 @@ def _rename(part: Path, target: Path, check: Callable[[Path], None] | None) -> N
     except (RaftlabError, OSError):
         saved = part.rename(free_name(target, "other"))
         text = tr(
-            "{path} now contains different data. raftlab kept this file, and saved the output in {saved}",
+            "{path} changed while raftlab was working. So raftlab kept that file, and saved the output in {saved}",
             path=target,
             saved=saved,
         )

@@ -101,7 +101,7 @@ _KEY: Final = tr("type a name, such as “x”. {} gets the request")
 ACTIONS: Final = {
     "read": Action(
         tr("normal read"),
-        tr("you get the newest value, or no value"),
+        tr("you get the newest value, or the read fails"),
         "read",
         lambda node, key: Read(key, node or None),
         tr("Which node should answer?"),
@@ -223,11 +223,22 @@ def why_not(cluster: Cluster, name: str) -> str:
     reasons = [node_refusal(cluster, name, node) for node in present(cluster)]
     if not all(reasons):
         return ""
-    return reasons[0] if len(set(reasons)) == 1 else tr("no node can do this now")
+    is_clear_alone = len(set(reasons)) == 1 and not any(_node_note(cluster, name, it) for it in present(cluster))
+    return reasons[0] if is_clear_alone else tr("no node can do this now")
 
 
 def node_refusal(cluster: Cluster, name: str, node: str) -> str:
     """Return why an action isn't possible on this node now, or "" if it is possible."""
+    if note := _node_note(cluster, name, node):
+        return note
+    action = ACTIONS[name]
+    assert action.command is not None
+    text = action.field.suggest(cluster) if action.field else ""
+    return refusal(cluster, action.command(node, text))
+
+
+def _node_note(cluster: Cluster, name: str, node: str) -> str:
+    """Return a short reason against an action, or "". The reason has no subject, because it follows the node's name."""
     if name in ("timer", "snapshot") and cluster.nodes[node].status is not UP:
         return tr("doesn't run")
     if name == "timer" and cluster.nodes[node].role is LEADER:
@@ -238,11 +249,12 @@ def node_refusal(cluster: Cluster, name: str, node: str) -> str:
             return tr("is the leader already")
         config = configuration(cluster)
         if node not in config.voters:
-            return tr("is only an old voter") if node in config.outgoing else tr("has no vote, so it can't lead")
-    action = ACTIONS[name]
-    assert action.command is not None
-    text = action.field.suggest(cluster) if action.field else ""
-    return refusal(cluster, action.command(node, text))
+            return (
+                tr("isn't in the new list of voters")
+                if node in config.outgoing
+                else tr("has no vote, so it can't lead")
+            )
+    return ""
 
 
 def members_now(cluster: Cluster) -> ChangeMembers:

@@ -66,7 +66,7 @@ def _about_others(selection: Selection, finding: Finding | None) -> str:
     """Point to the finding if the chain stays in one node's log file, but the finding is also about other nodes."""
     nodes = {selection.run.timeline.event(it).node for it in selection.explained.causes}
     if finding and selection.run.has_lines and len(nodes) == 1 and nodes != {*finding.nodes}:
-        text = tr("These lines show only what this node noticed. The diagnosis uses all lines: {headline}")
+        text = tr("These lines show only what one node noticed. The diagnosis uses the lines of all nodes: {headline}")
         return text.format(headline=finding.headline)
     return ""
 
@@ -75,7 +75,7 @@ def _about_lone_event(selection: Selection) -> str:
     """Return a sentence about an event that has no known cause, and is no step of the diagnosis."""
     event = selection.run.timeline.event(selection.asked)
     if isinstance(event, SourceNoted) and (finding := _finding_at(selection.findings, event.at_us)):
-        return tr("The diagnosis for this time: {headline}", headline=finding.headline)
+        return tr("The diagnosis for the time of this event: {headline}", headline=finding.headline)
     return "" if isinstance(event, CommandGiven) else tr("raftlab found no earlier event that caused this event.")
 
 

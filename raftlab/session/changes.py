@@ -137,7 +137,8 @@ def _check_change(word: str, changed: Parameters) -> None:
     if word in ("election-timeout", "heartbeat-interval") and changed.election_timeout_max_us > longest_us:
         raise CommandError(
             tr(
-                "The election timeout is too long. Choose at most {seconds:g} s ({most} heartbeat intervals).",
+                "The election timeout can be at most {most} heartbeat intervals ({seconds:g} s). "
+                "Choose a shorter timeout, or a longer interval.",
                 most=MOST_HEARTBEATS,
                 seconds=longest_us / 1e6,
             )

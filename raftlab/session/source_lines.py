@@ -49,7 +49,7 @@ def line_of(path: str, number: int, stamp: str = "", *, is_trusted: bool = False
         return str(error)
     except ValueError:  # The name has a zero byte.
         return str(TraceError(tr("there is no such file"), file=path))
-    return tr("raftlab can't find the event's time ({stamp}) here. Perhaps the file has changed.", stamp=stamp)
+    return tr("raftlab can't find the event's time ({stamp}) in this line. Perhaps the file has changed.", stamp=stamp)
 
 
 def lines_around(path: str, number: int, count: int) -> dict[int, str]:

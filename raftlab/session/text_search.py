@@ -70,7 +70,7 @@ class TextSearch:
         """Return a status line with the search text and the progress."""
         whole = len(self._timeline) - self._begin if self.way > 0 else self._begin
         part = abs(self._at - self._begin) / max(1, whole)
-        return tr("searching {what!r} {part:.0%} · esc stops", what=self.text, part=part)
+        return tr("searching for {what!r} {part:.0%} · esc stops", what=self.text, part=part)
 
     def step(self, budget_s: float = 0.02) -> None:
         """Continue the search for about `budget_s` seconds.

@@ -34,7 +34,9 @@ def parse_time(text: str, timeline: Timeline) -> int:
     except ValueError:
         advice = tr("Write a time such as 12.345s or 250ms")
         if unit == "clock":
-            advice = tr("Write 19:50:36.070 (UTC), 2026-11-23T19:50:36.070Z, or a time since the first event (2.5s)")
+            advice = tr(
+                "Write a time such as 19:50:36.070 (UTC), 2026-11-23T19:50:36.070Z, or 2.5s (after the first event)"
+            )
         start = text if len(repr(text)) <= 60 else f"{text[:10]}…"
         raise RaftlabError(sentences(tr("{text!r} isn't a time.", text=start), advice)) from None
 

@@ -89,7 +89,7 @@ def _symbols(of_screen: Iterable[tuple[str, str]], unused: list[str]) -> list[Li
         ("t3 x=5", tr("an entry from term 3. Tiny boxes show only 3")),
         ("x=6", tr("no number: same term as the entry before")),
         ("━━ ██ ──", tr("the steps of the animation. The thick one is on the screen")),
-        (tr("filled"), tr("committed (its node might not know that)")),
+        (tr("filled"), tr("committed (the node might not know it yet)")),
         (tr("dashed"), tr("not known to be committed")),
         ("● ✎ ⚑", tr("a breakpoint, a note, the marked event")),
     ]

@@ -13,7 +13,7 @@ from raftlab.scene.tickets import ticket_labels
 from raftlab.web.elements import Element, tag
 
 _STATES: Final = {
-    "up": tr("{name} runs."),
+    "up": tr("{name} is running."),
     "follower": tr("{name} is a follower."),
     "unknown": tr("The role of {name} is not known."),
     "former": tr("{name} is a follower."),

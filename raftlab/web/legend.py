@@ -66,14 +66,17 @@ def legend(browser: Browser, lesson: Lesson) -> Element:
         ),
         tr(
             "The **bar** counts votes, confirmations, or the nodes that the leader reaches. "
-            "When the filled slots reach the line, they are a majority."
+            "The line in the bar marks a majority."
         ): (Bar("n1", ("n1", "n2", "n3"), ("n1", "n2")),),
     }
     if any(it.parameters.pre_vote for it in lesson.clusters.values()):
         asking = tr("A node with a **dashed ring** asks the others whether they would vote for it (PreVote).")
         symbols[asking] = (Row("n2", "candidate", term=1, is_pre_candidate=True),)
     if any(it.histories for it in lesson.clusters.values()):
-        old = tr("Some clusters start with old logs. Their entries are dashed until we see a commit.")
+        old = tr(
+            "In some clusters, the nodes already have entries at the start. "
+            "These entries are dashed until we see a commit."
+        )
         symbols[old] = (replace(_FIRST, state="waiting"),)
     if not lesson.has_simple_commits:
         symbols |= _rare_symbols()

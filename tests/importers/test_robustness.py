@@ -161,7 +161,7 @@ def test_a_packed_flood_of_empty_lines_is_refused(tmp_path: Path) -> None:
     path = tmp_path / "n1.log.gz"
     path.write_bytes(gzip.compress(b"a line\n" + b"\n" * 3_000_000))
 
-    with pytest.raises(TraceError, match="more lines than bytes"):
+    with pytest.raises(TraceError, match="very many lines for its size"):
         max(Source(path).lines())
 
 

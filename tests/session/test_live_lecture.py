@@ -1265,7 +1265,7 @@ def test_a_waiting_reader_stays_in_the_picture_after_an_action() -> None:
         (4, 3, "1 /", "No part of the network"),
         (2, 13, "5 c > > > > 4 c > > > >", "Too few nodes can vote"),
         (2, 13, "5 c > > > > 2 / 4 z > >", "None is connected to enough running nodes to win."),
-        (3, 4, "1 c > > > >", "learn of the commit"),
+        (3, 4, "1 c > > > >", "learn about the commit"),
         (2, 12, "3 r >", "The vote requests never reached n3."),
         (6, 5, "4 c > x > > >", "Next, n2 must move to this term"),
     ],

@@ -207,7 +207,7 @@ def test_a_broken_run_names_the_values_and_explains_the_guarantee(secret: str, k
         ("read-at-once", "4", "vote-twice", "each term has only one candidate"),
         ("read-at-once", "4", "lead-on-in-higher-term", "No leader sees a higher term"),
         ("read-at-once", "4", "vote-without-comparing", "no node votes for a candidate whose log is behind"),
-        ("read-at-once", "4", "append-without-comparing", "no follower keeps a wrong entry"),
+        ("read-at-once", "4", "append-without-comparing", "no follower adds new entries after a wrong entry"),
         ("append-without-comparing", "6", "forget-vote-at-restart", "No node votes twice"),
         ("vote-twice", "4", "read-at-once", "Experiment 4 tests this rule, and it went well. So this rule is on."),
         (
@@ -1928,7 +1928,7 @@ def test_an_early_right_guess_continues_the_experiment_and_explains_the_mistake(
 def test_experiment_6_shows_the_message_that_fills_the_entry_of_n1() -> None:
     story = story_of(after_experiment("vote-twice", "6"))
 
-    assert story[5].startswith("n2 tells n1 of the commit.")
+    assert story[5].startswith("n2 tells n1 about the commit.")
     assert story[6].startswith("All links work again.")
 
 

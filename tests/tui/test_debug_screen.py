@@ -433,7 +433,7 @@ async def test_a_recording_explains_its_own_signs_and_each_broken_rule(tmp_path)
         assert "Look at the code that increases" in words_in(app, "#detail")
         await pilot.press("question_mark")
         keys = " ".join(" ".join(it.text for line in app.screen.lines() for it in line).split())
-        assert "up to its node's own commit index" in keys
+        assert "commit index has reached this entry" in keys
         assert "underlined" not in keys
         assert "might not know" not in keys
         assert "let the cluster continue" not in keys

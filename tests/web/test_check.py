@@ -1,5 +1,7 @@
 """The page for your own Raft."""
 
+import re
+
 import pytest
 
 from tests.own_raft.lines import DOUBLE_VOTE, STORED, recording
@@ -65,5 +67,5 @@ def test_a_former_candidate_is_not_said_to_ask_for_votes(files):
     reader = Reader("#/check")
     reader.use("Choose recordings", "files", files[1:2])
 
-    assert "A bar shows the votes for the node beside it. Red marks" in reader.view.text
+    assert re.search(r"A bar shows the votes for the node beside it\. \S+ is marked in red", reader.view.text)
     assert "leads, or asks for votes" not in reader.view.text

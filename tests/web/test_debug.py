@@ -541,7 +541,7 @@ def test_why_connects_late_heartbeats_with_the_diagnosis():
 
     for _ in range(2):
         reader.use("Next event")
-        assert "The diagnosis for this time: n1 was paused" in reader.view.text
+        assert "The diagnosis for the time of this event: n1 was paused" in reader.view.text
 
 
 def test_files_that_repeat_several_open_names_replace_the_open_files(tmp_path):
@@ -1213,7 +1213,7 @@ def test_you_can_add_the_readable_files_of_a_drop(tmp_path):
     reader.use(DROP, "files", [str(LOGS[2]), str(tmp_path / "notes")])
 
     assert texts(reader, "file-names") == texts(dropped(*LOGS), "file-names")
-    assert "left out what it can't read: notes." in texts(reader, "dropped")[0]
+    assert "left out each file that it can't read: notes." in texts(reader, "dropped")[0]
 
 
 def test_a_stray_file_in_a_drop_does_not_keep_the_old_diagnosis(tmp_path):
@@ -1429,7 +1429,7 @@ def test_a_longer_copy_of_a_file_replaces_the_open_copy(tmp_path, count):
     reader.use(DROP, "files", [str(it) for it in LOGS[:count]])
 
     assert texts(reader, "file-names")[0].count("n1.log") == 1
-    assert ("So the new files replace them" in texts(reader, "dropped")[0]) == (count == 3)
+    assert ("So raftlab shows only the new files" in texts(reader, "dropped")[0]) == (count == 3)
 
 
 def test_a_click_on_a_step_shows_its_line_beside_the_picture():
@@ -1767,7 +1767,7 @@ def test_the_election_after_a_forced_start_names_the_flag_and_shows_the_removed_
     assert "n1 starts with --force-new-cluster" in texts(reader, "event")[0]
     assert "n1 was the only voter" in texts(reader, "event")[0]
     assert not any("follows" in it for it in texts(reader, "event"))
-    assert "what this node noticed" not in reader.view.text
+    assert "what one node noticed" not in reader.view.text
     assert "not in n1's cluster" in "".join(texts(reader, "unseen"))
 
 
@@ -2123,7 +2123,7 @@ def test_the_time_scale_marks_a_restart():
 def test_a_crash_at_an_unknown_time_gets_no_mark():
     legend = texts(dropped(*sorted((OUTAGES / "urlthenkill-34").iterdir())), "legend")[0]
 
-    assert "the node went down at some point" in legend
+    assert "the node went down during this time" in legend
     assert "crashed" not in legend
 
 

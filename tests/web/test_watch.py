@@ -310,7 +310,7 @@ def test_the_hall_says_that_a_rule_is_off_without_its_internal_name():
 
 
 def test_the_hall_tells_a_screen_reader_no_role_while_crowns_are_hidden():
-    assert "n1 runs." in Reader("#/present/lecture?scene=1").view.text
+    assert "n1 is running." in Reader("#/present/lecture?scene=1").view.text
 
 
 def test_the_link_of_the_hall_keeps_a_rule_turned_off():

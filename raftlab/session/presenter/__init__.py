@@ -141,7 +141,7 @@ class Presenter:
         action.finish_step()
         self.layers[1:] = [ChosenNode(self, name, action)]
         if action.skipped:
-            self.reply.message = tr("We have moved on, because these steps are one action.")
+            self.reply.message = tr("We have skipped ahead, because you can't interrupt a node's step.")
 
     def turn_page(self, pages: int) -> None:
         """If the list of scenes is open, turn it forward by `pages`, or back if `pages` is negative."""

@@ -101,7 +101,7 @@ class ChosenNode(Layer):
             action.write(name)
         elif key == "w" and presenter.offers.leader():
             reply.message = tr(
-                "Only a running leader takes commands, so {node} can't. To ask the leader, press only w.", node=name
+                "{node} isn't a running leader. To write to the leader, press w without a number.", node=name
             )
         elif key in ("u", "w", "?") or key.isdecimal():
             presenter.story.press(key)
@@ -144,7 +144,7 @@ class PlannedCut(Layer):
         if self._chosen:
             nodes, (digits, _) = listed(self._chosen), offers.digits_hint()
             sentence = tr("We will cut off {nodes}.", nodes=nodes)
-            reason = tr("If necessary, the rows will move to their side of the cut.")
+            reason = tr("The picture will sort the nodes, so that each side stays together.")
             hints = (("enter", tr("cut off {nodes}", nodes=nodes)), (digits, tr("add or remove a node")))
             return LectureScreen(replace(scene, sentence=sentence, reason=reason), keys=hints)
         hints = (("↑ ↓", tr("move the line")), offers.digits_hint(), ("enter", tr_as("action", "cut")))

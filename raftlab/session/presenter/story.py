@@ -211,7 +211,9 @@ class Story(Layer):
         if offers.needs_new_entry(scene):
             reason = tr("A new leader commits older entries only together with a new entry.")
             if not has_dashed_entry(scene):
-                reason = tr("The nodes will learn of the commit when {node} commits a new entry.", node=offers.leader())
+                reason = tr(
+                    "The nodes will learn about the commit when {node} commits a new entry.", node=offers.leader()
+                )
             scene, hints = replace(scene, reason=scene.reason or reason), (WRITE,)
         if offers.is_stuck():
             hints = offers.hints_without_majority()

@@ -104,7 +104,7 @@ def _commit_news(timeline: Timeline, start: int) -> Iterator[Beat]:
     followers = {at: it for at, it in followers.items() if it.leader != it.name}
     if followers and (leader := followers[max(followers)].leader):
         names = listed(sorted({it.name for it in followers.values()}))
-        sentence = tr("{leader} tells {names} of the commit.", leader=leader, names=names)
+        sentence = tr("{leader} tells {names} about the commit.", leader=leader, names=names)
         yield Beat("own", max(followers), timeline.time_of(max(followers)), sentence)
 
 

@@ -22,9 +22,7 @@ _HARMLESS: Final = {
     "forget-vote-at-restart": tr("No node votes twice in one term in this experiment."),
     "lead-on-in-higher-term": tr("No leader sees a higher term in this experiment."),
     "vote-without-comparing": tr("In this experiment, no node votes for a candidate whose log is behind its own."),
-    "append-without-comparing": tr(
-        "In this experiment, no follower keeps a wrong entry and adds new entries behind it."
-    ),
+    "append-without-comparing": tr("In this experiment, no follower adds new entries after a wrong entry."),
     "read-at-once": tr("No client reads in this experiment."),
 }
 """Each sentence says why a variant does no harm in an experiment. A test checks the sentences in all experiments."""

@@ -152,10 +152,10 @@ class Game:
     def give(self, command: AnyCommand) -> None:
         """Run a command. If it isn't possible, raise CommandError and leave the run as it was."""
         if self.run.is_paused:
-            raise CommandError(tr("A message is still on its way. Go on until it has arrived."))
+            raise CommandError(tr("A message is still on its way. Let it arrive first."))
         if self.run.broken and not is_last(self.run.player):
             raise CommandError(
-                tr('This experiment ends with your last action. To try more, use "Your own experiment".')
+                tr('Your last action has ended this experiment. To try more, use "Your own experiment".')
             )
         if self.run.broken:
             raise CommandError(tr("This run has already gone wrong. Try another experiment."))

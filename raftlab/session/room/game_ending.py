@@ -78,8 +78,8 @@ def _proof_panel(game: Game) -> Panel:
     """Show the experiment that the player hasn't finished before the right guess."""
     player, experiment = game.run.player, experiment_for(game.findings.secret)
     text = tr(
-        "You are right. Was it a guess? You haven't finished experiment {number}, which shows this mistake. "
-        "Watch it now.",
+        "You are right. Was it a guess? Experiment {number} shows this mistake, "
+        "but you haven't finished it. Watch it now.",
         number=number_of(experiment),
     )
     main, news = next_button(player), ""

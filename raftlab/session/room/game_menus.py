@@ -72,7 +72,7 @@ def _guessing_panel(game: Game, before: Callable[[Game], Panel]) -> Panel:
     seen = [f"- {symptom_of(name)} ({numbered_title(it)})" for it, name in game.findings.results.items() if name]
     text = tr("No experiment has gone wrong yet.")
     if seen:
-        text = paragraphs(tr("Your experiments lead to this:"), "\n".join(seen))
+        text = paragraphs(tr("Your experiments have shown this:"), "\n".join(seen))
     if good := [str(at) for at, it in enumerate(content().experiments, 1) if game.findings.results.get(it) == ""]:
         went_well = tr_count(
             "Experiment {numbers} went well.", "Experiments {numbers} went well.", len(good), numbers=listed(good)

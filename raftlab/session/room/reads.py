@@ -49,7 +49,7 @@ def unanswered_reads(timeline: Timeline, start: int) -> Iterator[UnansweredRead]
             yield UnansweredRead(tr("{name} can't answer the read yet.", name=name), why, name)
     for name, node in after.items():
         if any(it.origin is None and context in before[name].reads for context, it in node.reads.items()):
-            why = tr("This is an earlier read. In this game, only your actions make the nodes send messages.")
+            why = tr("The client sent this read earlier. In this game, the nodes send messages only when you act.")
             yield UnansweredRead(tr("A client still waits for {name} to answer its read.", name=name), why, name)
 
 
@@ -84,7 +84,7 @@ def _why_waiting(nodes: dict[str, Node], name: str, context: str, events: list[e
 def _why_leader_waits(leader: Node) -> str:
     if leader.log.term_at(leader.commit_index) != leader.current_term:
         return tr(
-            "{leader} must first commit an entry of its own term. With a new command, it tries again.",
+            "{leader} must first commit an entry of its own term. If you send a command, it tries again.",
             leader=leader.name,
         )
     return tr("{leader} doesn't know yet whether a majority still follows it.", leader=leader.name)

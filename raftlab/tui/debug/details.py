@@ -130,7 +130,7 @@ def warning(view: DebugView) -> list[Line]:
 def why(view: DebugView) -> list[Line]:
     """Return lines with the causes of the current event, the oldest first, and with its first effects."""
     if view.position < 0:
-        return _muted(tr("Nothing has happened yet. → goes to the first event."))
+        return _muted(tr("Nothing has happened yet. Press → for the first event."))
     if isinstance(view.event, InvariantBroken) and view.event.proofs:
         return [_proof(view.timeline, *it) for it in view.event.proofs]
     lines = [
@@ -140,7 +140,7 @@ def why(view: DebugView) -> list[Line]:
         lines += [(), *_muted(tr("The trace names no earlier event as the cause of this event."))]
     effects = view.effects
     if effects:
-        lines += [(), (Piece(tr("It led to"), "muted"),), *(_event(view.timeline, place) for place in effects)]
+        lines += [(), (Piece(tr("This event led to"), "muted"),), *(_event(view.timeline, place) for place in effects)]
     return lines
 
 

@@ -151,8 +151,8 @@ def note_lines(view: DebugView) -> list[Line]:
     lines = tab_lines(
         note_options(view),
         tr(
-            "Press 'a' to write a note here, or 'k' to set a bookmark. '.' goes to the next note or "
-            "bookmark, and ',' goes back."
+            "Press 'a' to write a note here, or 'k' to set a bookmark. "
+            "Press '.' for the next note or bookmark, and ',' for the previous one."
         ),
     )
     if notes.problem:

@@ -34,7 +34,7 @@ class Scenes:
         if self._moments is None or self._key != key:
             self._moments, self._key = Moments(view.timeline, view.event_index.partitions), key
         if view.event is None:
-            return self._moments.scene(-1, view.sentence, tr("→ goes to the first event."))
+            return self._moments.scene(-1, view.sentence, tr("Press → for the first event."))
         cluster = with_voters(view.cluster, view.diagnosis.missing if view.diagnosis else ())
         scene = self._moments.scene(view.position, view.sentence, _second_line(view), cluster)
         picture = scene.after if run is None else with_remarks(scene.after, run, view)

@@ -150,11 +150,11 @@ class DebugScreen(Screen[None]):
 
     def symbols(self) -> Iterator[tuple[str, str]]:
         """Yield this screen's own symbols for the help window, each with its meaning."""
-        yield "─ n1 ─", tr("time scale: in this time, n1 leads")
-        yield "▼ / !", tr("time scale: now, a cut, a broken rule")
+        yield "─ n1 ─", tr("on the time scale: n1 leads during this time")
+        yield "▼ / !", tr("on the time scale: now, a network cut, a broken rule")
         if self.session.timeline.header.is_own_raft:
-            yield tr("filled"), tr("an entry up to its node's own commit index")
-            yield tr("dashed"), tr("an entry after its node's own commit index")
+            yield tr("filled"), tr("the node's commit index has reached this entry")
+            yield tr("dashed"), tr("the node's commit index hasn't reached this entry")
 
     def unused_keys(self) -> list[str]:
         """Return the keys that the help window leaves out, because they work only in a simulation."""

@@ -186,8 +186,8 @@ class Check(Page):
             ),
         )
         promise = tr(
-            "Your tests can pass although your code breaks a rule of Raft. raftlab shows which rule your "
-            "code breaks, and when."
+            "Your tests can pass even if your code breaks a rule of Raft. "
+            "raftlab shows which rule your code breaks, and when."
         )
         return tag(
             "div.check-start",

@@ -79,7 +79,7 @@ class Home(Page):
         down = sum(row.status != "up" for row in scene.after.rows)
         hint = tr("Click a crashed node to restart it.") if down else tr("Click a node to crash it.")
         if 2 * down >= len(scene.after.rows):  # A caption says this, too, but the next caption replaces it.
-            hint = tr("No majority runs. Click a crashed node to restart it.")
+            hint = tr("Too few nodes run. Click a crashed node to restart it.")
         pause = button(tr("Pause") if self._is_playing else tr("Play"), self._play_or_pause)
         stage = self._stage.view(self._scene, node=partial(self._node_button, self._player.state()))
         hero = tag(
@@ -192,7 +192,7 @@ def _cards(browser: Browser) -> Element:
         "a.card",
         _icon("film", ""),
         tag("h2", tr_as("page", "Watch")),
-        tag("p.muted", tr("Show a leader crash or a partition. The picture is large enough for a lecture hall.")),
+        tag("p.muted", tr("See what a crash or a partition does. The picture is large enough for a lecture hall.")),
         tag("b", tr("{scenarios} scenarios", scenarios=scenarios)),
         href="#/watch",
     )

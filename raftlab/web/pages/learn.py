@@ -113,8 +113,8 @@ class Course(Page):
                 copy = "raftlab-progress.before-import.json"
                 self._browser.downloads.setdefault(copy, write_records(before).decode())
                 self._message = tr(
-                    "The import has replaced a right exam answer, because only the first try without a hint"
-                    " gives a point. Your old answers are in {copy}.",
+                    "In an exam, only your first try without a hint gives a point. "
+                    "So the import has replaced a right answer. Your old answers are in {copy}.",
                     copy=copy,
                 )
 

@@ -172,9 +172,12 @@ class Debug(Page):
         if drop.error is not None:
             return drop.error
         files = listed(drop.left_out) if drop.left_out else ""
-        left_out = bool(files) and (tag("b", tr("raftlab left out what it can't read: {files}.", files=files)), " ")
+        left_out = bool(files) and (
+            tag("b", tr("raftlab left out each file that it can't read: {files}.", files=files)),
+            " ",
+        )
         if drop.is_added and self._names.keys().isdisjoint(drop.old):
-            note = tr("The new files have all lines of the earlier files. So the new files replace them.")
+            note = tr("The new files contain all lines of the earlier files. So raftlab shows only the new files.")
             return tag("p.dropped", left_out, note, role="status")
         if drop.is_added:
             note = tr(

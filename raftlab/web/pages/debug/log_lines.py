@@ -66,7 +66,7 @@ def quoted(view: DebugView, position: int, *, reads_line: bool = False) -> Quote
         peer = next((it.name for it in view.cluster.nodes.values() if it.id == lost[1]), lost[1])
         return Quote(tr("{node} loses its connection to {peer}.", node=event.node, peer=peer), lost[0])
     if refused := re.search(r"peer (\S+) failed to find local node", event.text):
-        text = tr("{peer} refuses {node}'s connection: it is starting or stopping, or doesn't know {node}.")
+        text = tr("{peer} refuses {node}'s connection: {peer} is starting or stopping, or doesn't know {node}.")
         return Quote(text.format(node=event.node, peer=refused[1]), event.text)
     if "A tick missed to fire" in event.text:  # not translated
         return Quote(tr("{node} skips a clock tick, because it is starting or busy.", node=event.node), event.text)

@@ -53,7 +53,7 @@ def picture_notes(shown: Picture, group: str, without_lines: Sequence[str] = (),
     elif 0 < len(at_the_left) < len(shown.rows):
         notes.append(tr("A node to the left of the others leads, or asks for votes."))
     if twice := next((bar.twice for bar in shown.bars if bar.twice), ""):
-        notes.append(screen_text(tr("Red marks {node}, because it has voted twice.", node=twice)))
+        notes.append(screen_text(tr("{node} is marked in red, because it has voted twice.", node=twice)))
     if any(row.role == "old" for row in shown.rows):
         notes.append(tr("A grey crown and a grey ring mark an old leader. Another node has won a higher term."))
     if absent := [it for it in without_lines if it not in drawn]:
@@ -64,7 +64,7 @@ def picture_notes(shown: Picture, group: str, without_lines: Sequence[str] = (),
     if any(row.status == "crashed" and not (row.is_stopped or row.never_ran) for row in shown.rows):
         notes.append(tr("A red cross marks a node that is down."))
         if not is_own_raft:
-            notes.append(tr("The cross stays until the node's next start has succeeded."))
+            notes.append(tr("The cross stays until the node has restarted successfully."))
     if any(row.is_stopped for row in shown.rows):
         notes.append(tr("A grey square marks a node that has stopped, or that is still starting."))
     candidates = {row.name for row in shown.rows if row.role == "candidate"}

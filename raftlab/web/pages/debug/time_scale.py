@@ -42,7 +42,7 @@ _KINDS: Final = {
     "unknown": tr("not known: the node logs nothing about Raft"),
     "quiet": tr("pale line: no news about its role (normal for a follower)"),
     "first-line": tr("the node's first Raft line"),
-    "silent": tr("the node went down at some point in this time"),
+    "silent": tr("the node went down during this time"),
     "leads": tr("leader"),
     "unsure": tr("perhaps the leader"),
     "old": tr("old leader"),

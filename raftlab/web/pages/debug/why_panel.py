@@ -29,7 +29,7 @@ def why_panel(cursor: Cursor) -> Child:
         _sentence(found.introduction),
         (it.view(cursor, cursor.visit) for it in causes),
         _sentence(found.remark),
-        bool(effects) and _sentence(tr("It led to")),
+        bool(effects) and _sentence(tr("This event led to")),
         (it.view(cursor, cursor.visit) for it in effects),
     )
     explain = button(tr("Explain this event"), partial(cursor.seek, selection.position))
