@@ -1281,14 +1281,14 @@ def test_a_buyer_with_a_ticket_does_not_have_to_ask_again() -> None:
 def test_the_screen_says_why_the_choice_of_a_node_moves_the_picture_on() -> None:
     it = at_step(parts()["3-ann-buys"], 0)
     press(it, "1")
-    assert "one action" in it.view().message
+    assert "skipped ahead" in it.view().message
 
 
 def test_a_write_at_a_follower_says_why_nothing_happens() -> None:
     it = at_step(parts()["3-ann-buys"], 6)
     press(it, "2", "w")
     assert not it.player.has_acted
-    assert "Only a running leader" in it.view().message
+    assert "isn't a running leader" in it.view().message
 
 
 def test_the_live_scene_asks_for_the_next_crash_until_its_question_has_appeared() -> None:

@@ -27,7 +27,7 @@ from raftlab.session.room.secret_run import SecretRun
 from raftlab.session.room.trial import Trial
 from raftlab.tui.home import HomeScreen
 from raftlab.tui.room import RoomScreen
-from raftlab.web.stage import _row_in_words
+from raftlab.web.description import _row_in_words
 from tests.explore.companions import finished
 from tests.session.test_room_predictions import RUNS
 from tests.tui.screens import SMALL, WIDE, showing, words_on
@@ -265,7 +265,7 @@ def test_the_reason_against_a_guess_is_true_in_each_experiment_that_goes_wrong(s
             ),
             # With these two rules on, the sentence is true in every run.
             "whose log is behind": secret != "vote-without-comparing",
-            "keeps a wrong": secret != "append-without-comparing",
+            "after a wrong entry": secret != "append-without-comparing",
         }
         press(room, "n")
         for place, guess in enumerate(suspects(), 1):
@@ -665,7 +665,7 @@ async def test_a_win_without_a_bad_run_names_the_experiment_in_the_picture() -> 
     async with showing(lambda: RoomScreen(game_with("append-without-comparing")), SMALL) as (app, pilot):
         await pilot.press("n", "5")
         await pilot.pause()
-        assert all(it in words_on(app) for it in ("experiment 6", "n3 was the leader of term 1", "L Leave the game"))
+        assert all(it in words_on(app) for it in ("Experiment 6", "n3 was the leader of term 1", "L Leave the game"))
 
 
 def test_the_game_offers_to_go_back_only_where_the_key_works() -> None:

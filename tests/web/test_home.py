@@ -164,15 +164,15 @@ def test_the_caption_says_why_the_bar_counts_fewer_nodes_than_the_logs_show():
 def test_the_warning_stays_as_long_as_no_majority_runs():
     reader = Reader("")
     for name in ("n1", "n2", "n4"):
-        assert "No majority" not in reader.view.text
+        assert "Too few nodes run" not in reader.view.text
         reader.use(f"Crash {name}")
         sentences(reader, 3)
 
     for _ in range(40):
         reader.send({"tick": 1000})
-        assert "No majority" in reader.view.text
+        assert "Too few nodes run" in reader.view.text
 
     reader.use("Restart n1")
     sentences(reader, 3)
 
-    assert "No majority" not in reader.view.text
+    assert "Too few nodes run" not in reader.view.text
