@@ -40,6 +40,19 @@ def test_a_healthy_cluster_elects_a_leader_and_commits_an_entry() -> None:
     ]  # fmt: skip
 
 
+def test_a_win_also_shows_the_nodes_that_refuse_because_their_logs_are_newer() -> None:
+    logs = {"n1": [1, 1, 1], "n2": [1, 2, 2, 2], "n3": [1], "n4": [1, 2], "n5": [1, 2, 2]}  # Lesson 10 uses these logs.
+    histories = {name: {"term": 2, "log": log} for name, log in logs.items()}
+    text = f"nodes: 5\nhistories: {histories}\nscript: [{{at: 0s, timer: {{node: n4, after: 1ms}}}}]"
+    lane = Lane.begin(read_scenario(text, "logs", "logs.yaml"))
+    lane.move_to(100_000)
+    story = Show(lane.timeline)
+
+    end = story.act([it.kind for it in story.beats].index("elect.win")).end
+
+    assert {it.voter: it.text for it in end.arrows()} == {"n1": "yes", "n2": "no", "n3": "yes", "n5": "no"}
+
+
 def test_figure_8_says_that_three_copies_are_not_enough() -> None:
     beats = show("figure-8").beats
     old = next(beat for beat in beats if beat.kind == "entry.old")

@@ -14,8 +14,8 @@ from raftlab.language import tr, tr_as
 from raftlab.scene.acts.director import Act, Flight, asking, majority_bars, with_changed_rows, with_old_logs, with_roles
 from raftlab.scene.acts.general import leader_bars
 from raftlab.scene.acts.messages import APART_MS, ROUND_TRIP_MS, SOON_US, answer_flights, is_back, look_of
-from raftlab.scene.picture import ASK, NO, Bar
-from raftlab.scene.reach import config_of, confirmed_by, runs
+from raftlab.scene.picture import ASK, NEWER_LOG, NO, Bar
+from raftlab.scene.reach import config_of, confirmed_by, reached, runs
 from raftlab.view.quorum import counted_voters, majority, voters_of
 
 if TYPE_CHECKING:
@@ -84,11 +84,11 @@ def show_result(director: Director, beat: ElectionResult) -> Act:
     rivals = _named_rivals(cluster, beat)
     for rival in rivals:
         bars += majority_bars(cluster, rival.name, counted_voters(rival), rival.current_term, "votes")
+    refused = _with_newer_logs(director, beat) if beat.is_about("elect.win") and not rivals else ()
     about = (node, *beat.voters, *(it.name for it in cluster.leaders()), *(it for bar in bars for it in bar.counted))
     role = "candidate" if beat.is_about("elect.lost", "elect.seen") else "leader"
-    end = with_roles(
-        director.show(position, about=about, bars=bars), {it.name: "candidate" for it in rivals} | {node: role}
-    )
+    end = replace(director.show(position, about=(*about, *refused), bars=bars), refused=refused)
+    end = with_roles(end, {it.name: "candidate" for it in rivals} | {node: role})
     # Log files don't show what a leader adds to its log. To compare the logs, we show where it ends at the win.
     is_end_missing = cluster.nodes[node].log.last_index is UNKNOWN and any(it.last for it in end.rows)
     if is_end_missing and (winner := director.show(beat.position).row(node)):
@@ -99,6 +99,13 @@ def show_result(director: Director, beat: ElectionResult) -> Act:
         log = tuple(it for row in start.rows if row.name == node for it in row.log if it.index <= last)
         start = with_changed_rows(start, (node,), lambda row: replace(row, log=log))
     return Act(start, with_roles(start, {node: role}) if beat.stores_later else end)
+
+
+def _with_newer_logs(director: Director, win: Beat) -> tuple[str, ...]:
+    """Return the nodes that have refused to vote for a winner because of its log, if it still reaches them."""
+    picture = director.show(max(0, win.position - 1))  # The winner hasn't added its empty entry yet.
+    near = replace(picture, refused=tuple(reached(director.state(win.position), win.node)))
+    return tuple(name for name, words in director.with_reasons(near, win.node).reasons if words == NEWER_LOG)
 
 
 def _named_rivals(cluster: Cluster, beat: Beat) -> list[Node]:
