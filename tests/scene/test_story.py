@@ -236,7 +236,7 @@ def test_an_author_is_told_when_a_line_is_not_true() -> None:
     [
         ("follower-read", "n3 asks leader n1 for the commit index.", "A follower can't know which entries"),
         ("acknowledge-before-fsync", "n1, n2 and n3 crash.", "n1, n2 and n3 lose their newest entries. These entries"),
-        ("learner-promotion", "n4 crashes.", "It isn't a voter, so the size of a majority stays the same."),
+        ("learner-promotion", "n4 crashes.", "It isn't a voter, so it doesn't count for the majority."),
         ("config-before-commit", "n3 crashes.", "2 of 3 voters still run."),
         ("refusal-with-a-hint", "Leader n2 crashes. n3 restarts.", "2 of 3 nodes run now."),
         ("change-before-own-commit", "s4 reaches s1 and s5 again.", ""),

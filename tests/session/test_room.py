@@ -2216,7 +2216,7 @@ def test_a_read_goes_wrong_only_if_the_value_has_changed(command: str, is_old: b
         ("vote-twice", "write n1, cut n1, read n1, heal all, write n1", "finished while it waited"),
         ("vote-twice", "crash n1, crash n2, elect n3", "Only 1 of 3 nodes runs"),
         ("vote-without-comparing", "cut n3, read n1, cut n1, elect n3", "lacks entry 1"),
-        ("vote-without-comparing", "write n1, cut n3, write n1 x=1, cut n1, elect n3", "lacks a repeated `x=1`"),
+        ("vote-without-comparing", "write n1, cut n3, write n1 x=1, cut n1, elect n3", "lacks one copy of `x=1`"),
         (
             "append-without-comparing",
             "cut n1, write n1, elect n2, write n2, cut n2, elect n3, read n3",

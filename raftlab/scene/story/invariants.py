@@ -68,7 +68,7 @@ class Invariants:
                     value=read.value,
                 )
                 newer = tr(
-                    "{node} has already applied a newer write, `{key}={value}`.",
+                    "{node} has already applied a newer command, `{key}={value}`.",
                     node=newest.name,
                     key=read.key,
                     value=value,

@@ -120,7 +120,8 @@ def _next_message(timeline: Timeline, way: tuple[str, ...], start: int) -> int:
             return place
     raise ScenarioError(
         tr(
-            "no message from {sender} reaches {receiver} after {time}",
+            "no message from {sender} reaches {receiver} after {time}. "
+            "Check the nodes in `message`, and the time in `at`",
             sender=way[0],
             receiver=way[1],
             time=_seconds(timeline, start - 1),

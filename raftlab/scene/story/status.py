@@ -59,7 +59,7 @@ def _missing_voters(cluster: Cluster, leader: str, voters: tuple[str, ...]) -> s
         return ""
     if len(down) == 1 and any(it.name == down[0] for it in cluster.leaders()):  # A crashed node is no leader.
         return tr("{leader} leads. {node} is paused and still thinks that it leads.", leader=leader, node=down[0])
-    with_learners = [name for name in members(cluster) if not runs(cluster, name)]
+    with_learners = [name for name in dict.fromkeys((*members(cluster), *down)) if not runs(cluster, name)]
     return tr_count(
         "{leader} leads. {nodes} is not running.",
         "{leader} leads. {nodes} are not running.",

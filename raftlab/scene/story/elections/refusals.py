@@ -106,10 +106,10 @@ def why_refused(refusals: list[Refusal], election: Election) -> str:
             count,
             nodes=nodes,
         ),
-        "restarted": tr("Perhaps the old leader is still running."),
+        "restarted": tr("{nodes} restarted a short time ago. Perhaps a leader is still running.", nodes=nodes),
         "learner": tr_count(
-            "The log of {nodes} says that it isn't a voter yet.",
-            "The logs of {nodes} say that they aren't voters yet.",
+            "According to its own log, {nodes} isn't a voter yet.",
+            "According to their own logs, {nodes} aren't voters yet.",
             count,
             nodes=nodes,
         ),

@@ -61,8 +61,8 @@ class NodeFaults:
                 effect = text
             else:
                 remark = tr_count(
-                    "It isn't a voter, so the size of a majority stays the same.",
-                    "They aren't voters, so the size of a majority stays the same.",
+                    "It isn't a voter, so it doesn't count for the majority.",
+                    "They aren't voters, so they don't count for the majority.",
                     len(who),
                 )
         return texts, _lost_entries(group.all(e.NodeCrashed)) or effect or remark

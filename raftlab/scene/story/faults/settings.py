@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING, Final
 
 from raftlab.core import events as e
 from raftlab.core.times import format_span
-from raftlab.language import tr
+from raftlab.language import listed, tr
 from raftlab.scene.words import list_or_count
 
 if TYPE_CHECKING:
@@ -36,7 +36,7 @@ def describe_settings(group: FaultGroup, parameters: Parameters) -> list[str]:
             texts.append(tr("`{name}` is {value} now.", name=_key_of(event.name), value=str(value).replace("_", "-")))
     still_on = [it.name for it in group.all(e.ParameterSet) if it.value is True and getattr(parameters, it.name, True)]
     if titles := [_SETTINGS.get(name) or f"`{_key_of(name)}`" for name in still_on]:
-        texts.append(tr("The cluster now uses {settings}.", settings=list_or_count(titles)))
+        texts.append(tr("The cluster now uses {settings}.", settings=listed(titles)))
     return texts
 
 

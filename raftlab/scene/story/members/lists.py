@@ -190,7 +190,7 @@ def _what_changes(leader: str, old: Sequence[str], new: Sequence[str]) -> str:
     """Return a sentence that says how the leader's list of voters changes, or "" if it stays the same."""
     added, removed = [name for name in new if name not in old], [name for name in old if name not in new]
     if added and removed:
-        return tr("{node}'s list of voters has only {nodes} now.", node=leader, nodes=list_or_count(new))
+        return tr("{node}'s list of voters is now: {nodes}.", node=leader, nodes=list_or_count(new, _NAMED_VOTERS))
     if added:
         return tr_count(
             "{node} now counts {nodes} as a voter.",
@@ -201,6 +201,9 @@ def _what_changes(leader: str, old: Sequence[str], new: Sequence[str]) -> str:
         )
     if removed == [leader]:
         return tr("{node} removes itself from its list of voters.", node=leader)
+    if leader in removed:
+        others = list_or_count([name for name in removed if name != leader])
+        return tr("{node} removes itself and {nodes} as voters.", node=leader, nodes=others)
     if removed:
         return tr("{node} removes {nodes} from its list of voters.", node=leader, nodes=list_or_count(removed))
     return ""

@@ -122,7 +122,7 @@ def _saving(step: NodeStep, done: e.FsyncDone) -> Iterator[str]:
     saved = node.log.between(step.before.durable_index + 1, done.up_to)
     later = node.log.between(node.durable_index + 1, node.log.last_index)
     not_saved = tr(
-        "{name} began to save before it got {entries}. So a crash would keep the term, but delete {entries}."
+        "{name} began to save before it got {entries}. So a crash now would delete {entries}, but not the term."
     )
     if saved:
         yield tr("{name} finishes saving {entries} on its disk.", name=name, entries=entry_names(saved))

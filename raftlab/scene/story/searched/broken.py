@@ -130,7 +130,7 @@ def _lacking_entries(timeline: Timeline, position: int) -> Iterator[tuple[Entry,
                         "{commit_term}.",
                         name=new.name,
                         term=new.current_term,
-                        what=tr("a repeated {command}", command=entry_content(entry))
+                        what=tr("one copy of {command}", command=entry_content(entry))
                         if is_repeated
                         else entry_content(entry),
                         other=old.name,

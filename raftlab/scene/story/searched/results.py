@@ -107,9 +107,7 @@ def _answer(step: NodeStep, read: e.ReadAnswered) -> StepDraft:
 def _why_old(step: NodeStep, read: e.ReadAnswered) -> str:
     """If the node's log has a newer command for the key than the answer shows, say why. Otherwise return ""."""
     if _is_overtaken(step, read):
-        return tr(
-            "This read began earlier, and has waited. It doesn't have to see commands that finished while it waited."
-        )
+        return tr("The newer command arrived after this read began. So the read can return the older value.")
     node = step.after
     unapplied = (it for it in node.log if it.index > node.last_applied and names_key(it, read.key))
     committed = [it for it in unapplied if it in committed_before(step)]
