@@ -2213,7 +2213,7 @@ def test_a_read_goes_wrong_only_if_the_value_has_changed(command: str, is_old: b
     ("variant", "moves", "words"),
     [
         ("read-at-once", "write n1, cut n1, elect n2, write n2, write n2 y=1, read n1", "that `x=2` was done"),
-        ("vote-twice", "write n1, cut n1, read n1, heal all, write n1", "finished while it waited"),
+        ("vote-twice", "write n1, cut n1, read n1, heal all, write n1", "after this read began"),
         ("vote-twice", "crash n1, crash n2, elect n3", "Only 1 of 3 nodes runs"),
         ("vote-without-comparing", "cut n3, read n1, cut n1, elect n3", "lacks entry 1"),
         ("vote-without-comparing", "write n1, cut n3, write n1 x=1, cut n1, elect n3", "lacks one copy of `x=1`"),
