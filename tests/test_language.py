@@ -240,13 +240,13 @@ def test_a_cut_file_in_the_cache_is_compiled_again(size, tmp_path, monkeypatch):
 
 def test_values_fit_into_a_chinese_sentence():
     program = """
-from raftlab.core.invariants.machines import _command
+from raftlab.core.invariants.machines import _entry_words
 from raftlab.core.log import Entry
 from raftlab.language import shown, tr
 for nodes in ("4 个节点", "n2"):
     print(tr("{leader} leads. It gets no answers from {nodes}.", leader="n1", nodes=nodes))
 for rest in ("learners n3", "outgoing n2 auto", "outgoing n2 learners n3 learners_next n2"):
-    print(shown(_command(Entry(1, 1, "config", "voters n1 " + rest))))
+    print(shown(_entry_words(Entry(1, 1, "config", "voters n1 " + rest))))
 """
     environment = {**os.environ, "RAFTLAB_LANG": "zh", "PYTHONUTF8": "1"}
 

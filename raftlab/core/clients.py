@@ -8,8 +8,8 @@ from msgspec import Struct
 class Workload(Struct, frozen=True):
     """A client that sends a request every `every_us` microseconds.
 
-    In `text`, `{n}` stands for the number of the request: 1, 2, 3, and so on. `{name}` stands for a new first name in
-    each request. If `reads` is "linearizable" or "serializable", the client reads the key `text` instead of writing.
+    In `text`, `{n}` stands for the number of the request: 1, 2, 3, and so on.
+    If `reads` is "linearizable" or "serializable", the client reads the key `text` instead of writing.
     The requests go to `node`, or to the leader if `node` is None.
 
     If `retry_us` is set, the client has a session and sends one request at a time (dissertation 6.3). The client

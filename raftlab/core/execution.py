@@ -12,7 +12,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any, Final
 
-from raftlab.core.history import NOTHING, Change, KeyValue, LeaseChange, Result
+from raftlab.core.history import NOTHING, Change, LeaseChange, Result
 from raftlab.core.operations import (
     Add,
     Compact,
@@ -56,9 +56,11 @@ def execute(machine: Machine, entry: Entry) -> Result:
     if put is not None:
         return Result("ok", None, (Change(*put),), machine.revision + 1, client, sequence)
     operation = parse(entry.text)
-    did = _BY_OPERATION[type(operation)](machine, operation)
-    revision = machine.revision + 1 if did.changes else machine.revision
-    return Result(did.outcome, did.answer, did.changes, revision, client, sequence, did.lease, did.compacted)
+    effect = _BY_OPERATION[type(operation)](machine, operation)
+    revision = machine.revision + 1 if effect.changes else machine.revision
+    return Result(
+        effect.outcome, effect.answer, effect.changes, revision, client, sequence, effect.lease, effect.compacted
+    )
 
 
 def _put(machine: Machine, put: Put) -> Result:
@@ -85,8 +87,9 @@ def _add(machine: Machine, add: Add) -> Result:
 
 def _transaction(machine: Machine, transaction: Transaction) -> Result:
     for comparison in transaction.comparisons:
-        found = machine.get(comparison.key) or _MISSING
-        if not comparison.holds(found.value if found.version else None, found.mod_revision):
+        found = machine.get(comparison.key)
+        value, revision = (None, 0) if found is None else (found.value, found.mod_revision)
+        if not comparison.holds(value, revision):
             return _all_of(machine, "else", transaction.otherwise)
     return _all_of(machine, "ok", transaction.then)
 
@@ -134,27 +137,16 @@ def _revoke(machine: Machine, revoke: Revoke) -> Result:
 
 def _compact(machine: Machine, compact: Compact) -> Result:
     if compact.revision > machine.revision:
-        return Result(
-            "error",
-            stored(
-                "revision {revision} doesn't exist yet. The latest revision is {latest}",
-                revision=compact.revision,
-                latest=machine.revision,
-            ),
-        )
+        text = stored("revision {revision} doesn't exist yet. The latest revision is {latest}")
+        return Result("error", text.format(revision=compact.revision, latest=machine.revision))
     if compact.revision <= machine.compacted_revision:
-        return Result(
-            "error",
-            stored(
-                "the store is already compacted up to revision {compacted_revision}",
-                compacted_revision=machine.compacted_revision,
-            ),
-        )
+        text = stored("the store is already compacted up to revision {compacted_revision}")
+        return Result("error", text.format(compacted_revision=machine.compacted_revision))
     return Result("ok", None, compacted=compact.revision)
 
 
 def _opaque(machine: Machine, opaque: Opaque) -> Result:
-    return _OK
+    return Result("ok")
 
 
 def _malformed(machine: Machine, malformed: Malformed) -> Result:
@@ -164,9 +156,6 @@ def _malformed(machine: Machine, malformed: Malformed) -> Result:
 def _no_lease(lease: str) -> Result:
     return Result("error", stored("there is no lease {lease}", lease=lease))
 
-
-_OK: Final = Result("ok")
-_MISSING: Final = KeyValue("", 0, 0, 0)
 
 # This table has one function for each class of operation. `execute` adds the revision and the request to the result.
 _BY_OPERATION: Final[dict[type, Callable[[Machine, Any], Result]]] = {

@@ -16,6 +16,7 @@ result is incomplete.
 from __future__ import annotations
 
 from bisect import bisect_left, bisect_right
+from operator import attrgetter
 from typing import TYPE_CHECKING, Final
 
 from msgspec import Struct
@@ -92,7 +93,8 @@ class KeyValue(Struct, frozen=True, gc=False, array_like=True):
     lease: str | None = None
 
 
-_NEVER: Final = KeyValue("", 0, 0, 0)
+_MISSING: Final = KeyValue("", 0, 0, 0)
+_mod_revision = attrgetter("mod_revision")
 
 
 class MachineHistory:
@@ -166,10 +168,7 @@ class MachineHistory:
             self._write_changes(result)
         assert not result.revision or 0 <= result.revision - self.base < len(self.sizes), "a revision is missing"
         if result.client is not None:
-            positions = self.sessions.get(result.client)
-            if positions is None:
-                positions = self.sessions[result.client] = []
-            positions.append(len(self.results))
+            self.sessions.setdefault(result.client, []).append(len(self.results))
         if result.lease is not None:
             self.leases.setdefault(result.lease.lease, []).append(len(self.results))
         if result.compacted:
@@ -177,21 +176,19 @@ class MachineHistory:
         self.results.append(result)
 
     def put(self, key: str, value: str, revision: int) -> None:
-        """Add the result of a simple write such as `x=3`. The caller must have the lock."""
-        result = Result("ok", None, (Change(key, value),), revision)
+        """Do the same as `write` for a simple write such as `x=3`, but faster. The caller must have the lock."""
         versions = self.versions.get(key)
-        if versions is None:
-            self.versions[key] = [KeyValue(value, revision, revision, 1)]
-            self.sizes.append(self.sizes[-1] + 1)
-        else:
-            before = versions[-1]
-            if before.version:
-                versions.append(KeyValue(value, before.create_revision, revision, before.version + 1))
-                self.sizes.append(self.sizes[-1])
+        if versions and (before := versions[-1]).version:
+            versions.append(KeyValue(value, before.create_revision, revision, before.version + 1))
+            self.sizes.append(self.sizes[-1])
+        else:  # The key is new, or was deleted.
+            created = KeyValue(value, revision, revision, 1)
+            if versions is None:
+                self.versions[key] = [created]
             else:
-                versions.append(KeyValue(value, revision, revision, 1))
-                self.sizes.append(self.sizes[-1] + 1)
-        self.results.append(result)
+                versions.append(created)
+            self.sizes.append(self.sizes[-1] + 1)
+        self.results.append(Result("ok", None, (Change(key, value),), revision))
 
     def remember(self, start: int, entries: Sequence[Entry]) -> None:
         """Remember which entries gave the results from position `start` on. The caller must have the lock."""
@@ -222,10 +219,11 @@ class MachineHistory:
         for change in result.changes:
             key, value = change.key, change.value
             versions = self.versions.get(key)
-            before = versions[-1] if versions is not None else _NEVER
+            before = versions[-1] if versions is not None else _MISSING
             if value is None:
                 after = KeyValue("", 0, revision, 0)
-                size -= before.version > 0
+                if before.version:
+                    size -= 1
             elif before.version:
                 after = KeyValue(value, before.create_revision, revision, before.version + 1, change.lease)
             else:
@@ -238,10 +236,6 @@ class MachineHistory:
             if change.lease is not None:
                 self.attached.setdefault(change.lease, {})[key] = None
         self.sizes.append(size)
-
-
-def _mod_revision(found: KeyValue) -> int:
-    return found.mod_revision
 
 
 def _before(positions: dict[str, list[int]], length: int) -> dict[str, list[int]]:

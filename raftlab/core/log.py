@@ -13,6 +13,7 @@ holes: for example, a log file may show only entries 7 and 12. So each entry sto
 from __future__ import annotations
 
 from bisect import bisect_left
+from operator import attrgetter
 from typing import TYPE_CHECKING, Any, Final
 
 import msgspec
@@ -22,7 +23,7 @@ if TYPE_CHECKING:
     from collections.abc import Iterator
 
 UNKNOWN: Final[Any] = msgspec.UNSET
-"""This marker is_shared for a value that a log file or another source doesn't give. raftlab never guesses such a value.
+"""This marker stands for a value that a log file or another source doesn't give. raftlab never guesses such a value.
 
 None is different: it is a known value. For example, a vote of None means that the node has not voted.
 """
@@ -85,8 +86,8 @@ class Log:
     __hash__ = None  # type: ignore[assignment]
 
     def __repr__(self) -> str:
-        held = " ".join(f"{entry.index}:{entry.term}" for entry in self)
-        return f"Log({held or 'empty'}, last={self.last_index}:{self.last_term}, snapshot={self.snapshot_index})"
+        entries = " ".join(f"{entry.index}:{entry.term}" for entry in self)
+        return f"Log({entries or 'empty'}, last={self.last_index}:{self.last_term}, snapshot={self.snapshot_index})"
 
     def __iter__(self) -> Iterator[Entry]:
         return iter(self._entries[: self._length])
@@ -143,16 +144,16 @@ class Log:
 
     def extend(self, entries: tuple[Entry, ...]) -> None:
         """Add several entries at the end. Only events can call this."""
-        held, length = self._entries, self._length
+        shared, length = self._entries, self._length
         end = length + len(entries)
-        if length == len(held):
-            held.extend(entries)
-            is_shared = held[length] is entries[0] and held[end - 1] is entries[-1]
+        if length == len(shared):
+            shared.extend(entries)
+            can_share = shared[length] is entries[0] and shared[end - 1] is entries[-1]
         else:
-            is_shared = held[length:end] == list(entries)
-        if not is_shared:
+            can_share = shared[length:end] == list(entries)
+        if not can_share:
             # The shared list has different entries at these indices. So this Log needs its own list from now on.
-            self._entries = [*held[:length], *entries]
+            self._entries = [*shared[:length], *entries]
         self._length = end
         last = entries[-1]
         self.last_index, self.last_term = last.index, last.term
@@ -195,8 +196,4 @@ class Log:
             return place  # The log has no holes before this index. This is always true in a simulation.
         if length == 0 or entries[length - 1].index < index:
             return length
-        return bisect_left(entries, index, 0, length, key=_index_of)
-
-
-def _index_of(entry: Entry) -> int:
-    return entry.index
+        return bisect_left(entries, index, 0, length, key=attrgetter("index"))

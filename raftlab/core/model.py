@@ -15,7 +15,7 @@ from __future__ import annotations
 
 import re
 from enum import Enum
-from typing import TYPE_CHECKING, Any, Final
+from typing import TYPE_CHECKING, Final
 
 from msgspec import Struct
 
@@ -53,10 +53,6 @@ __all__ = [
     "Machine", "Node", "Nodes", "Parameters", "PendingRead", "Progress", "Receiving", "Request", "Role", "Scheduled",
     "Snapshot", "Status", "Timer", "Watch", "Workload",
 ]  # fmt: skip
-
-
-_NONE: Final[dict[str, Any]] = {}
-"""An empty dict that all nodes share. Never change it."""
 
 
 class Role(Enum):
@@ -155,13 +151,13 @@ class Node(Struct, gc=False):  # With `gc=False`, events can set the fields fast
     lease_broken: bool = False
     lease_after_us: int = -1
     catch_up: CatchUp | None = None
-    reads: dict[str, PendingRead] = _NONE
+    reads: dict[str, PendingRead] = {}
     snapshot: Snapshot | None = None
     receiving: Receiving | None = None
     machine: Machine = UNKNOWN
     waiting: dict[int, tuple[str, int]] = UNKNOWN
-    watches: dict[str, Watch] = _NONE
-    leases: dict[str, int] = _NONE
+    watches: dict[str, Watch] = {}
+    leases: dict[str, int] = {}
     timers: dict[str, Timer] = UNKNOWN
     timeouts_drawn: int = 0
     clock_rate_ppm: int = 1_000_000
@@ -191,12 +187,10 @@ class Node(Struct, gc=False):  # With `gc=False`, events can set the fields fast
     @classmethod
     def unseen(cls, name: str) -> Node:
         """Return a node that has only a name. Its term, role, log and other Raft state are UNKNOWN."""
-        log = Log()
-        log.last_index = log.last_term = UNKNOWN
         node = cls.blank(name, UNKNOWN)
         node.status = node.role = node.current_term = node.voted_for = node.leader = UNKNOWN
         node.commit_index = node.last_applied = UNKNOWN
-        node.log = log
+        node.log.last_index = node.log.last_term = UNKNOWN
         return node
 
     def copy(self) -> Node:
@@ -312,10 +306,9 @@ class Cluster:
         """Return the speed of a node's disk, or None if the disk has no delays."""
         if node.disk_model is not None:
             return node.disk_model
-        it = self.parameters
-        if not (it.disk_write_us or it.disk_fsync_us or it.disk_fsync_jitter_us):
-            return None
-        return it.disk_model
+        parameters = self.parameters
+        has_delays = parameters.disk_write_us or parameters.disk_fsync_us or parameters.disk_fsync_jitter_us
+        return parameters.disk_model if has_delays else None
 
     def add_disk_if_slow(self, node: Node) -> None:
         """Create a missing `node.disk` if the node's disk has delays. The node's current state counts as saved."""
@@ -330,10 +323,6 @@ class Cluster:
             self.now_us = event.at_us
             position += 1
             self.position = position
-
-    def node(self, name: str) -> Node:
-        """Return the node with this name. If there is none yet, add one with `Node.unseen`."""
-        return self.nodes[name]
 
     def link(self, source: str, target: str) -> Link:
         """Return the link from one node to another. A link that is not in `links` uses `link_model` and is not cut."""

@@ -70,11 +70,11 @@ class Scenario(Struct, frozen=True):
     """The description of a run to simulate.
 
     `teaches` says in two sentences what the run shows. `topic` is one of TOPICS, or "". Nodes can start with a term, a
-    vote and a log (`histories`). `script` has the commands in the order of their times. The run ends at `end_us`, or
-    never if `end_us` is None. `off` names the broken rules that the nodes use. `links`, `clocks` and `disks` list only
-    the links, clocks and disks with their own settings. raftlab shows the run as pictures with captions, and `beats`
-    has the author's changes to these pictures and captions. On a projector, the key `o` shows the run with the broken
-    rule `without`, and `beats_without` has the beats of that run.
+    vote and a log (`histories`). `script` has the commands with their times, in any order. The run ends at `end_us`,
+    or never if `end_us` is None. `off` names the broken rules that the nodes use. `links`, `clocks` and `disks` list
+    only the links, clocks and disks with their own settings. raftlab shows the run as pictures with captions, and
+    `beats` has the author's changes to these pictures and captions. On a projector, the key `o` shows the run with the
+    broken rule `without`, and `beats_without` has the beats of that run.
     """
 
     name: str = "scenario"

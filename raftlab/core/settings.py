@@ -137,19 +137,19 @@ class DiskModel(Struct, frozen=True, gc=False):
     jitter_us: int = 0
 
 
-def wrong_together(it: Parameters, values: Mapping[str, object]) -> str:
+def wrong_together(parameters: Parameters, values: Mapping[str, object]) -> str:
     """Return why the new `values` are not valid together with the other parameters, or "" if they are valid.
 
     For YAML files, `documents.settings` does more checks and reports line numbers.
     """
     for name, value in values.items():
-        if name not in it.__struct_fields__:
+        if name not in parameters.__struct_fields__:
             return stored(
                 "there is no parameter {name!r}. The parameters are {names}",
                 name=name,
-                names=", ".join(it.__struct_fields__),
+                names=", ".join(parameters.__struct_fields__),
             )
-        known = getattr(it, name)
+        known = getattr(parameters, name)
         if type(value) is not type(known):
             return stored(
                 "{name} must be a value such as {known!r}, not {value!r}", name=name, known=known, value=value
@@ -161,7 +161,7 @@ def wrong_together(it: Parameters, values: Mapping[str, object]) -> str:
             )
         if isinstance(value, int) and value < 0:
             return stored("{name} can't be negative", name=name)
-    changed = replace(it, **values)
+    changed = replace(parameters, **values)
     if changed.election_timeout_min_us <= changed.heartbeat_interval_us:
         return stored("the heartbeat interval must be shorter than the election timeout")
     if changed.election_timeout_max_us < changed.election_timeout_min_us:

@@ -26,7 +26,7 @@ def cells(text: str) -> int:
     """Return the width of a text in terminal cells."""
     if text.isascii():
         return len(text)
-    return sum(1 + (east_asian_width(letter) in "WF") for letter in text if not combining(letter))
+    return sum(2 if east_asian_width(letter) in "WF" else 1 for letter in text if not combining(letter))
 
 
 def cut(text: str, width: int, mark: str = "…") -> str:

@@ -6,9 +6,9 @@ from typing import Literal
 
 from msgspec.structs import replace
 
-from raftlab.core.events.base import NOISE, STEP, Event, name_of
+from raftlab.core.events.base import NOISE, STEP, Event
 from raftlab.core.log import UNKNOWN
-from raftlab.core.model import Client, Cluster, PendingRead, Request, Watch
+from raftlab.core.model import Client, Cluster, Node, PendingRead, Request, Watch
 from raftlab.core.node_parts import CONFIRMED
 
 _MOST_OUTSTANDING = 64
@@ -134,7 +134,7 @@ class ClientAnswered(Event, frozen=True, gc=False):
         is_final = self.outcome in ("ok", "too large")  # not translated
         _forget_request(cluster, self.client, self.sequence, is_final=is_final)
         if self.index and self.node is not None:
-            cluster.node(self.node).waiting.pop(self.index, None)
+            cluster.nodes[self.node].waiting.pop(self.index, None)
 
 
 class RetryScheduled(Event, frozen=True, gc=False):
@@ -253,7 +253,7 @@ class ReadForwarded(Event, frozen=True, gc=False):
     context: str
 
     def evolve(self, cluster: Cluster) -> None:
-        _forget_read(cluster, name_of(self), self.context)
+        _forget_read(cluster.nodes[self.node], self.context)
 
 
 class ReadAbandoned(Event, frozen=True, gc=False):
@@ -265,7 +265,7 @@ class ReadAbandoned(Event, frozen=True, gc=False):
     context: str
 
     def evolve(self, cluster: Cluster) -> None:
-        _forget_read(cluster, name_of(self), self.context)
+        _forget_read(cluster.nodes[self.node], self.context)
 
 
 class ReadAnswered(Event, frozen=True, gc=False):
@@ -283,7 +283,7 @@ class ReadAnswered(Event, frozen=True, gc=False):
     revision: int = 0
 
     def evolve(self, cluster: Cluster) -> None:
-        _forget_read(cluster, name_of(self), self.context)
+        _forget_read(cluster.nodes[self.node], self.context)
         _forget_request(cluster, self.client, self.sequence, is_final=True)
 
 
@@ -344,8 +344,7 @@ class LeaseExpired(Event, frozen=True, gc=False):
         node.leases = {name: due for name, due in node.leases.items() if name != self.lease}
 
 
-def _forget_read(cluster: Cluster, name: str, context: str) -> None:
-    node = cluster.node(name)
+def _forget_read(node: Node, context: str) -> None:
     if context in node.reads:
         node.reads = {it: read for it, read in node.reads.items() if it != context}
 

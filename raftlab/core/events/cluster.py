@@ -1,4 +1,4 @@
-"""The events of the usual cluster: its creation, commands, crashes, pauses, and changes to links and clocks."""
+"""The events of the whole cluster: its creation, commands, crashes, pauses, and changes to links and clocks."""
 
 from __future__ import annotations
 
@@ -110,10 +110,9 @@ class NodeJoined(Event, frozen=True, gc=False):
         cluster.nodes[name] = Node.blank(name, self.config)
         cluster.nodes[name].id = self.id
         cluster.add_disk_if_slow(cluster.nodes[name])
-        for other in cluster.nodes.values():
-            if other.name != name:
-                cluster.nodes[name].machine = other.machine.restarted()
-                break
+        other = next((it for it in cluster.nodes.values() if it.name != name), None)
+        if other is not None:  # The new machine is empty, but can reuse the results that other nodes have computed.
+            cluster.nodes[name].machine = other.machine.restarted()
         if cluster.links:
             usual = Link(cluster.link_model)
             links = {source: {**ways, name: usual} for source, ways in cluster.links.items() if source != name}
@@ -302,12 +301,14 @@ def _forget_volatile(node: Node, cluster: Cluster) -> None:
     With `config_on: apply` (etcd), the node stores its commit index together with each new configuration. Without this
     stored index, a restarted leader could start a second membership change too early.
     """
-    known = node.commit_index is not UNKNOWN and node.id is None
     snapshot = node.snapshot
     node.role, node.leader = FOLLOWER, None
-    start = node.newest_snapshot_index
-    committed = max(start, node.config_index) if cluster.parameters.config_on == "apply" else start
-    node.commit_index, node.last_applied = (committed, start) if known else (UNKNOWN, UNKNOWN)
+    if node.commit_index is UNKNOWN or node.id is not None:
+        node.commit_index = node.last_applied = UNKNOWN
+    else:
+        node.commit_index = node.last_applied = node.newest_snapshot_index
+        if cluster.parameters.config_on == "apply":
+            node.commit_index = max(node.commit_index, node.config_index)
     node.votes, node.progress, node.acked, node.timers, node.waiting = {}, {}, {}, {}, {}
     node.reads, node.watches, node.leases, node.active_us = {}, {}, {}, {}
     node.machine = node.machine.restarted() if snapshot is None else snapshot.machine.copy()

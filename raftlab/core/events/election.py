@@ -160,7 +160,10 @@ class VoteRefused(Event, frozen=True, gc=False):
 
 
 class VoteCounted(Event, frozen=True, gc=False):
-    """A candidate counts the answer of a voter (5.2). With `is_assumed`, the source shows only the voter's vote."""
+    """A candidate counts the answer of a voter (5.2).
+
+    With `is_assumed`, the source shows that the voter has voted, but not that its answer has arrived.
+    """
 
     section = "5.2"
 

@@ -10,8 +10,8 @@ from raftlab.core.model import Cluster, Config, Role, Status
 class NodeObserved(Event, frozen=True, gc=False):
     """A log file shows a node's state, but not how the node got there. The given fields replace the old values.
 
-    `unknown` lists the fields that become UNKNOWN: "vote", "commit", "applied", "last_index" or "last_term".
-    If such a field also has a value, this value is already out of date.
+    `unknown` lists the fields that become UNKNOWN, such as "vote". If such a field also has a value, this value is
+    already out of date. `last_index` and `last_term` change only together, and `last_index` decides.
     If the commit index of a running node falls, `old_commit` has the value before this event.
     """
 

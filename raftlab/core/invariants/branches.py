@@ -42,7 +42,7 @@ class Branch(Struct, eq=False):
     numbers: list[int]
 
 
-class _Run(Struct, gc=False):
+class _Span(Struct, gc=False):
     """The checker has seen an entry of the same term at each index from `first` to `last`."""
 
     first: int
@@ -55,21 +55,21 @@ class Forest:
     def __init__(self, report: Report) -> None:
         self._report = report
         self.root = Branch(0, [_NO_ENTRY], [0])
-        self._next = 1
+        self._next_number = 1
         # The key is the ID number of a log. The value lists the branches that continue this log in different ways.
         self._forks: dict[int, list[Branch]] = {}
-        self._runs: dict[int, _Run] = {}  # The key is the term.
-        self._strays: set[tuple[int, int]] = set()  # These (index, term) pairs are outside the _Run of their term.
+        self._spans: dict[int, _Span] = {}  # The key is the term.
+        self._outside_spans: set[tuple[int, int]] = set()  # These (index, term) pairs don't continue a _Span.
 
-    def floating(self, base: int) -> Branch:
+    def with_unknown_start(self, base: int) -> Branch:
         """Return a new branch whose entries up to index `base` are unknown."""
-        number = self._next
-        self._next = number + 1
+        number = self._next_number
+        self._next_number = number + 1
         return Branch(base, [_NO_ENTRY], [number])
 
     def has_term(self, term: int) -> bool:
         """Return whether any log has ever had an entry of this term."""
-        return term in self._runs
+        return term in self._spans
 
     def extend(self, name: str, branch: Branch, entry: Entry) -> Branch:
         """Add an entry to the log of the node `name`, and return the branch that has the entry.
@@ -80,37 +80,38 @@ class Forest:
         entries = branch.entries
         place = entry.index - branch.base
         if place == len(entries):
-            number = self._next
-            self._next = number + 1
+            number = self._next_number
+            self._next_number = number + 1
             entries.append(entry)
             branch.numbers.append(number)
             if not branch.base:
-                self._note(name, entry)
+                self._check_log_matching(name, entry)
             return branch
         if entries[place] == entry:
             return branch
         return self._fork(name, branch, place, entry)
 
     def extend_by(self, name: str, branch: Branch, new: Sequence[Entry]) -> None:
-        """Put several entries at the end of a branch."""
-        number = self._next
-        self._next = number + len(new)
+        """Put several entries at the end of a branch. This is faster than calling `extend` for each entry."""
+        number = self._next_number
+        self._next_number = number + len(new)
         branch.entries.extend(new)
-        branch.numbers.extend(range(number, self._next))
+        branch.numbers.extend(range(number, self._next_number))
         if branch.base:
             return
-        run, term = None, -1
+        span, term = None, -1
         for entry in new:
-            if entry.term != term or run is None:
+            if entry.term != term or span is None:
                 term = entry.term
-                run = self._runs.get(term)
-            if run is not None and entry.index == run.last + 1 and not self._strays:
-                run.last = entry.index
+                span = self._spans.get(term)
+            if span is not None and entry.index == span.last + 1 and not self._outside_spans:
+                span.last = entry.index  # No log has had this index and term before, so there is nothing to check.
             else:
-                self._note(name, entry)
-                run = None
+                self._check_log_matching(name, entry)
+                span = None
 
     def _fork(self, name: str, branch: Branch, place: int, entry: Entry) -> Branch:
+        """Find or create the branch that equals `branch` before `place`, and has `entry` at `place`."""
         known = self._forks.setdefault(branch.numbers[place - 1], [branch])
         for other in known:
             if other.entries[place] == entry:
@@ -119,19 +120,19 @@ class Forest:
         known.append(other)
         return self.extend(name, other, entry)
 
-    def _note(self, name: str, entry: Entry) -> None:
-        """Report a violation of Log Matching if a different log already has an entry with the same index and term."""
+    def _check_log_matching(self, name: str, entry: Entry) -> None:
+        """Record the last entry of a log that never existed before. Its index and term must be new, too."""
         index, term = entry.index, entry.term
-        run = self._runs.get(term)
-        if run is None:
-            self._runs[term] = _Run(index, index)
+        span = self._spans.get(term)
+        if span is None:
+            self._spans[term] = _Span(index, index)
             return
-        matches = not run.first <= index <= run.last and (index, term) not in self._strays
-        if index == run.last + 1:
-            run.last = index
+        was_seen = span.first <= index <= span.last or (index, term) in self._outside_spans
+        if index == span.last + 1:
+            span.last = index
         else:
-            self._strays.add((index, term))
-        if not matches:
+            self._outside_spans.add((index, term))
+        if was_seen:
             self._report(
                 "Log Matching",
                 stored(

@@ -73,13 +73,13 @@ class Checker:
             NodeJoined: self._joined,
             NodeCrashed: self._crashed,
             NodeRestarted: self._restarted,
-            NodeRemoved: self._follows,
+            NodeRemoved: self._stopped_leading,
             NodeObserved: self._observed,
             ConfigChanged: elections.config_changed,
             TermAdvanced: elections.term_advanced,
-            BecameFollower: self._follows,
+            BecameFollower: self._stopped_leading,
             BecameCandidate: elections.became_candidate,
-            BecameLeader: self._leads,
+            BecameLeader: self._became_leader,
             VoteGranted: elections.vote_granted,
             VoteCounted: elections.vote_counted,
             EntryAppended: logs.appended,
@@ -148,7 +148,7 @@ class Checker:
         assert event.node is not None
         mirror = self._nodes[event.node] = Mirror(event.node, self._forest.root)
         mirror.use(event.config)
-        self._disks.add_disk_if_slow(mirror)
+        self._disks.node_started(mirror)
 
     def _configured(self, event: ConfigChanged) -> None:
         self._nodes[event.node].use(event.config)
@@ -156,26 +156,25 @@ class Checker:
     def _crashed(self, event: NodeCrashed) -> None:
         """Record a crash. The node keeps only the term, the vote and the entries that were on disk (Figure 2)."""
         mirror = self._nodes[event.node]
-        self._forget(mirror)
+        self._forget_volatile(mirror)
         self._elections.crashed(event)
         if event.last_index is not UNKNOWN:
-            torn = (mirror.branch, mirror.last if mirror.durable is None else mirror.durable)
-            self._logs.cut(mirror, event.last_index + 1)
             if event.torn:
-                mirror.torn = torn
+                mirror.torn = (mirror.branch, mirror.last if mirror.durable is None else mirror.durable)
+            self._logs.cut(mirror, event.last_index + 1)
         mirror.durable = None
         if event.config is not UNKNOWN:
             mirror.use(event.config)
 
     def _restarted(self, event: NodeRestarted) -> None:
         mirror = self._nodes[event.node]
-        self._forget(mirror)
-        self._disks.add_disk_if_slow(mirror)
+        self._forget_volatile(mirror)
+        self._disks.node_started(mirror)
 
-    def _follows(self, event: Event) -> None:
+    def _stopped_leading(self, event: Event) -> None:
         self._nodes[event.node].leads = False
 
-    def _leads(self, event: BecameLeader) -> None:
+    def _became_leader(self, event: BecameLeader) -> None:
         if self._elections.became_leader(event):
             self._commits.became_leader(self._nodes[event.node])
 
@@ -184,11 +183,11 @@ class Checker:
         if event.term is not UNKNOWN:
             mirror.term = event.term
         if event.last_index is not UNKNOWN and event.last_index != mirror.last:
-            self._logs.start_anew(mirror, event.last_index)
+            self._logs.forget_entries(mirror, event.last_index)
         if event.role is not UNKNOWN and event.role is not LEADER:
             mirror.leads = False
 
-    def _forget(self, mirror: Mirror) -> None:
+    def _forget_volatile(self, mirror: Mirror) -> None:
         """Reset the node's role, commit index and applied index. The node starts again from its snapshot."""
         mirror.leads = False
         mirror.commit = mirror.applied = mirror.snapshot
@@ -211,7 +210,7 @@ class Checker:
             if committed is not None and _has_term(committed, index, event.term):
                 mirror.branch, mirror.last = committed, index
             else:
-                self._logs.start_anew(mirror, index)
+                self._logs.forget_entries(mirror, index)
         if mirror.durable is not None:
             mirror.durable = max(min(mirror.durable, mirror.last), index)
         mirror.syncing = min(mirror.syncing, mirror.last)
@@ -222,7 +221,10 @@ class Checker:
 
 
 def _has_term(branch: Branch, index: int, term: int) -> bool:
-    """Return whether the entry at `index` can have this term. An UNKNOWN `term` matches every term."""
+    """Return whether the entry at `index` can have this term. An UNKNOWN `term` matches every term.
+
+    Among the unknown entries at the start of a branch, only the last one matches.
+    """
     if index <= branch.base:
         return index == branch.base
     return term is UNKNOWN or branch.entries[index - branch.base].term == term

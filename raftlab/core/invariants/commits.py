@@ -25,7 +25,6 @@ if TYPE_CHECKING:
     from raftlab.core.invariants.broken import Report
     from raftlab.core.invariants.mirror import Mirror, Mirrors
 
-# These sentences are for no node, for one node, and for several nodes.
 _SAVED = (
     stored("None of these voters has saved the entry on disk"),
     stored("Of these voters, only {nodes} has saved the entry on disk"),
@@ -36,6 +35,11 @@ _CONFIRMED = (
     stored("Of these voters, only {nodes} has confirmed the entry"),
     stored("Of these voters, only {nodes} have confirmed the entry"),
 )
+
+
+def _naming(nodes: list[str], sentences: tuple[str, str, str]) -> str:
+    """Choose among the sentences for no node, for one node and for several nodes. Fill in the names."""
+    return sentences[min(len(nodes), 2)].format(nodes=listed_in_english(nodes))
 
 
 class _Commit(Struct, gc=False):
@@ -61,14 +65,14 @@ class Commits:
         self._commits: list[_Commit] = []
         self._furthest: _Commit | None = None
         # For each term and leader, this table has the leader's last index and log at the time of the election.
-        self._led_with: dict[tuple[int, str], tuple[int, Branch]] = {}
-        self._latest_led = 0
+        self._log_at_election: dict[tuple[int, str], tuple[int, Branch]] = {}
+        self._highest_leader_term = 0
 
     def became_leader(self, mirror: Mirror) -> None:
         """Check that a new leader has all entries that were committed in earlier terms (Leader Completeness)."""
         term = mirror.term
-        self._led_with.setdefault((term, mirror.name), (mirror.last, mirror.branch))
-        self._latest_led = max(self._latest_led, term)
+        self._log_at_election.setdefault((term, mirror.name), (mirror.last, mirror.branch))
+        self._highest_leader_term = max(self._highest_leader_term, term)
         for commit in self._commits:
             if commit.term < term and not agree(mirror.branch, mirror.last, commit.index, commit.branch):
                 self._report_missing_entry(mirror.name, term, commit.index, commit.term)
@@ -99,15 +103,8 @@ class Commits:
         return None if furthest is None or furthest.index < index else furthest.branch
 
     def _report_lower_commit(self, mirror: Mirror, index: int) -> None:
-        self._report(
-            "Monotonic Commit",
-            stored(
-                "{name} lowers its commit index from {commit} to {index}",
-                name=mirror.name,
-                commit=mirror.commit,
-                index=index,
-            ),
-        )
+        text = stored("{name} lowers its commit index from {commit} to {index}")
+        self._report("Monotonic Commit", text.format(name=mirror.name, commit=mirror.commit, index=index))
 
     def _remember_commit(self, mirror: Mirror, index: int) -> None:
         """Remember a leader's commit. Check that the leaders of higher terms had these entries when they won."""
@@ -123,8 +120,8 @@ class Commits:
             self._commits.append(_Commit(term, index, branch))
         if self._furthest is None or index > self._furthest.index:
             self._furthest = _Commit(term, index, branch)
-        if self._latest_led > term:
-            for (leader_term, name), (last_index, log) in self._led_with.items():
+        if self._highest_leader_term > term:
+            for (leader_term, name), (last_index, log) in self._log_at_election.items():
                 if leader_term > term and not agree(log, last_index, index, branch):
                     self._report_missing_entry(name, leader_term, index, term)
 
@@ -166,17 +163,16 @@ class Commits:
             return
         name = "Quorum Commit" if len(voter_groups) == 1 else "Joint Quorum"
         for group in voter_groups:
-            durable = [voter for voter in group if self._nodes[voter].has_on_disk(index, branch)]
-            if not is_majority(durable, group):
-                texts, nodes = _SAVED, durable
+            saved = [voter for voter in group if self._nodes[voter].has_on_disk(index, branch)]
+            confirmed = [voter for voter in group if match.get(voter, 0) >= index]
+            if mirror.name in saved:
+                confirmed.append(mirror.name)
+            if not is_majority(saved, group):
+                finding = _naming(saved, _SAVED)
+            elif match and not is_majority(confirmed, group):
+                finding = _naming(confirmed, _CONFIRMED)
             else:
-                nodes = [voter for voter in group if match.get(voter, 0) >= index]
-                if mirror.name in durable:
-                    nodes.append(mirror.name)
-                if not match or is_majority(nodes, group):
-                    continue
-                texts = _CONFIRMED
-            finding = texts[min(len(nodes), 2)].format(nodes=listed_in_english(nodes))
+                continue
             self._report(
                 name,
                 stored(
@@ -201,16 +197,8 @@ class Commits:
         if now != before:
             match[event.peer] = now
             if now < before:
-                self._report(
-                    "Monotonic Match",
-                    stored(
-                        "leader {node} lowers its match index for {peer} from {before} to {now}",
-                        node=event.node,
-                        peer=event.peer,
-                        before=before,
-                        now=now,
-                    ),
-                )
+                text = stored("leader {node} lowers its match index for {peer} from {before} to {now}")
+                self._report("Monotonic Match", text.format(node=event.node, peer=event.peer, before=before, now=now))
 
     def peer_forgotten(self, event: PeerForgotten) -> None:
         """Forget a removed node. If the node is added again, its match index starts at 0."""

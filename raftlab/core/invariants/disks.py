@@ -14,24 +14,24 @@ class Disks:
 
     def __init__(self, nodes: Mirrors) -> None:
         self._nodes = nodes
-        self._costs: dict[str, int] = {}
+        self._delays_us: dict[str, int] = {}
         self._stalled: set[str] = set()
 
     def created(self, event: ClusterCreated) -> None:
         """Read the disk settings. At the start, each node's whole state is on its disk."""
-        for name in _COSTS:
-            self._costs[name] = getattr(event.parameters, name)
+        for name in _DELAYS:
+            self._delays_us[name] = getattr(event.parameters, name)
         for name, model in event.disks.items():
             self._nodes[name].disk_model = model
         for name in event.nodes:
-            self.add_disk_if_slow(self._nodes[name])
+            self.node_started(self._nodes[name])
 
     def parameter_set(self, event: ParameterSet) -> None:
         """Update the disks if a parameter changes their delays."""
-        if event.name in _COSTS:
-            self._costs[event.name] = int(event.value)
+        if event.name in _DELAYS:
+            self._delays_us[event.name] = int(event.value)
             for mirror in self._nodes.values():
-                self._turn(mirror)
+                self._use_new_speed(mirror)
 
     def changed(self, event: DiskChanged) -> None:
         """Record that a node's disk has a new speed or hangs."""
@@ -40,9 +40,9 @@ class Disks:
             mirror.disk_model = event.model
         if event.stalled_us:
             self._stalled.add(mirror.name)
-        self._turn(mirror)
+        self._use_new_speed(mirror)
 
-    def add_disk_if_slow(self, mirror: Mirror) -> None:
+    def node_started(self, mirror: Mirror) -> None:
         """Record that the term, the vote and the whole log of a starting node are on disk."""
         mirror.durable = mirror.last if self._takes_time(mirror) else None
         mirror.syncing = 0
@@ -61,7 +61,8 @@ class Disks:
             mirror.durable = max(mirror.durable, min(event.up_to, mirror.syncing))
         mirror.saved = (event.term, event.vote)
 
-    def _turn(self, mirror: Mirror) -> None:
+    def _use_new_speed(self, mirror: Mirror) -> None:
+        """Stop or start tracking a disk. A disk that gets delays only now has saved everything so far."""
         if not self._takes_time(mirror):
             mirror.durable = None
         elif mirror.durable is None:
@@ -69,7 +70,7 @@ class Disks:
             mirror.saved = (mirror.term, mirror.votes.get(mirror.term))
 
     def _takes_time(self, mirror: Mirror) -> bool:
-        return mirror.disk_model is not None or mirror.name in self._stalled or any(self._costs.values())
+        return mirror.disk_model is not None or mirror.name in self._stalled or any(self._delays_us.values())
 
 
-_COSTS = ("disk_write_us", "disk_fsync_us", "disk_fsync_jitter_us")
+_DELAYS = ("disk_write_us", "disk_fsync_us", "disk_fsync_jitter_us")

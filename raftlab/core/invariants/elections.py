@@ -24,7 +24,7 @@ if TYPE_CHECKING:
 
 
 class Elections:
-    """Remembers terms, votes and leaders. Some checks run only if the trace is complete (`whole`)."""
+    """Remembers terms, votes and leaders. Some checks run only if the trace `is_complete`."""
 
     def __init__(self, nodes: Mirrors, forest: Forest, report: Report) -> None:
         self.is_complete = False
@@ -41,6 +41,7 @@ class Elections:
         self._known_voters.setdefault(event.node, set()).update(event.config.voters, event.config.outgoing)
 
     def _can_share_a_cluster(self, first: str, second: str) -> bool:
+        """Return False only if the trace shows each node as a voter, and the two never had a voter in common."""
         ours, theirs = self._known_voters.get(first, set()), self._known_voters.get(second, set())
         return first not in ours or second not in theirs or not ours.isdisjoint(theirs)
 
@@ -48,15 +49,8 @@ class Elections:
         """Check that a node's term doesn't fall. A node that returns to an older term could vote twice in that term."""
         mirror = self._nodes[event.node]
         if event.term < mirror.term and self.is_complete:
-            self._report(
-                "Monotonic Term",
-                stored(
-                    "{node} goes back from term {term} to term {lower}",
-                    node=event.node,
-                    term=mirror.term,
-                    lower=event.term,
-                ),
-            )
+            text = stored("{node} goes back from term {term} to term {lower}")
+            self._report("Monotonic Term", text.format(node=event.node, term=mirror.term, lower=event.term))
         mirror.term = event.term
 
     def became_candidate(self, event: BecameCandidate) -> None:
@@ -69,8 +63,8 @@ class Elections:
         mirror.leads = False
         mirror.granted = set()
         if self.is_complete and mirror.last > mirror.branch.base:
-            held = mirror.branch.entries[mirror.last - mirror.branch.base]
-            if held.term >= term:
+            last_entry = mirror.branch.entries[mirror.last - mirror.branch.base]
+            if last_entry.term >= term:
                 self._report(
                     "Candidate Term",
                     stored(
@@ -78,8 +72,8 @@ class Elections:
                         "{entry_term}",
                         node=event.node,
                         term=term,
-                        index=held.index,
-                        entry_term=held.term,
+                        index=last_entry.index,
+                        entry_term=last_entry.term,
                     ),
                 )
 
@@ -94,19 +88,12 @@ class Elections:
         mirror.match = {}
         leaders = self._leaders.setdefault(term, [])
         first = next((it for it in leaders if self._can_share_a_cluster(it, mirror.name)), None)
+        if first == mirror.name:
+            return True  # This node's election in this term is already checked.
         if first is not None:
-            if first != mirror.name:
-                self._report(
-                    "Election Safety",
-                    stored(
-                        "{first} and {name} have both been the leader of term {term}",
-                        first=first,
-                        name=mirror.name,
-                        term=term,
-                    ),
-                )
-                return False
-            return True
+            text = stored("{first} and {name} have both been the leader of term {term}")
+            self._report("Election Safety", text.format(first=first, name=mirror.name, term=term))
+            return False
         leaders.append(mirror.name)
         if self.is_complete:
             if self._forest.has_term(term):
@@ -119,10 +106,10 @@ class Elections:
                     ),
                 )
             if self._shows_counted_votes and mirror.voter_groups is not None:
-                self._elected(mirror, term, mirror.voter_groups)
+                self._check_majority(mirror, term, mirror.voter_groups)
         return True
 
-    def _elected(self, mirror: Mirror, term: int, voter_groups: tuple[tuple[str, ...], ...]) -> None:
+    def _check_majority(self, mirror: Mirror, term: int, voter_groups: tuple[tuple[str, ...], ...]) -> None:
         """Check that a majority has really voted for the leader. A joint configuration needs two majorities."""
         name = mirror.name
         backed = [voter for voter in mirror.granted if self._has_voted(voter, term, name)]
@@ -133,11 +120,13 @@ class Elections:
             )
         else:
             text = stored("{name} leads term {term}, but it has no votes. It needs votes from a majority of {voters}")
-        for half in voter_groups:
-            if not is_majority(backed, half):
+        for group in voter_groups:
+            if not is_majority(backed, group):
                 self._report(
                     "Election Quorum" if len(voter_groups) == 1 else "Joint Quorum",
-                    text.format(name=name, term=term, backed=listed_in_english(backed), voters=listed_in_english(half)),
+                    text.format(
+                        name=name, term=term, backed=listed_in_english(backed), voters=listed_in_english(group)
+                    ),
                 )
                 return
 
@@ -157,7 +146,7 @@ class Elections:
         term = mirror.term if event.term is UNKNOWN else event.term
         first = mirror.votes.setdefault(term, event.candidate)
         if first != event.candidate:
-            self._twice(mirror.name, first, event.candidate, term)
+            self._report_double_vote(mirror.name, first, event.candidate, term)
 
     def vote_counted(self, event: VoteCounted) -> None:
         """Record a vote that a candidate has counted. The vote stays valid, even if the voter's disk has lost it."""
@@ -171,9 +160,10 @@ class Elections:
         if event.voter != mirror.name:
             voter = self._nodes[event.voter]
             voter.counted_by[term] = mirror.name
-            now = voter.votes.get(term)
-            if now is not None and now != mirror.name and voter.lost.get(term) == mirror.name:
-                self._twice(voter.name, mirror.name, now, term)
+            # Perhaps the voter has lost this vote in a crash, and has voted again. Now both votes count.
+            new_vote = voter.votes.get(term)
+            if new_vote is not None and new_vote != mirror.name and voter.lost.get(term) == mirror.name:
+                self._report_double_vote(voter.name, mirror.name, new_vote, term)
 
     def crashed(self, event: NodeCrashed) -> None:
         """Record which term and which votes a node still has after a crash.
@@ -201,15 +191,7 @@ class Elections:
         saved = term < saved_term or (term == saved_term and vote == saved_vote)
         return saved or mirror.counted_by.get(term) == vote or mirror.name in self._leaders.get(term, ())
 
-    def _twice(self, voter: str, first: str, second: str, term: int) -> None:
+    def _report_double_vote(self, voter: str, first: str, second: str, term: int) -> None:
         self._double_votes |= {(voter, term, first), (voter, term, second)}
-        self._report(
-            "Vote Once",
-            stored(
-                "{voter} votes twice in term {term}: for {first} and for {second}",
-                voter=voter,
-                term=term,
-                first=first,
-                second=second,
-            ),
-        )
+        text = stored("{voter} votes twice in term {term}: for {first} and for {second}")
+        self._report("Vote Once", text.format(voter=voter, term=term, first=first, second=second))

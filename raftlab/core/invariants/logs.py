@@ -15,6 +15,8 @@ if TYPE_CHECKING:
 
 
 class Logs:
+    """Updates the log in each node's `Mirror`."""
+
     def __init__(self, nodes: Mirrors, forest: Forest, report: Report) -> None:
         self._nodes = nodes
         self._forest = forest
@@ -28,7 +30,7 @@ class Logs:
         place = index - branch.base
         entries = branch.entries
         if place < len(entries) and (entries[place] is entry or entries[place] == entry):
-            mirror.last = index
+            mirror.last = index  # This is the usual case: another node on this branch has already stored the entry.
         else:
             self.append(mirror, entry)
 
@@ -40,11 +42,11 @@ class Logs:
         if count and new[0].index == mirror.last + 1 and new[-1].index == mirror.last + count:
             branch = mirror.branch
             place = new[0].index - branch.base
-            standing = branch.entries[place : place + count]
-            if not standing:
+            existing = branch.entries[place : place + count]
+            if not existing:
                 self._forest.extend_by(mirror.name, branch, new)
-                standing = branch.entries[place:]
-            if standing == list(new):
+                existing = branch.entries[place:]
+            if existing == list(new):
                 mirror.last += count
                 return
         for entry in new:
@@ -74,7 +76,7 @@ class Logs:
                 )
             self.cut(mirror, entry.index)
         elif entry.index > mirror.last + 1:
-            self.start_anew(mirror, entry.index - 1)
+            self.forget_entries(mirror, entry.index - 1)
         mirror.branch = self._forest.extend(mirror.name, mirror.branch, entry)
         mirror.last = entry.index
 
@@ -83,12 +85,12 @@ class Logs:
         if from_index > mirror.branch.base:
             mirror.last = min(mirror.last, from_index - 1)
         else:
-            self.start_anew(mirror, from_index - 1)
+            self.forget_entries(mirror, from_index - 1)
         mirror.syncing = min(mirror.syncing, from_index - 1)
         if mirror.durable is not None:
             mirror.durable = min(mirror.durable, from_index - 1)
 
-    def start_anew(self, mirror: Mirror, base: int) -> None:
+    def forget_entries(self, mirror: Mirror, base: int) -> None:
         """Replace a node's log with a log that ends at index `base` and has only unknown entries."""
-        mirror.branch = self._forest.root if base == 0 else self._forest.floating(base)
+        mirror.branch = self._forest.root if base == 0 else self._forest.with_unknown_start(base)
         mirror.last = base

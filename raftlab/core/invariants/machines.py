@@ -42,7 +42,7 @@ class Machines:
         self._last = 0
         self._results: list[Result] = [UNKNOWN]
         # These applied entries don't fit into `_branch`, for example because earlier entries are unknown.
-        self._loose: dict[int, Entry] = {}
+        self._single_entries: dict[int, Entry] = {}
         # For each client and sequence number, this table has the index at which the request took effect.
         self._effects: dict[str, dict[int, int]] = {}
         self._replayed = _Store()
@@ -55,7 +55,7 @@ class Machines:
             self._report_applied_again(mirror, index)
         mirror.applied = index
         # This shortcut is for the usual case: another node with the same log has already applied this entry.
-        if index <= self._last and index <= mirror.last and mirror.branch is self._branch and not self._loose:
+        if index <= self._last and index <= mirror.last and mirror.branch is self._branch and not self._single_entries:
             first = self._results[index]
             result = event.result
             if first is not result and first != result:
@@ -71,7 +71,7 @@ class Machines:
         if first <= mirror.applied and self.is_complete:
             self._report_applied_again(mirror, first)
         mirror.applied = last
-        has_same_log = mirror.branch is self._branch and not self._loose
+        has_same_log = mirror.branch is self._branch and not self._single_entries
         were_applied_before = has_same_log and last <= self._last and last <= mirror.last
         if not were_applied_before or self._results[first : last + 1] != list(results):
             self._apply(mirror, first, results)
@@ -105,7 +105,11 @@ class Machines:
 
     def _apply(self, mirror: Mirror, first: int, results: Sequence[Result]) -> None:
         """Compare applied entries with those of other nodes. Remember the entries that no node has applied before."""
-        if first > self._last and not self._loose and self._continues_applied(mirror, first + len(results) - 1):
+        if (
+            first > self._last
+            and not self._single_entries
+            and self._continues_applied(mirror, first + len(results) - 1)
+        ):
             self._first_applied(mirror, first, results)
             return
         for index, result in enumerate(results, first):
@@ -114,7 +118,7 @@ class Machines:
             elif index > self._last and self._continues_applied(mirror, index):
                 self._first_applied(mirror, index, (result,))
             else:
-                self._apply_loose(mirror, index)
+                self._compare_single_entry(mirror, index)
 
     def _continues_applied(self, mirror: Mirror, index: int) -> bool:
         """Return whether a node's log is known up to `index`, and contains every entry that was applied so far."""
@@ -130,27 +134,37 @@ class Machines:
         for entry, result in zip(mirror.branch.entries[first : self._last + 1], results, strict=True):
             if entry.client is not None and entry.sequence > 0 and result is not UNKNOWN:
                 self._check_once(mirror, entry, result)
-            if entry.index in self._loose:
-                self._apply_loose(mirror, entry.index)
+            if entry.index in self._single_entries:
+                self._compare_single_entry(mirror, entry.index)
 
     def _compare(self, mirror: Mirror, index: int, result: Result) -> None:
         """Compare a node's result with the first known result at this index."""
-        if mirror.branch.base or index in self._loose:
-            self._apply_loose(mirror, index)
-        if self._results[index] is UNKNOWN:
+        if mirror.branch.base or index in self._single_entries:
+            self._compare_single_entry(mirror, index)
+        first = self._results[index]
+        if first is UNKNOWN:
             self._results[index] = result
-        elif result != self._results[index]:
-            self._report_other_result(mirror, index, result)
+        elif result is not UNKNOWN and result != first:
+            text = stored(
+                "{name} applies entry {index} with the result {result}, but another node got the result {first}",
+                name=mirror.name,
+                index=index,
+                result=_result_words(result),
+                first=_result_words(first),
+            )
+            self._report("State Machine Safety", text)
 
-    def _apply_loose(self, mirror: Mirror, index: int) -> None:
+    def _compare_single_entry(self, mirror: Mirror, index: int) -> None:
         """Check that other nodes applied the same entry at `index`. Don't compare the entries before this index."""
         place = index - mirror.branch.base
         if place <= 0 or index > mirror.last:
             return
         entry = mirror.branch.entries[place]
-        first = self._loose.get(index)
+        first = self._single_entries.get(index)
         if first is None:
-            first = self._branch.entries[index] if index <= self._last else self._loose.setdefault(index, entry)
+            first = (
+                self._branch.entries[index] if index <= self._last else self._single_entries.setdefault(index, entry)
+            )
         if (first.term, first.kind, first.text) != (entry.term, entry.kind, entry.text):
             self._report(
                 "State Machine Safety",
@@ -158,28 +172,13 @@ class Machines:
                     "{name} applies {entry} (term {term}) as entry {index}. But a node has already applied {first} "
                     "(term {first_term}) at this index",
                     name=mirror.name,
-                    entry=_command(entry),
+                    entry=_entry_words(entry),
                     term=entry.term,
                     index=index,
-                    first=_command(first),
+                    first=_entry_words(first),
                     first_term=first.term,
                 ),
             )
-
-    def _report_other_result(self, mirror: Mirror, index: int, result: Result) -> None:
-        first = self._results[index]
-        if first is UNKNOWN or result is UNKNOWN:
-            return
-        self._report(
-            "State Machine Safety",
-            stored(
-                "{name} applies entry {index} with the result {result}, but another node got the result {first}",
-                name=mirror.name,
-                index=index,
-                result=_words(result),
-                first=_words(first),
-            ),
-        )
 
     # -- At Most Once ----------------------------------------------------------------------------------------
 
@@ -244,10 +243,10 @@ class _Store:
             self.index += 1
         return True
 
-    def difference(self, text: str) -> str | None:
+    def difference(self, snapshot: str) -> str | None:
         """Describe the first difference between a snapshot and this store. Return None if they are equal."""
         try:
-            content: dict[str, Any] = msgspec.json.decode(text)
+            content: dict[str, Any] = msgspec.json.decode(snapshot)
             revision, keys = content["revision"], {key: found[0] for key, found in content["keys"]}
         except (msgspec.MsgspecError, KeyError, TypeError, ValueError, IndexError, RecursionError):
             return stored("raftlab can't read the snapshot")
@@ -259,45 +258,31 @@ class _Store:
                 other_revision=self.revision,
             )
         for key in sorted({*keys, *self.values}):
-            if keys.get(key) != self.values.get(key):
-                here, there = keys.get(key), self.values.get(key)
-                if here is None:
-                    return stored(
-                        "`{key}` is missing in the snapshot, but it is `{there}` on the other nodes",
-                        key=key,
-                        there=there,
-                    )
-                if there is None:
-                    return stored(
-                        "`{key}` is `{here}` in the snapshot, but it is missing on the other nodes", key=key, here=here
-                    )
-                return stored(
-                    "`{key}` is `{here}` in the snapshot, but it is `{there}` on the other nodes",
-                    key=key,
-                    here=here,
-                    there=there,
-                )
+            here, there = keys.get(key), self.values.get(key)
+            if here == there:
+                continue
+            if here is None:
+                text = stored("`{key}` is missing in the snapshot, but it is `{there}` on the other nodes")
+            elif there is None:
+                text = stored("`{key}` is `{here}` in the snapshot, but it is missing on the other nodes")
+            else:
+                text = stored("`{key}` is `{here}` in the snapshot, but it is `{there}` on the other nodes")
+            return text.format(key=key, here=here, there=there)
         return None
 
 
-def _command(entry: Entry) -> str:
+def _entry_words(entry: Entry) -> str:
     if entry.kind == "config":
         return stored("a membership change")
     return f"`{entry.text}`" if entry.text else stored("an empty entry")
 
 
-def _words(result: Result) -> str:
+def _result_words(result: Result) -> str:
+    if not result.changes:
+        return repr(result.outcome)
     changes = ", ".join(
         f"del {it.key}" if it.value is None else f"{it.key}={it.value}"  # not translated
         for it in result.changes
     )
-    return (
-        stored(
-            "'{outcome}' ({changes}, revision {revision})",
-            outcome=result.outcome,
-            changes=changes,
-            revision=result.revision,
-        )
-        if changes
-        else repr(result.outcome)
-    )
+    text = stored("'{outcome}' ({changes}, revision {revision})")
+    return text.format(outcome=result.outcome, changes=changes, revision=result.revision)

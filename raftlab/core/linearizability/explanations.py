@@ -84,8 +84,8 @@ def agrees(keys: Sequence[str], count: int) -> str:
     )
 
 
-def gave_up(keys: Sequence[str], steps: int, explained: int, place: Operation, when: When) -> str:
-    """Return the sentence for a search that needed too many steps. The search stopped at the operation `place`."""
+def gave_up(keys: Sequence[str], steps: int, explained: int, stuck_at: Operation, when: When) -> str:
+    """Return the sentence for a search that needed too many steps, and stopped at the operation `stuck_at`."""
     result = sentences(
         tr_count(
             "{keys}: the check has no result after {count} step.",
@@ -101,7 +101,7 @@ def gave_up(keys: Sequence[str], steps: int, explained: int, place: Operation, w
         if explained
         else tr("The check stopped at the first answer"),
     )
-    return _joined(result, _timed(place, when))
+    return _joined(result, _timed(stuck_at, when))
 
 
 def _never_written(read: Operation, members: Sequence[Operation], when: When) -> str | None:
@@ -181,7 +181,7 @@ def _shown(value: object) -> str:
 
 def _either(values: Sequence[Value], most: int = 4) -> str:
     shown = [_shown(value) for value in values]
-    if len(shown) > most + 1:  # Showing one more value is shorter than writing "and 1 other".
+    if len(shown) > most + 1:  # Showing one more value is shorter than writing "or 1 other value".
         return tr("{shown} or one of {count} other values", shown=", ".join(shown[:most]), count=len(shown) - most)
     *others, last = shown
     return tr("{others} or {last}", others=", ".join(others), last=last) if others else last

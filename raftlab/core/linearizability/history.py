@@ -53,7 +53,7 @@ class _Request(Struct):
 class ClientHistory:
     """Collects the operations of clients from a trace, for `check`. Trace positions serve as times.
 
-    Pass each event to `observe`. For more speed, call `handlers[type(event)]` yourself.
+    Pass each event to `observe`. For more speed, skip the events whose type is not in `handlers`.
     Serializable reads are allowed to return old values. So they go to the list `serializable`, and not to `check`.
     """
 
@@ -183,15 +183,11 @@ class ClientHistory:
             return Operation(client, asked.key, ADD, invoke, complete, amount, answer)
         return None
 
-    def _transaction(
-        self, request: _Request, asked: Transaction, complete: int | None, answer: Any
-    ) -> Operation | None:
+    def _transaction(self, request: _Request, asked: Transaction, complete: int | None, answer: Any) -> Operation:
         parts = (*asked.comparisons, *asked.then, *asked.otherwise)
         if any(it.subject == "revision" for it in asked.comparisons):
             self._uncheckable.update((it.key, tr("a transaction compares revisions")) for it in parts)
         for it in parts:
             if isinstance(it, Put) and it.lease is not None:
                 self._uncheckable[it.key] = tr("attached to a lease")
-        return Operation(
-            request.client, "", TRANSACTION, request.invoke, complete, output=answer, text=request.text
-        )  # fmt: skip
+        return Operation(request.client, "", TRANSACTION, request.invoke, complete, output=answer, text=request.text)

@@ -1,7 +1,7 @@
 """Prepare operations for the search: which values each operation needs, and which values it writes.
 
 The state of a group of keys is a tuple with one value for each key. For a single key, the state is just its value. The
-search keeps thousands of states, so never change a state in slot.
+search keeps thousands of states, so a state must be immutable.
 """
 
 from __future__ import annotations
@@ -70,8 +70,8 @@ def initial_state(keys: tuple[str, ...]) -> State:
 
 def value_in(state: State, slots: Mapping[str, int], key: str) -> Value:
     """Return the value of a key in a state."""
-    held = state if len(slots) == 1 else state[slots[key]]  # type: ignore[index]
-    return held  # type: ignore[return-value]
+    current = state if len(slots) == 1 else state[slots[key]]  # type: ignore[index]
+    return current  # type: ignore[return-value]
 
 
 def _lift(single: Callable[[Value], object], slots: Mapping[str, int], key: str) -> Apply:
@@ -101,23 +101,23 @@ class _Single(NamedTuple):
 def _read(operation: Operation) -> _Single:
     output = operation.output
     if output is UNSET:
-        return _Single(lambda held: held, ANY, is_read_only=True)
-    return _Single(lambda held: held if held == output else IMPOSSIBLE, output, is_read_only=True)
+        return _Single(lambda current: current, ANY, is_read_only=True)
+    return _Single(lambda current: current if current == output else IMPOSSIBLE, output, is_read_only=True)
 
 
 def _delete(operation: Operation) -> _Single:
     if operation.succeeded:
-        return _Single(lambda held: IMPOSSIBLE if held is None else None, ANY, is_read_only=False)
-    return _Single(lambda held: IMPOSSIBLE if held is not None else None, None, is_read_only=True)
+        return _Single(lambda current: IMPOSSIBLE if current is None else None, ANY, is_read_only=False)
+    return _Single(lambda current: IMPOSSIBLE if current is not None else None, None, is_read_only=True)
 
 
 def _add(operation: Operation) -> _Single:
     amount, output, succeeded = int(operation.value or "0"), operation.output, operation.succeeded
 
-    def apply(held: Value) -> object:
-        number = 0 if held is None else as_integer(held)
+    def apply(current: Value) -> object:
+        number = 0 if current is None else as_integer(current)
         if number is None:
-            return IMPOSSIBLE if succeeded or output is not UNSET else held
+            return IMPOSSIBLE if succeeded or output is not UNSET else current
         after = str(number + amount)
         return IMPOSSIBLE if succeeded is False or output not in (UNSET, after) else after
 
@@ -131,17 +131,17 @@ def _transaction(operation: Operation, slots: Mapping[str, int]) -> Transition:
     asked = parse(operation.text)
     assert isinstance(asked, Transaction), f"{operation.text!r} is no transaction"
     succeeded, output = operation.succeeded, operation.output
-    alone = len(slots) == 1
+    has_one_key = len(slots) == 1
 
     def apply(state: State) -> object:
-        values: list[Value] = [state] if alone else list(state)  # type: ignore[call-overload, list-item]
+        values: list[Value] = [state] if has_one_key else list(state)  # type: ignore[call-overload, list-item]
         holds = all(test.holds(values[slots[test.key]], 0) for test in asked.comparisons)
         if succeeded is not None and holds is not succeeded:
             return IMPOSSIBLE
         answer = _follow(asked.then if holds else asked.otherwise, values, slots)
         if output not in (UNSET, answer):
             return IMPOSSIBLE
-        return values[0] if alone else tuple(values)
+        return values[0] if has_one_key else tuple(values)
 
     branches = {True: asked.then, False: asked.otherwise, None: (*asked.then, *asked.otherwise)}[succeeded]
     is_read_only = not any(isinstance(it, Put | Delete) for it in branches)

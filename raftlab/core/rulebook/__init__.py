@@ -1,8 +1,8 @@
 """The rulebook: all rules of the algorithm, by name.
 
 Each rule has a name, a section in the paper, a short description, and the property that it protects. Events refer to a
-rule by its name. If the dissertation or etcd differs from the paper, the description says so. The engine has a function
-for each rule. To break a rule on purpose, a *broken variant* replaces this function with a wrong function.
+rule by its name. If the dissertation or etcd differs from the paper, the description says so. The engine has the code
+of each rule. To break a rule on purpose, a *broken variant* replaces a function of the engine with a wrong function.
 """
 
 from __future__ import annotations
