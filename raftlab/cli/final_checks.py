@@ -12,7 +12,7 @@ from raftlab.core.linearizability import CheckOutcome, ClientHistory, Verdict, c
 from raftlab.core.scenario import Scenario
 from raftlab.language import shown, tr
 from raftlab.sim.campaign import LINEARIZABILITY
-from raftlab.sim.liveness import LIVENESS, LateWrites, costs_life
+from raftlab.sim.liveness import LIVENESS, LateWrites, breaks_only_liveness
 from raftlab.view.command_words import parameter_value
 from raftlab.view.history_words import histories_line
 
@@ -54,7 +54,7 @@ class FinalChecks:
         self._history = ClientHistory()
         self._note = self._history.handlers.get
         # Many scenarios end during a fault. So check liveness only if a rule for liveness is off.
-        self._writes = LateWrites(scenario.end_us or 0) if costs_life(scenario.off) else None
+        self._writes = LateWrites(scenario.end_us or 0) if breaks_only_liveness(scenario.off) else None
         self._position = -1
 
     def observe(self, event: Event) -> None:

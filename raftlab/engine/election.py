@@ -71,9 +71,8 @@ def adopt_term(step: Step, term: int, sender: str) -> None:
 def reject_stale_term(step: Step, sender: str, message: Message) -> None:
     """Refuse a request from an older term, and answer with this node's term (§5.1). Ignore old replies."""
     term = step.node.current_term
-    kind = type(message)
     if isinstance(message, RequestVote | PreVote):
-        pre = kind is PreVote
+        pre = isinstance(message, PreVote)
         step.emit(VoteRefused(*step.stamp, "reject_stale_term", sender, reason="term", term=message.term, pre=pre))
         reply = PreVoteReply(term, granted=False) if pre else RequestVoteReply(term, granted=False)
         step.send(sender, reply, "reject_stale_term")
@@ -86,7 +85,7 @@ def reject_stale_term(step: Step, sender: str, message: Message) -> None:
     elif isinstance(message, Heartbeat):
         step.send(sender, HeartbeatReply(term), "reject_stale_term")
     elif isinstance(message, Proposal | ReadIndex):
-        step.emit(RequestIgnored(*step.stamp, "reject_stale_term", sender, "term", kind is ReadIndex))
+        step.emit(RequestIgnored(*step.stamp, "reject_stale_term", sender, "term", isinstance(message, ReadIndex)))
 
 
 def time_out(step: Step) -> None:

@@ -193,9 +193,7 @@ def count_round(step: Step, peer: str) -> None:
     if current.is_node_ready or not has_entries:
         return
     if step.clock_us - node.clock(current.since_us) < parameters.election_timeout_min_us:
-        step.emit(
-            CatchUpRound(*step.stamp, "catch_up", peer, 0, current.up_to)
-        )  # Round 0 means that the node is ready.
+        step.emit(CatchUpRound(*step.stamp, "catch_up", peer, 0, current.up_to))  # Round 0 means "ready".
         promote_if_ready(step)
     elif current.number >= parameters.catch_up_rounds:
         _give_up(step, "slow", peer)
@@ -289,11 +287,13 @@ def leave_joint(step: Step) -> None:
 def leave_on_request(step: Step) -> None:
     """Handle the command LeaveJoint: end the joint configuration, or refuse if that isn't possible now (§6)."""
     node = step.node
-    ready = node.role is LEADER and node.config.outgoing and not step.rules.one_change_pending(step)
     if node.transfer_to is not None:
         step.emit(ConfigRefused(*step.stamp, "leave_joint", node.config, "transferring", None))
-    elif ready and node.config_index <= node.commit_index:
-        step.rules.leave_joint(step)
+    elif node.role is not LEADER:
+        step.emit(ConfigRefused(*step.stamp, "leave_joint", node.config, "leader", node.leader))
+    elif not node.config.outgoing:
+        step.emit(ConfigRefused(*step.stamp, "leave_joint", node.config, "same", node.leader))
+    elif node.config_index > node.commit_index or step.rules.one_change_pending(step):
+        step.emit(ConfigRefused(*step.stamp, "leave_joint", node.config, "pending", node.leader))
     else:
-        reason = "leader" if node.role is not LEADER else "pending" if node.config.outgoing else "same"
-        step.emit(ConfigRefused(*step.stamp, "leave_joint", node.config, reason, node.leader))
+        step.rules.leave_joint(step)

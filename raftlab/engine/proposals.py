@@ -9,13 +9,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from raftlab.core.events import (
-    ClientAnswered,
-    EntriesAppended,
-    EntryAppended,
-    RequestAccepted,
-    RequestIgnored,
-)
+from raftlab.core.events import ClientAnswered, EntriesAppended, EntryAppended, RequestAccepted, RequestIgnored
 from raftlab.core.messages import Proposal
 from raftlab.core.model import LEADER, Entry
 
@@ -28,11 +22,10 @@ def accept_proposal(step: Step, text: str, client: str, sequence: int, session: 
     node, parameters = step.node, step.cluster.parameters
     if node.role is not LEADER:
         _pass_on(step, text, client, sequence, session)
-        return
-    if node.transfer_to is not None:
-        outcome = "transferring"  # During a transfer, the client must wait for the next leader (dissertation 3.10).
+    elif node.transfer_to is not None:  # The client must wait for the next leader (dissertation 3.10).
+        step.emit(ClientAnswered(*step.stamp, "accept_proposal", client, sequence, "transferring"))
     elif len(text.encode(errors="replace")) > parameters.max_request_bytes:
-        outcome = "too large"  # not translated
+        step.emit(ClientAnswered(*step.stamp, "accept_proposal", client, sequence, "too large"))  # not translated
     else:
         # With a session, the entry names its client and sequence number. So a repeated request has no effect.
         whose = (client, sequence) if session else (None, 0)
@@ -40,8 +33,6 @@ def accept_proposal(step: Step, text: str, client: str, sequence: int, session: 
         step.because(step.emit(EntryAppended(*step.stamp, "accept_proposal", entry)))
         step.emit(RequestAccepted(*step.stamp, "accept_proposal", node.log.last_index, client, sequence))
         step.rules.send_out(step)
-        return
-    step.emit(ClientAnswered(*step.stamp, "accept_proposal", client, sequence, outcome))
 
 
 def accept_batch(step: Step, texts: list[str]) -> None:

@@ -30,7 +30,6 @@ from raftlab.core.model import LEADER
 from raftlab.engine.leadership import led_at_us
 
 if TYPE_CHECKING:
-    from raftlab.core.model import PendingRead
     from raftlab.engine.step import Step
 
 
@@ -175,12 +174,8 @@ def answer_reads(step: Step) -> None:
 
 
 def _answer(step: Step, rule: str, context: str, key: str, client: str, sequence: int, consistency: str) -> None:
-    machine = step.node.machine
-    step.emit(
-        ReadAnswered(
-            *step.stamp, rule, context, key, machine.value(key), client, sequence, consistency, machine.revision
-        )
-    )  # fmt: skip
+    value, revision = step.node.machine.value(key), step.node.machine.revision
+    step.emit(ReadAnswered(*step.stamp, rule, context, key, value, client, sequence, consistency, revision))
 
 
 def abandon_reads(step: Step, rule: str) -> None:
@@ -189,9 +184,5 @@ def abandon_reads(step: Step, rule: str) -> None:
     for context, read in list(node.reads.items()):
         if not read.is_confirmed:
             step.emit(ReadAbandoned(*step.stamp, rule, context))
-            _refuse(step, rule, read)
-
-
-def _refuse(step: Step, rule: str, read: PendingRead) -> None:
-    if read.origin is None:
-        step.emit(ClientAnswered(*step.stamp, rule, read.client, read.sequence, "refused", 0, None))
+            if read.origin is None:  # A follower that has forwarded a read answers the client itself.
+                step.emit(ClientAnswered(*step.stamp, rule, read.client, read.sequence, "refused"))

@@ -14,13 +14,7 @@ from typing import TYPE_CHECKING
 
 from msgspec.structs import replace
 
-from raftlab.core.events import (
-    AppendRefused,
-    CommitAdvanced,
-    EntriesAppended,
-    EntryAppended,
-    LogTruncated,
-)
+from raftlab.core.events import AppendRefused, CommitAdvanced, EntriesAppended, EntryAppended, LogTruncated
 from raftlab.core.messages import AppendEntries, AppendEntriesReply
 from raftlab.core.model import LEADER, Entry, Log, Progress
 from raftlab.engine.progress import set_progress

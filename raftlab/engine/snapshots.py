@@ -124,16 +124,16 @@ def answer(step: Step, leader: str, match: int, stored: int, clock_us: int) -> N
 def install_snapshot(step: Step, message: InstallSnapshot, text: str) -> None:
     """Replace the log up to the snapshot's last entry (§7). If the log has this entry, keep the entries after it."""
     node = step.node
-    config = message.config or node.config
     index, term = message.last_index, message.last_term
+    config = message.config or node.config
     differs = node.log.last_index > index and node.log.term_at(index) not in (term, None)
     deleted_up_to = node.log.last_index if differs else 0
     installed = SnapshotInstalled(*step.stamp, "install_snapshot", index, term, config, text, deleted_up_to)
     step.because(step.emit(installed))
-    config, index = config_at(node, node.log.last_index)
-    uses_stored_config = step.cluster.parameters.config_on == "append"
-    if index and uses_stored_config and (config, index) != (node.config, node.config_index):
-        step.emit(ConfigChanged(*step.stamp, "see_config", config, index))
+    # The node now uses the snapshot's configuration. But the entries after the snapshot can have a newer one.
+    newest, newest_index = config_at(node, node.log.last_index)
+    if newest_index and step.cluster.parameters.config_on == "append":
+        step.emit(ConfigChanged(*step.stamp, "see_config", newest, newest_index))
     if node.reads:
         step.rules.answer_reads(step)
 

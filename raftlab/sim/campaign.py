@@ -38,7 +38,7 @@ MOST_EVENTS = 500_000
 
 NO_LEADER = tr("no leader among")
 NO_COMMIT = tr("committed nothing after the faults")
-RAN_AWAY = tr("too many events")
+TOO_MANY_EVENTS = tr("too many events")
 LINEARIZABILITY = "Linearizability"
 """The four texts above name the ways in which a run can fail without breaking an invariant."""
 
@@ -68,25 +68,24 @@ class CampaignOutcome(Struct, frozen=True):
 
 
 def play(
-    what: Campaign, sink: Callable[[Event], object] = lambda event: None, *, rules: Rules | None = None
+    campaign: Campaign, sink: Callable[[Event], object] = lambda event: None, *, rules: Rules | None = None
 ) -> CampaignOutcome:
     """Run a campaign, and check its invariants, its liveness and the linearizability of the clients' requests."""
     checker, history = Checker(), ClientHistory()
-    note, position = history.handlers.get, -1
+    handlers, position = history.handlers, -1
 
     def take(event: Event) -> None:
         nonlocal position
         position += 1
         sink(event)
-        handler = note(type(event))
-        if handler is not None:
-            handler(position, event)
+        if type(event) in handlers:
+            history.observe(position, event)
 
-    simulation = Simulation.begin(what.scenario, take, checker=checker, rules=rules)
+    simulation = Simulation.begin(campaign.scenario, take, checker=checker, rules=rules)
     problems: list[str] = []
-    for calm in what.calms:
+    for calm in campaign.calms:
         if not run_until(simulation, calm.from_us):
-            problems.append(ran_away_text(simulation.cluster))
+            problems.append(too_many_events_text(simulation.cluster))
             break
         problems += run_calm(simulation, calm)
     problems += map(broken_text, checker.broken)
@@ -95,7 +94,7 @@ def play(
         f"{shown(LINEARIZABILITY)}: {it.words}" for it in verdicts if it.outcome is not CheckOutcome.LINEARIZABLE
     ]
     cluster = simulation.cluster
-    return CampaignOutcome(what.scenario.seed, cluster.position, cluster.now_us, tuple(problems))
+    return CampaignOutcome(campaign.scenario.seed, cluster.position, cluster.now_us, tuple(problems))
 
 
 def broken_text(broken: Broken) -> str:
@@ -104,7 +103,7 @@ def broken_text(broken: Broken) -> str:
     return text.format(invariant=shown(broken.invariant), position=broken.position, text=shown(broken.text))
 
 
-def ran_away_text(cluster: Cluster) -> str:
+def too_many_events_text(cluster: Cluster) -> str:
     """Return the text that reports a run with too many events."""
     return tr(
         "too many events: {most_events:,} in the first {now}", most_events=MOST_EVENTS, now=format_us(cluster.now_us)
@@ -125,7 +124,7 @@ def run_calm(simulation: Simulation, calm: Calm) -> list[str]:
 
 
 def run_until(simulation: Simulation, until_us: int, checker: Checker | None = None) -> bool:
-    """Continue the run up to `until_us`. Return False if MOST_EVENTS or a broken invariant stops it earlier."""
+    """Continue the run up to `until_us`. Return False if it reaches MOST_EVENTS, or `checker` finds a problem."""
     while simulation.cluster.position < MOST_EVENTS and not (checker and checker.broken):
         due_us = simulation.next_due_us()
         if due_us is None or due_us > until_us:
@@ -153,13 +152,8 @@ def liveness_problems(cluster: Cluster, calm: Calm, commit_before: int) -> list[
             )
         ]
     if all(cluster.nodes[name].commit_index <= commit_before for name in leaders):
-        return [
-            tr(
-                "{leaders} committed nothing after the faults (checked up to {now})",
-                leaders=", ".join(leaders),
-                now=format_us(cluster.now_us),
-            )
-        ]
+        text = tr("{leaders} committed nothing after the faults (checked up to {now})")
+        return [text.format(leaders=", ".join(leaders), now=format_us(cluster.now_us))]
     return []
 
 

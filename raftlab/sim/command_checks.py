@@ -33,15 +33,7 @@ from raftlab.core.commands import (
 )
 from raftlab.core.errors import CommandError
 from raftlab.core.messages import Message, Proposal
-from raftlab.core.model import (
-    CRASHED,
-    LEADER,
-    PAUSED,
-    REMOVED,
-    UP,
-    Cluster,
-    Node,
-)
+from raftlab.core.model import CRASHED, LEADER, PAUSED, REMOVED, UP, Cluster, Node
 from raftlab.core.operations import wrong_key
 from raftlab.core.scenario import MOST_NODES, is_alias
 from raftlab.core.settings import wrong_together

@@ -49,13 +49,7 @@ from raftlab.core.events import (
     WatchStarted,
 )
 from raftlab.core.log import UNKNOWN
-from raftlab.core.model import (
-    LEADER,
-    PAUSED,
-    Config,
-    DiskModel,
-    LinkModel,
-)
+from raftlab.core.model import LEADER, PAUSED, Config, DiskModel, LinkModel
 from raftlab.engine.leadership import watch_quorum
 from raftlab.sim import clients, disk
 from raftlab.sim.command_checks import resolve, why_impossible, why_useless
@@ -99,7 +93,7 @@ def _crash(simulation: Simulation, command: Crash, now_us: int, cause: int) -> N
 
 def _restart(simulation: Simulation, command: Restart, now_us: int, cause: int) -> None:
     node = simulation.cluster.nodes[command.node]
-    if node.torn and simulation.step.rules.refuse_torn_disk(node):
+    if simulation.step.rules.refuse_torn_disk(node):
         simulation.emit(DiskFoundTorn(now_us, command.node, cause, "persist"))
         return
     simulation.step.enter(node, now_us, cause)
@@ -147,14 +141,11 @@ def _set_link(simulation: Simulation, command: SetLink, now_us: int, cause: int)
     ways = [(command.source, command.target)]
     if command.both:
         ways.append((command.target, command.source))
+    given = {name: value for name in LinkModel.__struct_fields__ if (value := getattr(command, name)) is not UNKNOWN}
     for source, target in ways:
         link = simulation.cluster.link(source, target)
-        given = {
-            field: getattr(link.model if getattr(command, field) is UNKNOWN else command, field)
-            for field in LinkModel.__struct_fields__
-        }
         cut = link.cut if command.cut is UNKNOWN else command.cut
-        simulation.emit(LinkChanged(now_us, None, cause, None, source, target, cut, LinkModel(**given)))
+        simulation.emit(LinkChanged(now_us, None, cause, None, source, target, cut, replace(link.model, **given)))
 
 
 def _drop(simulation: Simulation, command: DropMessage, now_us: int, cause: int) -> None:

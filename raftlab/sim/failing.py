@@ -20,7 +20,7 @@ from raftlab.core.invariants import Checker
 from raftlab.core.model import UP
 from raftlab.language import tr
 from raftlab.sim import campaign
-from raftlab.sim.campaign import NO_COMMIT, NO_LEADER, RAN_AWAY, Calm, leaders_in, run_calm, run_until
+from raftlab.sim.campaign import NO_COMMIT, NO_LEADER, TOO_MANY_EVENTS, Calm, leaders_in, run_calm, run_until
 from raftlab.sim.shrink import PLAIN_LINK, Failure, Shrunk, shrink
 from raftlab.sim.simulation import Simulation
 from raftlab.view.quorum import is_quorum
@@ -52,14 +52,14 @@ def shrink_campaign(what: Campaign, *, budget: int, rules: Rules | None = None) 
     safety = Safety(rules)
     unsafe = safety(what.scenario)
     if unsafe is not None:
-        budget = max(1, budget // _ENDLESS_RUN_COSTS) if unsafe.what == RAN_AWAY else budget
+        budget = max(1, budget // _ENDLESS_RUN_COSTS) if unsafe.what == TOO_MANY_EVENTS else budget
         return shrink(what.scenario, safety, budget=budget)
     for calm in what.calms:
         script = tuple(it for it in what.scenario.script if it.at_us <= calm.from_us)
         cut = replace(what.scenario, script=script, end_us=calm.to_us)
-        life = Life(cut, calm.to_us - calm.from_us, rules)
-        if life(cut) is not None:
-            return shrink(cut, life, budget=budget)
+        liveness = Liveness(cut, calm.to_us - calm.from_us, rules)
+        if liveness(cut) is not None:
+            return shrink(cut, liveness, budget=budget)
     return None
 
 
@@ -81,7 +81,7 @@ class Safety:
         if checker.broken:
             return Failure(checker.broken[0].invariant, campaign.broken_text(checker.broken[0]), now_us)
         if simulation.cluster.position >= campaign.MOST_EVENTS:
-            return Failure(RAN_AWAY, campaign.ran_away_text(simulation.cluster), now_us)
+            return Failure(TOO_MANY_EVENTS, campaign.too_many_events_text(simulation.cluster), now_us)
         return None
 
 
@@ -89,7 +89,7 @@ def _ignore(event: Event) -> None:
     """Ignore an event."""
 
 
-class Life:
+class Liveness:
     """A check that fails if the cluster doesn't work again within `calm_us` after the script's last command.
 
     Args:

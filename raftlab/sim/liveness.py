@@ -82,7 +82,7 @@ class LateWrites:
         )
 
 
-def costs_life(variants: Iterable[str]) -> bool:
+def breaks_only_liveness(variants: Iterable[str]) -> bool:
     """Return whether one of these variants breaks liveness and nothing else."""
     off = set(variants)
     return any(it.breaks == (LIVENESS,) for rule in RULES for it in rule.variants if it.id in off)

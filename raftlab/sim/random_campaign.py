@@ -215,9 +215,7 @@ class RandomCampaign:
             case "cut_link" if victim != other:
                 return SetLink(victim, other, cut=True)
             case "slow_link" if victim != other:
-                latency_us = dice.between(
-                    1, 3 * timeout_us
-                )  # With a long delay, a message can arrive after two elections.
+                latency_us = dice.between(1, 3 * timeout_us)  # A message can then arrive after two elections.
                 return SetLink(victim, other, latency_us=latency_us, loss_ppm=dice.between(0, 600_000), reorder=True)
             case "transfer":
                 return TransferLeadership(other)

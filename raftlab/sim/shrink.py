@@ -119,13 +119,9 @@ class _Search:
         return True
 
     def keep_command(self, place: int, command: AnyCommand) -> bool:
-        """Replace the command at `place`, if the scenario still fails in the same way.
-
-        Return True if the search keeps the new command.
-        """
-        return self.keep(
-            _with_script(self.best, place, place + 1, (replace(self.best.script[place], command=command),))
-        )
+        """Do the same as `keep`, for the best scenario with another command at `place`."""
+        scheduled = Scheduled(self.best.script[place].at_us, command)
+        return self.keep(_with_script(self.best, place, place + 1, (scheduled,)))
 
 
 def _up_to(scenario: Scenario, end_us: int) -> Scenario:
@@ -263,7 +259,7 @@ def _plainer_commands(search: _Search) -> None:
     while place < len(search.best.script):
         for field in fields(type(search.best.script[place].command)):
             if place == len(search.best.script):
-                return
+                return  # The run now fails before this command, so `keep` has removed the command.
             command = search.best.script[place].command
             if field.default is not NODEFAULT and getattr(command, field.name) != field.default:
                 search.keep_command(place, replace(command, **{field.name: field.default}))

@@ -111,7 +111,7 @@ class Simulation:
     ) -> Simulation:
         """Create a scenario's cluster and start its nodes."""
         created = scenario.created()
-        simulation = cls(_empty_cluster(created), sink, checker=checker, rules=rules)
+        simulation = cls(empty_cluster(created), sink, checker=checker, rules=rules)
         simulation._create(created)
         return simulation
 
@@ -135,7 +135,7 @@ class Simulation:
         """
         first = done[0] if done else None
         if type(first) is ClusterCreated:
-            cluster = _empty_cluster(first)
+            cluster = empty_cluster(first)
         simulation = cls(cluster, sink, checker=checker, rules=rules, skip=len(done), scripted=scripted)
         if first is not None:
             simulation._repeat_step(first)
@@ -396,7 +396,7 @@ def _skipping(sink: Callable[[Event], object], count: int) -> Callable[[Event], 
     return take
 
 
-def _empty_cluster(created: ClusterCreated) -> Cluster:
+def empty_cluster(created: ClusterCreated) -> Cluster:
     """Return an empty cluster that has only the seed and the broken rules of `created`."""
     cluster = Cluster.empty()
     cluster.seed, cluster.off = created.seed, created.off

@@ -7,7 +7,7 @@ from msgspec.structs import replace
 
 from raftlab.core.events import ClientAnswered, ClientAsked
 from raftlab.core.rulebook import RULES
-from raftlab.sim.liveness import LIVENESS, LateWrites, costs_life
+from raftlab.sim.liveness import LIVENESS, LateWrites, breaks_only_liveness
 
 
 def late_writes(asked: int, answered: int, outcome: str = "ok", reads: str | None = None) -> LateWrites:
@@ -59,9 +59,9 @@ def test_words(answered: int, words: str) -> None:
 
 
 def test_only_what_breaks_nothing_else_costs_life() -> None:
-    assert costs_life(["vote-twice", "same-timeout"])
-    assert not costs_life(["vote-twice"])
-    assert not costs_life([])
+    assert breaks_only_liveness(["vote-twice", "same-timeout"])
+    assert not breaks_only_liveness(["vote-twice"])
+    assert not breaks_only_liveness([])
 
 
 def test_a_variant_that_also_breaks_safety_costs_more_than_life(monkeypatch: pytest.MonkeyPatch) -> None:
@@ -69,4 +69,4 @@ def test_a_variant_that_also_breaks_safety_costs_more_than_life(monkeypatch: pyt
     variant = replace(rule.variants[0], breaks=("Vote Once", LIVENESS))
     monkeypatch.setattr("raftlab.sim.liveness.RULES", (replace(rule, variants=(variant,)),))
 
-    assert not costs_life([variant.id])
+    assert not breaks_only_liveness([variant.id])

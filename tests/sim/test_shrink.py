@@ -30,7 +30,7 @@ from raftlab.core.scenario import Scenario
 from raftlab.engine import Rules
 from raftlab.sim.campaign import NO_COMMIT, NO_LEADER, play
 from raftlab.sim.chaos import campaign
-from raftlab.sim.failing import ASSERTION, Life, Safety, shrink_campaign
+from raftlab.sim.failing import ASSERTION, Liveness, Safety, shrink_campaign
 from raftlab.sim.shrink import PLAIN_LINK, Failure, Shrunk, shrink, without_unknown_nodes
 
 
@@ -403,8 +403,8 @@ def test_a_dead_cluster_is_dead_for_its_rule_alone(
     assert found.broken == problem
     assert 4 * len(small.script) <= len(what.scenario.script)
     calm_us = what.calms[0].to_us - what.calms[0].from_us
-    assert Life(small, calm_us, rules)(small) is not None
-    assert Life(small, calm_us)(small) is None, "the true rules live there: the shrunk calm is a fair one"
+    assert Liveness(small, calm_us, rules)(small) is not None
+    assert Liveness(small, calm_us)(small) is None, "the true rules live there: the shrunk calm is a fair one"
 
 
 def test_a_rule_that_asserts_is_a_failure_too(full: bool) -> None:
@@ -432,10 +432,10 @@ QUIET = Scenario(nodes=("n1", "n2", "n3"), end_us=30_000_000, workloads=(Workloa
 
 
 def dead(script: tuple[Any, ...], **changed: Any) -> bool:
-    """Whether Life calls it dead, under rules that never elect anybody."""
+    """Whether Liveness calls it dead, under rules that never elect anybody."""
     scheduled = tuple(Scheduled(1_000_000, command) for command in script)
     scenario = replace(QUIET, script=scheduled, **changed)
-    return Life(QUIET, 5_000_000, STUCK)(scenario) is not None
+    return Liveness(QUIET, 5_000_000, STUCK)(scenario) is not None
 
 
 def test_a_cluster_is_dead_only_where_a_leader_can_be_asked_for() -> None:
@@ -476,7 +476,7 @@ def test_clocks_disks_and_links_are_as_sound_as_they_were() -> None:
     assert not dead((SetDisk("n1"),), disks={"n1": slow})
     assert not dead((SetLink("n1", "n2", loss_ppm=0),), links={"n1": {"n2": LinkModel(loss_ppm=500_000)}})
     origin = replace(QUIET, clocks={"n1": 900_000}, disks={"n2": slow})
-    assert Life(origin, 5_000_000, STUCK)(origin) is not None
+    assert Liveness(origin, 5_000_000, STUCK)(origin) is not None
 
 
 def test_both_halves_of_a_joint_configuration_are_asked_for() -> None:
@@ -487,7 +487,7 @@ def test_both_halves_of_a_joint_configuration_are_asked_for() -> None:
     def told(*last: Any) -> bool:
         scenario = replace(QUIET, script=(*script, *(Scheduled(2_000_000, it) for it in last)))
         deaf = without("commit_own_term", lambda step, index: step.now_us < 2_000_000)
-        return Life(scenario, 5_000_000, deaf)(scenario) is not None
+        return Liveness(scenario, 5_000_000, deaf)(scenario) is not None
 
     assert told()
     assert not told(Crash("n3"))
@@ -498,13 +498,13 @@ def test_a_majority_must_be_one_for_each_of_its_nodes() -> None:
     last = (Scheduled(1_000_000, it) for it in (Crash("n3"), ChangeMembers(("n1", "n3"))))
     scenario = replace(QUIET, script=(Scheduled(0, SetTimer("n1", 0)), *last))
 
-    assert Life(scenario, 1_000_000)(scenario) is None
+    assert Liveness(scenario, 1_000_000)(scenario) is None
 
 
 def test_a_plain_latency_may_be_the_worse_one() -> None:
     quick = replace(QUIET, link=replace(LinkModel(), latency_us=5_000))
 
-    life = Life(quick, 5_000_000, STUCK)
+    life = Liveness(quick, 5_000_000, STUCK)
 
     assert life(quick) is not None
     assert life(QUIET) is None
@@ -514,4 +514,4 @@ def test_an_assertion_is_no_dead_cluster() -> None:
     def refuse(*args: Any) -> bool:
         raise AssertionError
 
-    assert Life(QUIET, 5_000_000, without("is_quorum", refuse))(QUIET) is None
+    assert Liveness(QUIET, 5_000_000, without("is_quorum", refuse))(QUIET) is None

@@ -17,7 +17,7 @@ if TYPE_CHECKING:
     from raftlab.engine.step import Step
 
 
-def promise_at_once(step: Step, to: str, message: Message, rule: str) -> None:
+def send_at_once(step: Step, to: str, message: Message, rule: str) -> None:
     """Wrong: a node sends its votes and confirmations without waiting for the disk."""
     step.send(to, message, rule)
 
@@ -56,7 +56,7 @@ def append_compacted_again(step: Step, entries: tuple[Entry, ...]) -> None:
 
 
 DURABILITY: Variants = {
-    "acknowledge-before-fsync": {"wait_for_disk": promise_at_once},
+    "acknowledge-before-fsync": {"wait_for_disk": send_at_once},
     "vote-before-fsync": {"wait_for_disk": vote_at_once},
     "start-from-torn-disk": {"refuse_torn_disk": start_from_any_disk},
     "no-sessions": {"execute": execute_without_sessions},

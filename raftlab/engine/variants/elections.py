@@ -41,7 +41,7 @@ def vote_for_all(step: Step, candidate: str) -> bool:
 
 
 def recover_without_vote(step: Step) -> None:
-    """Wrong: after a restart the node knows its term, but not its vote."""
+    """Wrong: after a restart the node knows its term, but not its vote. A TermAdvanced event clears the vote."""
     step.because(step.emit(TermAdvanced(*step.stamp, "vote_once", step.node.current_term)))
     durability.recover(step)
 
@@ -64,7 +64,7 @@ def keep_term(step: Step, rule: str) -> None:
     """Wrong: a candidate starts an election without raising its term."""
 
 
-def lead_on(step: Step, term: int, sender: str) -> None:
+def keep_role_in_higher_term(step: Step, term: int, sender: str) -> None:
     """Wrong: a leader or candidate that sees a higher term moves to that term, but keeps its role."""
     role = step.node.role
     if role is LEADER or role is CANDIDATE:
@@ -83,5 +83,5 @@ ELECTIONS: Variants = {
     "forget-vote-at-restart": {"recover": recover_without_vote},
     "count-vote-twice": {"count_vote": count_answers},
     "stand-without-raising-term": {"raise_term": keep_term},
-    "lead-on-in-higher-term": {"adopt_term": lead_on},
+    "lead-on-in-higher-term": {"adopt_term": keep_role_in_higher_term},
 }

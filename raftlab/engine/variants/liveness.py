@@ -38,7 +38,7 @@ def start_without_asking(step: Step) -> None:
         step.rules.start_election(step)
 
 
-def lead_on_alone(step: Step) -> None:
+def lead_without_majority(step: Step) -> None:
     """Wrong: a leader still leads when no majority answers it."""
     step.set_timer("quorum", step.cluster.parameters.election_timeout_min_us, "check_quorum")
 
@@ -48,7 +48,7 @@ def listen_to_anybody(step: Step, candidate: str, request: RequestVote | PreVote
     return False
 
 
-def refuse_as_no_voter(step: Step, candidate: str, request: RequestVote) -> None:
+def refuse_as_learner(step: Step, candidate: str, request: RequestVote) -> None:
     """Wrong: a node refuses to vote if its own log doesn't list it as a voter. But that log might be out of date."""
     node = step.node
     if election.is_voter(node.config, node.name):
@@ -62,7 +62,7 @@ LIVENESS: Variants = {
     "same-timeout": {"randomize_timeout": same_timeout},
     "timeout-below-round-trip": {"randomize_timeout": tenth_of_a_timeout},
     "no-pre-vote": {"time_out": start_without_asking},
-    "no-check-quorum": {"check_quorum": lead_on_alone},
+    "no-check-quorum": {"check_quorum": lead_without_majority},
     "listen-to-anybody": {"keep_to_leader": listen_to_anybody},
-    "learner-refuses-vote": {"grant_vote": refuse_as_no_voter},
+    "learner-refuses-vote": {"grant_vote": refuse_as_learner},
 }

@@ -44,7 +44,7 @@ def follow_commit_to_the_end(step: Step, message: AppendEntries, last_new_index:
     replication.commit_up_to(step, min(message.leader_commit, step.node.log.last_index))
 
 
-def beat_before_entries(step: Step, peer: str, rule: str) -> None:
+def heartbeat_before_entries(step: Step, peer: str, rule: str) -> None:
     """Send a heartbeat before the entries, as beginners' implementations often do.
 
     This extra heartbeat does harm only together with another mistake.
@@ -70,19 +70,19 @@ def acknowledge_all(step: Step, leader: str, message: AppendEntries, last_new_in
 # -- What a leader does with a refusal (§5.3) ---------------------------------------------------------------------
 
 
-def match_up_to_hint(step: Step, peer: str, reply: AppendEntriesReply) -> None:
+def match_up_to_conflict(step: Step, peer: str, reply: AppendEntriesReply) -> None:
     """Wrong: after a refusal, the leader counts all entries before the follower's conflict as confirmed."""
-    if _believe_hint(step, peer, reply):
+    if _raise_match_index(step, peer, reply):
         progress.back_off(step, peer, reply)
 
 
-def match_up_to_hint_in_window(step: Step, peer: str, reply: AppendEntriesReply) -> None:
-    """Make the same mistake as `match_up_to_hint` when pipelining is on."""
-    if _believe_hint(step, peer, reply):
+def match_up_to_conflict_in_window(step: Step, peer: str, reply: AppendEntriesReply) -> None:
+    """Make the same mistake as `match_up_to_conflict` when pipelining is on."""
+    if _raise_match_index(step, peer, reply):
         progress.back_off_window(step, peer, reply)
 
 
-def _believe_hint(step: Step, peer: str, reply: AppendEntriesReply) -> bool:
+def _raise_match_index(step: Step, peer: str, reply: AppendEntriesReply) -> bool:
     """Raise matchIndex to just before the conflict, and try to commit. Return False if the commit removed `peer`."""
     node = step.node
     old = node.progress[peer]
@@ -98,8 +98,8 @@ LOGS: Variants = {
     "commit-old-term-by-counting": {"commit_own_term": commit_any_term},
     "append-without-comparing": {"check_consistency": compare_no_terms},
     "truncate-without-conflict": {"append_entries": replace_tail},
-    "commit-past-message": {"follow_commit": follow_commit_to_the_end, "replicate": beat_before_entries},
+    "commit-past-message": {"follow_commit": follow_commit_to_the_end, "replicate": heartbeat_before_entries},
     "commit-on-rejection": {"refuse_entries": refuse_and_commit},
     "acknowledge-past-message": {"acknowledge": acknowledge_all},
-    "match-on-rejection": {"back_off": match_up_to_hint, "back_off_window": match_up_to_hint_in_window},
+    "match-on-rejection": {"back_off": match_up_to_conflict, "back_off_window": match_up_to_conflict_in_window},
 }

@@ -4,14 +4,7 @@ from __future__ import annotations
 
 from msgspec.structs import replace
 
-from raftlab.core.commands import (
-    Crash,
-    Heal,
-    Restart,
-    SetLink,
-    SetTimer,
-    StallDisk,
-)
+from raftlab.core.commands import Crash, Heal, Restart, SetLink, SetTimer, StallDisk
 from raftlab.core.model import LinkModel, Parameters
 from raftlab.sim.random_campaign import RandomCampaign
 from raftlab.sim.subjects.sequences import Sequences
@@ -61,7 +54,7 @@ class Disks(Sequences):
         self.give(SetLink(second, voter, latency_us=self.link.latency_us))
 
     def _lose_entries(self, voter: str, away: str) -> None:
-        """Let a node lose entries that usual has confirmed. Then let a node without these entries start an election."""
+        """Let a node lose entries that it has confirmed. Then let a node without these entries start an election."""
         self.torn = [voter]
         self.cut_off([away])
         self.wait(8, 16)

@@ -26,7 +26,7 @@ class Members(Sequences):
         self.spares = ["n8", "n9"]
 
     def size(self) -> int:
-        return min(4, self.dice.between(2, 5))
+        return min(4, self.dice.between(2, 5))  # Half of the runs have the 4 nodes that `_two_changes` needs.
 
     def is_about_members(self) -> bool:
         return True
@@ -84,7 +84,7 @@ class Members(Sequences):
         joined = [first, *self.spares]
         self.cut_off(joined)
         self.give(ChangeMembers((*self.nodes, self.spares[0]), (), "single"))
-        # Wait first, because a voter ignores candidates for an election timeout after usual has heard from the leader.
+        # Wait first, because a voter ignores candidates for an election timeout after it has heard from the leader.
         self.wait(4, 5)
         self.give(SetTimer(second, 0))
         self.now_us += self.dice.between(2 * self.link.latency_us, self.timeout_us // 4)

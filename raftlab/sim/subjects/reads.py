@@ -4,13 +4,7 @@ from __future__ import annotations
 
 from msgspec.structs import replace
 
-from raftlab.core.commands import (
-    Crash,
-    Propose,
-    SetLink,
-    SetTimer,
-    TransferLeadership,
-)
+from raftlab.core.commands import Crash, Propose, SetLink, SetTimer, TransferLeadership
 from raftlab.core.model import LinkModel, Parameters, Workload
 from raftlab.sim.subjects.sequences import Sequences
 
@@ -81,7 +75,7 @@ class Leases(Reads):
         return replace(super().draw_parameters(), read_mode="lease", clock_drift_ppm=10_000, pre_vote=False)
 
     def workloads(self) -> tuple[Workload, ...]:
-        """Return clients that write rarely: a cut-off node can win an election only if usual has missed no entry."""
+        """Return clients that write rarely: a cut-off node can win an election only if it has missed no entry."""
         _, *readers = super().workloads()
         return (Workload(self.dice.between(4, 12) * self.timeout_us, "a=w{n}"), *readers)
 

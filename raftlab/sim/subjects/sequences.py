@@ -7,12 +7,7 @@ commands choose which node starts an election, and the rules decide whether that
 
 from __future__ import annotations
 
-from raftlab.core.commands import (
-    Heal,
-    Partition,
-    Restart,
-    SetTimer,
-)
+from raftlab.core.commands import Heal, Partition, Restart, SetTimer
 from raftlab.sim.random_campaign import RandomCampaign
 
 _FAULTS_PER_SEQUENCE = 16
@@ -48,7 +43,7 @@ class Sequences(RandomCampaign):
         self.wait(8, 16)
 
     def start_election(self, name: str) -> None:
-        """Let a node start an election at once. Then give usual time to win."""
+        """Let a node start an election at once. Then give it time to win."""
         self.give(SetTimer(name, 0))
         self.wait(1, 3)
 
