@@ -27,17 +27,16 @@ CONSISTENCY: Final = kinds.choice("linearizable", "serializable")
 _TIMERS: Final = kinds.choice("election", "heartbeat", "quorum", "transfer", "batch", "lease")
 
 
-class Wording(Struct, frozen=True):
+class Syntax(Struct, frozen=True):
     """Describes the YAML syntax of one command.
 
-    `words` has the keys of the command's mapping. If `alone` is true, the command has a short form, such as `crash: n1`
-    for `crash: {node: n1}`. A command with one key has only the short form. `check` looks for more mistakes after the
-    command is read.
+    `words` has the keys of the command's mapping. With `has_short_form`, `crash: n1` means `crash: {node: n1}`.
+    A command with one key has only the short form. `check` looks for more mistakes after the command is read.
     """
 
     command: type[Any]
     words: dict[str, Setting]
-    alone: bool = True
+    has_short_form: bool = True
     check: Callable[[Reader, Mapping[str, Reader], Any], None] | None = None
 
     def required(self) -> list[str]:
@@ -51,7 +50,7 @@ class Wording(Struct, frozen=True):
             if not reader.is_null:
                 reader.wrong(tr("{path!r} can't have a value: write nothing after the colon", path=reader.path))
             return [self.command()]
-        if len(self.words) == 1 or (self.alone and not reader.is_mapping):
+        if len(self.words) == 1 or (self.has_short_form and not reader.is_mapping):
             given: Mapping[str, Reader] = {next(iter(self.words)): reader}
         else:
             required = self.required()
@@ -91,26 +90,26 @@ def _check_members(reader: Reader, given: Mapping[str, Reader], command: c.Chang
 _NODE: Final = {"node": Setting(kinds.TEXT, "node")}
 _CLIENT: Final = {"client": Setting(kinds.TEXT, "client")}
 
-COMMANDS: Final[dict[str, Wording | None]] = {
-    "propose": Wording(
+COMMANDS: Final[dict[str, Syntax | None]] = {
+    "propose": Syntax(
         c.Propose,
         {"text": Setting(kinds.TEXT, "text"), **_NODE, **_CLIENT, "retry": Setting(kinds.SOME_TIME, "retry_us")},
     ),
-    "read": Wording(
+    "read": Syntax(
         c.Read,
         {"key": Setting(kinds.TEXT, "key"), **_NODE, "consistency": Setting(CONSISTENCY, "consistency"), **_CLIENT},
         check=_check_read,
     ),
-    "crash": Wording(
+    "crash": Syntax(
         c.Crash, {**_NODE, "lose": Setting(kinds.count(), "lose"), "never-ran": Setting(kinds.BOOLEAN, "never_ran")}
     ),
-    "restart": Wording(c.Restart, _NODE),
-    "pause": Wording(c.Pause, _NODE),
-    "resume": Wording(c.Resume, _NODE),
-    "remove": Wording(c.Remove, _NODE),
-    "partition": Wording(c.Partition, {"groups": Setting(kinds.GROUPS, "groups")}),
-    "heal": Wording(c.Heal, {}),
-    "link": Wording(
+    "restart": Syntax(c.Restart, _NODE),
+    "pause": Syntax(c.Pause, _NODE),
+    "resume": Syntax(c.Resume, _NODE),
+    "remove": Syntax(c.Remove, _NODE),
+    "partition": Syntax(c.Partition, {"groups": Setting(kinds.GROUPS, "groups")}),
+    "heal": Syntax(c.Heal, {}),
+    "link": Syntax(
         c.SetLink,
         {
             "from": Setting(kinds.TEXT, "source"),
@@ -119,15 +118,17 @@ COMMANDS: Final[dict[str, Wording | None]] = {
             "cut": Setting(kinds.BOOLEAN, "cut"),
             **LINK,
         },
-        alone=False,
+        has_short_form=False,
         check=_check_link,
     ),
-    "timer": Wording(
-        c.SetTimer, {**_NODE, "after": Setting(kinds.TIME, "after_us"), "timer": Setting(_TIMERS, "timer")}, alone=False
+    "timer": Syntax(
+        c.SetTimer,
+        {**_NODE, "after": Setting(kinds.TIME, "after_us"), "timer": Setting(_TIMERS, "timer")},
+        has_short_form=False,
     ),
     "set": None,
-    "transfer": Wording(c.TransferLeadership, {"to": Setting(kinds.TEXT, "target")}),
-    "members": Wording(
+    "transfer": Syntax(c.TransferLeadership, {"to": Setting(kinds.TEXT, "target")}),
+    "members": Syntax(
         c.ChangeMembers,
         {
             "voters": Setting(kinds.NODES, "voters"),
@@ -137,15 +138,15 @@ COMMANDS: Final[dict[str, Wording | None]] = {
         },
         check=_check_members,
     ),
-    "leave-joint": Wording(c.LeaveJoint, {}),
-    "snapshot": Wording(c.TakeSnapshot, _NODE),
-    "clock": Wording(c.SetClock, {**_NODE, "rate": Setting(kinds.CLOCK_RATE, "rate_ppm")}, alone=False),
-    "disk": Wording(c.SetDisk, {**_NODE, **DISK}, alone=False),
-    "stall": Wording(c.StallDisk, {**_NODE, "for": Setting(kinds.TIME, "for_us")}, alone=False),
-    "watch": Wording(c.Watch, {"key": Setting(kinds.TEXT, "key"), **_NODE, **_CLIENT}),
-    "keep-alive": Wording(c.KeepAlive, {"lease": Setting(kinds.TEXT, "lease")}),
-    "drop": Wording(c.DropMessage, {"flight": Setting(kinds.count(), "flight")}),
-    "duplicate": Wording(c.DuplicateMessage, {"flight": Setting(kinds.count(), "flight")}),
+    "leave-joint": Syntax(c.LeaveJoint, {}),
+    "snapshot": Syntax(c.TakeSnapshot, _NODE),
+    "clock": Syntax(c.SetClock, {**_NODE, "rate": Setting(kinds.CLOCK_RATE, "rate_ppm")}, has_short_form=False),
+    "disk": Syntax(c.SetDisk, {**_NODE, **DISK}, has_short_form=False),
+    "stall": Syntax(c.StallDisk, {**_NODE, "for": Setting(kinds.TIME, "for_us")}, has_short_form=False),
+    "watch": Syntax(c.Watch, {"key": Setting(kinds.TEXT, "key"), **_NODE, **_CLIENT}),
+    "keep-alive": Syntax(c.KeepAlive, {"lease": Setting(kinds.TEXT, "lease")}),
+    "drop": Syntax(c.DropMessage, {"flight": Setting(kinds.count(), "flight")}),
+    "duplicate": Syntax(c.DuplicateMessage, {"flight": Setting(kinds.count(), "flight")}),
 }
 """This table maps each command's name to its syntax. `set` has its own code, in `_set`.
 
@@ -153,7 +154,7 @@ COMMANDS: Final[dict[str, Wording | None]] = {
 """
 
 WORDS: Final[dict[type[Any], str]] = {
-    wording.command: word for word, wording in COMMANDS.items() if wording is not None
+    syntax.command: word for word, syntax in COMMANDS.items() if syntax is not None
 } | {c.SetParameters: "set"}
 """This table maps each command's class to its name in YAML."""
 
@@ -174,8 +175,8 @@ def read_commands(fields: dict[str, Reader], at: Reader) -> list[c.AnyCommand]:
             tr("there are {count} commands here ({words}): keep only one", count=len(words), words=", ".join(words))
         )
         return []
-    wording = COMMANDS[words[0]]
-    return _set(fields[words[0]]) if wording is None else wording.read(fields[words[0]])
+    syntax = COMMANDS[words[0]]
+    return _set(fields[words[0]]) if syntax is None else syntax.read(fields[words[0]])
 
 
 def _set(reader: Reader) -> list[c.AnyCommand]:

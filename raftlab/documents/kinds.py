@@ -100,11 +100,11 @@ def _read_part(reader: Reader) -> int:
 def _read_bandwidth(reader: Reader) -> int:
     text = reader.text().strip()
     found = _BANDWIDTH.fullmatch(text)
-    rate = -1
+    rate = 0
     if found is not None:
-        exact = Fraction(found[1]) * _SIZES[found[2] or ""] / (8 if found[3] == "bit" else 1)
-        rate = int(exact)
-    if found is None or (rate == 0 and text != "0"):
+        number, prefix, unit = found.groups("")
+        rate = int(Fraction(number) * _SIZES[prefix] / (8 if unit == "bit" else 1))
+    if rate == 0 and text != "0":
         reader.wrong(
             tr(
                 "{path!r} must be a bandwidth such as 10MB/s, 1Gbit/s or 1500 (bytes per second), not {text!r}. "
@@ -113,23 +113,21 @@ def _read_bandwidth(reader: Reader) -> int:
                 text=text,
             )
         )
-        return 0
     return rate
 
 
-_CLOCK_RATE = re.compile(r"([+-]?)(\d{1,30}(?:\.\d{1,30})?)(%?)")
+_FACTOR = re.compile(r"\d{1,30}(\.\d{1,30})?")
+_PERCENT_CHANGE = re.compile(rf"[+-]{_FACTOR.pattern}%")
 _FASTEST_PPM: Final = 100_000_000
 
 
 def _read_clock_rate(reader: Reader) -> int:
     text = reader.text().strip()
-    found = _CLOCK_RATE.fullmatch(text)
     ppm = 0
-    if found is not None and bool(found[1]) == bool(found[3]):
-        exact = Fraction(found[2])
-        if found[3]:
-            exact = 1 + (exact if found[1] == "+" else -exact) / 100
-        ppm = round(exact * 1_000_000)
+    if _FACTOR.fullmatch(text):
+        ppm = round(Fraction(text) * 1_000_000)
+    elif _PERCENT_CHANGE.fullmatch(text):
+        ppm = round((100 + Fraction(text.removesuffix("%"))) * 10_000)
     if not 1 <= ppm <= _FASTEST_PPM:
         reader.wrong(
             tr(

@@ -94,7 +94,7 @@ def _read_wan(fields: dict[str, Reader], nodes: tuple[str, ...], base: LinkModel
         else:
             found[pair] = read_model(value, LINK, base)
     missing = ["-".join(pair) for pair in pairs if pair not in found]
-    if missing and len(wan) == len(found):
+    if missing and len(wan) == len(found):  # After a wrong name, don't also report that its pair is missing.
         at = fields.get("wan", fields["regions"])
         at.wrong(
             tr(

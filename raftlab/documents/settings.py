@@ -16,7 +16,7 @@ from raftlab.core import rulebook
 from raftlab.core.errors import ScenarioError
 from raftlab.core.model import DiskModel, LinkModel, Parameters
 from raftlab.core.scenario import MOST_NODES, Scenario
-from raftlab.core.settings import PRESETS
+from raftlab.core.settings import CHOICES, PRESETS
 from raftlab.documents import kinds
 from raftlab.documents.yaml_reader import Document, Reader
 from raftlab.language import tr
@@ -43,18 +43,18 @@ PARAMETERS: Final[dict[str, Setting]] = {
     "pre-vote-heeds-leader": Setting(kinds.BOOLEAN, "pre_vote_heeds_leader"),
     "vote-heeds-leader": Setting(kinds.BOOLEAN, "vote_heeds_leader"),
     "check-quorum": Setting(kinds.BOOLEAN, "check_quorum"),
-    "back-off": Setting(kinds.choice("by_one", "by_term"), "back_off"),
+    "back-off": Setting(kinds.choice(*CHOICES["back_off"]), "back_off"),
     "max-entries-per-message": Setting(kinds.count(1, 10_000), "max_entries_per_message"),
     "max-inflight-msgs": Setting(kinds.count(), "max_inflight"),
     "batch-delay": Setting(kinds.TIME, "batch_delay_us"),
     "separate-heartbeats": Setting(kinds.BOOLEAN, "separate_heartbeats"),
     "forward-proposals": Setting(kinds.BOOLEAN, "forward_proposals"),
     "max-request-bytes": Setting(kinds.count(1), "max_request_bytes"),
-    "membership": Setting(kinds.choice("joint", "single"), "membership"),
+    "membership": Setting(kinds.choice(*CHOICES["membership"]), "membership"),
     "auto-leave": Setting(kinds.BOOLEAN, "auto_leave"),
     "catch-up-rounds": Setting(kinds.count(), "catch_up_rounds"),
-    "config-on": Setting(kinds.choice("append", "apply"), "config_on"),
-    "read-mode": Setting(kinds.choice("log", "read_index", "lease"), "read_mode"),
+    "config-on": Setting(kinds.choice(*CHOICES["config_on"]), "config_on"),
+    "read-mode": Setting(kinds.choice(*CHOICES["read_mode"]), "read_mode"),
     "clock-drift": Setting(kinds.PART, "clock_drift_ppm"),
     "snapshot-count": Setting(kinds.count(), "snapshot_count"),
     "snapshot-catchup-entries": Setting(kinds.count(), "catch_up_entries"),
@@ -121,25 +121,25 @@ def read_parameters(reader: Reader | None, base: Parameters, disk: Reader | None
     return result
 
 
-def conflicts(it: Parameters) -> list[tuple[tuple[str, ...], str]]:
+def conflicts(parameters: Parameters) -> list[tuple[tuple[str, ...], str]]:
     """Return the conflicts between parameters. Each conflict has the parameters' YAML keys and an error message."""
     found: list[tuple[tuple[str, ...], str]] = []
     write = kinds.TIME.write
-    shortest_us, beat_us, drift = it.election_timeout_min_us, it.heartbeat_interval_us, it.clock_drift_ppm
-    if beat_us >= shortest_us:
+    shortest_us, heartbeat_us = parameters.election_timeout_min_us, parameters.heartbeat_interval_us
+    if heartbeat_us >= shortest_us:
         message = tr(
             "the heartbeat-interval ({interval}) must be shorter than the election-timeout ({timeout})",
-            interval=write(beat_us),
+            interval=write(heartbeat_us),
             timeout=write(shortest_us),
         )
         found.append((("heartbeat-interval", "election-timeout"), message))
-    if it.read_mode == "lease" and it.read_lease_us <= beat_us < shortest_us:
+    if parameters.read_mode == "lease" and parameters.read_lease_us <= heartbeat_us < shortest_us:
         message = tr(
             "with a clock-drift of {drift}, a read lease lasts {lease} and ends before the next heartbeat "
             "({interval}). Lower the clock-drift, raise the election-timeout, or set read-mode to read-index",
-            drift=kinds.PART.write(drift),
-            lease=write(it.read_lease_us),
-            interval=write(beat_us),
+            drift=kinds.PART.write(parameters.clock_drift_ppm),
+            lease=write(parameters.read_lease_us),
+            interval=write(heartbeat_us),
         )
         found.append((("clock-drift", "read-mode", "election-timeout", "heartbeat-interval"), message))
     return found

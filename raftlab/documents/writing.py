@@ -177,18 +177,18 @@ def _script(script: Sequence[Scheduled]) -> Iterator[str]:
 
 def _command(command: AnyCommand) -> str:
     """Return the YAML that follows a command's name, such as `n1` in `crash: n1`."""
-    wording = COMMANDS[word_of(command)]
+    syntax = COMMANDS[word_of(command)]
     if isinstance(command, SetParameters):
         return _set(command)
-    assert wording is not None
+    assert syntax is not None
     usual = {it.name: it.default for it in fields(command)}
     given: dict[str, str] = {}
-    for word, setting in wording.words.items():
+    for word, setting in syntax.words.items():
         value = getattr(command, setting.fields[0])
         if usual[setting.fields[0]] is NODEFAULT or value != usual[setting.fields[0]]:
             given[word] = setting.write([value])
-    first = next(iter(wording.words), "")
-    if list(given) == [first] and (wording.alone or len(wording.words) == 1):
+    first = next(iter(syntax.words), "")
+    if list(given) == [first] and (syntax.has_short_form or len(syntax.words) == 1):
         return given[first]
     return write_mapping(given) if given else ""
 

@@ -196,7 +196,7 @@ class Reader:
 
     def extended(self, key: str, others: Mapping[str, Reader]) -> Reader:
         """Return this mapping with its inherited keys. The value of `key` names the parent, which is in `others`."""
-        own = self.pairs(("off",)) if self.is_mapping else {}
+        own = self.pairs(("off",)) if self.is_mapping else {}  # `off` is a key of scenarios, and no mistake.
         if key not in own:
             return self
         pairs = [(name, value) for name, value in self._node.value if name.value != key]

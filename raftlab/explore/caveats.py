@@ -7,14 +7,7 @@ from itertools import islice
 from typing import TYPE_CHECKING, Final
 
 from raftlab.core.model import LEADER
-from raftlab.explore.defaults import (
-    AIMS,
-    STAYS_IN_TERM_0,
-    TRUE_RULES,
-    WHY_TWO_COMMANDS,
-    default_limits,
-    needs_clocks,
-)
+from raftlab.explore.defaults import AIMS, STAYS_IN_TERM_0, TRUE_RULES, WHY_TWO_COMMANDS, default_limits, needs_clocks
 from raftlab.explore.guarantees import Used
 from raftlab.explore.limits import STEPS, USUAL_RANGE, Limits
 from raftlab.language import listed, sentences, shown, tr
@@ -114,7 +107,12 @@ def _partial(runs: AllRuns) -> Iterator[str]:
         yield tr("The answer is partial: the search stopped early. It has found nothing so far.")
         count = len(runs.search.levels) - 1
         yield tr("Within the limits, the search has checked all runs up to step {count}.", count=count)
-    yield from _skipped(runs)
+    if stuck := runs.model.nodes.stuck:
+        yield from (_STUCK[reason] for reason in sorted(stuck))
+        yield tr(
+            "This is impossible in correct Raft. The search skipped such steps. "
+            "So the result says nothing about runs that have such a step."
+        )
     if runs.reach:
         yield from _needed_limits(runs, runs.reach)
 
@@ -155,16 +153,6 @@ def _still_unsafe(runs: AllRuns, variant: str) -> str:
         variant=variant,
         needed=pasteable(runs, needed),
     )
-
-
-def _skipped(runs: AllRuns) -> Iterator[str]:
-    """Yield sentences that say which steps the search has skipped, and why."""
-    if stuck := runs.model.nodes.stuck:
-        yield from (_STUCK[reason] for reason in sorted(stuck))
-        yield tr(
-            "This is impossible in correct Raft. The search skipped such steps. "
-            "So the result says nothing about runs that have such a step."
-        )
 
 
 def _doubts(runs: AllRuns, reach: Query) -> Iterator[str]:

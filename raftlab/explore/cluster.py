@@ -99,8 +99,8 @@ class ClusterModel(Model):
         self.start += sum(it << shift for it, shift in zip(self.nodes.first, self._shifts.values(), strict=True))
         # All voters are equal at the start. So we only try runs in which n1 acts first.
         self.n1_begins = reach is None  # A condition can treat the nodes differently.
-        # With restarts, try n1 last. n1 is usually the leader, and a run is easier to follow if a follower restarts.
-        self._turns = sorted(self._shifts.values(), reverse=bool(limits.restarts and not limits.commands))
+        # With restarts but no commands, try n1 last: it usually leads, and a run is clearer if a follower restarts.
+        self._node_order = sorted(self._shifts.values(), reverse=bool(limits.restarts and not limits.commands))
         self._only_won = limits.elections == "won"
         self._texts: Memo[Receive, str] = Memo(repr)
         self._remembering: Memo[tuple[Fact, ...], Table[int]] = Memo(
@@ -189,7 +189,7 @@ class ClusterModel(Model):
                 for chosen in combinations(requests, size):
                     end, sent, actions = begun, set(requests), [first]
                     for request in chosen:
-                        for action in (request, *_answers(request.sender, self.after(end, request)[1])):
+                        for action in (request, *_replies(request.sender, self.after(end, request)[1])):
                             end, more = self.after(end, action)
                             sent.update(more)
                             actions.append(action)
@@ -204,7 +204,7 @@ class ClusterModel(Model):
 
     def actors(self, own: Moves, network: int) -> list[tuple[int, Moves]]:
         """Return each table that `_moves` reads, with the bit position of the node that can make these moves."""
-        return [*self._on_the_way[network], *((shift, own) for shift in self._turns)]
+        return [*self._on_the_way[network], *((shift, own) for shift in self._node_order)]
 
     def _moves(self, state: int) -> list[Move]:
         moves: list[Move] = []
@@ -213,12 +213,12 @@ class ClusterModel(Model):
                 moves += arrivals(state >> shift & FIELD)
         own = self.own(state & FIELD)
         if state == self.start and self.n1_begins:
-            return own(self.nodes.first[0])[:1]
-        for shift in self._turns:
+            return own(self.nodes.first[0])[:1]  # This move is n1's election timeout, if the limits allow it.
+        for shift in self._node_order:
             moves += own(state >> shift & FIELD)
-        return self._with_one_changer(state, moves) if self.limits.changes else moves
+        return self._without_changes_at_old_leaders(state, moves) if self.limits.changes else moves
 
-    def _with_one_changer(self, state: int, moves: list[Move]) -> list[Move]:
+    def _without_changes_at_old_leaders(self, state: int, moves: list[Move]) -> list[Move]:
         if any(type(move[0]) is Change for move in moves):
             # In a replay, a membership change always goes to the newest leader.
             newest = self.cluster(state).leaders()[0].name
@@ -267,7 +267,7 @@ class ClusterModel(Model):
         `sent` and `facts` come from the receiver of the request. The effect includes them.
         """
         new = sender
-        for answer in _answers(name, sent):
+        for answer in _replies(name, sent):
             new, more_sent, more_facts = self.nodes.reactions[new, answer]
             sent, facts = sent + more_sent, facts + more_facts
         effect = self._effect((new - sender) << self._shifts[name], facts, sent)
@@ -298,5 +298,5 @@ class ClusterModel(Model):
         return tuple(sorted((it.limit, it.number) for it in self.pasts.key[past] if type(it) is Used))
 
 
-def _answers(sender: str, sent: tuple[Receive, ...]) -> list[Receive]:
+def _replies(sender: str, sent: tuple[Receive, ...]) -> list[Receive]:
     return [it for it in sent if it.node == sender and isinstance(it.message, _REPLIES)]

@@ -52,9 +52,7 @@ def explore(
     if off and all(map(needs_clocks, off)) and limits is None and reach is None:
         for setting in (SETTINGS[variant] for variant in off):
             if guarantee is None or _typed(guarantee) == _typed(setting.property):
-                if (
-                    "timeout-below-round-trip" in off and len(set(off)) > 1
-                ):  # This variant exists only in its own cluster.
+                if "timeout-below-round-trip" in off and len(set(off)) > 1:
                     raise RaftlabError(
                         tr("`timeout-below-round-trip` needs its own timing. Search with this variant alone")
                     )
@@ -80,7 +78,8 @@ class AllRuns(SearchedRuns):
         self.off, self.limits = off, limits
         self.guarantee = None if guarantee is None else _guarantee(guarantee)
         self.reach = None if reach is None else _condition(reach, limits)
-        self.checked = [] if self.reach else [self.guarantee] if self.guarantee else list(GUARANTEES)
+        guarantees = [self.guarantee] if self.guarantee else list(GUARANTEES)
+        self.checked = [] if self.reach else guarantees
         self.model = ClusterModel(off, limits, self.checked, self.reach, rules)
         self.search = Search(self.model, limits.depth)
 
@@ -160,6 +159,7 @@ def _last_values(reach: Query, cluster: Cluster) -> Iterator[str]:
 
 
 def _typed(name: str) -> str:
+    """Return a guarantee's name as a user types it, such as "log-matching"."""
     return name.lower().replace(" ", "-")
 
 
@@ -195,10 +195,7 @@ def _condition(text: str, limits: Limits) -> Query:
     unknown = query.unknown_names(nodes) + query.unknown_quoted_nodes(nodes) + query.unknown_fields()
     if unknown:
         raise RaftlabError(
-            tr(
-                "there is no node or field {unknown!r}. Try a condition like `n1.term > 1`",
-                unknown=unknown[0],
-            )
+            tr("there is no node or field {unknown!r}. Try a condition like `n1.term > 1`", unknown=unknown[0])
         )
     if not query.needs_state and not query.about_event:
         raise RaftlabError(tr("this condition doesn't ask about the nodes. Try a condition like `n1.term > 1`"))

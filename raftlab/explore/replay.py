@@ -14,9 +14,9 @@ from msgspec.structs import replace
 from raftlab.core import commands
 from raftlab.core.events import FsyncStarted, MessageSent, RetryDue, TimerSet
 from raftlab.core.invariants import Checker
-from raftlab.core.model import Cluster
 from raftlab.explore.actions import SESSION, Action, Keep, Propose, Receive, Restart, Retry, Save, TimeOut
 from raftlab.sim import Simulation, clients
+from raftlab.sim.simulation import empty_cluster
 from raftlab.trace import Timeline, TraceHeader
 from raftlab.trace.codec import VERSION
 
@@ -99,10 +99,9 @@ class Planned(Simulation):
 
     def __init__(self, plan: Plan, scenario: Scenario, timeline: Timeline, checker: Checker) -> None:
         self._plan = plan
-        cluster = Cluster.empty()
-        cluster.seed, cluster.off = scenario.seed, scenario.off
-        super().__init__(cluster, timeline.append, checker=checker, rules=plan.rules)
-        self._create(scenario.created())
+        created = scenario.created()
+        super().__init__(empty_cluster(created), timeline.append, checker=checker, rules=plan.rules)
+        self._create(created)
 
     def take(self, action: Action, at_us: int) -> None:
         """Make an action happen at the time `at_us`, and run the simulation until then."""
@@ -151,4 +150,5 @@ class Planned(Simulation):
 
 
 def _without_clock(it: Receive) -> Receive:
+    """Return the message without its time stamp, which differs between a search and a simulation."""
     return replace(it, message=replace(it.message, clock_us=0)) if hasattr(it.message, "clock_us") else it

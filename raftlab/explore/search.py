@@ -74,7 +74,8 @@ class Search:
     @property
     def depth(self) -> int:
         """Return the number of steps to the furthest state so far. The model checker TLC reports one more."""
-        return len(self.levels) - 1 + (self.distinct > sum(self.levels))
+        has_begun_next_level = self.distinct > sum(self.levels)
+        return len(self.levels) if has_begun_next_level else len(self.levels) - 1
 
     @property
     def done(self) -> bool:

@@ -40,7 +40,7 @@ class Node(Struct, frozen=True):
         """Return the term of an entry, or 0 if there is none."""
         return self.log[index - 1] if 0 < index <= len(self.log) else 0
 
-    def noting(self, name: int, **changes: int) -> Node:
+    def with_peer(self, name: int, **changes: int) -> Node:
         """Return a copy of this node, with `changes` applied to `peers[name]`."""
         return replace(self, peers=(*self.peers[:name], replace(self.peers[name], **changes), *self.peers[name + 1 :]))
 
@@ -88,7 +88,7 @@ class RequestVoteReply(Message, frozen=True):
 
     def handle(self, node: Node) -> Iterator[StepOutcome]:
         if self.term == node.term:
-            node = node.noting(self.sender, answered=True, granted=self.granted or node.peers[self.sender].granted)
+            node = node.with_peer(self.sender, answered=True, granted=self.granted or node.peers[self.sender].granted)
         yield StepOutcome(node, removed=self)
 
 
@@ -123,9 +123,9 @@ class AppendEntriesReply(Message, frozen=True):
 
     def handle(self, node: Node) -> Iterator[StepOutcome]:
         if self.term == node.term and self.success:
-            node = node.noting(self.sender, next_index=self.match_index + 1, match_index=self.match_index)
+            node = node.with_peer(self.sender, next_index=self.match_index + 1, match_index=self.match_index)
         elif self.term == node.term:
-            node = node.noting(self.sender, next_index=max(node.peers[self.sender].next_index - 1, 1))
+            node = node.with_peer(self.sender, next_index=max(node.peers[self.sender].next_index - 1, 1))
         yield StepOutcome(node, removed=self)
 
 
@@ -161,9 +161,8 @@ def _lead(node: Node) -> Iterator[StepOutcome]:
     others = {name: peer for name, peer in enumerate(node.peers) if name != node.name}
     stored = sorted([len(node.log), *(peer.match_index for peer in others.values())], reverse=True)
     index = stored[len(stored) // 2]
-    yield StepOutcome(
-        replace(node, commit_index=index) if node.term_at(index) == node.term else node
-    )  # AdvanceCommitIndex
+    can_commit = node.term_at(index) == node.term
+    yield StepOutcome(replace(node, commit_index=index) if can_commit else node)  # AdvanceCommitIndex
     for name, peer in others.items():
         previous, last = peer.next_index - 1, min(len(node.log), peer.next_index)
         content = previous, node.term_at(previous), node.log[previous:last], min(node.commit_index, last)

@@ -32,12 +32,14 @@ def two_runs(search: Exploration, *, goes_on: bool = False) -> tuple[Timeline, T
         return search.play(search.found)[0], search.play(replace(search.found, off=()))[0]
     assert isinstance(search, AllRuns)
     path, bad = search.search.path(), _Run(search.model)
-    for action in search.actions(path):
-        sent = bad.take(action)
+    *earlier, last = search.actions(path)
+    for action in earlier:
+        bad.take(action)
+    sent = bad.take(last)
     bad.deliver(sent if goes_on else (), confirms=False)  # A confirmation could lead to a second mistake.
     good = _with_rules_on(bad)
     if goes_on:
-        bad.cause_a_conflict(action.node)
+        bad.cause_a_conflict(last.node)
     guarantee = search.model.broken(path[-1]) or ""
     return replay(bad.model, bad.actions, guarantee, stops=not goes_on)[0], replay(good.model, good.actions)[0]
 

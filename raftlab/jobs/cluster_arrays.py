@@ -76,7 +76,7 @@ class ClusterArrays(Arrays):
     def expand(self, batch: Integers) -> Steps | None:
         origins, rows = self._successors(batch)
         # The rows of a skipped state mean nothing. So use the first past for them, which breaks no guarantee.
-        pasts = rows[:, _PAST] * ~self._caches.is_skipped[origins]
+        pasts = np.where(self._caches.is_skipped[origins], 0, rows[:, _PAST])
         distinct_pasts = np.flatnonzero(np.bincount(pasts))
         (broken,) = self._is_broken(self._all_pasts, distinct_pasts, None)
         return None if broken.any() else Steps(origins, rows)

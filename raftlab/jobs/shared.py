@@ -61,7 +61,7 @@ class Answer(Struct, frozen=True):
 
 
 class _Worker:
-    """A worker, as the main process sees it. The worker has got the first `told` items of `Caches.news`.
+    """A worker, as the main process sees it. The worker has got the first `sent_news` items of `Caches.news`.
 
     `memory_bytes` is 0 until the worker has started.
     """
@@ -69,7 +69,7 @@ class _Worker:
     def __init__(self, executor: Executor, question: Question) -> None:
         self.executor, self.name = executor, uuid4().hex  # Workers in one Dask process need unique names.
         self.running: deque[Future[Answer]] = deque([executor.submit(_begin, self.name, question)])
-        self.told = self.memory_bytes = 0
+        self.sent_news = self.memory_bytes = 0
 
 
 class SharedSearch(Search):
@@ -83,7 +83,7 @@ class SharedSearch(Search):
         self._begun: deque[range] = deque()  # These batches are not yet in the table.
         self._finished: dict[int, Reached | None] = {}  # None means that we must take the steps one by one.
         self._incomplete: dict[int, Reached] = {}  # In these batches, a worker has skipped some states.
-        self._added = 0  # This process has added so many batches to the table.
+        self._added = 0  # This process has added this many batches to the table.
 
     @property
     def batch(self) -> int:
@@ -177,8 +177,8 @@ class SharedSearch(Search):
         while worker.memory_bytes and len(worker.running) < _TASKS_FOR_A_WORKER:
             if not self._stepper.can_expand_at_once(len(self._next_batch(size))):
                 return
-            batch, news = self._take_batch(size), self._stepper.caches.news[worker.told :]
-            worker.told += len(news)
+            batch, news = self._take_batch(size), self._stepper.caches.news[worker.sent_news :]
+            worker.sent_news += len(news)
             worker.running.append(worker.executor.submit(_expand, worker.name, news, batch, _narrow(self._rows(batch))))
 
     def _take_batch(self, size: int) -> range:

@@ -109,8 +109,9 @@ class StateTable(Mapping[int, int | None]):
     def bytes_to_grow(self) -> int:
         """Return how many more bytes the table can need soon."""
         is_nearly_full = 2 * (self._count + _SOON) > len(self._slots)
+        for_slots = 3 * self._slots.nbytes if is_nearly_full else 0  # The hash table grows to 4 times its size.
         row_bytes = self.rows[:1].nbytes + self.origins.itemsize
-        return 3 * self._slots.nbytes * is_nearly_full + min(len(self.rows) // 8, _SOON) * row_bytes
+        return for_slots + min(len(self.rows) // 8, _SOON) * row_bytes
 
     def add(self, rows: Rows, origins: Integers, serve_workers: Callable[[], None] = lambda: None) -> None:
         """Add each row that is new, in the given order. `origins` has the index of each row's parent.

@@ -3,7 +3,7 @@
 The checker writes a sentence such as "n1 and n2 have both been the leader of term 3". This module finds the
 earlier events that the sentence is about.
 
-This could be better, because it reads the term and the index from the English sentence. A trace stores nothing else.
+This could be better, because it reads the term and the index from the English sentence.
 """
 
 from __future__ import annotations
@@ -13,6 +13,7 @@ from itertools import islice
 from typing import TYPE_CHECKING, Final
 
 from raftlab.core import events as e
+from raftlab.core.events.replication import appended_by
 from raftlab.language import tr
 from raftlab.trace.looking_back import Reason
 from raftlab.trace.silence_reasons import mentions
@@ -20,14 +21,14 @@ from raftlab.trace.silence_reasons import mentions
 if TYPE_CHECKING:
     from raftlab.trace.looking_back import Past
 
-_KINDS: Final[dict[str, tuple[type[e.Event], ...]]] = {
+_ABOUT_TERMS: Final[dict[str, tuple[type[e.Event], ...]]] = {
     "Election Safety": (e.BecameLeader,),
     "Vote Once": (e.VoteGranted,),
     "Candidate Term": (e.BecameCandidate,),
     "Election Quorum": (e.VoteCounted,),
 }
 _MOST_FOR_A_NODE: Final = 4
-_STORING: Final = (e.EntryAppended, e.EntriesAppended, e.CommitAdvanced, e.EntryApplied, e.LogTruncated)
+_ABOUT_ENTRIES: Final = (e.EntryAppended, e.EntriesAppended, e.CommitAdvanced, e.EntryApplied, e.LogTruncated)
 
 
 def broken(past: Past, event: e.InvariantBroken) -> list[Reason]:
@@ -42,7 +43,7 @@ def broken(past: Past, event: e.InvariantBroken) -> list[Reason]:
     named = [name for name in past.timeline.header.nodes if mentions(event.text, name)]
     terms = [int(number) for number in re.findall(r"\bterm (\d+)", event.text)]
     indices = [int(number) for number in re.findall(r"\bentry (\d+)", event.text)]
-    kinds = _KINDS.get(event.invariant)
+    kinds = _ABOUT_TERMS.get(event.invariant)
     found: list[Reason] = []
     for name in dict.fromkeys([*named, *([event.node] if event.node else [])]):
         if kinds is not None:
@@ -62,7 +63,7 @@ def _of_terms(past: Past, name: str, kinds: tuple[type[e.Event], ...], terms: li
 def _of_entry(past: Past, name: str, index: int) -> list[Reason]:
     """Find the last events in which a node stored, committed, applied or deleted the entry at this index."""
     found = []
-    for kind in _STORING:
+    for kind in _ABOUT_ENTRIES:
         position = past.last(kind, node=name, where=lambda it: _concerns(it, index))
         if position is not None:
             event = past.timeline.event(position)
@@ -75,10 +76,8 @@ def _of_entry(past: Past, name: str, index: int) -> list[Reason]:
 
 
 def _concerns(event: e.Event, index: int) -> bool:
-    if isinstance(event, e.EntryAppended):
-        return event.entry.index == index
-    if isinstance(event, e.EntriesAppended):
-        return event.entries[0].index <= index <= event.entries[-1].index
     if isinstance(event, e.LogTruncated):
         return event.from_index <= index
-    return bool(getattr(event, "index", 0) >= index)
+    if isinstance(event, e.CommitAdvanced | e.EntryApplied):
+        return event.index >= index
+    return any(entry.index == index for entry in appended_by(event))

@@ -45,18 +45,19 @@ def check_order(events: Sequence[e.Event], first: int, last_us: int, unit: str, 
 def checked_fold(before: Cluster, events: Sequence[e.Event], file: str, *, names_its_nodes: bool) -> Cluster:
     """Apply events from a file to a copy of `before`, and return this copy.
 
-    Raise TraceError for an impossible event.
+    Raise TraceError for an impossible event. With `names_its_nodes`, an event of an unknown node is impossible.
     """
     names = {event.node for event in events}
-    for place, event in enumerate(() if all(names) else events, before.position):
-        if not event.node and event.needs_node:
-            raise TraceError(
-                tr("event {place} has no node. Use an unchanged copy of the trace", place=place), file=file
-            )
+    if not all(names):  # For speed, look at single events only if one of them has no node.
+        for place, event in enumerate(events, before.position):
+            if not event.node and event.needs_node:
+                text = tr("event {place} has no node. Use an unchanged copy of the trace", place=place)
+                raise TraceError(text, file=file)
     state = before.copy()
     try:
         state.fold(events)
-        if names_its_nodes and not {*state.nodes, *names} <= {None, *before.nodes}:
+        new_names = {*state.nodes, *names} - {None, *before.nodes}
+        if names_its_nodes and new_names:
             _refuse_unknown_nodes(before.copy(), events, file)
     except MISFITS as error:
         text = tr(

@@ -49,15 +49,11 @@ class FileStore:
         line_end = self._lines.line_end(0)
         line = self._file.read(0, min(self._file.size if line_end is None else line_end, _LONGEST_HEADER))
         if not line:
-            damaged = bool(self._file.damage)
-            raise TraceError(
-                tr("this trace is damaged. Copy it again")
-                if damaged
-                else tr("the file is empty. Record the trace again"),
-                file=str(path),
-            )
+            if self._file.damage:
+                raise TraceError(tr("this trace is damaged. Copy it again"), file=str(path))
+            raise TraceError(tr("the file is empty. Record the trace again"), file=str(path))
         header = decode_header(line, str(path))
-        self._promised_length = header.events or 0  # The header promises this many events.
+        self._length_in_header = header.events or 0
         self.header: TraceHeader = replace(header, events=None)
         self._end = self._file.size if line_end is None else line_end + 1
         """The store has read all whole lines up to this offset."""
@@ -114,7 +110,7 @@ class FileStore:
             self._lines.forget()
             _, end = self._lines.skip(self._offsets[number], place)
             self._length, self._end = position, end
-            del self._offsets[number + bool(place) :]
+            self._offsets = self._offsets[: (position + BLOCK - 1) // BLOCK]
             self._blocks.clear()
             self._last_bytes, self._has_unread_lines = self._file.bytes_before(self._end), True
 
@@ -141,16 +137,14 @@ class FileStore:
     def _cut_short(self) -> str:
         if self._file.damage:
             return self._file.damage
-        left = self._file.size - self._end
-        ends_in_a_line = left > 0 and self._file.read(self._end, self._end + _PEEK_BYTES).strip()
-        if ends_in_a_line and self._length >= self._promised_length:
-            return stored("the trace is incomplete: its end is missing")
-        if self._length < self._promised_length:
+        if self._length < self._length_in_header:
             return stored(
                 "the trace is incomplete: it has only {count} of {total} events",
                 count=self._length,
-                total=self._promised_length,
+                total=self._length_in_header,
             )
+        if self._end < self._file.size and self._file.read(self._end, self._end + _PEEK_BYTES).strip():
+            return stored("the trace is incomplete: its end is missing")
         return self.header.cut_short
 
     def grow(self) -> bool:

@@ -47,15 +47,7 @@ from raftlab.trace.node_view import NODE_NAMES
 from raftlab.trace.query_keys import required_keys
 from raftlab.trace.query_syntax import invalid_syntax, parse_query, too_many_parts
 from raftlab.trace.query_values import check_values, quoted_nodes
-from raftlab.trace.scope import (
-    AS_NODE,
-    CLUSTER_NAMES,
-    EITHER,
-    EVENT_NAMES,
-    FUNCTIONS,
-    Scope,
-    either,
-)
+from raftlab.trace.scope import AS_NODE, CLUSTER_NAMES, EITHER, EVENT_NAMES, FUNCTIONS, Scope, either
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Collection, Mapping

@@ -13,9 +13,7 @@ from typing import TYPE_CHECKING
 from raftlab.core.errors import QueryError
 from raftlab.language import tr
 from raftlab.trace.node_view import METHODS, NodeView
-from raftlab.trace.scope import (
-    FUNCTIONS,
-)
+from raftlab.trace.scope import FUNCTIONS
 
 if TYPE_CHECKING:
     from collections.abc import Mapping
@@ -180,13 +178,13 @@ def _work(part: ast.AST, sizes: Mapping[str, int]) -> int:
     if isinstance(part, ast.Attribute) and isinstance(part.value, ast.Name):
         return _ASSUMED_SIZE
     if isinstance(part, ast.GeneratorExp | ast.ListComp):
-        turns, work = 1, 0
+        repeats, work = 1, 0
         for loop in part.generators:
             size = _work(loop.iter, sizes)
             sizes = {**sizes, ast.unparse(loop.target): size}
-            turns *= size
-            if turns > _MOST_WORK:
-                return turns
-            work += turns * sum(_work(it, sizes) for it in loop.ifs)
-        return work + turns * _work(part.elt, sizes)
+            repeats *= size
+            if repeats > _MOST_WORK:
+                return repeats
+            work += repeats * sum(_work(it, sizes) for it in loop.ifs)
+        return work + repeats * _work(part.elt, sizes)
     return sum(_work(it, sizes) for it in ast.iter_child_nodes(part) if isinstance(it, ast.expr)) or 1

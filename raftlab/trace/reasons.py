@@ -11,6 +11,7 @@ from typing import TYPE_CHECKING, Any
 from raftlab.core import events as e
 from raftlab.core import messages as m
 from raftlab.core.etcd_flags import FORCED_START
+from raftlab.core.events.replication import appended_by
 from raftlab.core.log import UNKNOWN
 from raftlab.core.model import LEADER
 from raftlab.language import tr
@@ -35,18 +36,14 @@ def reasons(timeline: Timeline, position: int) -> list[Reason]:
     event = timeline.event(position)
     past = Past(timeline, position)
     if isinstance(event, e.TimerFired) and event.timer in _REPEATING_TIMERS:
-        return [*_leads(past, event), *(quorum_lost(past, event) if event.timer == "quorum" else ())]
+        elected = if_found(past.last(e.BecameLeader, node=event.node), tr("only a leader has this timer"))
+        return elected + (quorum_lost(past, event) if event.timer == "quorum" else [])
     if isinstance(event, e.InvariantBroken) and event.proofs:  # The proof is complete, so other causes would distract.
-        return _STATE_REASONS[e.InvariantBroken](past, event)
+        return broken(past, event)
     cause = _cause(timeline, event)
     found = [] if cause is None else [Reason(cause, ends=_tried_again(timeline, event))]
     more = _STATE_REASONS.get(type(event))
     return found if more is None else [*found, *more(past, event)]
-
-
-def _leads(past: Past, event: e.TimerFired) -> list[Reason]:
-    elected = past.last(e.BecameLeader, node=event.node)
-    return if_found(elected, tr("only a leader has this timer"))
 
 
 def _cause(timeline: Timeline, event: e.Event) -> int | None:
@@ -78,16 +75,16 @@ def _silence(past: Past, name: str | None) -> list[Reason]:
     return [] if _forced_start(past, str(name)) else heard_nobody(past, name)
 
 
-def _timer(past: Past, event: e.TimerFired) -> list[Reason]:
+def _why_timeout(past: Past, event: e.TimerFired) -> list[Reason]:
     return _silence(past, event.node) if event.timer == "election" else []
 
 
-def _election(past: Past, event: Any) -> list[Reason]:
+def _why_election(past: Past, event: Any) -> list[Reason]:
     """Find out what stopped the leader's heartbeats. Do this only for an election without a `cause`."""
     return _silence(past, event.node) if event.cause is None else []
 
 
-def _term(past: Past, event: e.TermAdvanced) -> list[Reason]:
+def _why_higher_term(past: Past, event: e.TermAdvanced) -> list[Reason]:
     """Find the election that began the node's new term. Do this only if the term came in a message."""
     cause = None if event.cause is None else past.timeline.event(event.cause)
     if isinstance(cause, e.MessageReceived):
@@ -105,24 +102,22 @@ def _term_begun(past: Past, term: int, name: str, sender: str) -> list[Reason]:
     )
 
 
-def _follower(past: Past, event: e.BecameFollower) -> list[Reason]:
+def _why_follower(past: Past, event: e.BecameFollower) -> list[Reason]:
     """Find out why a node became a follower. If the trace names no cause, use the node's events at the same time."""
     found = quorum_lost(past, event) if "quorum" in event.reason else []
-    cause = None if event.cause is None else past.timeline.event(event.cause)
-    if cause is None:
-        found += if_found(
-            _at_same_time(past, event, e.TermAdvanced, e.NodeRestarted), tr("at the same time"), ends=False
-        )
-        return found + if_found(
-            _at_same_time(past, event, e.SourceNoted), tr("the trace has this note at the same time")
-        )
-    raised = past.last(e.TermAdvanced, node=event.node, since=(event.cause or 0) + 1)
+    if event.cause is None:
+        changed = _at_same_time(past, event, e.TermAdvanced, e.NodeRestarted)
+        found += if_found(changed, tr("at the same time"), ends=False)
+        noted = _at_same_time(past, event, e.SourceNoted)
+        return found + if_found(noted, tr("the trace has this note at the same time"))
+    cause = past.timeline.event(event.cause)
+    raised = past.last(e.TermAdvanced, node=event.node, since=event.cause + 1)
     if isinstance(cause, e.MessageReceived) and raised is not None:
         found += _term_begun(past, event.term, str(event.node), cause.sender)
     return found
 
 
-def _sent(past: Past, event: e.MessageSent) -> list[Reason]:
+def _why_sent(past: Past, event: e.MessageSent) -> list[Reason]:
     """For a TimeoutNow, find the start of the leadership transfer."""
     if not isinstance(event.message, m.TimeoutNow):
         return []
@@ -130,7 +125,7 @@ def _sent(past: Past, event: e.MessageSent) -> list[Reason]:
     return if_found(begun, tr("as a result, {node} asked {to} to start an election", node=event.node, to=event.to))
 
 
-def _received(past: Past, event: e.MessageReceived) -> list[Reason]:
+def _why_received(past: Past, event: e.MessageReceived) -> list[Reason]:
     """Find the election that the sender won. Do this only for a leader's message without a `cause`."""
     if event.cause is not None or not from_leader(event):
         return []
@@ -143,7 +138,7 @@ def _at_same_time(past: Past, event: e.Event, *kinds: type[e.Event]) -> int | No
     return past.last(*kinds, node=event.node, where=lambda it: it.at_us == event.at_us)
 
 
-def _leader(past: Past, event: e.BecameLeader) -> list[Reason]:
+def _why_leader(past: Past, event: e.BecameLeader) -> list[Reason]:
     """Find the votes that made the node the leader."""
     started = past.last(e.BecameCandidate, node=event.node) or 0
     votes = past.back(e.VoteCounted, node=event.node, since=started)
@@ -164,7 +159,7 @@ def _forced_start(past: Past, name: str) -> list[Reason]:
     return if_found(forced, tr("after this start, {name} was the only voter", name=name))
 
 
-def _counted(past: Past, event: e.VoteCounted) -> list[Reason]:
+def _why_counted(past: Past, event: e.VoteCounted) -> list[Reason]:
     """Find the event in which the voter decided. Do this only if the trace lacks the message with the answer."""
     if event.cause is not None:
         return []
@@ -176,7 +171,7 @@ def _counted(past: Past, event: e.VoteCounted) -> list[Reason]:
     return if_found(granted, tr("this was the voter's answer"), ends=False)
 
 
-def _refused(past: Past, event: e.VoteRefused) -> list[Reason]:
+def _why_vote_refused(past: Past, event: e.VoteRefused) -> list[Reason]:
     """Find out why a voter refused: it heard a leader, had voted, had a newer log, or was in a higher term."""
     name = event.node
     if event.reason == "lease":
@@ -190,22 +185,23 @@ def _refused(past: Past, event: e.VoteRefused) -> list[Reason]:
         stored = past.last(e.EntryAppended, e.EntriesAppended, e.SnapshotInstalled, node=name)
         return if_found(stored, tr("as a result, the log of {candidate} was behind", candidate=event.candidate))
     if event.reason == "term":
-        return _own_term(past, event)
+        return _term_raised(past, event)
     return []
 
 
-def _append_refused(past: Past, event: e.AppendRefused) -> list[Reason]:
+def _why_append_refused(past: Past, event: e.AppendRefused) -> list[Reason]:
     if event.reason == "term":
-        return _own_term(past, event)
+        return _term_raised(past, event)
     changed = past.last(e.EntryAppended, e.EntriesAppended, e.LogTruncated, e.SnapshotInstalled, node=event.node)
     return if_found(changed, tr("this was the last change in the log of {node}", node=event.node))
 
 
-def _noted(past: Past, event: e.SourceNoted) -> list[Reason]:
-    return _own_term(past, event) if event.text.startswith("ignored a late") else []  # not translated
+def _why_noted(past: Past, event: e.SourceNoted) -> list[Reason]:
+    """Explain a note such as "ignored a late vote answer from n2": the node was already in a higher term."""
+    return _term_raised(past, event) if event.text.startswith("ignored a late") else []  # not translated
 
 
-def _own_term(past: Past, event: e.Event) -> list[Reason]:
+def _term_raised(past: Past, event: e.Event) -> list[Reason]:
     raised = past.last(e.TermAdvanced, node=event.node)
     return if_found(raised, tr("as a result, {node} was already in a higher term", node=event.node))
 
@@ -219,7 +215,7 @@ def _heard(past: Past, name: str) -> list[Reason]:
     return if_found(heard, tr("this was the last message that {name} got from a leader", name=name))
 
 
-def _commit(past: Past, event: e.CommitAdvanced) -> list[Reason]:
+def _why_commit(past: Past, event: e.CommitAdvanced) -> list[Reason]:
     """Find the reasons for a commit. A leader needs the answers of a majority. A follower needs the leader's commit."""
     name, index = str(event.node), event.index
     node = past.timeline.state(past.position - 1).nodes.get(name)
@@ -228,67 +224,54 @@ def _commit(past: Past, event: e.CommitAdvanced) -> list[Reason]:
     if node.role is not LEADER:
         committed = past.last(e.CommitAdvanced, where=lambda it: it.node == node.leader and it.index >= index)
         return if_found(committed, tr("as a result, entry {index} was already committed", index=index), ends=False)
-    return [*_stored(past, name, index), *_answers(past, node, index, event.cause)]
+    words = tr("later, {name} commits entry {index}", name=name, index=index)
+    return if_found(_stored_at(past, name, index), words, ends=False) + _confirmations(past, node, index, event.cause)
 
 
-def _answers(past: Past, leader: Node, index: int, cause: int | None) -> list[Reason]:
+def _confirmations(past: Past, leader: Node, index: int, cause: int | None) -> list[Reason]:
     """Find the events in which the leader learned that other nodes have the entry. Leave out the event `cause`."""
     name = leader.name
     found: list[Reason] = []
-    asked = set() if cause is None else {getattr(past.timeline.event(cause), "peer", None)}
+    seen = set() if cause is None else {getattr(past.timeline.event(cause), "peer", None)}
     elected = past.last(e.BecameLeader, node=name) or 0
     for position, progress in past.back(e.ProgressChanged, node=name, since=elected):
-        if progress.peer not in asked:
-            asked.add(progress.peer)
-            if progress.match_index is not UNKNOWN and progress.match_index >= index:
-                found.append(
-                    Reason(
-                        position,
-                        tr("now {name} knows that {peer} has the entry", name=name, peer=progress.peer),
-                        ends=True,
-                    )
-                )
-            if leader.progress and asked.issuperset(leader.progress):
-                break
+        if progress.peer in seen:
+            continue  # Only the newest event about each follower counts.
+        seen.add(progress.peer)
+        if progress.match_index is not UNKNOWN and progress.match_index >= index:
+            words = tr("now {name} knows that {peer} has the entry", name=name, peer=progress.peer)
+            found.append(Reason(position, words, ends=True))
+        if leader.progress and seen.issuperset(leader.progress):
+            break
     return found
 
 
-def _stored(past: Past, name: str, index: int) -> list[Reason]:
-    """Find the event in which a node stored the entry at an index."""
-    stored = past.last(e.EntryAppended, e.EntriesAppended, node=name, where=lambda it: _stores(it, index))
-    return if_found(stored, tr("later, {name} commits entry {index}", name=name, index=index), ends=False)
+def _stored_at(past: Past, name: str | None, index: int) -> int | None:
+    """Return the position of the last event in which a node stored an entry at this index, or None."""
+    stored = past.back(e.EntryAppended, e.EntriesAppended, node=name)
+    return next((at for at, event in stored if any(entry.index == index for entry in appended_by(event))), None)
 
 
-def _stores(event: Any, index: int) -> bool:
-    """Return whether an event stores the entry at this index."""
-    entries = event.entries if isinstance(event, e.EntriesAppended) else (event.entry,)
-    return any(entry.index == index for entry in entries)
-
-
-def _truncated(past: Past, event: e.LogTruncated) -> list[Reason]:
-    stored = past.last(
-        e.EntryAppended, e.EntriesAppended, node=event.node, where=lambda it: _stores(it, event.from_index)
-    )
-    return if_found(
-        stored, tr("later, {node} deletes entry {from_index}", node=event.node, from_index=event.from_index)
-    )
+def _why_truncated(past: Past, event: e.LogTruncated) -> list[Reason]:
+    words = tr("later, {node} deletes entry {from_index}", node=event.node, from_index=event.from_index)
+    return if_found(_stored_at(past, event.node, event.from_index), words)
 
 
 _STATE_REASONS: dict[type[e.Event], Callable[[Past, Any], list[Reason]]] = {
-    e.TimerFired: _timer,
-    e.BecameCandidate: _election,
-    e.BecamePreCandidate: _election,
-    e.TermAdvanced: _term,
-    e.BecameFollower: _follower,
-    e.BecameLeader: _leader,
-    e.VoteCounted: _counted,
-    e.VoteRefused: _refused,
-    e.AppendRefused: _append_refused,
-    e.CommitAdvanced: _commit,
-    e.LogTruncated: _truncated,
+    e.TimerFired: _why_timeout,
+    e.BecameCandidate: _why_election,
+    e.BecamePreCandidate: _why_election,
+    e.TermAdvanced: _why_higher_term,
+    e.BecameFollower: _why_follower,
+    e.BecameLeader: _why_leader,
+    e.VoteCounted: _why_counted,
+    e.VoteRefused: _why_vote_refused,
+    e.AppendRefused: _why_append_refused,
+    e.CommitAdvanced: _why_commit,
+    e.LogTruncated: _why_truncated,
     e.MessageDropped: stopped_message,
-    e.MessageSent: _sent,
-    e.SourceNoted: _noted,
-    e.MessageReceived: _received,
+    e.MessageSent: _why_sent,
+    e.SourceNoted: _why_noted,
+    e.MessageReceived: _why_received,
     e.InvariantBroken: broken,
 }

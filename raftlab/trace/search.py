@@ -82,14 +82,14 @@ class QueryMatcher:
             holds = self._query.asker()
             return [at for at in positions if holds(block[at - base], None)]
         cluster = timeline.state_before_block(number)
-        before = self._before(timeline, cluster, positions[0], block) if self._rising else None
-        found = self._fold(cluster, positions, block, base)
-        if before is None:
-            return found
-        there = set(found) | ({positions[0] - 1} if before else set())
-        return [at for at in found if at - 1 not in there]
+        if not self._rising:
+            return self._true_at(cluster, positions, block, base)
+        before = [positions[0] - 1] if self._was_true(timeline, cluster, positions[0], block) else []
+        found = self._true_at(cluster, positions, block, base)
+        true_at = {*before, *found}
+        return [at for at in found if at - 1 not in true_at]
 
-    def _before(self, timeline: Timeline, cluster: Cluster, first: int, block: list[Event]) -> bool:
+    def _was_true(self, timeline: Timeline, cluster: Cluster, first: int, block: list[Event]) -> bool:
         """Return whether the query was true at the event before the position `first`."""
         if first == 0:
             return False
@@ -100,20 +100,20 @@ class QueryMatcher:
         earlier.fold(block[:place])
         return self._query.asker()(block[place - 1], earlier)
 
-    def _fold(self, cluster: Cluster, positions: Sequence[int], block: list[Event], base: int) -> list[int]:
+    def _true_at(self, cluster: Cluster, positions: Sequence[int], block: list[Event], base: int) -> list[int]:
         """Return the positions at which the query is true. Apply each event of the block to `cluster` at most once."""
-        holds, alone = self._query.asker(), self._query.about_state_alone
+        holds, state_alone = self._query.asker(), self._query.about_state_alone
         found: list[int] = []
-        folded, held = 0, False
+        folded, is_true = 0, False
         for at in positions:
             place = at - base
             event = block[place]
             # Two thirds of all events can't change the query's answer. After such an event, reuse the last answer.
-            if not (alone and folded and type(event) in UNASKED_KINDS and event.node in cluster.nodes):
+            if not (state_alone and folded and type(event) in UNASKED_KINDS and event.node in cluster.nodes):
                 cluster.fold(block[folded : place + 1])
                 folded = place + 1
-                held = holds(event, cluster)
-            if held:
+                is_true = holds(event, cluster)
+            if is_true:
                 found.append(at)
         return found
 

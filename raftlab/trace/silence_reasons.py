@@ -27,19 +27,20 @@ def heard_nobody(past: Past, name: str | None) -> list[Reason]:
     if past.timeline.header.is_own_raft:
         return []  # A recording shows no messages, and doesn't say which leader a node follows.
     learned, leader = _leader_of(past, name)
-    if learned is not None and leader is not None and leader == name:
-        gone = past.last(e.BecameFollower, node=name, since=learned)
-        return [*_stopped_leading(past, leader, learned), *_failed_election(past, name, gone or learned)]
+    if learned is not None and leader is not None and leader == name:  # The node itself was its last leader.
+        stepped_down = past.last(e.BecameFollower, node=name, since=learned)
+        return [*_stopped_leading(past, leader, learned), *_failed_election(past, name, stepped_down or learned)]
     heard = past.last(e.MessageReceived, node=name, where=from_leader)
-    last_heard = [at for at in (heard, learned) if at is not None]
-    since = max(last_heard, default=0)
-    began = past.last(e.NodeRestarted, node=name, since=since) or since
-    words = tr("after this, {name} heard from no leader for some time", name=name)
-    if began == since and past.timeline.origin(since):  # Log files don't show each heartbeat.
+    last_contact = max(heard or 0, learned or 0)
+    silent_since = past.last(e.NodeRestarted, node=name, since=last_contact) or last_contact
+    if silent_since == last_contact and past.timeline.origin(last_contact):  # Log files don't show each heartbeat.
         words = tr("at some later time, {name} stopped hearing from this leader", name=name)
-    last = [Reason(began, words, ends=True)] if last_heard else []
-    away = [] if leader is None else _why_leader_silent(past, leader, name, learned or 0, since)
-    return [*last, *away, *_failed_election(past, name, began)]
+    else:
+        words = tr("after this, {name} heard from no leader for some time", name=name)
+    found = [] if heard is None and learned is None else [Reason(silent_since, words, ends=True)]
+    if leader is not None:
+        found += _why_leader_silent(past, leader, name, learned or 0, last_contact)
+    return found + _failed_election(past, name, silent_since)
 
 
 def from_leader(event: e.MessageReceived) -> bool:
@@ -50,9 +51,8 @@ def from_leader(event: e.MessageReceived) -> bool:
 def _leader_of(past: Past, name: str | None) -> tuple[int | None, str | None]:
     """Return (position, leader) for the last event that gave this node a leader, or (None, None)."""
     for position, event in past.back(e.LeaderLearned, e.BecameFollower, e.BecameLeader, node=name):
-        leader = name if isinstance(event, e.BecameLeader) else event.leader
-        if leader is not None:
-            return position, str(leader)
+        if (leader := _leader_in(event)) is not None:
+            return position, leader
     return None, None
 
 
@@ -71,7 +71,7 @@ def _why_leader_silent(past: Past, leader: str, name: str | None, learned: int, 
 
 
 def _stopped_leading(past: Past, leader: str, since: int) -> list[Reason]:
-    """Find the event that ends a leadership. A follower becomes a follower again in each higher term."""
+    """Find the first event from the position `since` on in which `leader` became a follower."""
     gone = min((at for at, _ in past.back(e.BecameFollower, node=leader, since=since)), default=None)
     if gone is None:
         return []
@@ -80,7 +80,7 @@ def _stopped_leading(past: Past, leader: str, since: int) -> list[Reason]:
         return [Reason(gone, tr("after its restart, {leader} was not the leader", leader=leader), ends=True)]
     role = before.last(e.BecameLeader, e.BecameFollower, node=leader)
     if role is not None and isinstance(past.timeline.event(role), e.BecameFollower):
-        return []
+        return []  # The node was a follower already. etcd logs "became follower" again in each higher term.
     return [Reason(gone, tr("as a result, {leader} was no longer the leader", leader=leader), ends=True)]
 
 
@@ -178,14 +178,14 @@ def _silent_peer(past: Past, name: str, other: str, elected: int) -> list[Reason
     found = found or _lost_on_link(past, other, name, heard)[:1] or _lost_on_link(past, name, other, heard)[:1]
     if found:
         return found
-    turned = past.last(
+    new_leader = past.last(
         e.LeaderLearned, e.BecameLeader, node=other, since=elected, where=lambda it: _leader_in(it) not in (name, None)
     )
     words = tr("as a result, {other} no longer followed {name}", other=other, name=name)
-    return _notes(past, name, other, heard) + if_found(turned, words)
+    return _notes(past, name, other, heard) + if_found(new_leader, words)
 
 
-def _leader_in(event: e.LeaderLearned | e.BecameLeader) -> str | None:
+def _leader_in(event: e.LeaderLearned | e.BecameFollower | e.BecameLeader) -> str | None:
     return event.node if isinstance(event, e.BecameLeader) else event.leader
 
 

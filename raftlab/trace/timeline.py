@@ -7,7 +7,7 @@ shortly after the previous one, it folds only the events between the two.
 A posting list has the positions of similar events, such as all elections. So a binary search finds the next one. The
 timeline of a file builds these lists while it loads. Other timelines build them when a search needs them.
 
-Positions count from 0 and never change. `state(i)` is the state AFTER event i, and `state(-1)` is the first state. A
+Positions count from 0 and never change. `state(i)` is the state AFTER event i, and `state(-1)` is the empty state. A
 returned state is a copy, so the caller is free to change it. One thread can append or load while others read.
 """
 
@@ -52,7 +52,7 @@ class Timeline:
         self.cut_short = ""
         self.is_from_file = isinstance(store, FileStore)
         self.complete = not self.is_from_file
-        self.progress = float(self.complete)
+        self.progress = 1.0 if self.complete else 0.0
         self.failure: Exception | None = None
         self._length = 0
         self._keyframes: list[Cluster] = [Cluster.empty()]  # `_keyframes[b]` is the state before block b.
@@ -78,7 +78,7 @@ class Timeline:
             self._starts.append(event.at_us)
         elif length % BLOCK == 0:
             store.grow()
-            self._keep(tail, length)
+            self._add_keyframe(tail, length)
         self._length = length  # Set the length last, because another thread can read the new event at once.
 
     def follow(self, live: Cluster) -> None:
@@ -88,7 +88,7 @@ class Timeline:
         """
         self._live = live
 
-    def _keep(self, block: list[Event], length: int) -> None:
+    def _add_keyframe(self, block: list[Event], length: int) -> None:
         """Save the state after a full block, so that `state` can start from there."""
         live = self._live
         if live is not None and live.position == length:

@@ -15,13 +15,14 @@ from raftlab.files import STANDARD_OUTPUT, is_notes, whole_file
 from raftlab.language import tr
 from raftlab.trace.codec import BLOCK, TraceHeader, encode_block, encode_header
 
-_BEGINNING = b'{"raftlab_trace"'
-
 if TYPE_CHECKING:
     from types import TracebackType
 
     from raftlab.core.events import Event
     from raftlab.core.origin import Origin
+
+
+_BEGINNING = b'{"raftlab_trace"'
 
 
 def _start(path: str, size: int) -> bytes:

@@ -25,8 +25,8 @@
   new: return Disk(self.term, self.vote, min(self.index, from_index), pending)
   why: 'A follower with a slow disk replaces a conflicting entry: the new entry counts as durable before any fsync, and the follower confirms it at once.'
 - file: raftlab/core/invariants/elections.py
-  old: 'if held.term >= term:'
-  new: 'if held.term > term:'
+  old: 'if last_entry.term >= term:'
+  new: 'if last_entry.term > term:'
   why: 'A node starts an election in a term from which it already has an entry (variant stand-without-raising-term): this break of Candidate Term isn''t reported.'
 - file: raftlab/core/events/cluster.py
   old: node.clock_us, node.clock_set_us = node.clock(self.at_us), self.at_us
@@ -149,12 +149,12 @@
   new: "del recent[next(iter(recent))]\n            return cluster"
   why: A caller gets the timeline's own state. A simulation that continues from it (fork) changes it, and the next state of the old timeline is wrong.
 - file: raftlab/trace/broken_reasons.py
-  old: return event.entries[0].index <= index <= event.entries[-1].index
-  new: return event.entries[0].index <= index < event.entries[-1].index
+  old: return any(entry.index == index for entry in appended_by(event))
+  new: return any(entry.index == index for entry in appended_by(event)[:-1] or appended_by(event))
   why: '`why` for a broken invariant about the last entry of a message lacks the event that stored this entry.'
 - file: raftlab/trace/search.py
-  old: there = set(found) | ({positions[0] - 1} if before else set())
-  new: there = set(found)
+  old: true_at = {*before, *found}
+  new: true_at = {*found}
   why: 'The search for the next event at which `n1.role == "leader"` comes to hold, started while it holds: it stops at the very next event.'
 - file: raftlab/trace/silence_reasons.py
   old: 'if down is None or (back is not None and down < heard):'

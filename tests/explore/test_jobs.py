@@ -201,7 +201,7 @@ def test_a_worker_runs_no_rules(monkeypatch: pytest.MonkeyPatch) -> None:
     with closing(shared.SharedSearch(search, question, [SlowWorker()])) as together:
         finished(together)
 
-    assert together.workers[0].told
+    assert together.workers[0].sent_news
     assert not searches[0].model.nodes.reactions
 
 
