@@ -144,9 +144,8 @@ class EtcdCluster:
         client_port, peer_port = self.processes.free_port(), self.processes.free_port()
         public_port = self.proxy.listen(name, peer_port) if self.proxy else peer_port
         client, listen, public = (f"http://{LOOPBACK}:{port}" for port in (client_port, peer_port, public_port))
-        node = EtcdNode(
-            name, Endpoint(client), listen, public, self.folder / f"{name}.etcd", self.folder / f"{name}.log"
-        )
+        data_dir, log_file = self.folder / f"{name}.etcd", self.folder / f"{name}.log"
+        node = EtcdNode(name, Endpoint(client), listen, public, data_dir, log_file)
         node.log_file.touch()
         self.nodes = {**self.nodes, name: node}  # Make a copy: another thread may be reading the old dict.
         return node
@@ -185,15 +184,17 @@ class EtcdCluster:
             node.process.wait()
         node.paused = False
 
-    def pause(self, name: str, paused: bool = True) -> None:
-        """Pause a node with SIGSTOP. With `paused=False`, let it continue."""
+    def pause(self, name: str) -> None:
+        self._set_paused(name, True)
+
+    def resume(self, name: str) -> None:
+        self._set_paused(name, False)
+
+    def _set_paused(self, name: str, paused: bool) -> None:
         node = self.nodes[name]
         if node.process:
             node.process.send_signal(signal.SIGSTOP if paused else signal.SIGCONT)
             node.paused = paused
-
-    def resume(self, name: str) -> None:
-        self.pause(name, paused=False)
 
     def check(self) -> None:
         """Raise NodeExitedError if a node has ended with an error, or before it had created its data folder."""
@@ -223,7 +224,7 @@ class EtcdCluster:
             and status["raftState"] == "StateLeader"
         }
         if not terms:
-            self.check()
+            self.check()  # If a node has failed, the caller shouldn't wait for a leader.
         return self.nodes[max(terms, key=terms.__getitem__)] if terms else None
 
     def wait_for_leader(self, among: Sequence[str] = ()) -> EtcdNode:
@@ -255,7 +256,7 @@ class EtcdCluster:
         node = self.nodes.get(name) or self.prepare(name)
         # List the nodes first: after the change, the cluster may have no leader until the new node runs.
         members = self._members()
-        if not any(node.peer_url in member["peerURLs"] for member in members):
+        if not any(node.peer_url in member["peerURLs"] for member in members):  # An earlier try may have added it.
             request = {"peerURLs": [node.peer_url], "isLearner": learner}
             members = self._ask_leader("/v3/cluster/member/add", request)["members"]
         # If the new node contacts a node without the change, the new node exits. So wait until all have the change.
@@ -278,6 +279,7 @@ class EtcdCluster:
         self.nodes[name].removed = True
 
     def _static_bootstrap(self, state: str, urls: Sequence[str] = ()) -> list[str]:
+        """Return the flags that list the nodes with these peer URLs, or all nodes. `state` is "new" or "existing"."""
         nodes = [f"{node.name}={node.peer_url}" for node in self.nodes.values() if not urls or node.peer_url in urls]
         return [
             f"--initial-cluster={','.join(nodes)}",

@@ -29,7 +29,7 @@ _SIDES: Final = (
     ("listen-client-urls", "advertise-client-urls", ""),
     ("listen-peer-urls", "initial-advertise-peer-urls", "peer-"),
 )
-"""Each row has the flag for listening, the flag for the announced address, and the prefix of the flags for TLS."""
+"""The first row is for clients, the second for other nodes: where etcd listens, what it announces, its TLS prefix."""
 _YAML_TEXT: Final = ("str", tr("Write one text value, in quotes."))
 _YAML_TYPES: Final = {
     **dict.fromkeys(("count", "number"), ("int", tr("Write a whole number, without quotes or a unit."))),
@@ -37,6 +37,7 @@ _YAML_TYPES: Final = {
     "switch": ("bool", tr("Write `true` or `false`, without quotes.")),
     "list": ("seq", tr("Write a list, such as `[stderr]`.")),
 }
+"""Each kind of setting needs this YAML type. The text is the advice for a value with another type."""
 _BYTE: Final = r"(25[0-5]|(2[0-4]|1\d|[1-9])?\d)"
 _TWO_CLUSTERS: Final = tr("So at their first start, these nodes don't form one cluster.")
 _SHARED: Final = {
@@ -63,13 +64,13 @@ def check(configs: Sequence[ConfigFile]) -> list[Finding]:
     """Return what is wrong in the files of one cluster, errors first."""
     found, readable = [], []
     for config in configs:
-        own = list(_lines(config))
+        own = list(_check_lines(config))
         found += own
         if not any(it.level == "error" for it in own):
             readable.append(config)
     for config in readable:
-        rules = (_timers, _addresses, _ports, _bootstrap, _risks)
-        found += [_finding(config, *it) for rule in rules for it in rule(config)]
+        checks = (_timers, _addresses, _ports, _bootstrap, _risks)
+        found += [_finding(config, *it) for find in checks for it in find(config)]
         found += [_finding(config, *it) for it in _between(config, readable)]
     return sorted(found, key=lambda it: ("error", "warning", "note").index(it.level))
 
@@ -80,45 +81,37 @@ def _finding(config: ConfigFile, level: Level, flag: str, text: str) -> Finding:
     return Finding(level, config.file, line.number if line else None, text)
 
 
-def _lines(config: ConfigFile) -> Iterator[Finding]:
+def _check_lines(config: ConfigFile) -> Iterator[Finding]:
+    """Check each line alone: its name must be known and not repeated, and etcd must be able to read its value."""
     active = [line for line in config.lines if not line.is_comment]
     last = {line.flag: line.number for line in active}
     for line in active:
-        place, setting = (config.file, line.number), settings().get(line.flag)
-        if setting is None:
+        place = config.file, line.number
+        if not line.flag:
             # Variables for other programs, such as PATH or ETCDCTL_API, are no mistake.
             is_foreign = re.fullmatch(r"(?!ETC)[A-Z_]+|ETCDCTL_\w+|ETCD_UNSUPPORTED_ARCH", line.name)
             yield Finding("note" if is_foreign else "warning", *place, f"`{line.name}`: {config.explain(line)}")
         elif last[line.flag] != line.number:
-            yield Finding(
-                "warning",
-                *place,
-                tr(
-                    "Line {last} sets `{name}` again. Remove one of the two lines.",
-                    last=last[line.flag],
-                    name=line.name,
-                ),
-            )
-        elif advice := _other_yaml_type(line):
-            yield Finding("error", *place, sentences(tr("etcd can't read `{name}`.", name=line.name), advice))
-        elif config.is_yaml and setting.kind in ("time", "switch"):
-            continue  # Skip the check: in YAML, a time can be in nanoseconds, and `yes` can mean true.
-        elif line.value and not setting.takes(line.value):
-            advice = tr("Move the comment to its own line.") if " #" in line.value else setting.advice
+            text = tr("Line {last} sets `{name}` again. Remove one of the two lines.")
+            yield Finding("warning", *place, text.format(last=last[line.flag], name=line.name))
+        elif advice := _advice_for_value(line, config.is_yaml):
             yield Finding("error", *place, sentences(tr("etcd can't read `{name}`.", name=line.name), advice))
         elif " #" in line.value and not config.is_yaml:
-            yield Finding(
-                "warning",
-                *place,
-                tr("systemd reads this comment as part of the value. Move the comment to its own line."),
-            )
+            text = tr("systemd reads this comment as part of the value. Move the comment to its own line.")
+            yield Finding("warning", *place, text)
 
 
-def _other_yaml_type(line: Line) -> str:
-    """Return advice if a YAML value has the wrong type for its setting. Otherwise, return ""."""
-    kind = settings()[line.flag].kind
-    yaml_type, wanted = _YAML_TYPES.get(kind, _YAML_TEXT)
-    return "" if kind == "unchecked" or line.yaml_type in ("", "null", yaml_type) else wanted
+def _advice_for_value(line: Line, is_yaml: bool) -> str:
+    """Return advice if etcd can't read the value in this line. Otherwise, return ""."""
+    setting = settings()[line.flag]
+    yaml_type, advice = _YAML_TYPES.get(setting.kind, _YAML_TEXT)
+    if setting.kind != "unchecked" and line.yaml_type not in ("", "null", yaml_type):
+        return advice
+    if is_yaml and setting.kind in ("time", "switch"):
+        return ""  # In YAML, a time can be in nanoseconds, and `yes` can mean true. `takes` would refuse both.
+    if not line.value or setting.takes(line.value):
+        return ""
+    return tr("Move the comment to its own line.") if " #" in line.value else setting.advice
 
 
 def _timers(config: ConfigFile) -> Iterator[_Found]:
@@ -127,22 +120,16 @@ def _timers(config: ConfigFile) -> Iterator[_Found]:
         yield "error", "heartbeat-interval", tr("<heartbeat-interval> must be more than 0.")
     if election < 5 * heartbeat:
         flag = "election-timeout" if config.line("election-timeout") else "heartbeat-interval"
-        yield (
-            "error",
-            flag,
-            tr(
-                "<election-timeout> is {election} ms. It must be at least 5 times <heartbeat-interval>.",
-                election=election,
-            ),
-        )
+        text = tr("<election-timeout> is {election} ms. It must be at least 5 times <heartbeat-interval>.")
+        yield "error", flag, text.format(election=election)
     if election > 50_000:
         yield "error", "election-timeout", tr("<election-timeout> can be at most 50000 ms.")
 
 
 def _needs_dns(address: Address) -> bool:
-    return address.scheme.startswith("http") and not re.fullmatch(
-        rf"localhost|({_BYTE}\.){{3}}{_BYTE}|\[.*\]", address.host
-    )
+    """Return whether the host is a name such as "db1", and not an IP address or "localhost"."""
+    is_direct = re.fullmatch(rf"localhost|({_BYTE}\.){{3}}{_BYTE}|\[.*\]", address.host)
+    return address.scheme.startswith("http") and not is_direct
 
 
 def _addresses(config: ConfigFile) -> Iterator[_Found]:
@@ -159,28 +146,18 @@ def _addresses(config: ConfigFile) -> Iterator[_Found]:
                 )
             yield "error", listen, text
         if any(map(_needs_dns, listens)):
-            yield (
-                "error",
-                listen,
-                tr("<{listen}> can't use this host name. Write a valid IP address or `localhost`.", listen=listen),
-            )
+            text = tr("<{listen}> can't use this host name. Write a valid IP address or `localhost`.", listen=listen)
+            yield "error", listen, text
         elif config.value("proxy") != "off":
-            continue
-        elif not side and config.line(listen) and not config.line(advertise) and not config.is_yaml:
+            continue  # A proxy is not a node, so its announced addresses don't matter.
+        elif listen == "listen-client-urls" and config.line(listen) and not (config.line(advertise) or config.is_yaml):
             text = tr("If you set <{listen}>, you must also set <{advertise}>.", listen=listen, advertise=advertise)
             yield "error", listen, text
         elif any(it.is_any for it in advertised):
             yield "warning", advertise, tr("Other computers can't use this address. Write the node's network address.")
         elif not all(_needs_dns(it) or any(own.covers(it) for own in listens) for it in advertised):
-            yield (
-                "warning",
-                advertise,
-                tr(
-                    "<{advertise}> has an address that is not in <{listen}>. Compare the two settings.",
-                    advertise=advertise,
-                    listen=listen,
-                ),
-            )
+            text = tr("<{advertise}> has an address that is not in <{listen}>. Compare the two settings.")
+            yield "warning", advertise, text.format(advertise=advertise, listen=listen)
 
 
 def _ports(config: ConfigFile) -> Iterator[_Found]:
@@ -192,16 +169,14 @@ def _ports(config: ConfigFile) -> Iterator[_Found]:
             yield "error", flag, tr("With <{flag}>, etcd opens the same port twice. Remove one address.", flag=flag)
     clients, peers = config.addresses("listen-client-urls"), config.addresses("listen-peer-urls")
     if any(one.covers(other) or other.covers(one) for one in clients for other in peers):
-        yield (
-            "error",
-            "listen-client-urls",
-            tr(
-                "etcd can't use the same port for clients and for other nodes. Use 2379 for clients and 2380 for nodes."
-            ),
+        text = tr(
+            "etcd can't use the same port for clients and for other nodes. Use 2379 for clients and 2380 for nodes."
         )
+        yield "error", "listen-client-urls", text
 
 
 def _bootstrap(config: ConfigFile) -> Iterator[_Found]:
+    """Check how the node finds the other nodes at its first start: from a list, or with discovery."""
     flag, name, nodes = "initial-cluster", config.value("name"), config.nodes()
     ways = [it for it in (flag, *DISCOVERY) if config.line(it)]
     if len(ways) > 1:
@@ -253,11 +228,8 @@ def _risks(config: ConfigFile) -> Iterator[_Found]:
     if config.value("logger") != "zap" and config.value("log-outputs") not in ("default", "stderr", "stdout"):
         yield "error", "log-outputs", tr("In etcd 3.4, this value works only if <logger> is `zap`.")
     if config.line("config-file"):
-        yield (
-            "warning",
-            "config-file",
-            tr("etcd ignores all other lines in this file. Check the file that <config-file> names."),
-        )
+        text = tr("etcd ignores all other lines in this file. Check the file that <config-file> names.")
+        yield "warning", "config-file", text
     flag = "listen-client-urls"
     if not any(it.is_local or it.is_any for it in config.addresses(flag)):
         yield "note", flag, tr("The node doesn't listen at 127.0.0.1. So `etcdctl` needs `--endpoints`.")
@@ -281,14 +253,8 @@ def _between(config: ConfigFile, configs: Sequence[ConfigFile]) -> Iterator[_Fou
         group = [it for it in configs if _is_new(it) or not flag.startswith(("initial", "discovery"))]
         values = [it.listed() if flag == "initial-cluster" else it.value(flag) for it in group]
         if config not in group or (flag == "initial-cluster-token" and config.line("discovery")):
-            continue
+            continue  # With discovery, the URL of the discovery service takes the place of the token.
         usual = max(values, key=values.count)
         if values[group.index(config)] != usual:
-            other = group[values.index(usual)].file
-            yield (
-                "warning",
-                flag,
-                sentences(
-                    tr("<{flag}> is different in {other}.", flag=flag, other=other), effect, tr("Use the same value.")
-                ),
-            )
+            text = tr("<{flag}> is different in {other}.", flag=flag, other=group[values.index(usual)].file)
+            yield "warning", flag, sentences(text, effect, tr("Use the same value."))

@@ -118,10 +118,8 @@ class ConfigFile(Struct, frozen=True):
             )
         names = [self.spelled(flag) for flag in settings()]
         close = get_close_matches(line.name if self.is_yaml else line.name.upper(), names, 1, 0.8)
-        return sentences(
-            tr("raftlab doesn't know this setting."),
-            *(tr("Did you mean `{name}`?", name=name) for name in close),
-        )
+        guess = tr("Did you mean `{name}`?", name=close[0]) if close else ""
+        return sentences(tr("raftlab doesn't know this setting."), guess)
 
 
 def open_config(file: str) -> ConfigFile:
@@ -178,5 +176,5 @@ def _yaml_lines(text: str, file: str) -> Iterator[Line]:
         for name, reader in (outer.pairs() if key in _GROUPS else {key: outer}).items():
             flag = _GROUPS[key] + name.replace("allowed-", "cert-allowed-") if key in _GROUPS else name
             value = "" if reader.is_null else ",".join(reader.texts()) if reader.is_list else reader.text()
-            is_known = flag in settings() and not _TLS.fullmatch(key)
+            is_known = flag in settings() and not _TLS.fullmatch(key)  # etcd reads TLS settings only in a group.
             yield Line(reader.line, name, value, flag if is_known else "", yaml_type=reader.yaml_type)

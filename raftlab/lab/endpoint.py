@@ -6,6 +6,7 @@ import base64
 import http.client
 import json
 import ssl
+from contextlib import closing
 from dataclasses import dataclass
 from typing import Any
 from urllib.parse import urlsplit
@@ -39,12 +40,10 @@ class Endpoint:
                 if url.scheme == "https"
                 else http.client.HTTPConnection(url.netloc, timeout=timeout_s)
             )
-            try:
+            with closing(connection):
                 connection.request("GET" if body is None else "POST", path, None if body is None else json.dumps(body))
                 response = connection.getresponse()
                 return response.status, response.read()
-            finally:
-                connection.close()
         except (OSError, ValueError, http.client.HTTPException) as error:
             raise EtcdError(tr("{url} doesn't answer: {error}", url=self.url, error=error)) from None
 

@@ -31,18 +31,7 @@ from raftlab.trace.codec import VERSION
 T = TypeVar("T")
 
 _RECORDS_AT_ONCE: Final = 1_000
-_KNOWS: Final = (
-    "roles",
-    "terms",
-    "votes",
-    "leaders",
-    "entries",
-    "commits",
-    "messages",
-    "config",
-    "progress",
-    "clients",
-)
+_KNOWS = ("roles", "terms", "votes", "leaders", "entries", "commits", "messages", "config", "progress", "clients")
 
 
 class LiveEtcd:
@@ -105,10 +94,7 @@ class LiveEtcd:
         return wait_for(lambda: condition(self.state()), timeout_s)
 
     def do(self, command: c.AnyCommand, at_us: int = 0) -> None:
-        """Start a command at the time `at_us`, or now.
-
-        Don't wait for etcd's answer. Raise CommandError if it is impossible.
-        """
+        """Start a command at `at_us`, or now, but don't wait for etcd. Raise CommandError if it is impossible."""
         self.run(at_us)
         state = self.state()
         self._commands.start(resolve(state, command), state)

@@ -118,10 +118,7 @@ class LiveCommands:
         self._cluster.proxy.set_links(changed)
 
     def _ask(self, command: c.Propose | c.Read, state: Cluster) -> None:
-        """Send a client's request in the background.
-
-        After an error, record no answer: the request can still succeed.
-        """
+        """Send a client's request in the background. After an error, record no answer: it can still succeed."""
         name, client = command.node or _node_to_ask(state), command.client
         self._sequences[client] += 1
         sequence, endpoint = self._sequences[client], self._cluster.nodes[name].endpoint
@@ -160,7 +157,7 @@ class LiveCommands:
             *(partial(self._cluster.remove, name) for name in config.members() if name not in wanted),
         ]
 
-        def attempt(step: Callable[[], None]) -> bool:
+        def attempt(step: Callable[[], None]) -> bool:  # `wait_for` calls this again after each EtcdError.
             if not self._watcher.closed.is_set():
                 step()
             return True

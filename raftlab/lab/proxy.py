@@ -190,7 +190,7 @@ def _read_request(request: BufferedIOBase) -> tuple[str, str, bytes, bytes]:
     method, path, _ = request.readline().decode().split()
     headers = http.client.parse_headers(request)
     pieces = [read_exactly(request, int(headers.get("Content-Length", 0)))]
-    while "Transfer-Encoding" in headers:
+    while "Transfer-Encoding" in headers:  # Each chunk has a hexadecimal size, data and CRLF. The last is empty.
         pieces.append(read_exactly(request, int(request.readline(), 16) + 2)[:-2])
         if not pieces[-1]:
             del headers["Transfer-Encoding"]

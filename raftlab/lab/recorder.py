@@ -18,9 +18,7 @@ from raftlab.core.log import UNKNOWN, Entry
 from raftlab.core.messages import AnyMessage, AppendEntries, Heartbeat, ReadIndex
 from raftlab.core.model import FOLLOWER, LEADER, PAUSED
 from raftlab.importers.etcd.cluster import Builder, Member
-from raftlab.importers.etcd.line_values import (
-    RaftStart,
-)
+from raftlab.importers.etcd.line_values import RaftStart
 from raftlab.importers.etcd.names import Names
 from raftlab.importers.etcd.status.events import poll
 from raftlab.importers.etcd.status.reader import Poll, RaftStatus
@@ -51,7 +49,7 @@ class Recorder(Builder):
         self.observer.is_wired = self.observer.is_polled = True
         self.problems: list[str] = []
         # For each thread that is polling, keep the log file's size at the start of its poll.
-        self._requests: dict[int, int] = {}
+        self._sizes_before_poll: dict[int, int] = {}
         self._cluster = cluster
         self._files: dict[str, NodeFiles] = {}
         # The key is (index, term). The value is the entry, and the term of the entry before it.
@@ -59,7 +57,8 @@ class Recorder(Builder):
         self._early_lines: dict[str, list[Fact]] = defaultdict(list)
         self._flights: dict[int, tuple[Wire, int]] = {}
         self._waiting: dict[str, list[int]] = defaultdict(list)  # These messages wait for paused nodes.
-        # A key has the ids of two nodes, and the class of a message. None stands for any class.
+        # A key has a node's id, the other node's id, and a class of messages (None: any class). The value is the
+        # position of the last such message that the node has received, or of the event that causes its next one.
         self._arrivals: dict[tuple[str, str, type | None], int] = {}
         self._causes: dict[tuple[str, str, type], int | None] = {}
 
@@ -112,8 +111,8 @@ class Recorder(Builder):
         if wire.type == "MsgApp" and sender["role"] is LEADER and sender.term == wire.term:
             self._extend_log(sender, wire.index, wire.log_term)
         # Only these two types update the sender's state. A vote request can describe an older state of the log.
-        is_news = sender.up and wire.type in ("MsgApp", "MsgAppResp")
-        cause = self.observer.show_sending(sender, to, wire) if is_news else None
+        shows_state = sender.up and wire.type in ("MsgApp", "MsgAppResp")
+        cause = self.observer.show_sending(sender, to, wire) if shows_state else None
         message = message_of(wire, self.names, entries)
         if cause is None and wire.type in _REQUESTS:
             cause = self._arrivals.get((sender.id, to.id, _REQUESTS[wire.type]))
@@ -155,13 +154,13 @@ class Recorder(Builder):
     def asked(self, at_us: int, name: str, size: int, thread: int) -> None:
         """Record that a thread begins to poll a node's status."""
         self.logged(at_us, name, size)
-        self._requests[thread] = size
+        self._sizes_before_poll[thread] = size
 
     def polled(self, at_us: int, name: str, size: int, thread: int, answer: dict[str, Any]) -> None:
         """Record a node's answer to a poll. If the node has logged a line during the poll, don't use the answer."""
         self.logged(at_us, name, size)
         member, status = self.member(self._files[name].id), msgspec.convert(answer, RaftStatus)
-        size_before = self._requests.pop(thread)
+        size_before = self._sizes_before_poll.pop(thread)
         if not member.up or self._files[name].offset != size_before:
             return
         if own := (status.progress or {}).get(member.id):
@@ -180,12 +179,12 @@ class Recorder(Builder):
         first = None
         for event in events:
             position = len(self.trace.events)
-            if not isinstance(event, e.NodeCrashed):
+            if not isinstance(event, e.NodeCrashed):  # For a crash, `crash` adds the event, unless the node is down.
                 self.trace.events.append(event)
                 self.trace.origins.append(None)
             elif identifier := self._files[str(event.node)].id:
                 self.crash(self.member(identifier))
-            if position < len(self.trace.events):
+            if position < len(self.trace.events):  # An event was added. Give it its time and its cause.
                 self.trace.events[position] = replace(event, at_us=self.trace.now_us, cause=first)
                 first = first or position
             if isinstance(event, e.NodeCrashed | e.NodeResumed):
@@ -221,9 +220,9 @@ class Recorder(Builder):
 
         A leader accepts only one membership change at a time. So the change is the last `config` entry in its log.
         """
-        for event in self.trace.events[position : position + 1]:
+        if position < len(self.trace.events):  # A line that repeats the configuration adds no event.
             index = max((it.index for it in self.observer.state(leader).log if it.kind == "config"), default=0)
-            self.trace.events[position] = replace(event, index=index)
+            self.trace.events[position] = replace(self.trace.events[position], index=index)
 
     def send(self, member: Member, to: str, message: AnyMessage, fact: Fact, cause: int | None) -> int:
         """Remember the cause of a message that a log line mentions. The method `sent` adds the event later."""

@@ -101,11 +101,11 @@ class LoadGenerator:
         channels = [self._connect(grpc, targets[number % len(targets)]) for number in range(load.conns)]
         method = "Range" if load.kind != PUT else "Txn" if load.batch > 1 else "Put"
         calls = [channel.unary_unary(f"/etcdserverpb.KV/{method}") for channel in channels]
-        turns = iter(range(load.total))
+        unsent = iter(range(load.total))  # All clients share this iterator, so together they send `total` requests.
         waits_s: list[float] = []
 
         async def client(call: Any) -> None:
-            for _ in turns:
+            for _ in unsent:
                 request, sent = self._request(load), time.perf_counter()
                 await call(request, timeout=TIMEOUT_S)
                 waits_s.append(time.perf_counter() - sent)
@@ -139,7 +139,8 @@ class LoadGenerator:
     def _request(self, load: Load) -> bytes:
         """Return a RangeRequest, a PutRequest or a TxnRequest, with the field numbers of etcd's rpc.proto."""
         if load.kind != PUT:
-            return encode_field(1, self._key_to_read(load).encode()) + bytes([7 << 3, load.kind == SERIALIZABLE])
+            serializable = b"\x38\x01" if load.kind == SERIALIZABLE else b"\x38\x00"  # Field 7 is true or false.
+            return encode_field(1, self._key_to_read(load).encode()) + serializable
         puts = [encode_field(1, self._key(load)) + encode_field(2, b"v" * load.val_size) for _ in range(load.batch)]
         return puts[0] if load.batch == 1 else b"".join(encode_field(2, encode_field(2, put)) for put in puts)
 

@@ -64,8 +64,8 @@ def predict(load: Load, times: Times, hardware: Hardware) -> Speed:
     simulation.give(SetTimer("n1", 1), 0)
     targets = scenario.nodes[: 1 if load.target_leader else load.conns]
     start_us = 20 * (times.one_way_us + times.fsync_us)  # n1 is the leader by this time.
-    free_us = {name: [start_us] * hardware.cpus for name in targets}
-    ready: list[tuple[int, int, str]] = []
+    free_us = {name: [start_us] * hardware.cpus for name in targets}  # Each heap says when a node's CPUs become free.
+    ready: list[tuple[int, int, str]] = []  # This heap says when each request leaves its CPU: time, client, node.
 
     def wait_for_cpu(client: int, now_us: int) -> None:
         node = targets[client % len(targets)]
@@ -77,14 +77,12 @@ def predict(load: Load, times: Times, hardware: Hardware) -> Speed:
     for client in range(load.clients):
         wait_for_cpu(client, start_us)
     answered_us: list[int] = []
-    counted = load.clients * max(1, 200 // load.clients)
+    counted = load.clients * max(1, 200 // load.clients)  # Count whole rounds: about 200 answers, at least one each.
     while len(answered_us) < load.clients + counted:  # Skip the first answers: all clients start at once.
         if ready and ready[0][0] <= (simulation.next_due_us() or 0):
             now_us, client, node = heappop(ready)
-            name = str(client)
-            simulation.give(
-                Propose("x=1", node, name) if load.kind == PUT else Read("x", node, load.kind, name), now_us
-            )
+            request = Propose("x=1", node, str(client)) if load.kind == PUT else Read("x", node, load.kind, str(client))
+            simulation.give(request, now_us)
         else:
             simulation.take_next()
         for answer in answers:

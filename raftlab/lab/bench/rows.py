@@ -58,8 +58,12 @@ class Row(Struct, frozen=True):
         """Return whether the clients were too slow to keep etcd busy."""
         clients = self.load.clients
         # Near the end, clients have nothing to send. In a short run, this makes `waiting` too low, so ignore it.
-        idle = self.waiting < 0.8 * clients and self.load.total >= 10 * clients
-        return clients > 1 and (idle or (self.generator_cpu or 0) > 0.8)
+        is_idle = self.waiting < 0.8 * clients and self.load.total >= 10 * clients
+        return clients > 1 and (is_idle or self.is_generator_busy)
+
+    @property
+    def is_generator_busy(self) -> bool:
+        return (self.generator_cpu or 0) > 0.8
 
 
 ARTICLE: Final = (

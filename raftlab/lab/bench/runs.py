@@ -38,10 +38,7 @@ def with_single_clients(load: Load) -> list[Load]:
 
 
 def measure_plot(name: str, seconds: float, etcd: Path | None) -> Iterator[tuple[int, Row]]:
-    """Measure each value of a plot, and yield it with its result.
-
-    Use a new cluster each time, so no old keys remain.
-    """
+    """Yield each value of a plot with its result. Each value gets a new cluster, so that no old keys remain."""
     for value in PLOTS[name]:
         with EtcdCluster(value if name == "nodes" else 3, etcd=etcd, proxy=name == "distance") as cluster:
             yield value, measure_point(cluster, name, value, seconds)
@@ -53,4 +50,5 @@ def measure_point(cluster: EtcdCluster, name: str, value: int, seconds: float) -
     if name == "distance":
         assert cluster.proxy
         cluster.proxy.set_links([LinkSetting(a, b, delay_us=1000 * value) for a, b in permutations(cluster.nodes, 2)])
-    return generator.measure(replace(_PLOTTED, **{name: value} if name in ("clients", "batch") else {}), seconds)
+    load = replace(_PLOTTED, **{name: value}) if name in ("clients", "batch") else _PLOTTED
+    return generator.measure(load, seconds)

@@ -34,12 +34,12 @@ def columns(table: Sequence[Sequence[str]]) -> list[str]:
 def tables(rows: Sequence[Row]) -> Iterator[str]:
     """Yield the lines of a table for puts and a table for reads. Each prediction is below its measurement."""
     sizes = (tr_as("etcd", "key"), tr("value"), tr("conns"), tr("clients"))
-    for writes, head in (
-        (True, (tr_as("how many", "keys"), *sizes, tr("target"), tr("writes/s"), tr("latency"), "RSS", "")),
-        (False, (tr("requests"), *sizes, tr("consistency"), tr("reads/s"), tr("latency"), "", "")),
-    ):
-        if body := [line for row in rows if (row.load.kind == PUT) == writes for line in _cells(row)]:
-            yield from (*columns([head, *body]), "")
+    if puts := [line for row in rows if row.load.kind == PUT for line in _cells(row)]:
+        head = (tr_as("how many", "keys"), *sizes, tr("target"), tr("writes/s"), tr("latency"), "RSS", "")
+        yield from (*columns([head, *puts]), "")
+    if reads := [line for row in rows if row.load.kind != PUT for line in _cells(row)]:
+        head = (tr("requests"), *sizes, tr("consistency"), tr("reads/s"), tr("latency"), "", "")
+        yield from (*columns([head, *reads]), "")
     yield tr("Sizes are in bytes. The latency is an average. RSS is the memory that a node uses.")
     yield tr("The simulation bases its predictions only on the measurements with 1 client.")
     limited = [row for row in rows if row.limited_by_generator]
@@ -47,22 +47,15 @@ def tables(rows: Sequence[Row]) -> Iterator[str]:
         yield tr("* In this row, raftlab sent the requests too slowly. etcd itself can be faster.")
     for row in limited:
         rate, latency = row.measured.per_second, row.measured.latency_ms
-        if (row.generator_cpu or 0) > 0.8:
-            yield "  " + tr(
-                "At {rate:,.0f} requests/s, raftlab's clients used {generator_cpu:.0%} of one CPU.",
-                rate=rate,
-                generator_cpu=row.generator_cpu,
-            )
+        if row.is_generator_busy:
+            text = tr("At {rate:,.0f} requests/s, raftlab's clients used {generator_cpu:.0%} of one CPU.")
+            yield "  " + text.format(rate=rate, generator_cpu=row.generator_cpu)
         else:
-            waiting, clients = row.waiting, row.load.clients
-            yield "  " + tr(
+            text = tr(
                 "On average, only {waiting:,.0f} of {clients:,} clients waited for etcd: {rate:,.0f}/s × "
-                "{latency:.1f} ms.",
-                rate=rate,
-                latency=latency,
-                waiting=waiting,
-                clients=clients,
+                "{latency:.1f} ms."
             )
+            yield "  " + text.format(rate=rate, latency=latency, waiting=row.waiting, clients=row.load.clients)
 
 
 def _cells(row: Row) -> Iterator[list[str]]:
@@ -75,7 +68,7 @@ def _cells(row: Row) -> Iterator[list[str]]:
         f"{measured.per_second:,.0f}",
         f"{measured.latency_ms:.1f} ms",
         f"{row.rss_mb:.0f} MB" if row.rss_mb and load.kind == PUT else "",
-        "*" * row.limited_by_generator,
+        "*" if row.limited_by_generator else "",
     ]
     if predicted:
         error = f"({predicted.per_second / measured.per_second - 1:+z.0%})"

@@ -66,6 +66,7 @@ def compare(case: Case, real: SideOutcome) -> Comparison:
         if same_leaders := list(simulated.leaders.values()) == list(real.leaders.values()):
             break
     explained, answers = [], dict(simulated.answers)
+    # etcd begins in term 1, and the simulation in term 0. So etcd's terms are normally 1 higher.
     if same_leaders and [term + 1 for term in simulated.leaders] != list(real.leaders):
         explained.append(
             tr("The term numbers are different, because some elections had no winner. This happens by chance.")

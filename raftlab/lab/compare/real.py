@@ -52,7 +52,8 @@ class RealSide(Side):
 
     def has(self, node: str, key: str) -> bool:
         # This read is linearizable: the node first applies all committed entries, then answers from its own keys.
-        return wait_for(lambda: [self._cluster.nodes[node].endpoint.get(key)]) != [None]
+        (value,) = wait_for(lambda: [self._cluster.nodes[node].endpoint.get(key)])  # [None] is true, so the wait ends.
+        return value is not None
 
     def voters(self) -> list[str]:
         members = self._cluster.wait_for_leader().endpoint.call("/v3/cluster/member/list", {})["members"]

@@ -28,12 +28,10 @@ def majority(cluster: EtcdCluster) -> Generator[str]:
         leader.endpoint.put("shop", "4", timeout_s=2)
         is_written = True
     expect(not is_written)
-    yield (
-        tr(
-            "{follower} crashes. The client sends `shop=4`, and stops waiting after 2 s. **Without a majority, "
-            "etcd can't commit.**",
-            follower=follower.name,
-        )
+    yield tr(
+        "{follower} crashes. The client sends `shop=4`, and stops waiting after 2 s. **Without a majority, "
+        "etcd can't commit.**",
+        follower=follower.name,
     )
     for node in cluster.nodes.values():
         if not node.running:
@@ -66,13 +64,11 @@ def outage(cluster: EtcdCluster) -> Generator[str]:
     cluster.cut_off(follower.name)
     client.put("shop", "3")
     wait_for(lambda: "Candidate" in wait_for(follower.endpoint.status)["raftState"])
-    yield (
-        tr(
-            "{follower} hears from no leader, and tries to get votes. {follower} is in term {term}. Next, "
-            "raftlab repairs the network. Does the leader step down?",
-            follower=follower.name,
-            term=_term(follower),
-        )
+    yield tr(
+        "{follower} hears from no leader, and tries to get votes. {follower} is in term {term}. Next, "
+        "raftlab repairs the network. Does the leader step down?",
+        follower=follower.name,
+        term=_term(follower),
     )
     leader = cluster.wait_for_leader()
     term = _term(leader)

@@ -61,16 +61,14 @@ def discovery(cluster: EtcdCluster) -> Generator[str]:
     path = "/v2/keys/discovery/demo"
     url = old.endpoint.url + path
     _set_size(f"{url}/_config/size")
-    yield (
-        tr(
-            "The discovery service is another etcd, named `old`. raftlab tells `old` the size of the new "
-            "cluster:\n"
-            "```\n"
-            "curl -X PUT -d value=3 \\\n"
-            "  {url}/_config/size\n"
-            "```",
-            url=url,
-        )
+    yield tr(
+        "The discovery service is another etcd, named `old`. raftlab tells `old` the size of the new "
+        "cluster:\n"
+        "```\n"
+        "curl -X PUT -d value=3 \\\n"
+        "  {url}/_config/size\n"
+        "```",
+        url=url,
     )
     nodes = [cluster.prepare(name) for name in ("n1", "n2", "n3")]
     confs = [_write_conf(node, ETCD_DISCOVERY=url) for node in nodes]

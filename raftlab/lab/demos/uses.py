@@ -28,13 +28,11 @@ def configuration(cluster: EtcdCluster) -> Generator[str]:
     node = cluster.wait_for_leader()
     changes = watch(node.endpoint, "colour", seen.revision + 1)
     expect(next(changes).value == "green" and any(it.value == "blue" for it in changes))
-    yield (
-        tr(
-            "No. The program starts a new watch on {node}, from revision {revision}. It gets `green`, and then "
-            "`blue`. **With a revision, a new watch continues where the old one stopped.**",
-            node=node.name,
-            revision=seen.revision + 1,
-        )
+    yield tr(
+        "No. The program starts a new watch on {node}, from revision {revision}. It gets `green`, and then "
+        "`blue`. **With a revision, a new watch continues where the old one stopped.**",
+        node=node.name,
+        revision=seen.revision + 1,
     )
 
 
@@ -90,12 +88,10 @@ def scheduling(cluster: EtcdCluster) -> Generator[str]:
     yield crash_leader(cluster)
     found = client.put_if("pod", revision, "pod", "machine2")
     expect(found.value == "machine1")
-    yield (
-        tr(
-            "The second scheduler tries the same with `machine2`. But `pod` now has revision {revision}, so "
-            "etcd changes nothing. **The pod gets only one machine.**",
-            revision=found.revision,
-        )
+    yield tr(
+        "The second scheduler tries the same with `machine2`. But `pod` now has revision {revision}, so "
+        "etcd changes nothing. **The pod gets only one machine.**",
+        revision=found.revision,
     )
 
 
