@@ -131,19 +131,14 @@ def command(
         raise click.UsageError(tr("-n, --test and --output need a test command. For a recording, leave them out"))
     _refuse_traces(files)
     _check_report_names(gradescope, html, files)
-    pages = [it for it in files if _is_porcupine_page(it)]
+    pages = [it for it in files if _is_porcupine_page(it)]  # These pages have client histories.
     files = tuple(it for it in files if it not in pages)
     students, interrupted = None, False
     try:
         if test_command:
             runs, interrupted = run_command(test_command, names, times or 1, jobs, timeout, output, bool(gradescope))
         elif any(map(os.path.isdir, files)):
-            students = check_class(files, jobs or cores())
-            class_folder = files[0] if len(files) == 1 else ""
-            if gradescope and sum(Path(class_folder, it).is_dir() for it in students) > 1:
-                raise click.UsageError(
-                    tr("--gradescope writes the points of one student. Name only that student's folder.")
-                )
+            students = _check_students(files, jobs or cores(), only_one=bool(gradescope))
             runs = [it for each in students.values() for it in each]
         else:
             runs = [Run(", ".join(it.files), it) for it in check_all(files)]
@@ -160,21 +155,32 @@ def command(
         if form != "json":
             _print(students or by_test(runs), pages)
         raise
-    wrong = {
-        page: [it.text for it in porcupine.read_history(Source(page), None).moments if it.is_wrong] for page in pages
-    }
+    unexplained = {page: _wrong_answers(page) for page in pages}
     if form == "json":
         found = [it.as_json() for it in (sorted(runs, key=Run.rank) if test_command else runs)]
-        print_json(found + [Run(page).as_json() | {"unexplained": texts} for page, texts in wrong.items()])
+        print_json(found + [Run(page).as_json() | {"unexplained": texts} for page, texts in unexplained.items()])
     else:
         _print(students or by_test(runs), pages)
     if interrupted:
         sys.exit(INTERRUPTED)
-    _exit(runs, has_run_tests=bool(test_command), has_wrong_history=any(wrong.values()))
+    _exit(runs, has_run_tests=bool(test_command), has_wrong_history=any(unexplained.values()))
+
+
+def _check_students(files: tuple[str, ...], jobs: int, *, only_one: bool) -> dict[str, list[Run]]:
+    """Return the runs of each student in these folders. With `only_one`, refuse the folders of several students."""
+    students = check_class(files, jobs)
+    class_folder = files[0] if len(files) == 1 else ""
+    if only_one and sum(Path(class_folder, it).is_dir() for it in students) > 1:
+        raise click.UsageError(tr("--gradescope writes the points of one student. Name only that student's folder."))
+    return students
 
 
 def _is_porcupine_page(file: str) -> bool:
     return os.path.isfile(file) and porcupine.recognises(Source(file).head)
+
+
+def _wrong_answers(page: str) -> list[str]:
+    return [it.text for it in porcupine.read_history(Source(page), None).moments if it.is_wrong]
 
 
 def _exit(runs: list[Run], *, has_run_tests: bool, has_wrong_history: bool) -> None:
@@ -216,21 +222,22 @@ def _print(groups: dict[str, list[Run]], pages: list[str]) -> None:
 
     If that run breaks a rule, first explain one test that fails without a broken rule.
     """
-    best = sorted((min(runs, key=Run.rank) for runs in groups.values()), key=Run.rank)
-    shown = best[0] if best else Run("")
+    worst = sorted((min(runs, key=Run.rank) for runs in groups.values()), key=Run.rank)
+    shown = worst[0] if worst else Run("")
     if groups:
         print_groups(groups)
     for runs in groups.values():
-        for error in [it.error for it in runs if it.error][:1]:
+        if error := next((it.error for it in runs if it.error), ""):
             say(error, err=True)
-    failed = [it for it in best if it.failed and not it.first and it.test in groups]  # In a class, groups are students.
+    # In a class, the groups are students, not tests. So there this list is empty.
+    failed = [it for it in worst if it.failed and not it.first and it.test in groups]
     if shown.first and failed:
         _explain(failed[0], groups)
         say()
     _explain(shown, groups)
     print_other_rules([it for runs in groups.values() for it in runs], shown)
     answers = [it.answer for runs in groups.values() for it in runs if it.answer]
-    if answers and not any(it.went_wrong for it in best):
+    if answers and not any(it.went_wrong for it in worst):
         print_limits(answers)
     for page in pages:
         print_history(page, shown.answer.files if shown.answer else ())
@@ -239,10 +246,10 @@ def _print(groups: dict[str, list[Run]], pages: list[str]) -> None:
 
 
 def _explain(shown: Run, groups: dict[str, list[Run]]) -> None:
+    """Print what went wrong in one run, and the commands that show more. With several groups, name its group first."""
     if len(groups) > 1 and (shown.first or shown.failed or (shown.answer and shown.answer.notes)):
         say(next(f"{name}:" for name, runs in groups.items() if shown in runs))
-    only_failed = shown.failed and not shown.first
-    if only_failed:
+    if shown.failed and not shown.first:
         print_failure(shown)
     if shown.answer:
         is_only_recording = not shown.result and sum(map(len, groups.values())) == 1

@@ -22,24 +22,27 @@ def print_history(page: str, files: Sequence[str]) -> None:
     recording = read_recording([Source(it) for it in files]) if files else None
     history = read_history(Source(page), trace_of(recording) if recording else None)
     end = next((at for at, it in enumerate(history.moments, 1) if it.is_wrong), len(history.moments))
-    rows = [[shown(it.text)] for it in history.moments[:end][-_MOST_ROWS:]]
+    moments = history.moments[:end][-_MOST_ROWS:]
     say("", tr("From {page}:", page=page))
     if recording and history.is_placed:
         say(tr("For each node, the table shows its role, its term and its commit index."))
-        for row, moment in zip(rows, history.moments[:end][-_MOST_ROWS:], strict=True):
-            states = {
-                it.node: it for it in recording.states if it.at_us <= moment.at_us and (it.previous.line or not it.dead)
-            }
-            row[:0] = [_cell(states.get(node)) for node in recording.nodes]
-        rows.insert(0, [*recording.nodes, ""])
+        rows = [[*recording.nodes, ""]]
+        for moment in moments:
+            rows.append(
+                [*(_cell(recording.states, node, moment.at_us) for node in recording.nodes), shown(moment.text)]
+            )
+    else:
+        rows = [[shown(it.text)] for it in moments]
     say("", *(f"  {line}" for line in table(rows)), "")
-    say(
-        *filter(None, [shown(history.note)]),
-        tr("To see all requests: {command}", command=shlex.join(["raftlab", "debug", *files, page])),
-    )
+    if history.note:
+        say(shown(history.note))
+    say(tr("To see all requests: {command}", command=shlex.join(["raftlab", "debug", *files, page])))
 
 
-def _cell(state: State | None) -> str:
-    if state is None:
+def _cell(states: Sequence[State], node: str, at_us: int) -> str:
+    """Return a node's state at a time, or "-" before the node has started."""
+    own = (it for it in reversed(states) if it.node == node and it.at_us <= at_us)
+    state = next(own, None)
+    if state is None or (state.is_first and state.dead):
         return "-"
     return tr("crashed") if state.dead else f"{role_word(state.role.value)} {state.term} {state.commit}"

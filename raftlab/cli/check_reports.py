@@ -13,7 +13,7 @@ from pathlib import Path
 from shutil import get_terminal_size
 from typing import Any, Final
 
-from raftlab.cli.check_text import rule_text, step_cells
+from raftlab.cli.check_text import RED, rule_text, step_cells
 from raftlab.cli.output import say, say_styled, styled
 from raftlab.core.screen_text import screen_text
 from raftlab.core.widths import cells, padded
@@ -38,16 +38,17 @@ _GREY_CROWN: Final = tr("A grey crown with a dotted ring marks an old leader. An
 
 
 def _test_words(runs: list[Run]) -> str:
-    failed, total = sum(it.failed for it in runs), len(runs)
-    if not failed and (skipped := sum(it.result == "skipped" for it in runs)):
-        if skipped == total:
-            return tr_as("test", "skipped")
+    """Return the result of a test's runs, such as "passed". Return "" for recordings without a test result."""
+    failed, skipped, total = sum(it.failed for it in runs), sum(it.result == "skipped" for it in runs), len(runs)
+    if failed and total > 1:
+        return tr("failed in {failed} of {total} runs", failed=failed, total=total)
+    if failed:
+        return tr_as("test", "failed")
+    if skipped == total:
+        return tr_as("test", "skipped")
+    if skipped:
         return tr("skipped in {skipped} of {total} runs", skipped=skipped, total=total)
-    if not failed:
-        return tr_as("test", "passed") if runs[0].result else ""
-    return (
-        tr("failed in {failed} of {total} runs", failed=failed, total=total) if total > 1 else tr_as("test", "failed")
-    )
+    return tr_as("test", "passed") if runs[0].result else ""
 
 
 def _broken_rules(runs: list[Run]) -> list[str]:
@@ -74,16 +75,17 @@ def _rule_words(runs: list[Run]) -> str:
 
 def print_groups(groups: dict[str, list[Run]]) -> None:
     """Print one line for each test or student."""
-    names, results = max(map(cells, groups)), max(cells(_test_words(it)) for it in groups.values())
+    name_width, result_width = max(map(cells, groups)), max(cells(_test_words(it)) for it in groups.values())
     say()
     for name, runs in groups.items():
-        start = screen_text(f"  {padded(name, names)}   " + padded(_test_words(runs), results and results + 3))
+        result = padded(_test_words(runs), result_width + 3) if result_width else ""
+        start = screen_text(f"  {padded(name, name_width)}   {result}")
         if rules := _broken_rules(runs):
             if sys.stdout.isatty() and cells(start) + max(map(cells, rules)) > get_terminal_size().columns:
                 say_styled(start.rstrip())
                 start = " " * 6
             for rule in rules:
-                say_styled(start + styled(rule, fg=203, bold=True))
+                say_styled(start + styled(rule, fg=RED, bold=True))
                 start = " " * cells(start)
         else:
             say_styled(styled(start + _rule_words(runs), dim=not any(it.went_wrong for it in runs)))
@@ -139,14 +141,14 @@ def write_gradescope(path: Path, runs: list[Run], strict: bool, error: str = "")
     """Write Gradescope's results: one point for each test. `error` says why no test could run."""
     tests: list[dict[str, Any]] = []
     for name, each in by_test(runs).items():
-        lost = not all(_earns_point(it, strict) for it in each)
+        score, status = (1, "passed") if all(_earns_point(it, strict) for it in each) else (0, "failed")
         texts = [_test_words(each), _rule_words(each), *(text for _, text in _explanation(each[0]))]
         if any(it.is_undecided for it in each):
             texts.append(
                 tr("Perhaps a node has acted without a majority. raftlab isn't sure, so you lose no point for this.")
             )
-        status, output = "failed" if lost else "passed", "\n\n".join(filter(None, texts))
-        tests.append({"name": name, "score": int(not lost), "max_score": 1, "status": status, "output": output})
+        output = "\n\n".join(filter(None, texts))
+        tests.append({"name": name, "score": score, "max_score": 1, "status": status, "output": output})
     results = {"score": sum(it["score"] for it in tests), "output": error, "tests": tests}
     with whole_file(path, refuse_other_than_results) as file:
         file.write(json.dumps(results | {"output_format": "text", "test_output_format": "text"}, indent=1).encode())

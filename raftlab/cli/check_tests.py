@@ -42,11 +42,11 @@ def run_command(
     jobs: int | None,
     timeout_s: float,
     folder: Path | None,
-    grades: bool,
+    is_graded: bool,
 ) -> tuple[list[Run], bool]:
     """Run the tests. Return the finished runs, and whether the user has pressed Ctrl+C.
 
-    If the first run of each test records nothing, skip the repetitions. With `grades`, never skip them.
+    If the first run of each test records nothing, skip the repetitions. With `is_graded`, never skip them.
     """
     runs: list[Run] = []
     interrupted = False
@@ -69,7 +69,7 @@ def run_command(
                     runs.append(run)
                     _progress(runs, total)
                     has_each_test_run = {it.test for it in runs} == set(tests)
-                    if has_each_test_run and not grades and not any(it.answer for it in runs):
+                    if has_each_test_run and not is_graded and not any(it.answer for it in runs):
                         break
         except KeyboardInterrupt:
             if not runs:

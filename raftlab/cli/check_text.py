@@ -21,6 +21,8 @@ if TYPE_CHECKING:
     from raftlab.own_raft.answer import Answer, Finding
     from raftlab.own_raft.proof_lines import ProofLine
 
+RED, _BLACK, _BLUE, _WHITE = 203, 16, 25, 231  # These are numbers from the terminal's 256 colours.
+
 
 def print_answer(answer: Answer, with_facts: bool) -> None:
     """Print the first broken rule with its proof and advice. Then print the facts and the extra hints."""
@@ -93,17 +95,17 @@ def _print_votes(finding: Finding, size: int) -> None:
     voter, need, width = finding.steps[-1].node, majority(size), 8 if size <= 3 else 6
     empty = [styled(f"{it[0]}{it[1] * (width - 2)}{it[2]}", dim=True) for it in ("┌─┐", "│ │", "└─┘")]
     say_styled(" " * (need * (width + 1) - 2) + styled(tr("majority"), dim=True))
-    for is_second, (candidate, voters) in enumerate(finding.votes.items()):
+    for row, (candidate, voters) in enumerate(finding.votes.items()):
         places = [empty] * size
         for place, name in enumerate(voters):
-            fill, ink = (203, 16) if is_second and name == voter else (25, 231)
+            fill, ink = (RED, _BLACK) if row > 0 and name == voter else (_BLUE, _WHITE)
             middle = styled(name[-width:].center(width), fg=ink, bg=fill, bold=True)
             places[place] = [styled("▄" * width, fg=fill), middle, styled("▀" * width, fg=fill)]
         places.insert(need, [styled("┃")] * 3)
         places.append(["", styled("  " + tr_as("votes", "for {candidate}", candidate=candidate), bold=True), ""])
         for parts in zip(*places, strict=True):
             say_styled("  " + " ".join(parts).rstrip())
-    say_styled(styled("  " + tr("{voter} must not give this second vote.", voter=voter), fg=203, bold=True))
+    say_styled(styled("  " + tr("{voter} must not give this second vote.", voter=voter), fg=RED, bold=True))
     say()
 
 

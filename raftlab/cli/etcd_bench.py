@@ -114,19 +114,10 @@ def command(what: str, form: str, **options: Any) -> None:
             show(len(rows) / len(loads))
             rows.append(generator.measure(load, seconds))
     if hardware.shared:
-        title = tr(
-            "etcd {version} on this machine. Nodes: {nodes}. CPUs for nodes and clients: {cpus}.",
-            version=version,
-            nodes=hardware.nodes,
-            cpus=hardware.cpus,
-        )
+        text = tr("etcd {version} on this machine. Nodes: {nodes}. CPUs for nodes and clients: {cpus}.")
     else:
-        title = tr(
-            "etcd {version}. Nodes: {nodes}. CPUs per node in the prediction: {cpus} (change with `--cpus`).",
-            version=version,
-            nodes=hardware.nodes,
-            cpus=hardware.cpus,
-        )
+        text = tr("etcd {version}. Nodes: {nodes}. CPUs per node in the prediction: {cpus} (change with `--cpus`).")
+    title = text.format(version=version, nodes=hardware.nodes, cpus=hardware.cpus)
     _print_rows(title, with_predictions(rows, hardware), form)
 
 
@@ -155,7 +146,7 @@ def _loads(what: str, options: dict[str, Any]) -> list[Load]:
     if what == "all":
         return [replace(row.load, total=options["total"] or row.load.total) for row in ARTICLE]
     kind = PUT if what == "put" else LINEARIZABLE if options["consistency"] == "l" else SERIALIZABLE
-    chosen = {name: options[name] for name in _OPTIONS["put"] - _FOR_ANY_LOAD}
+    chosen = {name: options[name] for name in _OPTIONS["put"] - _FOR_ANY_LOAD}  # These are fields of `Load`.
     return with_single_clients(Load(kind, options["total"] or 100_000, key=options["name"], **chosen))
 
 
@@ -178,11 +169,11 @@ def _given_cluster(loads: Sequence[Load], options: dict[str, Any]) -> Iterator[t
     from raftlab.lab.bench.prediction import Hardware
 
     endpoints = read_endpoints(options["endpoints"], options["cacert"], options["cert"], options["key"])
-    generator = LoadGenerator(
-        endpoints, new_prefix(), (options["cacert"], options["key"] or options["cert"], options["cert"])
-    )
+    key = options["key"] or options["cert"]  # Without --key, the certificate's file also has the key.
+    generator = LoadGenerator(endpoints, new_prefix(), (options["cacert"], key, options["cert"]))
     nodes = generator.count_nodes()
-    puts = sum(load.total if load.kind == PUT else not load.key for load in loads)
+    puts = sum(load.total for load in loads if load.kind == PUT)
+    puts += len([load for load in loads if load.kind != PUT and not load.key])  # Such a load first writes its key.
     size_mb = puts * (len(generator.prefix) + loads[0].key_size + loads[0].val_size) / 1e6
     say(tr("The benchmark can slow down other clients of {endpoints}.", endpoints=options["endpoints"]), err=True)
     if puts:

@@ -81,7 +81,7 @@ def _row(label: str, ours: str, theirs: str, mark: str = "") -> str:
 def _lines(result: Comparison) -> list[str]:
     ours, theirs = _cells(result.simulation), _cells(result.etcd)
     rows = [
-        _row(_LABELS[it], ours[it], theirs[it], tr("DIFFERS") * (it in result.different))
+        _row(_LABELS[it], ours[it], theirs[it], tr("DIFFERS") if it in result.different else "")
         for it in ours
         if ours[it] or theirs[it]
     ]

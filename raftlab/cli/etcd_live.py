@@ -75,7 +75,7 @@ def up(
             live.state()
         return live.timeline
 
-    def news() -> list[Event]:
+    def new_events() -> list[Event]:
         nonlocal printed
         events = timeline().events(printed)
         printed += len(events)
@@ -100,7 +100,7 @@ def up(
 
             watch_etcd(live, save)
         else:
-            _print_events(news, seconds, form)
+            _print_events(new_events, seconds, form)
 
 
 @click.command(epilog=examples("raftlab etcd attach --endpoints 10.0.0.1:2379,10.0.0.2:2379,10.0.0.3:2379"))
@@ -155,7 +155,7 @@ def attach(
                     say(tr("{error}. raftlab keeps the events that it has read so far.", error=error), err=True)
                 return following.opened.timeline
 
-        def news() -> list[Event]:
+        def new_events() -> list[Event]:
             nonlocal printed_us
             timeline = newest(following.look)
             events, printed_us = timeline.events(timeline.index_at(printed_us) + 1), timeline.end_us
@@ -167,7 +167,7 @@ def attach(
 
                 follow_etcd(following, unseen, save)
             else:
-                _print_events(news, seconds, form)
+                _print_events(new_events, seconds, form)
 
 
 _UNSEEN_WITHOUT = {
@@ -197,13 +197,13 @@ def _show_window(live: LiveEtcd) -> None:
     Window(Presenter([Part("etcd", tr("Real etcd"), lambda: RealPlayer(live))]), DARK, (1920, 1080)).run()
 
 
-def _print_events(news: Callable[[], list[Event]], seconds: int | None, form: str) -> None:
+def _print_events(new_events: Callable[[], list[Event]], seconds: int | None, form: str) -> None:
     from raftlab.core.events.base import STEP
     from raftlab.view.describe import describe
 
     start = time.monotonic()
     while True:
-        for event in (it for it in news() if it.importance() >= STEP):
+        for event in (it for it in new_events() if it.importance() >= STEP):
             if form == "json":
                 kind, at = type(event).__name__, json_time(event.at_us, "clock")
                 print_json({"time": at, "node": event.node, "kind": kind, "text": describe(event)})
@@ -247,7 +247,7 @@ def _recording(trace: str, final_timeline: Callable[[], Timeline]) -> Iterator[C
         try:
             write(trace, timeline)
         except OSError as error:
-            for folder in (gettempdir, os.getcwd):
+            for folder in (gettempdir, os.getcwd):  # Try two other folders, so that the recording isn't lost.
                 with suppress(OSError):
                     spare = os.path.join(folder(), f"raftlab-etcd-{os.urandom(4).hex()}.trace.gz")
                     write(spare, timeline)

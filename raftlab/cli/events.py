@@ -82,15 +82,15 @@ def command(
         _check_node(node, timeline)
     asked = asked_range(timeline, first, last) if len(timeline) else range(0)
     matcher = _matcher(timeline, [_kind(name) for name in kinds], nodes, term, grep)
-    nothing = True
+    has_match = False
     for _, found in sweep(timeline, matcher, asked.start, asked.stop, 1):
-        nothing = nothing and not found
         for position in found:
+            has_match = True
             if form == "json":
                 print_json(document(timeline, position))
             else:
                 say(line(timeline, position))
-    if nothing:
+    if not has_match:
         say(tr("no event matches") if len(timeline) else tr("the trace has no events"), err=True)
 
 
@@ -129,21 +129,18 @@ def document(timeline: Timeline, position: int) -> dict[str, Any]:
     """Return an event as a dict for `--format json`."""
     event = timeline.event(position)
     found: dict[str, Any] = {"event": position}
-    time = json_time(event.at_us, timeline.header.unit)
-    if time is not None:
+    if (time := json_time(event.at_us, timeline.header.unit)) is not None:
         found["time"] = time
     found["node"] = event.node
     found["kind"] = type(event).__name__
-    terms = event_terms(event)
-    if terms:
+    if terms := event_terms(event):
         found["term"] = terms[0]
     if event.cause is not None:
         found["cause"] = event.cause
     if event.rule is not None:
         found["rule"] = event.rule
     found["text"] = describe(event)
-    origin = timeline.origin(position)
-    if origin is not None:
+    if origin := timeline.origin(position):
         found["origin"] = {"file": origin.file, "line": origin.line, "stamp": origin.stamp}
     return found
 
@@ -152,15 +149,9 @@ def _kind(name: str) -> str:
     """Return the class name for a kind of event: "became-leader" and "became_leader" both give "BecameLeader"."""
     kinds = {kind.__name__.lower(): kind.__name__ for kind in Event.__subclasses__()}
     word = re.sub(r"[-_ ]", "", name).lower()
-    found = kinds.get(word)
-    if found is None:
-        close = [kinds[it] for it in get_close_matches(word, kinds, 3)]
-        hint = tr("Did you mean {names}?", names=tr_as("list", " or ").join(close)) if close else ""
-        raise RaftlabError(
-            sentences(
-                tr("there is no kind of event {name!r}.", name=name),
-                hint,
-                tr("`raftlab events --help` lists all kinds"),
-            )
-        )
-    return found
+    if word in kinds:
+        return kinds[word]
+    close = [kinds[it] for it in get_close_matches(word, kinds, 3)]
+    hint = tr("Did you mean {names}?", names=tr_as("list", " or ").join(close)) if close else ""
+    problem = tr("there is no kind of event {name!r}.", name=name)
+    raise RaftlabError(sentences(problem, hint, tr("`raftlab events --help` lists all kinds")))

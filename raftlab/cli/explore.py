@@ -11,7 +11,7 @@ from typing import TYPE_CHECKING
 import click
 
 from raftlab.cli.errors import with_verdict
-from raftlab.cli.explore_work import Means, memory_limit, work
+from raftlab.cli.explore_work import Resources, memory_limit, work
 from raftlab.cli.help import examples
 from raftlab.cli.options import Number, dask_option, format_option, off_option, trace_option
 from raftlab.cli.output import beside_trace, print_json, say
@@ -123,7 +123,7 @@ def command(
         raise click.UsageError(
             tr("--output, --graph and --checkpoint can't share a file. Give each option its own file")
         )
-    refuse_input(trace, ())
+    refuse_input(trace, ())  # A search has no input files. These two calls only refuse an empty name.
     refuse_input(checkpoint, ())
     for path in filter(None, (trace, graph, checkpoint)):
         check_writable(path)
@@ -133,7 +133,7 @@ def command(
         _refuse_other_than_graph(Path(graph))
     if trace:
         keep_others(trace, is_simulation=True)
-    failure = work(exploration, question, Means(max_seconds, max_memory, checkpoint, jobs, dask))
+    failure = work(exploration, question, Resources(max_seconds, max_memory, checkpoint, jobs, dask))
     result = exploration.result()
     written = None
     try:
@@ -165,13 +165,8 @@ def _draw(runs: AllRuns, path: str) -> None:
     from raftlab.exports.state_graph import MOST_STATES, picture
 
     if runs.search.distinct > MOST_STATES:
-        say(
-            tr(
-                "raftlab wrote no graph: a graph can have at most {most_states} states. Use smaller limits.",
-                most_states=MOST_STATES,
-            ),
-            err=True,
-        )
+        text = tr("raftlab wrote no graph: a graph can have at most {most_states} states. Use smaller limits.")
+        say(text.format(most_states=MOST_STATES), err=True)
         return
     with whole_file(path, _refuse_other_than_graph) as file:
         file.write(picture(runs).encode())

@@ -29,7 +29,7 @@ _BYTES_FOR_A_SUCCESSOR: Final = 400
 """A batch needs about this many bytes for each successor. Near the memory limit, a batch has fewer states."""
 
 
-class Means(NamedTuple):
+class Resources(NamedTuple):
     """The resources that a search can use: time, memory, a checkpoint file and workers."""
 
     max_seconds: int | None
@@ -49,7 +49,7 @@ def memory_limit(context: click.Context, option: click.Parameter, text: str | No
     return int(float(size[1]) * (1 << 20 if size[2] == "M" else 1 << 30))
 
 
-def work(exploration: Exploration, question: Question, means: Means) -> Exception | None:
+def work(exploration: Exploration, question: Question, resources: Resources) -> Exception | None:
     """Run the search until it is complete, time or memory runs out, or the user presses Ctrl+C.
 
     If a worker ends or the save fails, return the error. So the caller can print the result so far first.
@@ -61,34 +61,36 @@ def work(exploration: Exploration, question: Question, means: Means) -> Exceptio
 
     if isinstance(exploration, AllRuns | ReferenceRuns):
         with (
-            workers(means.jobs - 1, means.dask) as others,
+            workers(resources.jobs - 1, resources.dask) as others,
             closing(SharedSearch(exploration.search, question, others)) as search,
         ):
             exploration.search = search
-            return _continue(exploration, search, question, means)
-    if means.checkpoint or means.dask or means.jobs > 1:
+            return _continue(exploration, search, question, resources)
+    if resources.checkpoint or resources.dask or resources.jobs > 1:
         say(
             tr("raftlab tests this broken rule with random runs. So raftlab ignores --jobs, --dask and --checkpoint."),
             err=True,
         )
     with noted_signals(ending=()) as stops:
-        _advance(exploration, None, means, stops)
+        _advance(exploration, None, resources, stops)
     return None
 
 
-def _continue(exploration: Exploration, search: SharedSearch, question: Question, means: Means) -> Exception | None:
+def _continue(
+    exploration: Exploration, search: SharedSearch, question: Question, resources: Resources
+) -> Exception | None:
     """Load the checkpoint if it exists. If the search then stops early, save it. Return an error as `work` does."""
     from concurrent.futures import BrokenExecutor
 
     from raftlab.jobs import checkpoint
     from raftlab.jobs.workers import lost_worker
 
-    path, failure = means.checkpoint, None
+    path, failure = resources.checkpoint, None
     if path and os.path.exists(path):
         checkpoint.load(search, question, path)
     with noted_signals(ENDING_SIGNALS if path is not None else ()) as stops:
         try:
-            _advance(exploration, search, means, stops)
+            _advance(exploration, search, resources, stops)
         except BrokenExecutor:  # A failed task adds no states, so we can still save the search.
             failure = lost_worker()
         if path and not search.done:
@@ -133,35 +135,37 @@ def _save(search: SharedSearch, question: Question, path: str) -> None:
         say(text.format(checkpoint=path, saved=shlex.quote(saved or "")), err=True)
 
 
-def _advance(exploration: Exploration, search: SharedSearch | None, means: Means, stops: list[int]) -> None:
+def _advance(exploration: Exploration, search: SharedSearch | None, resources: Resources, stops: list[int]) -> None:
     """Search until the end, the time limit or the memory limit, or until a signal appears in `stops`."""
-    begin = shown = time.monotonic()
+    begin_s = shown_s = time.monotonic()
     known = exploration.progress().distinct
     thresholds = gc.get_threshold()
     gc.set_threshold(1_000_000)  # A search leaves little garbage, so collect it rarely.
-    count = 1000
+    count = 1000  # This many states or random runs come before the next look at the limits.
     try:
-        while not (exploration.done or stops or (means.max_seconds and time.monotonic() - begin > means.max_seconds)):
+        while not (exploration.done or stops):
+            if resources.max_seconds and time.monotonic() - begin_s > resources.max_seconds:
+                break
             if search is not None:
-                room = means.max_bytes - search.needed_bytes()
+                room = resources.max_bytes - search.needed_bytes()
                 # The first states show how many successors a state has. So we begin with few states.
                 count = min(search.batch, room // (_BYTES_FOR_A_SUCCESSOR * search.successors), 1 + search.expanded)
             if count < 1:
                 break
             exploration.advance(count)
-            if sys.stderr.isatty() and time.monotonic() - shown > 0.2:
-                shown = time.monotonic()
+            if sys.stderr.isatty() and time.monotonic() - shown_s > 0.2:
+                shown_s = time.monotonic()
                 with _if_anyone_listens():
-                    say_progress(progress_line(exploration.progress(), known, shown - begin))
+                    say_progress(progress_line(exploration.progress(), known, shown_s - begin_s))
     finally:
         gc.set_threshold(*thresholds)
-        if shown != begin:
+        if shown_s != begin_s:  # Erase the progress line, if there is one.
             with _if_anyone_listens():
                 say_progress()
     if count < 1:
         text = tr("The search stopped at the memory limit of {size:,} MB. Set a higher limit with --max-memory.")
         with _if_anyone_listens():
-            say(text.format(size=means.max_bytes >> 20), err=True)
+            say(text.format(size=resources.max_bytes >> 20), err=True)
 
 
 def progress_line(progress: Progress, known: int, seconds: float) -> str:
@@ -169,9 +173,5 @@ def progress_line(progress: Progress, known: int, seconds: float) -> str:
     if progress.estimate is None or not known < progress.distinct < progress.estimate:
         return progress.words()
     left_s = seconds * (progress.estimate - progress.distinct) / (progress.distinct - known)
-    left = (
-        tr("About {left_s:.0f} s to wait", left_s=left_s)
-        if left_s < 100
-        else tr("About {minutes:,.0f} min to wait", minutes=left_s / 60)
-    )
-    return f"{progress.words()} · {left}"
+    text = tr("About {left_s:.0f} s to wait") if left_s < 100 else tr("About {minutes:,.0f} min to wait")
+    return f"{progress.words()} · {text.format(left_s=left_s, minutes=left_s / 60)}"

@@ -95,14 +95,7 @@ _EXAMPLES: Final = examples(
 
 @click.command(epilog=f"{_ENDINGS}\n\n{_EXAMPLES}")
 @click.argument("traces", nargs=-1, callback=named, metavar="TRACE | LOG... | SCENARIO")
-@click.option(
-    "-o",
-    "--output",
-    "output",
-    required=True,
-    metavar="FILE",
-    help=tr("Write to this file, such as story.html."),
-)
+@click.option("-o", "--output", required=True, metavar="FILE", help=tr("Write to this file, such as story.html."))
 @from_option
 @to_option
 @kind_option
@@ -126,7 +119,7 @@ def command(traces: tuple[str, ...], output: str, first: str | None, last: str |
     refuse_other_kind(path, chosen.beginning)
     opened, scenario = _open(traces, kind)
     timeline = opened.timeline
-    warn_of_source(timeline, "json")
+    warn_of_source(timeline, err=True)
     asked = asked_range(timeline, first, last)
     with whole_file(path, lambda it: refuse_other_kind(it, chosen.beginning)) as file:
         whole_scenario = scenario if (first, last) == (None, None) else None

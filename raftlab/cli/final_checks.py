@@ -21,7 +21,8 @@ class LeaseClocks:
     """Find clocks that are too fast or slow for lease reads. They can make even correct Raft return an old value."""
 
     def __init__(self, scenario: Scenario) -> None:
-        self._parameters, self._rates_ppm = scenario.parameters, dict(scenario.clocks)
+        self._parameters = scenario.parameters
+        self._rates_ppm = dict(scenario.clocks)
         self.warnings: dict[str, str] = {}
         self._check()
 
@@ -52,7 +53,7 @@ class FinalChecks:
 
     def __init__(self, scenario: Scenario) -> None:
         self._history = ClientHistory()
-        self._note = self._history.handlers.get
+        self._handler_for = self._history.handlers.get
         # Many scenarios end during a fault. So check liveness only if a rule for liveness is off.
         self._writes = LateWrites(scenario.end_us or 0) if breaks_only_liveness(scenario.off) else None
         self._position = -1
@@ -60,10 +61,10 @@ class FinalChecks:
     def observe(self, event: Event) -> None:
         """Record the next event. The caller must pass every event of the run, in order."""
         self._position += 1
-        handler = self._note(type(event))
+        handler = self._handler_for(type(event))
         if handler is not None:
             handler(self._position, event)
-            if self._writes is not None:
+            if self._writes is not None:  # It needs only requests and answers, and each of those has a handler.
                 self._writes.observe(event)
 
     def broken(self) -> list[dict[str, Any]]:

@@ -70,7 +70,10 @@ def command(files: tuple[str, ...], trace: str, kind: str | None, form: str) -> 
     if form == "json" and clocks:
         say_note(sentences(*clocks))
     with beside_trace(trace):
-        print_json(document) if form == "json" else print_summary(document, clocks)
+        if form == "json":
+            print_json(document)
+        else:
+            print_summary(document, clocks)
     if summary.broken:
         sys.exit(1)
 

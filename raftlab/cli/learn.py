@@ -56,9 +56,10 @@ def _list() -> None:
     progress = Progress.open()
     if progress.notice:
         say_note(progress.notice)
-    lessons = [lesson for group in course() for lesson in group.lessons]
+    groups = course()
+    lessons = [lesson for group in groups for lesson in group.lessons]
     width = max((cells(lesson.name) for lesson in lessons), default=0)
-    for group in course():
+    for group in groups:
         say(group.title)
         for lesson in group.lessons:
             state = lesson.progress(progress.lesson(lesson.name))
@@ -66,11 +67,5 @@ def _list() -> None:
             say(f"  {lesson.number:>2}  {padded(lesson.name, width)}  {padded(state, 12)} {about}".rstrip())
     if lessons:
         following = next((lesson for lesson in lessons if not progress.lesson(lesson.name).done), lessons[0])
-        say(
-            "",
-            tr(
-                "The next lesson: raftlab learn {course_option}{name}",
-                course_option=course_option(),
-                name=shlex.quote(following.name),
-            ),
-        )
+        text = tr("The next lesson: raftlab learn {course_option}{name}")
+        say("", text.format(course_option=course_option(), name=shlex.quote(following.name)))

@@ -64,8 +64,7 @@ def _list(names: tuple[str, ...], form: str) -> None:
         except LessonError as error:
             mistakes.append(str(error))
             continue
-        known = progress.lessons.get(lesson.name)
-        done = sum(1 for step in lesson.steps if known is not None and step.id in known.steps)
+        done = sum(step.id in progress.lesson(lesson.name).steps for step in lesson.steps)
         rows.append((lesson, words, done))
     if form == "json":
         print_json(
@@ -88,12 +87,12 @@ def _check(names: tuple[str, ...], form: str) -> None:
     found = []
     for name in names:
         began = perf_counter()
-        known, problems = _problems(name)
-        row = {"name": known, "ok": not problems, "problems": problems, "seconds": round(perf_counter() - began, 3)}
-        found.append(row)
+        lesson_name, problems = _problems(name)
+        seconds = round(perf_counter() - began, 3)
+        found.append({"name": lesson_name, "ok": not problems, "problems": problems, "seconds": seconds})
         if form == "text":
             verdict = tr_as("check", "BAD") if problems else tr_as("check", "ok")
-            say(f"{padded(verdict, 3)}  {known}  ({row['seconds']} s)")
+            say(f"{padded(verdict, 3)}  {lesson_name}  ({seconds} s)")
             for problem in problems:
                 say(f"     {problem}")
     if form == "json":

@@ -20,11 +20,9 @@ class Number(click.IntRange):
     def _describe_range(self) -> str:
         if self.min is None:
             return tr("a whole number")
-        return (
-            tr("at least {min}", min=self.min)
-            if self.max is None
-            else tr("from {min} to {max}", min=self.min, max=self.max)
-        )
+        if self.max is None:
+            return tr("at least {min}", min=self.min)
+        return tr("from {min} to {max}", min=self.min, max=self.max)
 
     def convert(self, value: Any, param: click.Parameter | None, ctx: click.Context | None) -> int:
         try:
@@ -59,7 +57,6 @@ kind_option = click.option(
     "--kind",
     "--import-kind",
     "kind",
-    default=None,
     metavar="KIND",
     help=tr(
         "If raftlab detects the wrong log format, name the right format. For an unknown format, give a YAML "
@@ -74,8 +71,10 @@ def language_first(arguments: list[str]) -> list[str]:
     for argument in left:
         if argument.partition("=")[0] == "--lang":
             first.append(argument if "=" in argument else f"--lang={next(left, '')}")
+        elif argument == "--":  # The rest belongs to another program, as in `raftlab check -- go test`.
+            others += [argument, *left]
         else:
-            others += [argument, *left] if argument == "--" else [argument]
+            others.append(argument)
     return first + others
 
 

@@ -112,7 +112,7 @@ def open_to_read(traces: Sequence[str], kind: str | None, form: str) -> Opened:
     from raftlab.session import open_traces
 
     opened = open_traces(traces, kind)
-    warn_of_source(opened.timeline, form)
+    warn_of_source(opened.timeline, err=form == "json")
     for file in opened.files:
         if file.copy_of not in ("", file.file):
             note = tr("note: raftlab skips {file}, because it is a copy of {other}", file=file.file, other=file.copy_of)
@@ -120,19 +120,18 @@ def open_to_read(traces: Sequence[str], kind: str | None, form: str) -> Opened:
     return opened
 
 
-def warn_of_source(timeline: Timeline, form: str) -> None:
+def warn_of_source(timeline: Timeline, *, err: bool) -> None:
     """Warn if a trace is incomplete, or if it comes from a Raft with a rule switched off.
 
-    The second warning goes to standard output, so that it stays in a saved copy of the text. If `form` is "json", both
+    The second warning goes to standard output, so that it stays in a saved copy of the text. With `err`, both
     warnings go to standard error.
     """
     from raftlab.view.modified import modified_label, variants_of
 
     if timeline.cut_short:
         say_note(shown(timeline.cut_short))
-    label = modified_label(variants_of(timeline))
-    if label:
-        say(label, err=form == "json")
+    if label := modified_label(variants_of(timeline)):
+        say(label, err=err)
 
 
 @contextmanager

@@ -83,17 +83,17 @@ def command(
 
     name = scenarios[0]
     refuse_input(trace, [data_path("lessons", "scenarios", f"{name}.yaml") if name in scenario_names() else name])
-    what = apply_settings(open_scenario(name), settings)
+    scenario = apply_settings(open_scenario(name), settings)
     if seed is not None:
-        what = replace(what, seed=seed)
-    what = replace(what, off=tuple(dict.fromkeys((*what.off, *off))))
+        scenario = replace(scenario, seed=seed)
+    scenario = replace(scenario, off=tuple(dict.fromkeys((*scenario.off, *off))))
     try:
-        end_us = parse_duration(until) if until is not None else (what.end_us or _DEFAULT_END_US)
+        end_us = parse_duration(until) if until is not None else (scenario.end_us or _DEFAULT_END_US)
     except ValueError as error:
         raise click.UsageError(str(error)) from None
-    what = replace(what, end_us=end_us)
-    header = header_of(what)
-    summary, checks, clocks = Summary(), FinalChecks(what), LeaseClocks(what)
+    scenario = replace(scenario, end_us=end_us)
+    header = header_of(scenario)
+    summary, checks, clocks = Summary(), FinalChecks(scenario), LeaseClocks(scenario)
     with TraceWriter(trace, header) if trace else nullcontext() as writer:
 
         def take(event: Event) -> None:
@@ -103,22 +103,16 @@ def command(
             checks.observe(event)
             clocks.observe(event)
             if type(event) is CommandGiven and event.refused:
-                say(
-                    tr(
-                        "The command at {time} does nothing: {reason}.",
-                        time=format_us(event.at_us),
-                        reason=shown(event.refused),
-                    ),
-                    err=True,
-                )
+                text = tr("The command at {time} does nothing: {reason}.")
+                say(text.format(time=format_us(event.at_us), reason=shown(event.refused)), err=True)
 
-        simulation = Simulation.begin(what, take, checker=Checker())
-        if until is None:
+        simulation = Simulation.begin(scenario, take, checker=Checker())
+        if until is None:  # A user who sets --until can ask for a very long run.
             simulation.limit_events()
         simulation.run(end_us)
     summary.broken += checks.broken()
     document = summary.document(
-        trace, seed=what.seed, modified=list(what.off), knows=list(header.knows), files=[], unparsed=0
+        trace, seed=scenario.seed, modified=list(scenario.off), knows=list(header.knows), files=[], unparsed=0
     )
     with beside_trace(trace):
         if form == "json":

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from itertools import groupby
 from shutil import get_terminal_size
 
 import click
@@ -27,8 +28,10 @@ def command(form: str) -> None:
         return
     column = max(len(it.name) for it in found) + 4
     room = max(40, get_terminal_size((100, 24)).columns - column - 1)
-    for place, it in enumerate(found):
-        if place == 0 or it.topic != found[place - 1].topic:
-            say(*[""] * bool(place), tr(it.topic))
-        first, *rest = wrap(it.teaches, room)
-        say(f"  {it.name:<{column - 2}}{first}", *(" " * column + line for line in rest))
+    for number, (topic, scenarios) in enumerate(groupby(found, lambda it: it.topic)):
+        if number > 0:
+            say()
+        say(tr(topic))
+        for it in scenarios:
+            first, *rest = wrap(it.teaches, room)
+            say(f"  {it.name:<{column - 2}}{first}", *(" " * column + line for line in rest))

@@ -33,7 +33,7 @@ if TYPE_CHECKING:
 @click.option("--export", "target", metavar="FILE.{png,gif,mp4}", help=tr("Write a film or a picture to this file."))
 @click.option(
     "--storyboard",
-    "board",
+    "handout",
     metavar="FILE.{png,pdf}",
     help=tr("Write a handout to this file, with a picture of each step."),
 )
@@ -57,7 +57,7 @@ if TYPE_CHECKING:
 def command(
     what: str | None,
     target: str | None,
-    board: str | None,
+    handout: str | None,
     size: str,
     fps: int,
     first: str | None,
@@ -73,7 +73,7 @@ def command(
     no name, you can choose from a list in the window.
     """
     pixels = _size(size)
-    if target is None and board is None:
+    if target is None and handout is None:
         with without_garbage_collection():
             from raftlab.window.window import Window, check_display
 
@@ -83,9 +83,9 @@ def command(
         return
     from raftlab.window.film import ENDINGS, STORYBOARDS, check_export, export, storyboard
 
-    if target and board and os.path.realpath(target) == os.path.realpath(board):
+    if target and handout and os.path.realpath(target) == os.path.realpath(handout):
         raise click.UsageError(tr("--export and --storyboard name the same file. Use two different files"))
-    for path, endings in ((target, ENDINGS), (board, STORYBOARDS)):
+    for path, endings in ((target, ENDINGS), (handout, STORYBOARDS)):
         if path is not None:
             check_export(Path(path), endings)
         refuse_input(path, (what, kind))
@@ -103,9 +103,9 @@ def command(
                 tr("For pictures of all scenes, use `--storyboard FILE.pdf`."),
                 tr("For a film of one scenario, use `raftlab show SCENARIO --export FILE.mp4`."),
             )
-    if board is not None:
-        storyboard(shows, Path(board), THEMES[theme], [part.rule for part in found if part.rule])
-        say(tr("written to {file}", file=board))
+    if handout is not None:
+        storyboard(shows, Path(handout), THEMES[theme], [part.rule for part in found if part.rule])
+        say(tr("written to {file}", file=handout))
 
 
 def _presenter(what: str | None, kind: str | None, first: str | None, last: str | None, *, short: bool) -> Presenter:
@@ -152,7 +152,9 @@ def find_parts(what: str | None, kind: str | None, first: str | None, last: str 
     if os.path.isfile(path / STRUCTURE) or (own_course() and what in lesson_names()):
         _refuse_range(first, last)
         return parts.lesson_parts(what)
-    if has_events(what) if what in names else path.exists():
+    # A file can have a built-in name, such as "figure-8". Then use the file only if it is a trace or has logs.
+    is_file = has_events(what) if what in names else path.exists()
+    if is_file:
         if path.suffix not in (".yaml", ".yml"):
             return [parts.trace_part([what], kind, first, last)]
         if not any(line.startswith("scenes:") for line in read_text_file(path, ScenarioError).splitlines()):

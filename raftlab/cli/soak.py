@@ -27,7 +27,7 @@ _BUDGET = 400
 """raftlab tries at most this many runs to make one failing scenario smaller. About 100 are usually enough."""
 
 
-class Small(Struct, frozen=True):
+class Shrunk(Struct, frozen=True):
     """A failing scenario that raftlab has made smaller. This took `tried` runs. `scenario` is the YAML text."""
 
     nodes: int
@@ -39,17 +39,14 @@ class Small(Struct, frozen=True):
 
 
 class SeedResult(Struct, frozen=True):
-    """The result of one run.
-
-    After a failure, `scenario` is the run's YAML, and `shrunk` is a smaller version or None.
-    """
+    """The result of one run. After a failure, `scenario` is its YAML, and `shrunk` is a smaller version or None."""
 
     seed: int
     events: int
     simulated_us: int
     problems: tuple[str, ...]
     scenario: str | None = None
-    shrunk: Small | None = None
+    shrunk: Shrunk | None = None
 
 
 @click.command(epilog=examples("raftlab soak --runs 10000 --jobs 2 --save found"))
@@ -124,21 +121,16 @@ def _print(run: SeedResult, path: Path | None, shrink: bool) -> None:
     more = len(run.problems) - 1
     text = tr("seed {seed}: {problem} (and {more} more)") if more else tr("seed {seed}: {problem}")
     say(text.format(seed=run.seed, problem=run.problems[0], more=more))
-    small = run.shrunk
-    if small is not None:
-        nodes = tr_count("{count} node", "{count} nodes", small.nodes)
-        commands = tr_count("{count} command", "{count} commands", small.commands)
-        say(
-            "  "
-            + tr(
-                "shortened to {nodes}, {commands}, {time} (runs tried: {tried}): {problem}",
-                nodes=nodes,
-                commands=commands,
-                time=format_us(small.simulated_us),
-                tried=small.tried,
-                problem=small.problem,
-            )
+    if small := run.shrunk:
+        text = tr(
+            "shortened to {nodes}, {commands}, {time} (runs tried: {tried}): {problem}",
+            nodes=tr_count("{count} node", "{count} nodes", small.nodes),
+            commands=tr_count("{count} command", "{count} commands", small.commands),
+            time=format_us(small.simulated_us),
+            tried=small.tried,
+            problem=small.problem,
         )
+        say(f"  {text}")
     elif shrink:
         say("  " + tr("not shortened: the failure did not happen again when raftlab replayed the run"))
     if path is not None:
@@ -155,8 +147,7 @@ def _save(folder: Path, run: SeedResult) -> Path:
 
 def _commented(run: SeedResult) -> str:
     """Return the YAML of a failing scenario, with a first comment line that names the failure."""
-    problem = run.shrunk.problem if run.shrunk is not None else run.problems[0]
-    text = run.shrunk.scenario if run.shrunk is not None else run.scenario
+    problem, text = (run.shrunk.problem, run.shrunk.scenario) if run.shrunk else (run.problems[0], run.scenario)
     comment = tr("Found by raftlab soak, seed {seed}: {problem}", seed=run.seed, problem=problem)
     return f"# {comment}\n{text}"
 
@@ -176,7 +167,8 @@ def runs_of(
     from raftlab.jobs.workers import workers
 
     chunks = [seeds[start : start + _CHUNK] for start in range(0, runs, _CHUNK)]
-    with workers(min(jobs, len(chunks)) if jobs > 1 else 0, dask) as others:
+    local_workers = min(jobs, len(chunks)) if jobs > 1 else 0  # With --dask alone, only Dask's workers play runs.
+    with workers(local_workers, dask) as others:
         for played in [worker.submit(play_seeds, it, off, shrink) for worker, it in zip(cycle(others), chunks)]:
             yield from played.result()
 
@@ -211,6 +203,5 @@ def _play(seed: int, off: tuple[str, ...], shrink: bool) -> SeedResult:
     shrunk = shrink_campaign(what, budget=_BUDGET) if shrink else None
     if shrunk is not None:  # `shrink_campaign` checks liveness in another way, so it can miss the failure.
         it = shrunk.scenario
-        text = write_scenario(it)
-        small = Small(len(it.nodes), len(it.script), it.end_us or 0, shrunk.tried, shrunk.text, text)
+        small = Shrunk(len(it.nodes), len(it.script), it.end_us or 0, shrunk.tried, shrunk.text, write_scenario(it))
     return replace(run, scenario=write_scenario(without_unknown_nodes(what.scenario)), shrunk=small)

@@ -77,11 +77,11 @@ def command(
     opened = open_to_read(traces, kind, form)
     timeline = opened.timeline
     if times_file is not None:
+        # A file can have very many times, so leave out the logs unless --log asks for them.
         while line := times_file.readline(_MOST_OF_A_LINE):
-            asked = line.strip()
-            if asked:
+            if asked := line.strip():
                 position = timeline.index_at(parse_time(asked, timeline))
-                show(opened, position, log or 0, form, {"asked": asked})
+                _print_state(opened, position, log or 0, form, {"asked": asked})
         return
     positions = [_checked(position, len(timeline)) for position in events]
     positions += [timeline.index_at(parse_time(text, timeline)) for text in times]
@@ -91,7 +91,7 @@ def command(
         print_json([document(opened, position, log) for position in positions])
         return
     for position in positions:
-        show(opened, position, log, form, {})
+        _print_state(opened, position, log, form, {})
 
 
 def _checked(position: int, length: int) -> int:
@@ -108,7 +108,7 @@ def _checked(position: int, length: int) -> int:
     return position
 
 
-def show(opened: Opened, position: int, log: int | None, form: str, more: dict[str, Any]) -> None:
+def _print_state(opened: Opened, position: int, log: int | None, form: str, more: dict[str, Any]) -> None:
     """Print the state after the event with the number `position`. `more` has extra fields for the JSON."""
     found = {**document(opened, position, log), **more}
     if form == "json":
@@ -134,8 +134,7 @@ def document(opened: Opened, position: int, log: int | None) -> dict[str, Any]:
         ]
     if "messages" in knows:
         found["in_flight"] = len(cluster.flights)
-    config = _config(cluster)
-    if config is not None:
+    if config := _config(cluster):
         found["config"] = config
     found["broken_invariants"] = broken_documents(opened.broken_until(position))
     return found
@@ -173,15 +172,14 @@ def node_document(node: Node, log: int | None, knows: tuple[str, ...]) -> dict[s
 def _config(cluster: Cluster) -> dict[str, Any] | None:
     """Return the leader's membership configuration. Without a leader, use the node with the highest term.
 
-    A node that has just joined has an empty configuration, so it comes last. Return None if no configuration is known.
+    Avoid the empty configuration of a node that has just joined. Return None if no configuration is known.
     """
     leader = cluster.leader()
-    nodes = sorted(
-        (node for node in cluster.nodes.values() if node.config is not UNKNOWN),
-        key=lambda node: (
-            bool(node.config.voters), node is leader, 0 if node.current_term is UNKNOWN else node.current_term,
-        ),
-    )  # fmt: skip
+
+    def rank(node: Node) -> tuple[bool, bool, int]:
+        return bool(node.config.voters), node is leader, 0 if node.current_term is UNKNOWN else node.current_term
+
+    nodes = sorted((node for node in cluster.nodes.values() if node.config is not UNKNOWN), key=rank)
     if not nodes:
         return None
     config = nodes[-1].config
@@ -225,11 +223,8 @@ def _log_start(node: dict[str, Any]) -> str:
     """Return the text before a node's entries: "…" if older entries are hidden, or else a note about its snapshot."""
     if len(node.get("log", [])) > _MOST_ENTRIES:
         return "… "
-    return (
-        tr("[snapshot up to {snapshot_index}] ", snapshot_index=node["snapshot_index"])
-        if node.get("snapshot_index")
-        else ""
-    )
+    index = node.get("snapshot_index")
+    return tr("[snapshot up to {snapshot_index}] ", snapshot_index=index) if index else ""
 
 
 def _word(node: dict[str, Any], field: str) -> str:

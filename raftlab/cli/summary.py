@@ -30,19 +30,17 @@ class Summary:
         self.last_us = event.at_us
         if self.first_us is None:
             self.first_us = event.at_us
-        kind = type(event)
-        if kind is CommitAdvanced:
-            self.commits = max(self.commits, event.index)  # type: ignore[attr-defined]
-        elif kind is BecameCandidate:
+        if type(event) is CommitAdvanced:
+            self.commits = max(self.commits, event.index)
+        elif type(event) is BecameCandidate:
             self.elections += 1
-        elif kind is BecameLeader:
-            term = event.term  # type: ignore[attr-defined]
-            names = self.leaders.setdefault("unknown" if term is UNKNOWN else str(term), [])
+        elif type(event) is BecameLeader:
+            names = self.leaders.setdefault("unknown" if event.term is UNKNOWN else str(event.term), [])
             if event.node not in names:
                 names.append(str(event.node))
-        elif isinstance(event, InvariantBroken):
+        elif type(event) is InvariantBroken:
             self.broken.append({"invariant": event.invariant, "event": position, "text": event.text})
-        elif isinstance(event, NodeObserved) and event.commit is not UNKNOWN:
+        elif type(event) is NodeObserved and event.commit is not UNKNOWN:
             self.commits = max(self.commits, event.commit)
 
     def document(self, trace: str | None, **more: Any) -> dict[str, Any]:
@@ -83,12 +81,12 @@ def print_summary(document: dict[str, Any], more: Iterable[str] = ()) -> None:
         tr(
             "elections started: {elections}; leaders: {leaders}",
             elections=document["elections"],
-            leaders=leaders or (tr("no node logs its own win") if document.get("files") else tr("none")),
+            leaders=leaders or (tr("no node logs its own win") if document["files"] else tr("none")),
         )
     )
     if "commits" in document["knows"] or document["commits"]:
         say(tr("highest committed index: {commits}", commits=document["commits"]))
-    for file in document.get("files", []):
+    for file in document["files"]:
         from raftlab.importers.imported import skipped_lines  # `raftlab run` starts faster without the importers.
 
         if file["kind"] == "unknown":  # raftlab has skipped the whole file, so it hasn't counted the lines.
@@ -106,7 +104,7 @@ def print_summary(document: dict[str, Any], more: Iterable[str] = ()) -> None:
         )
         if skipped:
             say("  " + tr("skipped: {skipped}", skipped=skipped))
-    if document.get("files") and (own := document["events"] - sum(it["events"] for it in document["files"])) > 0:
+    if document["files"] and (own := document["events"] - sum(it["events"] for it in document["files"])) > 0:
         say(tr("events that come from no log line, such as the start of the recording: {count}", count=own))
     if document["modified"]:
         say(tr("modified Raft: {modified}", modified=", ".join(document["modified"])))

@@ -32,7 +32,7 @@ def measure() -> Iterator[Figure]:
         environment = os.environ | {"PYTHONDONTWRITEBYTECODE": "", "PYTHONPYCACHEPREFIX": folder}
         command = [sys.executable, "-m", "raftlab", "check", str(path)]
         for _ in range(4):
-            start, used = time.perf_counter(), sum(os.times()[2:4])
+            start, used = time.perf_counter(), sum(os.times()[2:4])  # These two are the CPU times of child processes.
             subprocess.run(command, env=environment, capture_output=True, check=True)
             times.append((time.perf_counter() - start, sum(os.times()[2:4]) - used))
     params = {"lines": LINES, "nodes": NODES, "entries_in_a_term": ENTRIES_IN_A_TERM}

@@ -9,6 +9,7 @@ at the same time. PySyncObj is measured only if it is installed (with the extra 
 from __future__ import annotations
 
 import time
+from functools import partial
 
 from raftlab.cli.bench.figure import Figure, best_rate, nobody
 from raftlab.core.model import LinkModel, Parameters
@@ -28,12 +29,11 @@ def measure() -> list[Figure]:
     """Return the commits per second of raftlab with 3, 5 and 7 nodes, and of PySyncObj with 3 nodes."""
     figures: list[Figure] = []
     for nodes in (3, 5, 7):
-        rate = best_rate(lambda nodes=nodes: committed(nodes))  # type: ignore[misc]
+        rate = best_rate(partial(committed, nodes))
         params = {"nodes": nodes, "entries": _ENTRIES, "batch": BATCH, "window": 512, "trace": "none"}
         figures.append(("engine.commits_per_s.batch64", rate, "entries/s", params))
-    other = _pysyncobj_rate()
-    if other is not None:
-        params = {"nodes": 3, "window": 10_000, "same machine": "one process, loopback"}
+    if (other := _pysyncobj_rate()) is not None:
+        params = {"nodes": 3, "window": _PYSYNCOBJ_WINDOW, "same machine": "one process, loopback"}
         figures.append(("engine.commits_per_s.pysyncobj", other, "entries/s", params))
     return figures
 
@@ -59,8 +59,8 @@ def committed(nodes: int) -> int:
     return _ENTRIES
 
 
-_PEER_SECONDS = 4.0
-_PEER_WINDOW = 10_000
+_PYSYNCOBJ_SECONDS = 4.0
+_PYSYNCOBJ_WINDOW = 10_000
 
 
 def _pysyncobj_rate() -> float | None:
@@ -100,8 +100,8 @@ def _pysyncobj_rate() -> float | None:
                 node.doTick(0.001)
         leader = next((node for node in nodes if node._isLeader()), nodes[0])
         begin = time.perf_counter()
-        while time.perf_counter() - begin < _PEER_SECONDS:
-            while asked - done < _PEER_WINDOW:
+        while time.perf_counter() - begin < _PYSYNCOBJ_SECONDS:
+            while asked - done < _PYSYNCOBJ_WINDOW:
                 leader.add(callback=answered)
                 asked += 1
             for node in nodes:

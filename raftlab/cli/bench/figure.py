@@ -28,10 +28,10 @@ def quiet_gc() -> Iterator[None]:
         gc.unfreeze()
 
 
-def best_rate(work: Callable[[], int], repeats: int = 3) -> float:
-    """Call `work` several times, and return its best rate per second. `work` returns how many items it has handled."""
+def best_rate(work: Callable[[], int]) -> float:
+    """Call `work` three times, and return its best rate per second. `work` returns how many items it has handled."""
     best = 0.0
-    for _ in range(repeats):
+    for _ in range(3):
         with quiet_gc():
             begin = time.perf_counter()
             count = work()

@@ -63,7 +63,7 @@ _CONSUL_OTHER = "[DEBUG] agent.http: Request finished: method=GET url=/v1/kv/x f
 def measure() -> list[Figure]:
     """Return how many lines per second raftlab imports from an etcd log and from a Consul log."""
     return [
-        _measure("import.zap_lines_per_s", write_log, _LINES),
+        _measure("import.zap_lines_per_s", _write_etcd_log, _LINES),
         _measure("import.yaml_lines_per_s", _write_consul_log, _LINES // 2),
         _measure("import.yaml_raft_only_lines_per_s", partial(_write_consul_log, every=1), _LINES // 20, 100),
     ]
@@ -102,7 +102,7 @@ def _write_consul_log(path: Path, lines: int, every: int = 20) -> None:
             file.write(f"{_stamp(number)} {text}\n")
 
 
-def write_log(path: Path, lines: int) -> None:
+def _write_etcd_log(path: Path, lines: int) -> None:
     """Write an etcd log file with many elections and one line per ms. `lines` must be at most 3.6 million."""
     with path.open("w", encoding="utf-8") as file:
         for number in range(lines):

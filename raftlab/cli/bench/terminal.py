@@ -17,7 +17,7 @@ from raftlab.cli.bench.figure import Figure
 
 _COLUMNS, _ROWS = 140, 45
 _SECONDS = 6.0
-_SETTLE_S = 3.0
+_SETTLE_S = 3.0  # The app is idle when it has drawn nothing for this long.
 _SCENARIO = "healthy-cluster"
 _SCREENS = ("watch", "debug")
 _FIRST_EVENT = b"A cluster of"

@@ -12,7 +12,7 @@ from typing import Any
 import msgspec
 from msgspec.structs import replace
 
-from raftlab.cli.bench.engine import scenario
+from raftlab.cli.bench.engine import busy_scenario
 from raftlab.cli.bench.figure import Figure
 from raftlab.session.lane import header_of
 from raftlab.sim import Simulation
@@ -20,7 +20,7 @@ from raftlab.trace.writer import TraceWriter
 
 _MILLION = 1_000_000
 _TRIES = 3
-_UNITS = {"s": "s", "mb": "MB", "ms": "ms", "events_per_s": "events/s"}
+_UNITS = {"events_per_s": "events/s", "ms": "ms", "mb": "MB", "s": "s"}  # The first ending that fits wins.
 
 
 def measure() -> list[Figure]:
@@ -36,9 +36,9 @@ def measure() -> list[Figure]:
 
 def _write(path: Path, events: int) -> None:
     """Write the trace of a healthy cluster with five nodes, in which a client sends ten commands per second."""
-    what = replace(scenario(5, 100_000), end_us=None)
-    with TraceWriter(path, header_of(what)) as writer:
-        Simulation.begin(what, writer.append).run_events(events)
+    scenario = replace(busy_scenario(5, 100_000), end_us=None)
+    with TraceWriter(path, header_of(scenario)) as writer:
+        Simulation.begin(scenario, writer.append).run_events(events)
 
 
 def _measured(path: Path, size: str, name: str, events: int) -> list[Figure]:
@@ -61,5 +61,4 @@ def _first_screen(path: Path) -> list[Figure]:
 
 def _unit(part: str) -> str:
     """Return the unit in the name of a measurement: "seek_ms.p99" gives "ms"."""
-    word = part if "." not in part else part.rpartition(".")[0]
-    return next(unit for end, unit in reversed(_UNITS.items()) if word.endswith(f"_{end}"))
+    return next(unit for end, unit in _UNITS.items() if part.partition(".")[0].endswith(f"_{end}"))
