@@ -60,20 +60,21 @@ def options_of(block: Block) -> Options:
     )
 
 
-def named_nodes(world: World, block: Block, *, exactly: int | None = None, most: int | None = None) -> tuple[str, ...]:
-    """Return the nodes that a command names, such as 1 and 2 in `stabilize 1 2`. Read only the first `most` words.
+def named_nodes(world: World, block: Block, count: int | None = None, *, has_more: bool = False) -> tuple[str, ...]:
+    """Return the nodes that a command names, such as 1 and 2 in `stabilize 1 2`.
+
+    With `count`, it must name exactly that many. With `has_more`, other words can follow, as in `propose 1 x`.
 
     Raises:
         TraceError: A node doesn't exist, or the command names the wrong number of nodes.
     """
-    words = block.words if most is None else block.words[:most]
-    exactly = exactly or most
-    if exactly is not None and len(words) != exactly:
+    words = block.words[:count] if has_more else block.words
+    if count is not None and len(words) != count:
         raise block.mistake(
             tr_count(
                 "this command needs {count} node, but the line has {given}",
                 "this command needs {count} nodes, but the line has {given}",
-                exactly,
+                count,
                 given=len(words),
             )
         )

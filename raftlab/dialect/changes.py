@@ -11,6 +11,7 @@ from collections.abc import Iterable
 from typing import Final
 
 from msgspec import Struct
+from msgspec.structs import replace
 
 from raftlab.core.model import Config
 from raftlab.language import tr
@@ -58,42 +59,31 @@ def changed(config: Config, changes: tuple[Change, ...], transition: str) -> Con
     if not changes:
         if not config.outgoing:
             raise ValueError(tr("there is no joint configuration to leave"))
-        return ordered(Config(config.voters, (), (*config.learners, *config.learners_next)))
+        return Config(_sorted(config.voters), (), _sorted((*config.learners, *config.learners_next)))
     if config.outgoing:
         raise ValueError(tr("the cluster is already in a joint configuration. End this joint configuration first"))
     if transition == "auto" and len(changes) == 1:
         return _applied(config, (), changes)
-    joint = _applied(config, config.voters, changes)
-    return Config(joint.voters, joint.outgoing, joint.learners, joint.learners_next, transition != "explicit")
+    return replace(_applied(config, config.voters, changes), auto_leave=transition != "explicit")
 
 
 def _applied(config: Config, outgoing: tuple[str, ...], changes: Iterable[Change]) -> Config:
-    voters, learners, waiting = set(config.voters), set(config.learners), set(config.learners_next)
+    voters, learners, learners_next = set(config.voters), set(config.learners), set(config.learners_next)
     for change in changes:
         name = change.node
         if change.what == "u" or name == "0" or (change.what == "l" and name in learners):
-            continue
-        for names in (voters, learners, waiting):
+            continue  # In etcd, 0 means no node.
+        for names in (voters, learners, learners_next):
             names.discard(name)
         if change.what == "v":
             voters.add(name)
         elif change.what == "l":
-            (waiting if name in outgoing else learners).add(name)
+            (learners_next if name in outgoing else learners).add(name)
     if not voters:
         raise ValueError(tr("this change would remove the last voter"))
-    return ordered(Config(tuple(voters), outgoing, tuple(learners), tuple(waiting)))
+    return Config(_sorted(voters), _sorted(outgoing), _sorted(learners), _sorted(learners_next))
 
 
-def ordered(config: Config) -> Config:
-    """Return the configuration with all names sorted by number."""
-    return Config(
-        _sorted(config.voters),
-        _sorted(config.outgoing),
-        _sorted(config.learners),
-        _sorted(config.learners_next),
-        config.auto_leave,
-    )
-
-
-def _sorted(names: tuple[str, ...]) -> tuple[str, ...]:
+def _sorted(names: Iterable[str]) -> tuple[str, ...]:
+    """Return the names sorted by number, so that "2" comes before "10"."""
     return tuple(sorted(names, key=lambda name: (len(name), name)))

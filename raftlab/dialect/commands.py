@@ -32,7 +32,8 @@ _MOST_ROUNDS: Final = 1_000
 
 
 def _add_nodes(world: World, block: Block) -> None:
-    count, index = number_at(block, 0, tr("write the number of nodes here, such as 3")), number_of(block, "index", 0)
+    count = number_at(block, 0, tr("write the number of nodes here, such as 3"))
+    index = number_of(block, "index", 0)
     config = Config(voters=names_of(block, "voters"), learners=names_of(block, "learners"))
     if index <= 1 and (index or config.members() or block.value("content")):
         return  # etcd says: "index must be specified as > 1 due to bootstrap"
@@ -49,13 +50,13 @@ def _add_nodes(world: World, block: Block) -> None:
 
 
 def _campaign(world: World, block: Block) -> None:
-    (name,) = named_nodes(world, block, exactly=1)
+    (name,) = named_nodes(world, block, count=1)
     asked = world.emit(SourceNoted(0, name, None, None, stored("it is told to start an election")))
     elections.begin_election(world.enter(name, asked))
 
 
 def _propose(world: World, block: Block) -> None:
-    (name,) = named_nodes(world, block, most=1)
+    (name,) = named_nodes(world, block, count=1, has_more=True)
     if len(block.words) < 2:
         raise block.mistake(tr("write a node and a command here, such as: propose 1 x"))
     text = block.words[1]
@@ -64,7 +65,7 @@ def _propose(world: World, block: Block) -> None:
 
 
 def _propose_conf_change(world: World, block: Block) -> None:
-    (name,) = named_nodes(world, block, exactly=1)
+    (name,) = named_nodes(world, block, count=1)
     transition, text = block.value("transition", "auto"), " ".join(" ".join(block.body).split())
     if transition not in TRANSITIONS:
         raise Unsupported(
@@ -90,14 +91,14 @@ def _transfer_leadership(world: World, block: Block) -> None:
 
 
 def _forget_leader(world: World, block: Block) -> None:
-    (name,) = named_nodes(world, block, exactly=1)
+    (name,) = named_nodes(world, block, count=1)
     node = world.cluster.nodes[name]
     if node.role is FOLLOWER and node.leader is not None and not world.members[name].options.lease_reads:
         world.emit(LeaderLearned(0, name, None, None, None, node.current_term))
 
 
 def _report_unreachable(world: World, block: Block) -> None:
-    name, peer = named_nodes(world, block, exactly=2)
+    name, peer = named_nodes(world, block, count=2)
     node = world.cluster.nodes[name]
     known = node.progress.get(peer)
     if node.role is LEADER and known is not None and known.state == "replicate":
@@ -109,7 +110,7 @@ def _report_unreachable(world: World, block: Block) -> None:
 
 
 def _send_snapshot(world: World, block: Block) -> None:
-    name, target = named_nodes(world, block, exactly=2)
+    name, target = named_nodes(world, block, count=2)
     step, node = world.enter(name, None), world.cluster.nodes[name]
     flow_control.refresh_snapshot(step)
     snapshot = node.snapshot
@@ -120,7 +121,7 @@ def _send_snapshot(world: World, block: Block) -> None:
 
 
 def _compact(world: World, block: Block) -> None:
-    (name,) = named_nodes(world, block, most=1)
+    (name,) = named_nodes(world, block, count=1, has_more=True)
     index, node = number_at(block, 1, tr("write the index of the last entry to delete")), world.cluster.nodes[name]
     if node.log.snapshot_index < index <= node.last_applied:
         flow_control.refresh_snapshot(world.enter(name, None), index)
@@ -137,10 +138,10 @@ def _tick(world: World, block: Block) -> None:
     `tick-heartbeat` and `tick-election` give it the ticks of one heartbeat interval or one election timeout.
     """
     if block.command == "tick":
-        (name,) = named_nodes(world, block, most=1)
+        (name,) = named_nodes(world, block, count=1, has_more=True)
         count = number_at(block, 1, tr("write the number of ticks here, such as 3"))
     else:
-        (name,) = named_nodes(world, block, exactly=1)
+        (name,) = named_nodes(world, block, count=1)
         options = world.members[name].options
         count = options.heartbeat_ticks if block.command == "tick-heartbeat" else options.election_ticks
     if count > _MOST_ROUNDS:
@@ -152,12 +153,12 @@ def _tick(world: World, block: Block) -> None:
         )
     for _ in range(count):
         if world.cluster.nodes[name].role is LEADER:
-            _leader_ticks(world, name)
+            _tick_leader(world, name)
         else:
-            _other_ticks(world, name)
+            _tick_other_role(world, name)
 
 
-def _other_ticks(world: World, name: str) -> None:
+def _tick_other_role(world: World, name: str) -> None:
     member = world.members[name]
     member.election_elapsed += 1
     step = world.enter(name, None)
@@ -167,7 +168,7 @@ def _other_ticks(world: World, name: str) -> None:
         elections.begin_election(step)
 
 
-def _leader_ticks(world: World, name: str) -> None:
+def _tick_leader(world: World, name: str) -> None:
     node, member = world.cluster.nodes[name], world.members[name]
     member.heartbeat_elapsed += 1
     member.election_elapsed += 1
@@ -189,7 +190,7 @@ def _leader_ticks(world: World, name: str) -> None:
 
 
 def _set_timeout(world: World, block: Block) -> None:
-    (name,) = named_nodes(world, block, exactly=1)
+    (name,) = named_nodes(world, block, count=1)
     world.members[name].timeout_ticks = number_of(block, "timeout", 0)
 
 
@@ -264,7 +265,7 @@ def _raft_state(world: World, block: Block) -> None:
 
 
 def _raft_log(world: World, block: Block) -> None:
-    (name,) = named_nodes(world, block, exactly=1)
+    (name,) = named_nodes(world, block, count=1)
     _show_log(world, name)
 
 
@@ -273,11 +274,11 @@ def _show_log(world: World, name: str) -> None:
     if not storage.entries:
         world.facts.add(facts.empty_log(storage.first_index, storage.last_index))
     for entry in storage.entries:
-        world.facts.add(facts.logged(entry))
+        world.facts.add(facts.log_entry(entry))
 
 
 def _status(world: World, block: Block) -> None:
-    (name,) = named_nodes(world, block, exactly=1)
+    (name,) = named_nodes(world, block, count=1)
     node, member = world.cluster.nodes[name], world.members[name]
     if node.role is not LEADER:
         return

@@ -59,10 +59,7 @@ def ask_first(step: Step) -> None:
 
 
 def vote_once(step: Step, candidate: str) -> bool:
-    """Return whether the node can vote for this candidate (§5.2).
-
-    In etcd, it gives no new vote if it knows a leader.
-    """
+    """Return whether the node can vote for this candidate (§5.2). It gives no new vote if it knows a leader."""
     node = step.node
     return node.voted_for == candidate or (node.voted_for is None and node.leader is None)
 
@@ -137,7 +134,7 @@ def count_votes(step: Step) -> None:
 
 
 def is_lost(config: Config, cast: dict[str, bool]) -> bool:
-    """Return whether the candidate can no longer get a majority."""
+    """Return whether the candidate can't get a majority, even if all voters that haven't answered say yes."""
     halves = [half for half in (config.voters, config.outgoing) if half]
     return any(2 * sum(cast.get(name, True) for name in half) <= len(half) for half in halves)
 

@@ -25,7 +25,7 @@ _ROLES: Final = {
 
 
 class Fact(Struct, frozen=True):
-    """One sentence about a state. The order of two facts matters only if their field `about` is equal.
+    """One sentence about a state. `about` is a node or a command. Only facts with the same `about` have an order.
 
     `line` is the script's line in which etcd printed this fact, counted from 1. It is 0 for a fact from raftlab's run.
     """
@@ -62,8 +62,8 @@ class Facts:
 
     def add(self, fact: Fact, logged: bool = False) -> None:
         """Add a fact if the log level shows it. `logged` means that etcd shows the fact in a log line."""
-        level = LEVELS.index(self.level)
-        if level <= LEVELS.index("info") or (not logged and self.level != "none"):
+        is_shown = self.level in ("debug", "info") if logged else self.level != "none"
+        if is_shown:
             self._facts.append(fact)
 
     def take(self) -> list[Fact]:
@@ -148,7 +148,7 @@ def state(name: str, role: Role, voter: bool, term: int, leader: str | None) -> 
     return Fact("raft-state", text.format(name=name, role=_ROLES[role], term=term, leader=_nobody(leader)))
 
 
-def logged(entry: Entry) -> Fact:
+def log_entry(entry: Entry) -> Fact:
     """Return the fact for one line of `raft-log`."""
     return Fact("raft-log", tr("the log has {entry}", entry=_entry(entry)))
 
@@ -190,12 +190,12 @@ def _names(names: Iterable[str]) -> str:
 def _config(config: Config) -> str:
     groups = (
         tr("voters {voters}", voters=_names(config.voters)),
-        config.outgoing and tr("outgoing {voters}", voters=_names(config.outgoing)),
-        config.learners and tr("learners {learners}", learners=_names(config.learners)),
-        config.learners_next and tr("learners next {learners}", learners=_names(config.learners_next)),
-        config.auto_leave and tr("auto-leave"),
+        tr("outgoing {voters}", voters=_names(config.outgoing)) if config.outgoing else "",
+        tr("learners {learners}", learners=_names(config.learners)) if config.learners else "",
+        tr("learners next {learners}", learners=_names(config.learners_next)) if config.learners_next else "",
+        tr("auto-leave") if config.auto_leave else "",
     )
-    return " ".join(str(group) for group in groups if group)
+    return " ".join(filter(None, groups))
 
 
 def _entry(entry: Entry) -> str:

@@ -51,10 +51,7 @@ def _follow_config(step: Step, config: Config) -> None:
 
 
 def propose(step: Step, text: str, client: str, sequence: int) -> None:
-    """Handle a client's command (§5.3).
-
-    A leader ignores it during a leadership transfer, or if the leader is removed.
-    """
+    """Handle a client's command (§5.3). A leader ignores it during a transfer, or after its own removal."""
     if step.node.role is not LEADER or _takes_proposals(step):
         step.rules.accept_proposal(step, text, client, sequence)
 
@@ -74,10 +71,9 @@ def propose_change(step: Step, text: str, transition: str) -> None:
     if not _takes_proposals(step):
         return
     changes = read_changes(text)
-    joint = bool(node.config.outgoing)
-    # etcd forbids a new change in two cases: the previous change isn't applied, or the configuration is joint.
-    # It also forbids ending a joint configuration when there is none.
-    forbidden = member.pending_config_index > member.applied or joint == bool(changes)
+    # In a joint configuration, etcd only allows ending it. Otherwise, etcd only allows a new change.
+    fits_config = not changes if node.config.outgoing else bool(changes)
+    forbidden = member.pending_config_index > member.applied or not fits_config
     if forbidden and member.options.validates_changes:
         empty = Entry(node.log.last_index + 1, node.current_term, "noop")
         step.because(step.emit(EntryAppended(*step.stamp, "change_members", empty)))
@@ -95,7 +91,7 @@ def take_forwarded(step: Step, sender: str, message: Proposal) -> None:
             transition, _, text = entry.text.partition(" ")
             propose_change(step, text, transition)
         else:
-            propose(step, entry.text, entry.client or "", abs(entry.sequence))
+            propose(step, entry.text, entry.client or "", entry.sequence)
 
 
 def leave_if_due(step: Step) -> None:

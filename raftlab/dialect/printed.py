@@ -82,7 +82,7 @@ def _facts_of(parts: tuple[str, ...], node: str, title: str) -> Iterator[Fact]:
             elif title == "CommittedEntries:":
                 yield facts.applies(node, entry)
             elif not title.endswith("Entries:["):  # Entries after "Entries:[" belong to a message.
-                yield facts.logged(entry)
+                yield facts.log_entry(entry)
         case "soft", leader, role:
             yield facts.soft(node, _nobody(leader), _role(role))
         case "hard", term, vote, commit:

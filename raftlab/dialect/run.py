@@ -67,7 +67,7 @@ def run_script(text: str, file: str, *, only_agreeing: bool = False) -> ScriptOu
     compared = agreeing_events = 0
     for block in blocks:
         try:
-            ready_nodes = _carry_out(world, block)
+            ready_nodes = _run_block(world, block)
         except Unsupported as error:
             found = found or _Problem(UNSUPPORTED, world.line, str(error))
             break
@@ -94,44 +94,30 @@ def _commands(block: Block) -> tuple[Block, ...]:
     return (block,) if block.command == "propose-conf-change" else (block, *block.subblocks)
 
 
-def _carry_out(world: World, block: Block) -> list[str]:
-    """Run a command and the commands in its body.
-
-    etcd prints some Readys without a node name, so return these names.
-    """
+def _run_block(world: World, block: Block) -> list[str]:
+    """Run a command and the commands in its body. Return the nodes whose Readys etcd prints without a name."""
     ready_nodes = []
     for command in _commands(block):
         world.line = command.line
         if command.command == "process-ready" and len(command.words) == 1 and world.facts.level != "none":
             ready_nodes.append(command.words[0])
         action = COMMANDS.get(command.command)
+        if action is None and "unknown command" in block.expected:  # not translated
+            continue  # etcd doesn't know this command either.
         if action is None:
-            if "unknown command" not in block.expected:  # not translated
-                raise Unsupported(
-                    tr(
-                        "raftlab doesn't know the command `{command}`. Check its spelling, or remove it",
-                        command=command.command,
-                    )
-                )
-        else:
-            try:
-                action(world, command)
-            except (AssertionError, ValueError) as error:
-                # This happens if the nodes start with contradicting logs, or a follower forwards an impossible change.
-                raise Unsupported(
-                    tr(
-                        "raftlab can't continue from this state: {error}. Check the commands up to this line",
-                        error=error,
-                    )
-                ) from None
+            text = tr("raftlab doesn't know the command `{command}`. Check its spelling, or remove it")
+            raise Unsupported(text.format(command=command.command))
+        try:
+            action(world, command)
+        except (AssertionError, ValueError) as error:
+            # This happens if the nodes start with contradicting logs, or a follower forwards an impossible change.
+            text = tr("raftlab can't continue from this state: {error}. Check the commands up to this line")
+            raise Unsupported(text.format(error=error)) from None
     return ready_nodes
 
 
 def _compare(ours: Sequence[Fact], printed: Sequence[Fact], block: Block) -> tuple[int, _Problem | None]:
-    """Return how many facts agree, and the first difference or None.
-
-    The order matters only among facts about the same node.
-    """
+    """Return how many facts agree, and the first difference or None. Compare the facts about each node separately."""
     count = 0
     first: _Problem | None = None
     for about in dict.fromkeys(fact.about for fact in (*printed, *ours)):

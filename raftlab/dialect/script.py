@@ -78,9 +78,9 @@ class Block(Struct, frozen=True):
             TraceError: The value is neither true nor false.
         """
         value = self.value(key, "false").lower()
-        if value not in _TRUE and value not in _FALSE:
+        if value not in ("1", "t", "true", "0", "f", "false"):
             raise self.mistake(tr("{key} must be true or false, not {value}", key=key, value=value))
-        return value in _TRUE
+        return value in ("1", "t", "true")
 
     @property
     def subblocks(self) -> tuple[Block, ...]:
@@ -101,19 +101,13 @@ class Block(Struct, frozen=True):
         return TraceError(f"{self.command}: {message}", file=self.file, line=self.line)
 
 
-_TRUE: Final = frozenset({"1", "t", "true"})
-_FALSE: Final = frozenset({"0", "f", "false"})
-
-
 def parse_script(text: str, file: str) -> tuple[Block, ...]:
     """Return all blocks of a script, in order. `file` is the script's name for error messages.
 
     Raises:
         TraceError: A command is invalid, or has no `----` below it.
     """
-    lines = text.split("\n")
-    if lines and not lines[-1]:
-        lines.pop()
+    lines = text.removesuffix("\n").split("\n")
     return tuple(_blocks([line.removesuffix("\r") for line in lines], file))
 
 
@@ -191,8 +185,6 @@ def _end_of_doubled(lines: list[str], begin: int) -> int:
 class _Scanner:
     """A cursor that moves through the text of a command."""
 
-    __slots__ = ("at", "file", "line", "text")
-
     def __init__(self, text: str, file: str, line: int) -> None:
         self.text, self.file, self.line = text, file, line
         self.at = len(text) - len(text.lstrip())
@@ -207,7 +199,8 @@ class _Scanner:
     def take(self, character: str) -> bool:
         """Skip this character if it comes next. Return whether it was there."""
         found = self.text[self.at : self.at + 1] == character
-        self.at += found
+        if found:
+            self.at += 1
         return found
 
     def skip_spaces(self) -> bool:
@@ -239,7 +232,7 @@ def _argument(scanner: _Scanner) -> Argument:
             if character == ")":
                 return Argument(key, () if values == [""] else tuple(values))
             continue
-        depth += (character == "(") - (character == ")")
+        depth += {"(": 1, ")": -1}.get(character, 0)  # A value can contain brackets and commas, as in key=(f(a,b), c).
         value += character
     scanner.at = opened - 1
     raise scanner.mistake(tr("the list after `{key}` has no `)`. Add `)` after the last value", key=key))
