@@ -23,6 +23,7 @@ if TYPE_CHECKING:
 class EtcdConf(Board, frozen=True):
     """One etcd.conf for each IP address. In lesson.yaml, write `etcd-conf: {10.0.0.1: TEXT}`.
 
+    The `file` of each configuration is its computer's IP address. `shown` is the index of the visible file.
     `tried` is true if the learner has started etcd and has changed no line since then.
     """
 
@@ -48,7 +49,7 @@ class EtcdConf(Board, frozen=True):
         for number, line in enumerate(config.lines):
             if number == self.cursor:
                 cursor = len(rows)
-            start = f"{'#' * line.is_comment}{line.name}="
+            start = f"{'#' if line.is_comment else ''}{line.name}="
             parts = (start + line.value.replace(",", ",\n" + " " * len(start))).split("\n")
             rows += [(Box(part, "muted" if line.is_comment else "plain"),) for part in parts]
             moves += ["line " + line.name] * len(parts)
@@ -58,8 +59,8 @@ class EtcdConf(Board, frozen=True):
                 tr("File {number} of {count}.", number=self.shown + 1, count=len(self.configs)), sentence
             )
         line = config.lines[self.cursor]
-        reason = sentences(config.explain(line), tr("The # at the start turns this line off.") * line.is_comment)
-        reason = tr("Selected line: {explanation}", explanation=reason)
+        off = tr("The # at the start turns this line off.") if line.is_comment else ""
+        reason = tr("Selected line: {explanation}", explanation=sentences(config.explain(line), off))
         return Sheet(sentence, f"▸ {reason}", tuple(rows), cursor, moves=tuple(moves))
 
     def facts(self) -> dict[str, object]:
@@ -91,8 +92,8 @@ class EtcdConf(Board, frozen=True):
         if word == "start":
             return [replace(self, tried=True)]
         if word in ("up", "down", "left", "right"):
-            shown = (self.shown + (word == "right") - (word == "left")) % len(self.configs)
-            cursor = (self.cursor + (word == "down") - (word == "up")) % len(self.configs[shown].lines)
+            shown = (self.shown + {"left": -1, "right": 1}.get(word, 0)) % len(self.configs)
+            cursor = (self.cursor + {"up": -1, "down": 1}.get(word, 0)) % len(self.configs[shown].lines)
             return [replace(self, shown=shown, cursor=cursor)]
         name, _, value = rest.partition(" ")
         configs, lines = list(self.configs), list(self.configs[self.shown].lines)
@@ -157,14 +158,10 @@ def _hears_nodes(config: ConfigFile) -> bool:
 
 def _error(config: ConfigFile) -> str:
     """Return why etcd doesn't start on this computer, or "" if it starts."""
-    errors = [it.text for it in check([config]) if it.level == "error"]
+    if errors := [it.text for it in check([config]) if it.level == "error"]:
+        return errors[0]
     for it in sorted(config.addresses("listen-peer-urls") | config.addresses("listen-client-urls")):
         if not (it.is_local or it.is_any or it.host == config.file):
-            errors.append(
-                tr(
-                    "It can't listen at {host}, because its computer has the address {file}.",
-                    host=it.host,
-                    file=config.file,
-                )
-            )
-    return errors[0] if errors else ""
+            text = tr("It can't listen at {host}, because its computer has the address {file}.")
+            return text.format(host=it.host, file=config.file)
+    return ""

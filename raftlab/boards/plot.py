@@ -110,13 +110,8 @@ class Plot(Board, frozen=True):
             for it in self.bars[: self.shown]
         ]
         rows += [(Box(tr(it.label)), Box("?", "bar")) for it in self.bars[self.shown :]]
-        return Sheet(
-            "",
-            tr("Source: {source}", source=self.source)
-            if self.source
-            else tr("Simulation: {meaning}.", meaning=self.meaning),
-            tuple(rows),
-        )
+        text = tr("Source: {source}") if self.source else tr("Simulation: {meaning}.")
+        return Sheet("", text.format(source=self.source, meaning=self.meaning), tuple(rows))
 
     def move(self, word: str, rest: str) -> list[Self]:
         if rest not in ("", *map(str, range(1, len(self.bars) + 1))):
@@ -128,7 +123,7 @@ class Plot(Board, frozen=True):
                 )
             )
         states = [replace(self, shown=it + 1) for it in range(self.shown, int(rest or len(self.bars)))]
-        return states[-1:] if self.source else states
+        return states[-1:] if self.source else states  # Only measured bars appear one by one.
 
 
 def _measured(label: str, reader: Reader, what: str) -> Bar:
@@ -144,5 +139,5 @@ def _given(label: str, reader: Reader) -> Bar:
         reader.wrong(
             tr("in a plot with 'source', each bar needs a number (0 or more) and a unit, such as [583, a second]")
         )
-        return Bar(label, float, "")
+        return Bar(label, lambda: 0, "")
     return Bar(label, lambda: value, tr(parts[1].text()))

@@ -155,11 +155,14 @@ class Recording(Board, frozen=True):
         )
 
     def _all_lines(self, line: Line, act: Act) -> Sheet:
-        places = self._places()
-        rows, cursor = [_row(self.files.lines[it]) for it in places], places.index(self.at)
-        rows[cursor : cursor + 1] = _whole(line)
-        moves = ["line " + self.files.lines[it].name for it in places]
-        moves[cursor : cursor + 1] *= len(_whole(line))
+        rows: list[tuple[Box, ...]] = []
+        moves: list[str] = []  # A click on a row selects its line.
+        for place in self._places():
+            each = self.files.lines[place]
+            own_rows = _whole(each) if place == self.at else [_row(each)]
+            rows += own_rows
+            moves += ["line " + each.name] * len(own_rows)
+        cursor = self._places().index(self.at)
         # A small screen has no room for the picture, so the sentence repeats each node's role and term.
         nodes = (
             tr("{name}: {role}, term {term}", name=it.name, role=_ROLES[it.role], term=it.term or 0) for it in line.rows

@@ -54,15 +54,19 @@ class Repair(Board, frozen=True):
             (Box(tr("you"), "strong"), *own),
             (Box(tr("follower"), "strong"), *own[: self.confirmed], *unknown[self.confirmed :]),
         )
-        sentences = (
-            tr("Your heartbeat has checked entry {index}.", index=len(self.leader)),
-            tr("You send entry 1. It needs no check."),
-            tr("You send entry {index}, with a check of entry {before}.", index=self.sent, before=self.sent - 1),
-        )
-        return Sheet(sentences[min(self.sent, 2)], self.answer, rows)
+        if self.sent == 0:
+            sentence = tr("Your heartbeat has checked entry {index}.", index=len(self.leader))
+        elif self.sent == 1:
+            sentence = tr("You send entry 1. It needs no check.")
+        else:
+            sentence = tr(
+                "You send entry {index}, with a check of entry {before}.", index=self.sent, before=self.sent - 1
+            )
+        return Sheet(sentence, self.answer, rows)
 
     def facts(self) -> dict[str, object]:
-        # `jumped` says that the follower has accepted the last entry, and has confirmed no later entry before.
+        # `jumped` means a skipped check: the learner has just sent entry N, although no check of entry N has failed.
+        # This doesn't count if the follower has already confirmed a later entry.
         jumped = self.sent not in (0, *self.refused) and self.confirmed <= self.sent
         return {"confirmed": self.confirmed, "jumped": jumped, "repeats": len(self.refused) - len(set(self.refused))}
 
@@ -79,11 +83,10 @@ class Repair(Board, frozen=True):
             raise CommandError(tr("Choose an entry from 1 to {count}.", count=len(self.leader)))
         index, log = int(rest), self.follower
         if log[: index - 1] != self.leader[: index - 1]:
-            differs, lacks = (
-                tr("The follower refuses: entry {index} doesn't match."),
-                tr("The follower refuses: it has no entry {index}."),
-            )
-            answer = (lacks if len(log) < index - 1 else differs).format(index=index - 1)
+            if len(log) < index - 1:
+                answer = tr("The follower refuses: it has no entry {index}.", index=index - 1)
+            else:
+                answer = tr("The follower refuses: entry {index} doesn't match.", index=index - 1)
             return [replace(self, sent=index, answer=answer, refused=(*self.refused, index - 1))]
         if log[:index] == self.leader[:index]:
             answer = tr("The follower accepts. It already has this entry.")

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from functools import cache
-from itertools import count, pairwise
+from itertools import count
 
 from msgspec import Struct, json
 
@@ -90,14 +90,21 @@ def _our_course() -> tuple[Group, ...]:
 
 def lesson_number(name: str) -> int | None:
     """Return the number of the lesson `name`, counted from 1. Return None if the course doesn't have this lesson."""
-    names = [it for names in _names_by_group().values() for it in names]
+    names = _names()
     return names.index(name) + 1 if name in names else None
 
 
 def lesson_after(name: str) -> Entry | None:
     """Return the lesson that comes after the lesson `name` in the course, or None."""
-    pairs = enumerate(pairwise(it for names in _names_by_group().values() for it in names), 2)
-    return next((_entry(number, after) for number, (before, after) in pairs if before == name), None)
+    names = _names()
+    if name not in names[:-1]:
+        return None
+    place = names.index(name) + 1
+    return _entry(place + 1, names[place])
+
+
+def _names() -> list[str]:
+    return [name for names in _names_by_group().values() for name in names]
 
 
 def _entry(number: int, name: str) -> Entry:

@@ -18,7 +18,6 @@ from raftlab.core.errors import CommandError
 from raftlab.language import tr
 from raftlab.tutor.goals import WatchedGoal
 from raftlab.tutor.lesson import GENERAL, LATE
-from raftlab.tutor.text_file import wrong_words
 
 if TYPE_CHECKING:
     from collections.abc import Mapping
@@ -33,10 +32,7 @@ FULL_CREDIT = 3
 
 
 class Verdict(Struct, frozen=True):
-    """A verdict says whether a try was right.
-
-    `name` identifies the mistake or the failure. The learner sees the `words`.
-    """
+    """Whether a try was right. The learner sees the `words`. `name` identifies the mistake or the failure."""
 
     right: bool
     words: str
@@ -137,13 +133,18 @@ class Judge:
 
     def _decide(self, failure: str = GENERAL) -> None:
         """Set the verdict. For a question, only the chosen answer decides whether the try is right."""
-        right = failure == GENERAL
-        if self.chosen is not None:
-            right = self.chosen == self.step.answer
-            # Don't clear `failure` after a right answer. `lessons --check` must still report a LATE failure.
-            failure = failure if right else self.step.mistake(self.chosen)
-        self.tries += not right
-        self.verdict = Verdict(right, self.words.right if right else wrong_words(self.words, failure), failure)
+        if self.chosen is None:
+            right, name = failure == GENERAL, failure
+        elif self.chosen == self.step.answer:
+            right, name = True, failure  # Keep the name: `lessons --check` must still report a LATE failure.
+        else:
+            right, name = False, self.step.mistake(self.chosen)
+        if right:
+            words = self.words.right
+        else:
+            words = self.words.wrong.get(name) or self.words.wrong.get(GENERAL, "")
+            self.tries += 1
+        self.verdict = Verdict(right, words, name)
         self.open = False
 
     # -- what the learner says -------------------------------------------------------------------------------

@@ -37,10 +37,7 @@ _VERSION = 1
 
 
 class StepRecord(Struct):
-    """A finished step.
-
-    `shown` means that the learner asked for the solution. `credit` is 0 to 3 points.
-    """
+    """A finished step. `shown` means that the learner asked for the solution. `credit` is 0 to 3 points."""
 
     tries: Annotated[int, Meta(ge=0, le=10**9)] = 0
     hints: Annotated[int, Meta(ge=0, le=10**9)] = 0
@@ -49,10 +46,7 @@ class StepRecord(Struct):
 
 
 class FirstTry(Struct, frozen=True):
-    """The first answer to a question of an exam.
-
-    `answer` is "" if the learner asked for the solution.
-    """
+    """The first answer to a question of an exam. `answer` is "" if the learner asked for the solution."""
 
     answer: str
     right: bool
@@ -78,10 +72,7 @@ class LessonRecord(Struct):
         return sum(step.credit for step in self.steps.values())
 
     def add(self, other: LessonRecord) -> None:
-        """Merge `other` into this record.
-
-        Keep the better result of each step, but the worse first try of each exam question.
-        """
+        """Merge `other` into this record. Keep each step's better result, but each exam question's worse first try."""
         for name, first in other.first_tries.items():
             self.first_tries[name] = min(self.first_tries.get(name, first), first, key=lambda it: it.right)
         self.hinted |= other.hinted
@@ -95,9 +86,8 @@ class LessonRecord(Struct):
     def loses_by(self, other: LessonRecord) -> bool:
         """Return whether `add(other)` would add a hint to a right first try, or replace it with a wrong one."""
         wrong = {name for name, first in other.first_tries.items() if not first.right}
-        return any(
-            self.first_tries[name].right for name in (wrong | (other.hinted - self.hinted)) & self.first_tries.keys()
-        )
+        made_worse = wrong | (other.hinted - self.hinted)
+        return any(first.right for name, first in self.first_tries.items() if name in made_worse)
 
     def clear(self) -> None:
         """Forget everything, except that the learner has tried an exam before."""
@@ -230,10 +220,7 @@ class Progress:
         self._change_all(dict.fromkeys(lessons, LessonRecord.clear))
 
     def save(self) -> None:
-        """Write the changes.
-
-        If this fails, set `notice` and raise nothing: the lesson can continue without the file.
-        """
+        """Write the changes. If this fails, only set `notice`: the lesson can continue without the file."""
         path = self.path
         if path is None or not self._unsaved:
             return
@@ -304,10 +291,7 @@ def loses_answers(lessons: dict[str, LessonRecord], others: dict[str, LessonReco
 
 
 def _keep_copy(lessons: dict[str, LessonRecord], beside: Path, before: str) -> Path:
-    """Write a backup to a new file, and return its path.
-
-    Keep older backups: one can have the only copy of a first try.
-    """
+    """Write a backup to a new file, and return its path. An older backup can have the only copy of a first try."""
     paths = (beside.with_suffix(f".before-{before}-{number}.json") for number in count(1))
     copy = next(path for path in paths if not os.path.lexists(path))
     with whole_file(copy) as file:

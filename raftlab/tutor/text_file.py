@@ -28,7 +28,6 @@ from msgspec import Struct
 
 from raftlab.core.errors import LessonError
 from raftlab.language import tr, tr_count
-from raftlab.tutor.lesson import GENERAL
 from raftlab.view.markdown import fence_after
 
 if TYPE_CHECKING:
@@ -40,10 +39,7 @@ CLUSTERS = "clusters"
 
 
 class StepWords(Struct):
-    """The texts of one step.
-
-    `goal` is the goal or the question. `wrong` and `options` map names to texts.
-    """
+    """The texts of one step. `goal` is the goal or the question. `wrong` and `options` map names to texts."""
 
     text: str = ""
     goal: str = ""
@@ -54,10 +50,7 @@ class StepWords(Struct):
 
 
 class Words(Struct):
-    """The texts of a lesson in one language.
-
-    `clusters` maps the name of each cluster or board in the lesson to its title.
-    """
+    """The texts of a lesson in one language. `clusters` maps the name of each cluster or board to its title."""
 
     title: str = ""
     summary: str = ""
@@ -124,32 +117,27 @@ class _TextReader:
     def _sections(self, text: str) -> list[_Section]:
         """Return the sections as a tree."""
         tops: list[_Section] = []
-        open_: list[_Section] = []
+        unfinished: list[_Section] = []
         fence, code_line = "", 0
         for number, line in enumerate(text.splitlines(), 1):
-            code_line = code_line if fence else number
+            if not fence:
+                code_line = number  # If a code block opens here, an error about it names this line.
             fence = fence_after(line, fence)
             heading = None if fence else _HEADING.fullmatch(line)
             if heading is None:
-                if open_:
-                    open_[-1].lines.append(line)
+                if unfinished:
+                    unfinished[-1].lines.append(line)
                 elif line.strip():
                     self._wrong(number, tr("the title must be in the first line: # Title of the lesson"))
                 continue
             level = len(heading[1])
-            if level - 1 > len(open_):
-                self._wrong(
-                    number,
-                    tr(
-                        "there is no {outer} heading above this {inner}",
-                        outer="#" * (level - 1),
-                        inner="#" * level,
-                    ),
-                )
+            if level - 1 > len(unfinished):
+                problem = tr("there is no {outer} heading above this {inner}")
+                self._wrong(number, problem.format(outer="#" * (level - 1), inner="#" * level))
                 continue
             section = _Section(heading[2], number)
-            (open_[level - 2].parts if level > 1 else tops).append(section)
-            open_ = [*open_[: level - 1], section]
+            (unfinished[level - 2].parts if level > 1 else tops).append(section)
+            unfinished = [*unfinished[: level - 1], section]
         if fence:  # The code block hides all later sections, so more messages would only confuse the author.
             self._wrong(code_line, tr("this code block has no end. Close it with {fence}", fence=fence))
             self._finish()
@@ -167,15 +155,8 @@ class _TextReader:
                 )
                 self._wrong(section.line, tr("unknown section '{title}'. {hint}", title=section.title, hint=hint))
             elif section.title in found:
-                first = found[section.title].line
-                self._wrong(
-                    section.line,
-                    tr(
-                        "'{title}' is already in line {first}: remove one of the two sections",
-                        title=section.title,
-                        first=first,
-                    ),
-                )
+                problem = tr("'{title}' is already in line {first}: remove one of the two sections")
+                self._wrong(section.line, problem.format(title=section.title, first=found[section.title].line))
             else:
                 found[section.title] = section
         return found
@@ -183,14 +164,8 @@ class _TextReader:
     def _clusters(self, section: _Section | None) -> dict[str, str]:
         names = [*self._lesson.clusters, *self._lesson.boards]
         if section is None:
-            self._wrong(
-                1,
-                tr(
-                    "add a section '## {clusters}' with a title for each of {names}",
-                    clusters=CLUSTERS,
-                    names=", ".join(names),
-                ),
-            )
+            problem = tr("add a section '## {clusters}' with a title for each of {names}")
+            self._wrong(1, problem.format(clusters=CLUSTERS, names=", ".join(names)))
             return {}
         parts = self._by_name(section.parts, names)
         for name in names:
@@ -251,8 +226,3 @@ class _TextReader:
 def _named(kind: str, texts: dict[str, str]) -> dict[str, str]:
     """Return the texts with a heading such as "option yes", by the name after the `kind`. This name can be ""."""
     return {title.removeprefix(kind).strip(): text for title, text in texts.items() if title.split()[0] == kind}
-
-
-def wrong_words(words: StepWords, name: str) -> str:
-    """Return the text for a wrong answer or a failure. If no text has this name, return the default text."""
-    return words.wrong.get(name) or words.wrong.get(GENERAL, "")

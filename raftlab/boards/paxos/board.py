@@ -93,23 +93,18 @@ class PaxosBoard(Board, frozen=True):
         names, before, refused = sorted(rest.split()), self.paxos, self.refused
         if " ".join(names) not in self._targets(word):
             possible = ", ".join(f"`{move} {it}`" for move in self.moves for it in self._targets(move))
-            raise CommandError(
-                tr(
-                    "`{word} {rest}` isn't possible now. The possible moves are {possible}",
-                    word=word,
-                    rest=rest,
-                    possible=possible,
-                )
-            )
+            text = tr("`{word} {rest}` isn't possible now. The possible moves are {possible}")
+            raise CommandError(text.format(word=word, rest=rest, possible=possible))
         after: Paxos = getattr(before, word)(*names)
         name = names[0]
         if word == "prepare":
             beats = pictures.prepared(before, after, name)
         elif word == "accept":
             beats = pictures.accepted(before, after, name)
-            has_won = len(after.round_of(name).accepts) >= after.majority
-            if has_won or after.refusing(name):
-                after, refused = after.with_round(name, None), refused + (not has_won)
+            if len(after.round_of(name).accepts) >= after.majority:
+                after = after.with_round(name, None)
+            elif after.refusing(name):
+                after, refused = after.with_round(name, None), refused + 1
         else:
             beats = pictures.changed(before, after, word, names)
         return [replace(self, paxos=after, refused=refused, beat=beat) for beat in beats]

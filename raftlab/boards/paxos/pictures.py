@@ -138,6 +138,7 @@ def _after_promises(paxos: Paxos, name: str) -> tuple[str, str]:
 def accepted(before: Paxos, after: Paxos, name: str) -> list[Sheet]:
     """Return the animation of round 2: the proposer sends its value, and the nodes accept or refuse it."""
     own, others = after.round_of(name), [it.name for it in after.reached(name)[1:]]
+    # Before the answers arrive, the proposer counts only itself and the nodes that accepted an earlier message.
     known = tuple(it for it in own.accepts if it == name or it in before.round_of(name).accepts)
     sent, end = _counting(after, name, known), _counting(after, name, own.accepts)
     start = _not_arrived(sent, before, name)

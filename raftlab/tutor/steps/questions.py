@@ -87,7 +87,6 @@ class PredictStep(AskStep, frozen=True, kw_only=True):
 
     kind = "predict"
     wanted = tr("First predict what will happen.")
-    right_title = tr("Right.")
     wrong_title = tr("Not quite.")
     required = ("options", "answer", "shows")
     optional = ("then", "hints", "within", "holds-for", "taught-in")
@@ -136,11 +135,8 @@ class OrderStep(AskStep, frozen=True, kw_only=True):
         return typed + key if key in self.answer and key not in typed else typed
 
     def missing(self, typed: str) -> str:
-        return (
-            ""
-            if len(typed) == len(self.parts)
-            else tr("Type the numbers of all {count} sentences first.", count=len(self.parts))
-        )
+        count = len(self.parts)
+        return "" if len(typed) == count else tr("Type the numbers of all {count} sentences first.", count=count)
 
     def form(self, typed: str, labels: Mapping[str, str], cursor: str) -> list[str]:
         """Return the chosen sentences in the learner's order, and the others below them."""
@@ -176,7 +172,7 @@ class NumbersStep(AskStep, frozen=True, kw_only=True):
         if len(numbers) < 2:
             fields["answer"].wrong(tr("name at least two numbers, such as {voters: 5, majority: 3}"))
         # Each part has a wrong answer in which only this number is 1 too high: "4 12" and "3 13" for "3 12".
-        wrong = {name: " ".join(str(it + (part == name)) for part, it in numbers.items()) for name in numbers}
+        wrong = {name: " ".join(map(str, (numbers | {name: it + 1}).values())) for name, it in numbers.items()}
         return {"parts": tuple(numbers), **_question(fields, " ".join(map(str, numbers.values())), wrong)}
 
     def read_answer(self, text: str) -> str:
@@ -191,7 +187,7 @@ class NumbersStep(AskStep, frozen=True, kw_only=True):
         if key == " " and last and self.missing(typed):
             return typed + key
         if key != " " and last and self.missing(typed) and all(len(it) == 1 for it in self.answer.split()):
-            return f"{typed} {key}"  # People type the digits of a lock without spaces.
+            return f"{typed} {key}"  # If each right number has one digit, the learner can type "31" for "3 1".
         return before + space + LessonStep.type_key(self, last, key)
 
     def missing(self, typed: str) -> str:
