@@ -75,7 +75,7 @@ def page(
     clocks = [_clock(show, show.clock_us(number), when) for number in range(len(show.beats))]
     beats = [_beat(show, number, colours, clocks[number]) for number in range(len(show.beats))]
     data = {
-        "colours": list(colours.places), "layouts": layouts, "beats": beats, "flight": FLIGHT_MS, "change": CHANGE_MS,
+        "colours": list(colours.indices), "layouts": layouts, "beats": beats, "flight": FLIGHT_MS, "change": CHANGE_MS,
         "words": _WORDS, "start": len(beats) if opens_at_end else 1,
     }  # fmt: skip
     script = "\n".join((_PAGE / name).read_text("utf-8") for name in ("painter.js", "page.js"))
@@ -114,11 +114,11 @@ class _Colours:
     """A list of colour pairs. Each pair has one colour for the dark theme and one for the light theme."""
 
     def __init__(self) -> None:
-        self.places: dict[tuple[str, str], int] = {}
+        self.indices: dict[tuple[str, str], int] = {}
 
-    def place(self, dark: str, light: str) -> int:
+    def index_of(self, dark: str, light: str) -> int:
         """Return the index of a pair in the list, and add the pair if it is new. Return -1 for no colour."""
-        return self.places.setdefault((dark, light), len(self.places)) if dark else -1
+        return self.indices.setdefault((dark, light), len(self.indices)) if dark else -1
 
 
 class _Shapes:
@@ -127,21 +127,21 @@ class _Shapes:
     def __init__(self, colours: _Colours) -> None:
         self.all: list[list[Any]] = []
         self._colours = colours
-        self._places: dict[tuple[Shape, Shape], int] = {}
+        self._indices: dict[tuple[Shape, Shape], int] = {}
 
-    def places(self, dark: Sequence[Shape], light: Sequence[Shape]) -> list[int]:
+    def indices_of(self, dark: Sequence[Shape], light: Sequence[Shape]) -> list[int]:
         """Return the indices of a picture's shapes in the list. Add the shapes that are new."""
-        return [self._place(one, other) for one, other in zip(dark, light, strict=True)]
+        return [self._index_of(one, other) for one, other in zip(dark, light, strict=True)]
 
-    def _place(self, dark: Shape, light: Shape) -> int:
-        found = self._places.get((dark, light))
+    def _index_of(self, dark: Shape, light: Shape) -> int:
+        found = self._indices.get((dark, light))
         if found is None:
-            found = self._places[dark, light] = len(self.all)
+            found = self._indices[dark, light] = len(self.all)
             values: list[Any] = [type(dark).__name__]
             for field in dark.__struct_fields__:
                 value = getattr(dark, field)
                 if field in _COLOURS:
-                    value = self._colours.place(value, getattr(light, field))
+                    value = self._colours.index_of(value, getattr(light, field))
                 elif isinstance(value, float):
                     value = round(value, 2)
                 elif isinstance(value, tuple):
@@ -156,7 +156,7 @@ def _layout(show: Show, colours: _Colours, size: _Size) -> dict[str, Any]:
     shapes, dark, light = _Shapes(colours), Drawing(DARK, size.places), Drawing(LIGHT, size.places)
 
     def picture(shown: Picture, later: Picture) -> list[int]:
-        return shapes.places(dark.painting(shown, later).shapes(), light.painting(shown, later).shapes())
+        return shapes.indices_of(dark.painting(shown, later).shapes(), light.painting(shown, later).shapes())
 
     beats = []
     for number in range(len(show.beats)):
@@ -165,10 +165,11 @@ def _layout(show: Show, colours: _Colours, size: _Size) -> dict[str, Any]:
         for flight in act.flights:
             way = way_of(dark.painting(act.start), flight)
             if way is not None:
-                colour = colours.place(trail_colour(flight, DARK), trail_colour(flight, LIGHT))
-                message = shapes.places(draw_message(flight, DARK), draw_message(flight, LIGHT))
+                colour = colours.index_of(trail_colour(flight, DARK), trail_colour(flight, LIGHT))
+                message = shapes.indices_of(draw_message(flight, DARK), draw_message(flight, LIGHT))
                 points = tuple(round(it, 1) for it in way)
                 flights.append({"way": points, "after": flight.after_ms, "colour": colour, "shapes": message})
+        # The page blends picture 0 into 1 (from the last beat to this one), and later 2 into 3 (the beat itself).
         pairs = ((before, act.start), (act.start, act.start), (act.start, act.end), (act.end, act.end))
         beats.append({"pictures": [picture(*pair) for pair in pairs], "flights": flights})
     return {"width": size.width, "top": size.top, "height": size.height, "shapes": shapes.all, "beats": beats}
@@ -179,7 +180,7 @@ def _beat(show: Show, number: int, colours: _Colours, clock: str) -> dict[str, A
     beat, term = show.beats[number], show.terms[number]
     found: dict[str, Any] = {
         "sentence": _marked(beat.caption), "reason": _marked(beat.reason), "clock": clock,
-        "colour": colours.place(term_line(term, DARK), term_line(term, LIGHT)),
+        "colour": colours.index_of(term_line(term, DARK), term_line(term, LIGHT)),
         "reading": show.reading_ms(number), "result": show.result_ms(number), "duration": show.duration_ms(number),
         "steps": show.stepping_ms(number),
     }  # fmt: skip

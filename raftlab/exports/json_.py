@@ -36,7 +36,7 @@ def json_pieces(
     Args:
         state: This is the state before the first event.
         event: This function returns the dict for the event at a position.
-        broken: These invariants broke anywhere in the run. The document lists only those within `asked`.
+        broken: The document lists those of these broken invariants that lie within `asked`.
     """
     header = timeline.header
     head = {

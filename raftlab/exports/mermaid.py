@@ -105,8 +105,8 @@ class _Diagram:
         if self._is_heartbeat_or_its_answer(message, sent):
             self._hidden += 1
             return
-        end = ")" if fate == _UNSEEN else "x" if fate else ">>"
-        line = ("--" if is_reply(message) else "-") + end
+        # In Mermaid, ">>" is an arrowhead, ")" is an open one, and "x" is a cross. "--" makes the line dashed.
+        line = ("--" if is_reply(message) else "-") + {"": ">>", _UNSEEN: ")"}.get(fate, "x")
         label = escaped(message_label(message)) + (f" ({fate})" if fate else "")
         self._lines.append(f"{self._ids[source]}{line}{self._ids[str(target)]}: {label}")
 
@@ -118,10 +118,10 @@ class _Diagram:
             return False
         cause = self._timeline.event(sent).cause
         while cause is not None:
-            led = self._timeline.event(cause)
-            if isinstance(led, e.MessageReceived):
-                return is_heartbeat(led.message)
-            cause = led.cause
+            earlier = self._timeline.event(cause)
+            if isinstance(earlier, e.MessageReceived):
+                return is_heartbeat(earlier.message)
+            cause = earlier.cause
         return False
 
     def _note_line(self, node: str | None, text: str) -> str:

@@ -31,8 +31,8 @@ def shiviz(timeline: Timeline, asked: range) -> Iterator[str]:
     """Yield the text of the file in pieces. Each piece ends with a line break."""
     hosts = _hosts(timeline, asked)
     names = _one_word_each(hosts)
-    now = [[0] * len(hosts) for _ in hosts]
-    clocks = array("I")
+    now = [[0] * len(hosts) for _ in hosts]  # Each host has its current vector clock.
+    clocks = array("I")  # The vector clocks of all events so far follow each other here, to save memory.
     label = modified_label(variants_of(timeline))
     yield f"{PATTERN}\n{DELIMITER}\n=== {label} ===\n" if label else f"{PATTERN}\n\n"
     for place in asked:

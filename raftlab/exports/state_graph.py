@@ -41,12 +41,13 @@ def picture(runs: AllRuns) -> str:
         lines = _nodes(runs, path[depth]) if path else []
         shapes += [_text(835, y + 14 - 9 * len(lines) + 18 * place, it, _RED) for place, it in enumerate(lines)]
     downwards = [(one, other) for one, other in graph.edges if places[one][1] < places[other][1]]
-    for steps, states, colour, size in (downwards, list(graph), _GREY, 1), (list(pairwise(path)), path, _RED, 2):
+    whole, found = (downwards, list(graph), _GREY, 0.6, 3), (list(pairwise(path)), path, _RED, 2.4, 6)
+    for steps, states, colour, width, radius in (whole, found):
         line = " ".join("M{} {} L{} {}".format(*places[one], *places[other]) for one, other in steps)
-        shapes.append(f'<path d="{line}" stroke="{colour}" stroke-width="{size**2 * 0.6}" fill="none"/>')
+        shapes.append(f'<path d="{line}" stroke="{colour}" stroke-width="{width}" fill="none"/>')
         for state in states:
             (x, y), title = places[state], escape("\n".join(_nodes(runs, state)))
-            shapes.append(f'<circle cx="{x}" cy="{y}" r="{3 * size}" fill="{colour}"><title>{title}</title></circle>')
+            shapes.append(f'<circle cx="{x}" cy="{y}" r="{radius}" fill="{colour}"><title>{title}</title></circle>')
     shapes.append(_text(20, 30, runs.result().sentences[0]))
     shapes.append(_text(20, 52, tr("A dot is a state of the cluster. A line is a step to a state in the next row.")))
     if path:

@@ -44,9 +44,8 @@ _NOTES: Final = 450.0  # the width of the sentences
 _HEAD: Final = 104.0  # the height of the heading
 _ROW: Final = 24.0  # the smallest distance between two rows
 _MOST_GAP: Final = 46.0  # A long time adds at most this much to that distance.
-_SENTENCE: Final = 68
-_WORDS: Final = 16
-"""`_SENTENCE` and `_WORDS` are the maximum lengths of a sentence and of a mark's label, in characters."""
+_SENTENCE_CELLS: Final = 68
+_LABEL_CELLS: Final = 16
 _AT_END: Final = "text-anchor:end"
 
 
@@ -106,10 +105,10 @@ class _Diagram:
         """Return the y of each row. The gap between two rows grows with the logarithm of their time difference."""
         found: list[float] = []
         at = _HEAD + _ROW
-        clock = self.timeline.header.unit != "step"
+        has_times = self.timeline.header.unit != "step"
         for place, row in enumerate(self.rows):
             if place:
-                passed = row.moment.at_us - self.rows[place - 1].moment.at_us if clock else 0
+                passed = row.moment.at_us - self.rows[place - 1].moment.at_us if has_times else 0
                 at += _ROW + min(_MOST_GAP, 4.0 * log2(1 + passed / 2_000))
             found.append(at)
         return found
@@ -225,9 +224,8 @@ class _Diagram:
             self.across(place, text, level)
         classes = "bad turn" if level >= ALARM else "turn" if level >= TURN else "muted"  # not translated
         tip = f"<title>{safe(tr('event {position:,}: {sentence}', position=moment.main, sentence=text))}</title>"
-        self.elements.append(
-            f'<text x="{self.notes_x:.1f}" y="{y + 4:.1f}" class="{classes}">{safe(_cut(text, _SENTENCE))}{tip}</text>'
-        )
+        short = safe(_cut(text, _SENTENCE_CELLS))
+        self.elements.append(f'<text x="{self.notes_x:.1f}" y="{y + 4:.1f}" class="{classes}">{short}{tip}</text>')
 
     def mark(self, place: int) -> None:
         """Draw an event's mark on its node's band. Add a short label, and the term if it has changed."""
@@ -247,8 +245,8 @@ class _Diagram:
         if words:
             bad = any(isinstance(event, e.NodeCrashed | e.InvariantBroken) for event in row.moment.events)
             turn = max(event.importance() for event in row.moment.events) >= TURN
-            classes = f"halo{' bad' * bad}{' turn' * turn}"
-            self.write(at, y + 4, _cut(words[0], _WORDS), classes, _AT_END if side < 0 else "")
+            classes = f"halo{' bad' if bad else ''}{' turn' if turn else ''}"
+            self.write(at, y + 4, _cut(words[0], _LABEL_CELLS), classes, _AT_END if side < 0 else "")
 
     def term_box(self, x: float, y: float, width: float, term: int) -> None:
         """Draw a small box with the number of a term, in the colour of this term."""

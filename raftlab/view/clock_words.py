@@ -85,7 +85,7 @@ def span(time_us: int) -> str:
     for place, (size, unit) in enumerate(_UNITS):
         if time_us >= size:
             if unit in ("s", "ms"):
-                return f"{time_us / size:.3g} {unit}".replace("1e+03", "1000")
+                return f"{time_us / size:.3g} {unit}".replace("1e+03", "1000")  # Rounding can turn 999.9 into 1e+03.
             smaller, name = _UNITS[place + 1]
             rest = time_us % size // smaller
             return f"{time_us // size} {unit} {rest} {name}" if rest else f"{time_us // size} {unit}"

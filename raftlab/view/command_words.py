@@ -23,9 +23,8 @@ def describe_command(command: c.Command) -> str:
     return close_gaps(_WORDS[type(command)](command))
 
 
-def groups_text(groups: tuple[tuple[str, ...], ...]) -> str:
-    """Return the groups of nodes in a partition: "n1, n2 | n3, n4, n5"."""
-    return " | ".join(", ".join(group) for group in groups)
+def _partition(command: c.Partition) -> str:
+    return tr("cut the network into groups: {groups}", groups=" | ".join(", ".join(it) for it in command.groups))
 
 
 def timer_name(timer: str) -> str:
@@ -149,24 +148,20 @@ def _set_link(command: c.SetLink) -> str:
     if command.cut is UNKNOWN and not changes:
         return tr("change no link")
     if command.cut is UNKNOWN:
-        both, one = (
-            tr("change the link between {source} and {target}: {changes}"),
-            tr("change the link from {source} to {target}: {changes}"),
-        )
+        both = tr("change the link between {source} and {target}: {changes}")
+        one = tr("change the link from {source} to {target}: {changes}")
     elif command.cut and changes:
-        both, one = (
-            tr("cut the link between {source} and {target}: {changes}"),
-            tr("cut the link from {source} to {target}: {changes}"),
-        )
+        both = tr("cut the link between {source} and {target}: {changes}")
+        one = tr("cut the link from {source} to {target}: {changes}")
     elif command.cut:
-        both, one = tr("cut the link between {source} and {target}"), tr("cut the link from {source} to {target}")
+        both = tr("cut the link between {source} and {target}")
+        one = tr("cut the link from {source} to {target}")
     elif changes:
-        both, one = (
-            tr("repair the link between {source} and {target}: {changes}"),
-            tr("repair the link from {source} to {target}: {changes}"),
-        )
+        both = tr("repair the link between {source} and {target}: {changes}")
+        one = tr("repair the link from {source} to {target}: {changes}")
     else:
-        both, one = tr("repair the link between {source} and {target}"), tr("repair the link from {source} to {target}")
+        both = tr("repair the link between {source} and {target}")
+        one = tr("repair the link from {source} to {target}")
     return (both if command.both else one).format(
         source=command.source, target=command.target, changes=with_commas(*changes)
     )
@@ -248,7 +243,7 @@ _WORDS: dict[type[c.Command], Callable[[Any], str]] = {
     c.Restart: lambda command: tr("restart {node}", node=command.node),
     c.Pause: lambda command: tr("pause {node}", node=command.node),
     c.Resume: lambda command: tr("let {node} run again", node=command.node),
-    c.Partition: lambda command: tr("cut the network into groups: {groups}", groups=groups_text(command.groups)),
+    c.Partition: _partition,
     c.Heal: lambda command: tr("repair the network"),
     c.SetLink: _set_link,
     c.DropMessage: lambda command: tr("drop the message of event {flight}", flight=command.flight),

@@ -38,7 +38,7 @@ def histories_line(verdicts: Sequence[Verdict], left_out: Mapping[str, str], ser
             "client histories: unknown, because the search gave up ({count:,} operations)",
             count,
         )
-        unknown = []
+        unknown = []  # The line already says this about all keys, so don't list them again.
     else:
         line = tr_count(
             "client histories: linearizable ({count:,} operation)",

@@ -91,14 +91,20 @@ def entry_words(entry: Entry) -> str:
 def config_text(config: Config) -> str:
     """Return the nodes of a configuration, such as "voters n1, n2; learner n3"."""
     new, old, learners, future = config.voters, config.outgoing, config.learners, config.learners_next
-    groups = (
-        () if old else new and tr_count("voter {nodes}", "voters {nodes}", len(new), nodes=", ".join(new)),
-        old and new and tr_count("new voter {nodes}", "new voters {nodes}", len(new), nodes=", ".join(new)),
-        old and tr_count("old voter {nodes}", "old voters {nodes}", len(old), nodes=", ".join(old)),
-        learners and tr_count("learner {nodes}", "learners {nodes}", len(learners), nodes=", ".join(learners)),
-        future and tr_count("future learner {nodes}", "future learners {nodes}", len(future), nodes=", ".join(future)),
-    )
-    return with_semicolons(*(str(group) for group in groups if group)) or tr("no voters")
+    groups = []
+    if new and old:
+        groups.append(tr_count("new voter {nodes}", "new voters {nodes}", len(new), nodes=", ".join(new)))
+    elif new:
+        groups.append(tr_count("voter {nodes}", "voters {nodes}", len(new), nodes=", ".join(new)))
+    if old:
+        groups.append(tr_count("old voter {nodes}", "old voters {nodes}", len(old), nodes=", ".join(old)))
+    if learners:
+        groups.append(tr_count("learner {nodes}", "learners {nodes}", len(learners), nodes=", ".join(learners)))
+    if future:
+        groups.append(
+            tr_count("future learner {nodes}", "future learners {nodes}", len(future), nodes=", ".join(future))
+        )
+    return with_semicolons(*groups) or tr("no voters")
 
 
 def code(text: str) -> str:
@@ -153,11 +159,9 @@ def _append_parts(message: m.AppendEntries) -> tuple[str, str]:
 def _append_answer(message: m.AppendEntriesReply) -> str:
     if message.success:
         matched = message.match_index
-        return (
-            tr("ok, our logs match up to entry {index}", index=matched)
-            if matched and matched is not UNKNOWN
-            else tr_as("message", "ok")
-        )
+        if matched and matched is not UNKNOWN:
+            return tr("ok, our logs match up to entry {index}", index=matched)
+        return tr_as("message", "ok")
     # A follower also refuses a message with an old term. So mention its log only if there is a conflict index.
     rejected, conflict = message.rejected_index, message.conflict_index
     if rejected and rejected is not UNKNOWN and conflict and conflict is not UNKNOWN:
@@ -169,9 +173,8 @@ def _append_answer(message: m.AppendEntriesReply) -> str:
 
 def _snapshot_label(message: m.InstallSnapshot) -> str:
     """Return "snap 12" for a whole snapshot, or "snap 12+400" for the piece that begins at offset 400."""
-    piece = f"+{message.offset}" if message.offset else ""
-    index = _or_question_mark(message.last_index) + (piece or ("" if message.done else "+0"))
-    return tr("snap {index}", index=index)
+    piece = "" if message.done and not message.offset else f"+{message.offset or 0}"
+    return tr("snap {index}", index=_or_question_mark(message.last_index) + piece)
 
 
 def _snapshot_parts(message: m.InstallSnapshot) -> tuple[str, str]:
@@ -189,25 +192,17 @@ def _snapshot_parts(message: m.InstallSnapshot) -> tuple[str, str]:
 
 
 def _snapshot_reply_label(message: m.InstallSnapshotReply) -> str:
-    return (
-        tr("snap ok {match_index}", match_index=_or_question_mark(message.match_index))
-        if message.match_index
-        else tr_as("message", "snap +{stored}", stored=message.stored)
-    )
+    if message.match_index:
+        return tr("snap ok {match_index}", match_index=_or_question_mark(message.match_index))
+    return tr_as("message", "snap +{stored}", stored=message.stored)
 
 
 def _snapshot_answer(message: m.InstallSnapshotReply) -> str:
     if message.match_index:
-        return (
-            tr_as("message", "ok")
-            if message.match_index is UNKNOWN
-            else tr("ok, our logs match up to entry {index}", index=message.match_index)
-        )
-    return (
-        tr("ok, I have stored {stored} characters of the snapshot", stored=message.stored)
-        if message.stored
-        else tr("no, I did not store this snapshot data")
-    )
+        return tr("ok, our logs match up to entry {index}", index=message.match_index)
+    if message.stored:
+        return tr("ok, I have stored {stored} characters of the snapshot", stored=message.stored)
+    return tr("no, I did not store this snapshot data")
 
 
 def _read_answer(message: m.ReadIndexReply) -> str:
@@ -235,10 +230,7 @@ def _vote_parts(message: m.RequestVote | m.PreVote) -> tuple[str, str]:
         return name, ""
     log = tr("my log is empty")
     if message.last_log_index:
-        log = tr(
-            "my log ends at {entry}",
-            entry=_place(message.last_log_index, message.last_log_term),
-        )
+        log = tr("my log ends at {entry}", entry=_place(message.last_log_index, message.last_log_term))
     asked = tr("The leader asked for this election") if isinstance(message, m.RequestVote) and message.transfer else ""
     return name, followed_by(log, asked)
 

@@ -31,7 +31,9 @@ def configuration(cluster: Cluster, side: Collection[str] = ()) -> Config:
     nodes = [node for name, node in cluster.nodes.items() if name in side or not side]
     for node in sorted(nodes, key=_rank, reverse=True):
         if node.config is not UNKNOWN and node.config.voters:
-            return node.config if side or node.role is LEADER else missed_configuration(cluster, node) or node.config
+            if side or node.role is LEADER:
+                return node.config
+            return missed_configuration(cluster, node) or node.config
     return configuration(cluster) if side else Config(voters=tuple(cluster.nodes))
 
 
@@ -100,6 +102,7 @@ def committed_index(cluster: Cluster, node: Node) -> int:
     for other in cluster.nodes.values():
         index = min(_or_zero(other.committed_at_crash if other.status is CRASHED else other.commit_index), last)
         # If two logs have the same term at an index, they are equal up to there (5.3). Find the highest such index.
+        # `or UNKNOWN` keeps two missing entries (both None) from counting as equal.
         while index > found and node.log.term_at(index) != (other.log.term_at(index) or UNKNOWN):
             index -= 1
         found = max(found, index)

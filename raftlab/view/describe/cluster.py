@@ -9,7 +9,7 @@ from raftlab.core.log import UNKNOWN
 from raftlab.language import listed, shown, tr, tr_count
 from raftlab.view.clauses import followed_by
 from raftlab.view.command_words import CLOCK_EVENT, clock_text, describe_command, parameter_name, parameter_value
-from raftlab.view.describe.phrases import Words, capital, recorded_reason, typed
+from raftlab.view.describe.phrases import Words, capital, recorded_reason
 from raftlab.view.message_words import config_text
 
 
@@ -183,18 +183,20 @@ def _removed(event: e.NodeRemoved) -> str:
 
 
 WORDS: Words = {
-    e.ClusterCreated: _created, e.ParameterSet: _parameter, e.NodeCrashed: _crashed, e.ConfigChanged: _config,
-    e.ConfigRefused: _change_refused, e.CatchUpStarted: _catch_up, e.CatchUpRound: _catch_up_round,
-    e.CatchUpEnded: _catch_up_ended, e.CommandGiven: _command, e.NodeRemoved: _removed,
-}  # fmt: skip
-WORDS |= (
-    typed(
-        e.CommandLeftOut,
-        lambda event: tr("This run skips an action: {command}", command=describe_command(event.command)),
-    ),
-    typed(e.NodeRestarted, lambda event: tr("{node} restarts as a follower", node=event.node)),
-    typed(e.NodePaused, lambda event: tr("{node} pauses. Messages to {node} have to wait", node=event.node)),
-    typed(e.NodeResumed, lambda event: tr("{node} runs again and can receive messages", node=event.node)),
-    typed(e.ClockChanged, lambda event: clock_text(CLOCK_EVENT, str(event.node), event.rate_ppm)),
-    typed(e.NodeJoined, lambda event: tr("{node} joins with an empty log", node=event.node)),
-)
+    e.ClusterCreated: _created,
+    e.ParameterSet: _parameter,
+    e.NodeCrashed: _crashed,
+    e.ConfigChanged: _config,
+    e.ConfigRefused: _change_refused,
+    e.CatchUpStarted: _catch_up,
+    e.CatchUpRound: _catch_up_round,
+    e.CatchUpEnded: _catch_up_ended,
+    e.CommandGiven: _command,
+    e.NodeRemoved: _removed,
+    e.CommandLeftOut: lambda event: tr("This run skips an action: {command}", command=describe_command(event.command)),
+    e.NodeRestarted: lambda event: tr("{node} restarts as a follower", node=event.node),
+    e.NodePaused: lambda event: tr("{node} pauses. Messages to {node} have to wait", node=event.node),
+    e.NodeResumed: lambda event: tr("{node} runs again and can receive messages", node=event.node),
+    e.ClockChanged: lambda event: clock_text(CLOCK_EVENT, str(event.node), event.rate_ppm),
+    e.NodeJoined: lambda event: tr("{node} joins with an empty log", node=event.node),
+}

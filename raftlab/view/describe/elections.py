@@ -9,7 +9,7 @@ from raftlab.core import events as e
 from raftlab.core.log import UNKNOWN
 from raftlab.language import tr
 from raftlab.view.clauses import by_term, followed_by
-from raftlab.view.describe.phrases import Words, recorded_reason, typed
+from raftlab.view.describe.phrases import Words, recorded_reason
 
 _NEW_TERMS: Final = {
     "take_over": tr("{node} is now in term {term}, because the leader asked {node} to start an election"),
@@ -227,18 +227,16 @@ def _transfer(event: e.TransferStarted) -> str:
 
 
 WORDS: Words = {
-    e.TermAdvanced: _term, e.BecameFollower: _follower, e.BecameCandidate: _candidate, e.LeaderLearned: _learned,
-    e.VoteGranted: _granted, e.VoteRefused: _refused, e.VoteCounted: _counted, e.TransferStarted: _transfer,
-}  # fmt: skip
-WORDS |= (
-    typed(
-        e.BecamePreCandidate,
-        lambda event: tr("{node} checks whether it could win an election (PreVote)", node=event.node),
+    e.TermAdvanced: _term,
+    e.BecameFollower: _follower,
+    e.BecameCandidate: _candidate,
+    e.LeaderLearned: _learned,
+    e.VoteGranted: _granted,
+    e.VoteRefused: _refused,
+    e.VoteCounted: _counted,
+    e.TransferStarted: _transfer,
+    e.BecamePreCandidate: lambda event: tr("{node} checks whether it could win an election (PreVote)", node=event.node),
+    e.BecameLeader: lambda event: by_term(
+        event.term, tr("{node} becomes the leader of term {term}"), tr("{node} becomes the leader"), node=event.node
     ),
-    typed(
-        e.BecameLeader,
-        lambda event: by_term(
-            event.term, tr("{node} becomes the leader of term {term}"), tr("{node} becomes the leader"), node=event.node
-        ),
-    ),
-)
+}

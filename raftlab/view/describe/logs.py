@@ -54,26 +54,23 @@ def _stored_parts(entries: tuple[Entry, ...]) -> tuple[str, str]:
     terms = sorted({entry.term for entry in entries if entry.term is not UNKNOWN})
     contents = list(filter(None, map(entry_words, entries)))
     second = ""
-    if contents and max(len(contents), len(terms)) > _MOST:
+    if contents and max(len(contents), len(terms)) > _MOST:  # The contents move into a second, shorter sentence.
         second, contents = tr("These entries include {contents}", contents=listed(contents[:_MOST])), []
     if len(terms) > _MOST:
-        sentence, terms = tr("{node} stores {entries} from {terms} different terms"), [len(terms)]
+        sentence = tr("{node} stores {entries} from {terms} different terms")
+    elif len(terms) > 1 and contents:
+        sentence = tr("{node} stores {entries} of terms {terms}: {contents}")
     elif len(terms) > 1:
-        sentence = (
-            tr("{node} stores {entries} of terms {terms}: {contents}")
-            if contents
-            else tr("{node} stores {entries} of terms {terms}")
-        )
+        sentence = tr("{node} stores {entries} of terms {terms}")
+    elif terms and contents:
+        sentence = tr("{node} stores {entries} of term {terms}: {contents}")
     elif terms:
-        sentence = (
-            tr("{node} stores {entries} of term {terms}: {contents}")
-            if contents
-            else tr("{node} stores {entries} of term {terms}")
-        )
+        sentence = tr("{node} stores {entries} of term {terms}")
     else:
         sentence = tr("{node} stores {entries}: {contents}") if contents else tr("{node} stores {entries}")
+    term_words = str(len(terms)) if len(terms) > _MOST else listed(map(str, terms))
     numbers = indices(entries[0].index, entries[-1].index)
-    values = {"entries": numbers, "terms": listed(map(str, terms)), "contents": with_commas(*contents)}
+    values = {"entries": numbers, "terms": term_words, "contents": with_commas(*contents)}
     before, _, after = sentence.partition("{node}")
     return before.format_map(values), followed_by(after.format_map(values), second)
 

@@ -10,7 +10,7 @@ from raftlab.core.times import format_span
 from raftlab.language import fast, listed, tr
 from raftlab.view.clauses import followed_by, one_after_another
 from raftlab.view.command_words import disk_text, timer_name
-from raftlab.view.describe.phrases import Words, typed
+from raftlab.view.describe.phrases import Words
 from raftlab.view.message_words import is_reply, message_parts
 
 if TYPE_CHECKING:
@@ -149,30 +149,22 @@ def _disk_changed(event: e.DiskChanged) -> str:
 
 
 WORDS: Words = {
-    e.MessageDuplicated: _duplicated, e.MessageReceived: _received, e.MessageDropped: _dropped, e.LinkChanged: _link,
-    e.MessageSent: _sent, e.TimerSet: _timer_set, e.MessageHeld: _held, e.DiskChanged: _disk_changed,
-}  # fmt: skip
-WORDS |= (
-    typed(
-        e.FsyncStarted,
-        lambda event: tr("{node} starts an fsync to save {data}", node=event.node, data=_written(event)),
+    e.MessageDuplicated: _duplicated,
+    e.MessageReceived: _received,
+    e.MessageDropped: _dropped,
+    e.LinkChanged: _link,
+    e.MessageSent: _sent,
+    e.TimerSet: _timer_set,
+    e.MessageHeld: _held,
+    e.DiskChanged: _disk_changed,
+    e.FsyncStarted: lambda event: tr("{node} starts an fsync to save {data}", node=event.node, data=_written(event)),
+    e.TimerFired: lambda event: tr("{node}'s {timer} runs out", node=event.node, timer=timer_name(event.timer)),
+    e.TimerCancelled: lambda event: tr("{node} stops its {timer}", node=event.node, timer=timer_name(event.timer)),
+    e.FsyncDone: lambda event: tr(
+        "{node} finishes an fsync. It has now saved {data}", node=event.node, data=_written(event)
     ),
-    typed(e.TimerFired, lambda event: tr("{node}'s {timer} runs out", node=event.node, timer=timer_name(event.timer))),
-    typed(
-        e.TimerCancelled, lambda event: tr("{node} stops its {timer}", node=event.node, timer=timer_name(event.timer))
+    e.DiskFoundTorn: lambda event: tr("{node} does not start, because its disk has lost saved data", node=event.node),
+    e.HeldReleased: lambda event: tr(
+        "The fsync is done, so {node} checks whether it can send the messages that were waiting", node=event.node
     ),
-    typed(
-        e.FsyncDone,
-        lambda event: tr("{node} finishes an fsync. It has now saved {data}", node=event.node, data=_written(event)),
-    ),
-    typed(
-        e.DiskFoundTorn,
-        lambda event: tr("{node} does not start, because its disk has lost saved data", node=event.node),
-    ),
-    typed(
-        e.HeldReleased,
-        lambda event: tr(
-            "The fsync is done, so {node} checks whether it can send the messages that were waiting", node=event.node
-        ),
-    ),
-)
+}

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable
-from typing import TYPE_CHECKING, Any, TypeAlias, TypeVar
+from typing import TYPE_CHECKING, Any, TypeAlias
 
 from raftlab.core.events import Event
 from raftlab.core.times import format_span
@@ -14,15 +14,8 @@ from raftlab.view.message_words import code
 if TYPE_CHECKING:
     from raftlab.core.machine import Result
 
-Kind = TypeVar("Kind", bound=Event)
-Describe: TypeAlias = Callable[[Any], str]
-Words: TypeAlias = dict[type[Event], Describe]
+Words: TypeAlias = dict[type[Event], Callable[[Any], str]]
 """This table has one function for each kind of event. The function returns the event's sentence."""
-
-
-def typed(kind: type[Kind], describe: Callable[[Kind], str]) -> tuple[type[Event], Describe]:
-    """Return a (kind, function) pair for a `Words` table. The call lets mypy check the event type of a lambda."""
-    return kind, describe
 
 
 def capital(sentence: str) -> str:
@@ -42,11 +35,9 @@ def client_name(client: str) -> str:
 
 def request_of(client: str, sequence: int) -> str:
     """Return "request 3 of client c1" or "your request 3"."""
-    return (
-        tr("your request {sequence}", sequence=sequence)
-        if client == "you"
-        else tr("request {sequence} of client {client}", sequence=sequence, client=client)
-    )
+    if client == "you":
+        return tr("your request {sequence}", sequence=sequence)
+    return tr("request {sequence} of client {client}", sequence=sequence, client=client)
 
 
 def read_name(context: str, node: str | None = None) -> str:
@@ -68,11 +59,9 @@ def read_name(context: str, node: str | None = None) -> str:
 
 def change_text(key: str, value: str | None) -> str:
     """Return how a key changed, such as "`x` becomes `3`". The value None means that the key was deleted."""
-    return (
-        tr("{key} is deleted", key=code(key))
-        if value is None
-        else tr("{key} becomes {value}", key=code(key), value=code(value))
-    )
+    if value is None:
+        return tr("{key} is deleted", key=code(key))
+    return tr("{key} becomes {value}", key=code(key), value=code(value))
 
 
 def result_text(result: Result) -> str:
@@ -82,11 +71,11 @@ def result_text(result: Result) -> str:
     if result.outcome == "error":
         return tr("The command fails: {answer}", answer=shown(str(result.answer)))
     parts = [change_text(change.key, change.value) for change in result.changes]
-    lease = result.lease
-    if lease is not None and lease.ttl_us is None:
-        parts.append(tr("Lease {lease} ends", lease=lease.lease))
-    elif lease is not None and lease.ttl_us is not None:
-        parts.append(tr("Lease {lease} lasts {ttl}", lease=lease.lease, ttl=format_span(lease.ttl_us)))
+    if (lease := result.lease) is not None:
+        if lease.ttl_us is None:
+            parts.append(tr("Lease {lease} ends", lease=lease.lease))
+        else:
+            parts.append(tr("Lease {lease} lasts {ttl}", lease=lease.lease, ttl=format_span(lease.ttl_us)))
     if result.compacted:
         parts.append(tr("The history before revision {compacted} is deleted", compacted=result.compacted))
         parts.append(tr("Each key keeps its current value"))

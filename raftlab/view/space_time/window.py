@@ -81,7 +81,7 @@ class Window(Struct, frozen=True):
 
 
 def taking_part(rows: Sequence[Row], arrows: Sequence[Arrow]) -> list[str]:
-    """Return the nodes that do something in these rows, the busiest first."""
+    """Return the nodes that do something in these rows, the busiest first. A row counts as much as two arrows."""
     lanes = [row.moment.lane for row in rows if row.moment.lane is not None]
     ends = [name for arrow in arrows for name in (arrow.source, arrow.target)]
     return [name for name, _ in Counter(2 * lanes + ends).most_common()]
@@ -129,7 +129,10 @@ def window_at(
         short_below = len(rows) - above <= rows_after and stop < len(timeline) and ahead < REACH
         if not short_above and not short_below:
             return window
-        back, ahead = min(back * 2, REACH) if short_above else back, min(ahead * 2, REACH) if short_below else ahead
+        if short_above:
+            back = min(back * 2, REACH)
+        if short_below:
+            ahead = min(ahead * 2, REACH)
 
 
 def moment_start(timeline: Timeline, position: int) -> int:

@@ -60,11 +60,9 @@ def moment_words(moment: Moment, *, received: bool = True) -> list[str]:
 def _vote(event: e.VoteGranted) -> str:
     if event.candidate == event.node and not event.pre:
         return tr("own vote")
-    return (
-        tr("pre-vote → {candidate}", candidate=event.candidate)
-        if event.pre
-        else tr("vote → {candidate}", candidate=event.candidate)
-    )
+    if event.pre:
+        return tr("pre-vote → {candidate}", candidate=event.candidate)
+    return tr("vote → {candidate}", candidate=event.candidate)
 
 
 def _counted(event: e.VoteCounted) -> str:
