@@ -32,16 +32,16 @@ _OPTIONAL: Final = (
 )  # fmt: skip
 
 
-class LectureScene(Struct, frozen=True):
-    """One scene of a lecture. It shows a `scenario` or a `trace`.
+class LecturePart(Struct, frozen=True):
+    """One item of a lecture's `scenes`. It shows a `scenario` or a `trace`.
 
     `without` names a rule that the lecturer can turn off, to show why Raft needs it.
     `beats_without` has the beats of the run without this rule. If it is empty, raftlab chooses the beats.
-    `only` is "long" or "extra". It is empty if all versions of the lecture show the scene.
+    `only` is "long" or "extra". It is empty if all versions of the lecture show the part.
     The teacher gets `long_notes` before `notes`, but not in the short version.
     With `commit_news`, a node has a label until it knows of a commit.
     `before_buyer` is a question for the students. It appears after the teacher's action, if a new buyer comes next.
-    With `explains_old_entries`, other scenes refer to this one when a leader can't commit an older term's entry.
+    With `explains_old_entries`, other parts refer to this one when a leader can't commit an older term's entry.
     """
 
     title: str
@@ -65,7 +65,7 @@ class LectureScene(Struct, frozen=True):
 
 class Lecture(Struct, frozen=True):
     title: str
-    scenes: tuple[LectureScene, ...]
+    parts: tuple[LecturePart, ...]
     about: str = ""
 
 
@@ -77,14 +77,14 @@ def read_lecture(text: str, file: str) -> Lecture:
     """
     document = Document(text, file, ScenarioError)
     fields = document.reader().fields(("title", "scenes"), ("about",))
-    scenes = tuple(_scene(item) for item in fields["scenes"].items()) if "scenes" in fields else ()
+    parts = tuple(_part(item) for item in fields["scenes"].items()) if "scenes" in fields else ()
     title = fields["title"].text() if "title" in fields else ""
     about = fields["about"].text() if "about" in fields else ""
     document.finish()
-    return Lecture(tr(title), scenes, tr(about))
+    return Lecture(tr(title), parts, tr(about))
 
 
-def _scene(item: Reader) -> LectureScene:
+def _part(item: Reader) -> LecturePart:
     fields = item.fields(("title", "beats"), _OPTIONAL)
     if ("scenario" in fields) == ("trace" in fields):
         item.wrong(tr("a scene needs the key `scenario` or the key `trace`, but not both"))
@@ -93,7 +93,7 @@ def _scene(item: Reader) -> LectureScene:
     words: dict[str, str] = {key: fields[key].text() for key in ("scenario", "trace", "without") if key in fields}
     translated = ("title", "rule", "notes", "long_notes", "before_buyer")
     words |= {key: tr(fields[key].text()) for key in translated if key in fields}
-    return LectureScene(
+    return LecturePart(
         **{"title": "", **words},
         beats=read_story(fields["beats"], is_lecture=True) if "beats" in fields else (),
         beats_without=read_story(fields["beats_without"], is_lecture=True) if "beats_without" in fields else (),

@@ -1,4 +1,4 @@
-"""In a live scene of a lecture, the teacher's own crashes bring up the scene's questions."""
+"""In a live part of a lecture, the teacher's own crashes bring up the part's questions."""
 
 from __future__ import annotations
 
@@ -25,7 +25,7 @@ class LiveQuestion(NamedTuple):
 
 
 def questions_of(show: Show) -> list[LiveQuestion]:
-    """Return the questions of a prepared scene. Each one needs as many crashed nodes as its own picture has."""
+    """Return the questions of a prepared part. Each one needs as many crashed nodes as its own picture has."""
     return [LiveQuestion(it, crashed_count(show, it)) for it in show.beats if it.question]
 
 

@@ -1,4 +1,7 @@
-"""Define a part: one scene of a lecture, or one step of a lesson on a projector."""
+"""Define a part: a section of a lecture, or one step of a lesson on a projector.
+
+Teachers and the lecture's file call a part a "scene". In the code, a `Scene` is one frame of the animation.
+"""
 
 from __future__ import annotations
 
@@ -31,12 +34,12 @@ class Task(Struct, frozen=True):
 
 
 class Part(Struct):
-    """A part is one scene of a lecture. Students should remember its `rule`. Only the teacher sees its `notes`.
+    """One item of a `Presenter`. Students should remember its `rule`. Only the teacher sees its `notes`.
 
-    After the teacher's own actions, the lecture returns to the scene's prepared beats, unless `is_live` is true.
-    `without` is the same scene with a rule switched off. `lecture` has the title and the subtitle of the lecture.
-    Only the scenes of a lecture have title slides.
-    `before_buyer` and `explains_old_entries` come from the lecture's file (see `LectureScene`).
+    After the teacher's own actions, the lecture returns to the part's prepared beats, unless `is_live` is true.
+    `without` is the same part with a rule switched off. `lecture` has the title and the subtitle of the lecture.
+    It is None for a scenario, a trace or a lesson. Such a part has no title slide.
+    `before_buyer` and `explains_old_entries` come from the lecture's file (see `LecturePart`).
     """
 
     name: str
@@ -51,8 +54,8 @@ class Part(Struct):
     task: Task | None = None
     before_buyer: str = ""
     explains_old_entries: bool = False
-    minutes: float = 0  # The author has planned this time for the scene.
-    is_extra: bool = False  # The lecture ends before such a scene. The teacher can choose it from the list.
+    minutes: float = 0  # The author has planned this time for the part.
+    is_extra: bool = False  # The lecture ends before such a part. The teacher can choose it from the list.
 
     def begin(self) -> Player:
         """Return the part's player. Create the player at the first call."""

@@ -1,4 +1,4 @@
-"""Make the scenes (`Part`) that `raftlab show` plays, from a scenario, a trace, a lesson or a lecture."""
+"""Make the parts that `raftlab show` plays, from a scenario, a trace, a lesson or a lecture."""
 
 from __future__ import annotations
 
@@ -27,10 +27,10 @@ if TYPE_CHECKING:
     from collections.abc import Callable, Sequence
 
     from raftlab.core.scenario import Scenario
-    from raftlab.documents.lecture import LectureScene
+    from raftlab.documents.lecture import LecturePart
 
 FAMOUS: Final = ("healthy-cluster", "split-vote", "symmetric-partition", "figure-7", "figure-8", "snapshot-install")
-"""`raftlab show` offers these scenes if the user names none."""
+"""`raftlab show` offers these parts if the user names none."""
 _SEQUELS: Final = {"figure-8": "figure-8-safe"}
 """After the last step of such a scenario, PageDown goes on with another scenario."""
 LONG: Final = 50_000
@@ -52,7 +52,7 @@ def scenario_player(scenario: Scenario) -> Player:
 
 
 def scenario_part(name: str, first: str | None = None, last: str | None = None) -> Part:
-    """Return a scene that plays a scenario. `name` can be a file. `first` and `last` limit the range of events.
+    """Return a part that plays a scenario. `name` can be a file. `first` and `last` limit the range of events.
 
     Raises:
         ScenarioError: there is no such scenario, or its file has mistakes.
@@ -70,34 +70,35 @@ def scenario_part(name: str, first: str | None = None, last: str | None = None) 
 
 
 def without_rule(scenario: Scenario) -> Part | None:
-    """Return the scene that the key `o` shows for a scenario. Most scenarios have none."""
+    """Return the part that the key `o` shows for a scenario. Most scenarios have none."""
     return _without(lambda: scenario, scenario.title, scenario.without, scenario.beats_without, is_lecture=False)
 
 
 def _without(
     scenario: Callable[[], Scenario], title: str, variant: str, lines: Sequence[StoryLine], *, is_lecture: bool
 ) -> Part | None:
-    """Return a scene that plays a scenario with the broken rule `variant`, or None if `variant` is empty."""
+    """Return a part that plays a scenario with the broken rule `variant`, or None if `variant` is empty."""
 
     def begin() -> Player:
-        lane, topic = recorded(replace(scenario(), off=(variant,))), "broken rules"  # not translated
+        lane = recorded(replace(scenario(), off=(variant,)))
+        topic = "broken rules"  # not translated
         return Player(lane, Show(lane.timeline, topic, lines=lines, only_lines=bool(lines), is_lecture=is_lecture))
 
     return Part(variant, tr("{title} (without the rule)", title=title), begin) if variant else None
 
 
 def sequel_of(name: str) -> list[Part]:
-    """Return the scene that follows a built-in scenario on a projector. Most scenarios have none."""
+    """Return the part that follows a built-in scenario on a projector. Most scenarios have none."""
     return [scenario_part(_SEQUELS[name])] if name in _SEQUELS else []
 
 
 def other_parts() -> list[Part]:
-    """Return a scene for each built-in scenario, so that the user can search their titles."""
+    """Return a part for each built-in scenario, so that the user can search their titles."""
     return [scenario_part(name) for name in scenario_names()]
 
 
 def trace_part(paths: list[str], kind: str | None = None, first: str | None = None, last: str | None = None) -> Part:
-    """Return a scene that plays a raftlab trace, or the log files of a real cluster.
+    """Return a part that plays a raftlab trace, or the log files of a real cluster.
 
     Raises:
         TraceError: a file is missing, or raftlab doesn't understand it.
@@ -124,7 +125,7 @@ def trace_part(paths: list[str], kind: str | None = None, first: str | None = No
 
 
 def lesson_parts(name: str) -> list[Part]:
-    """Return a scene for each step of a lesson. The scenes show the lesson's own solutions.
+    """Return a part for each step of a lesson. The parts show the lesson's own solutions.
 
     Raises:
         LessonError: there is no such lesson, or its files have mistakes.
@@ -147,8 +148,8 @@ def lesson_parts(name: str) -> list[Part]:
         lane = play.session.lanes[0] if play.session.lanes else Lane(Timeline())
         title = plain(play.goal_text) or play.words.title
         # The slides show the situation. So the teacher's notes have what comes after it.
-        answers = (it.question.options[it.question.right] for it in slides if it.question and it.question.options)
-        texts = [it.question.because for it in slides if it.question] + [*answers]
+        questions = [it.question for it in slides if it.question]
+        texts = [it.because for it in questions] + [it.options[it.right] for it in questions if it.options]
         notes = "\n\n".join((sentences(*texts), *paragraphs(play.words.steps[play.step.id].right))).strip()
         # Leave out a step that shows the learner's result, because a lecture has no learner.
         if not any(isinstance(it, Result) for it in play.boards):
@@ -158,47 +159,47 @@ def lesson_parts(name: str) -> list[Part]:
 
 
 def lecture_parts(path: Path, *, short: bool = False) -> list[Part]:
-    """Return the scenes of a lecture.
+    """Return the parts of a lecture.
 
     Raises:
         ScenarioError: the lecture's file has mistakes.
     """
     lecture = read_lecture(read_text_file(path, ScenarioError), path.name)
     if short:
-        scenes = [it for it in lecture.scenes if not it.only]
+        plans = [it for it in lecture.parts if not it.only]
     else:
-        scenes = [replace(it, notes=f"{it.long_notes.strip()}\n{it.notes}".lstrip()) for it in lecture.scenes]
-    return [replace(_scene(it, path.parent), lecture=(lecture.title, lecture.about)) for it in scenes]
+        plans = [replace(it, notes=f"{it.long_notes.strip()}\n{it.notes}".lstrip()) for it in lecture.parts]
+    return [replace(_lecture_part(it, path.parent), lecture=(lecture.title, lecture.about)) for it in plans]
 
 
-def _scene(scene: LectureScene, folder: Path) -> Part:
+def _lecture_part(plan: LecturePart, folder: Path) -> Part:
     def scenario() -> Scenario:
-        own = folder / "scenarios" / f"{scene.scenario}.yaml"
-        return replace(open_scenario(str(own) if own.exists() else scene.scenario), title=scene.title)
+        own = folder / "scenarios" / f"{plan.scenario}.yaml"
+        return replace(open_scenario(str(own) if own.exists() else plan.scenario), title=plan.title)
 
     def begin() -> Player:
-        if scene.trace:
-            lane = Lane(open_traces(_files(folder, scene.trace)).timeline, title=scene.title)
+        if plan.trace:
+            lane = Lane(open_traces(_files(folder, plan.trace)).timeline, title=plan.title)
         else:
             lane = recorded(scenario())
-        lines = (*scene.beats, StoryLine(say=scene.rule)) if scene.rule else scene.beats
-        show = Show(lane.timeline, lines=lines, only_lines=True, hidden=scene.hide, cuts=scene.cuts, is_lecture=True)
-        if scene.commit_news:
+        lines = (*plan.beats, StoryLine(say=plan.rule)) if plan.rule else plan.beats
+        show = Show(lane.timeline, lines=lines, only_lines=True, hidden=plan.hide, cuts=plan.cuts, is_lecture=True)
+        if plan.commit_news:
             show.add_detail(with_commit_news)
-        if scene.rule:
+        if plan.rule:
             show.show_all_nodes(len(show.beats) - 1)
-        return Player(lane, show, is_live=scene.is_live)
+        return Player(lane, show, is_live=plan.is_live)
 
-    without = _without(scenario, scene.title, scene.without, scene.beats_without, is_lecture=True)
+    without = _without(scenario, plan.title, plan.without, plan.beats_without, is_lecture=True)
     return Part(
-        scene.scenario or scene.trace, scene.title, begin, scene.rule, scene.notes, without, is_live=scene.is_live,
-        minutes=scene.minutes, is_extra=scene.only == "extra", before_buyer=scene.before_buyer,
-        explains_old_entries=scene.explains_old_entries,
+        plan.scenario or plan.trace, plan.title, begin, plan.rule, plan.notes, without, is_live=plan.is_live,
+        minutes=plan.minutes, is_extra=plan.only == "extra", before_buyer=plan.before_buyer,
+        explains_old_entries=plan.explains_old_entries,
     )  # fmt: skip
 
 
 def _files(folder: Path, name: str) -> list[str]:
-    """Return the log files of a recording in the lecture's folder."""
+    """Return the log files in the folder `name`, which lies beside the lecture's file."""
     found = sorted(str(path) for path in (folder / name).glob("*.log*"))
     if not found:
         raise RaftlabError(

@@ -123,7 +123,7 @@ def test_the_hint_has_no_arrow_while_a_node_is_down():
 
 
 def test_the_links_to_the_lecture_say_how_long_it_takes():
-    scenes = read_lecture(data_path("lessons", "lecture", "lecture.yaml").read_text("utf-8"), "lecture.yaml").scenes
+    scenes = read_lecture(data_path("lessons", "lecture", "lecture.yaml").read_text("utf-8"), "lecture.yaml").parts
     whole = sum(it.minutes for it in scenes if it.only != "extra")
     short = sum(it.minutes for it in scenes if not it.only)
 

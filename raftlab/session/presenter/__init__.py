@@ -2,7 +2,7 @@
 
 PageDown plays the next beat and stops at its result. PageUp goes back. A digit chooses a node. The next key can crash
 this node, pause it, or cut it off. The simulation goes on from there. Escape never ends a lecture: it only cancels a
-choice, or closes the help or the list of scenes.
+choice, or closes the help or the list of parts.
 
 The screen is a stack of layers, and each layer has its own `press` and `view`. The `Story` is at the bottom.
 """
@@ -16,12 +16,12 @@ from msgspec.structs import replace
 
 from raftlab.language import tr
 from raftlab.scene.scene import LETTERS
-from raftlab.session.presenter.acting import Action, ChosenNode
+from raftlab.session.presenter.acting import TeacherAction, ChosenNode
 from raftlab.session.presenter.keys import BACK, BLACK, GENERAL_HINTS, GO_ON, HELP, NEXT
 from raftlab.session.presenter.layer import Layer, Reply
 from raftlab.session.presenter.offers import Offers
-from raftlab.session.presenter.scene_list import SceneList
-from raftlab.session.presenter.slides import BlackScreen, LectureTitle, RuleList, SceneTitle, TitleSlide
+from raftlab.session.presenter.part_list import PartList
+from raftlab.session.presenter.slides import BlackScreen, LectureTitle, RuleList, PartTitle, TitleSlide
 from raftlab.session.presenter.story import Story
 from raftlab.session.real_player import RealPlayer
 
@@ -43,10 +43,10 @@ People need time to react. And on the site, Python is some frames ahead of the s
 
 
 class Presenter:
-    """Knows the current scene and the layers on the screen, and leads from one scene to another.
+    """Knows the current part and the layers on the screen, and leads from one part to another.
 
-    `planned` has the scenes of the lecture. `parts` also has the scenes that the teacher has opened since: a scene
-    without its rule, or one of the `others`. `at` is the place of the current scene in `parts`.
+    `planned` has the parts of the lecture. `parts` also has the parts that the teacher has opened since: a part
+    without its rule, or one of the `others`. `at` is the place of the current part in `parts`.
     `act` passes the teacher's commands to a `Player`.
     """
 
@@ -66,17 +66,17 @@ class Presenter:
 
     @cached_property
     def others(self) -> Sequence[Part]:
-        """Return the other scenes that a search can find. Reading them is slow, so it waits for the first search."""
+        """Return the other parts that a search can find. Reading them is slow, so it waits for the first search."""
         return self._find_others()
 
     @property
     def part(self) -> Part:
-        """Return the current scene."""
+        """Return the current part."""
         return self.parts[self.at]
 
     @property
     def player(self) -> Player:
-        """Return the player of the current scene."""
+        """Return the player of the current part."""
         return self.part.begin()
 
     @property
@@ -90,7 +90,7 @@ class Presenter:
 
     @property
     def part_with_rule(self) -> Part | None:
-        """If the teacher has switched a rule off, return the same scene with the rule on. Otherwise return None."""
+        """If the teacher has switched a rule off, return the same part with the rule on. Otherwise return None."""
         return next((part for part in self.parts if part.without is self.part), None)
 
     @property
@@ -109,8 +109,8 @@ class Presenter:
 
     @property
     def is_listing(self) -> bool:
-        """Return whether the list of scenes is open. There, F5 shows the chosen scene and doesn't change the screen."""
-        return self._has(SceneList)
+        """Return whether the list of parts is open. There, F5 shows the chosen part and doesn't change the screen."""
+        return self._has(PartList)
 
     @property
     def shows_rules(self) -> bool:
@@ -129,23 +129,23 @@ class Presenter:
             self.player.finish()
 
     def show_rules(self) -> None:
-        """Show the last picture, which lists the rules up to this scene. Do nothing if no scene has a rule."""
+        """Show the last picture, which lists the rules up to this part. Do nothing if no part has a rule."""
         if self.rules:
-            if self._has(SceneTitle) and self.at:  # The students have seen only the title of this scene.
-                self.previous_scene()
+            if self._has(PartTitle) and self.at:  # The students have seen only the title of this part.
+                self.previous_part()
             self.layers[1:] = [RuleList(self)]
 
     def choose_node(self, name: str) -> None:
         """Choose the node that the next key acts on."""
-        action = Action(self)
+        action = TeacherAction(self)
         action.finish_step()
         self.layers[1:] = [ChosenNode(self, name, action)]
         if action.skipped:
             self.reply.message = tr("We have skipped ahead, because you can't interrupt a node's step.")
 
     def turn_page(self, pages: int) -> None:
-        """If the list of scenes is open, turn it forward by `pages`, or back if `pages` is negative."""
-        if isinstance(self.top, SceneList):
+        """If the list of parts is open, turn it forward by `pages`, or back if `pages` is negative."""
+        if isinstance(self.top, PartList):
             self.top.turn_page(pages)
 
     # -- keys and time --------------------------------------------------------------------------------------------
@@ -154,12 +154,12 @@ class Presenter:
         """Handle a key: one of `NEXT` or `BACK`, "escape", "home", "end", "f5", or a character."""
         is_early = key in NEXT and self._reaction_left_ms > 0 and self.top is self.story
         closes_help = key in ("escape", *HELP) and self.reply.shows_help
-        numbered_scene = self.reply.longer_numbers.get(key)
+        numbered_part = self.reply.longer_numbers.get(key)
         self.reply, self._reaction_left_ms = Reply(), 0
         if is_early or closes_help:
             return
-        if numbered_scene:
-            self.open_scene(numbered_scene)
+        if numbered_part:
+            self.open_part(numbered_part)
         elif key in BLACK and not self.top.takes_every_key:
             self.layers.append(BlackScreen(self))
         else:
@@ -183,78 +183,78 @@ class Presenter:
             self._reaction_left_ms = rest_of_step_ms + _REACTION_MS
         self._reaction_left_ms = max(0, self._reaction_left_ms - elapsed_ms)
 
-    # -- from scene to scene --------------------------------------------------------------------------------------
+    # -- from part to part --------------------------------------------------------------------------------------
 
     def go(self, number: int) -> None:
-        """Show the scene `parts[number]` from its beginning, without its title slide."""
+        """Show the part `parts[number]` from its beginning, without its title slide."""
         self.at = number
         del self.layers[1:]
         self.player.leave_actions()
         self.player.rewind()
 
-    def _begin_scene(self, number: int) -> None:
-        """Show a scene's title slide. If the scene has none, play its first beat."""
+    def _begin_part(self, number: int) -> None:
+        """Show a part's title slide. If the part has none, play its first beat."""
         self.go(number)
         if self.part.lecture:
-            self.layers.append(SceneTitle(self))
+            self.layers.append(PartTitle(self))
         else:
             self.player.start()
 
-    def open_scene(self, part: Part) -> None:
-        """Begin any scene. If `parts` doesn't have it yet, add it after the current scene."""
-        self._remove_scene_without_rule()
+    def open_part(self, part: Part) -> None:
+        """Begin any part. If `parts` doesn't have it yet, add it after the current part."""
+        self._remove_part_without_rule()
         if self._is_detour and part is not self.part.without:
             self._end_detour()
         elif self.part in self.planned:
             self._before_detour = [it for it in self.layers if isinstance(it, TitleSlide)]
         if part not in self.parts:
             self.parts.insert(self.at + 1, part)
-        self._begin_scene(self.parts.index(part))
+        self._begin_part(self.parts.index(part))
         if self._is_detour:
             self.reply.message = tr("To return to the lecture, go past the last step or the first step.")
 
     def leave_forwards(self) -> None:
-        """Go on after the end of a scene. This doesn't lead from the normal scenes to the extra ones."""
+        """Go on after the end of a part. This doesn't lead from the normal parts to the extra ones."""
         following = self.parts[self.at + 1] if self.at + 1 < len(self.parts) else None
         if self.part_with_rule:
             self.switch_rule()
         elif self._is_detour:
             self._end_detour()
         elif following and (self.part.is_extra or not following.is_extra):
-            self._begin_scene(self.at + 1)
+            self._begin_part(self.at + 1)
         elif self.rules:
             self.show_rules()
         elif not isinstance(self.player, RealPlayer):  # A real cluster has no end.
             self.reply.message = tr("This is the end. Press PageUp to go back, or s to choose a scene.")
 
     def leave_backwards(self) -> None:
-        """Go back from the first beat of a scene."""
+        """Go back from the first beat of a part."""
         if self.part_with_rule:
             self.switch_rule()
         elif self._is_detour:
             self._end_detour()
         elif self.part.lecture:
-            self.layers.append(SceneTitle(self))
+            self.layers.append(PartTitle(self))
         elif self.at:
-            self.previous_scene()
+            self.previous_part()
 
-    def previous_scene(self) -> None:
-        """Show the last beat of the previous scene. The teacher's actions in that scene stay."""
+    def previous_part(self) -> None:
+        """Show the last beat of the previous part. The teacher's actions in that part stay."""
         self.at -= 1
         self.player.go_to_end()
 
     def switch_rule(self) -> None:
-        """Show this scene without its rule. If the rule is off, return to the step at which it was switched off."""
+        """Show this part without its rule. If the rule is off, return to the step at which it was switched off."""
         if self.part.without is not None:
-            self.open_scene(self.part.without)
+            self.open_part(self.part.without)
         elif self.part_with_rule:
-            self._remove_scene_without_rule()
+            self._remove_part_without_rule()
             self.reply.message = tr("The rule is on again.")
         else:
             self.reply.message = tr("In this scene, you can't switch a rule off.")
 
-    def _remove_scene_without_rule(self) -> None:
-        """If a rule is off, go to the scene with the rule. PageDown must not lead to the other version again."""
+    def _remove_part_without_rule(self) -> None:
+        """If a rule is off, go to the part with the rule. PageDown must not lead to the other version again."""
         if with_rule := self.part_with_rule:
             del self.parts[self.at]
             self.at = self.parts.index(with_rule)
@@ -288,7 +288,7 @@ class Presenter:
             return "", ""
         if self.shows_title:
             return self.part.title, ""
-        if self._has(SceneTitle):
+        if self._has(PartTitle):
             return player.show.beats[0].caption, player.show.beats[0].reason
         question = None if player.action_follows else player.show.beats[player.beat].question
         if question and not (scene := player.scene()).is_revealed:

@@ -20,7 +20,7 @@ if TYPE_CHECKING:
     from raftlab.session.presenter import Presenter
 
 
-class Action:
+class TeacherAction:
     """One action of the teacher, from its first key to its command. If it isn't possible, the reply says why."""
 
     def __init__(self, presenter: Presenter) -> None:
@@ -72,7 +72,7 @@ class Action:
 class ChosenNode(Layer):
     """The teacher has chosen a node. The next key acts on it, or chooses another node."""
 
-    def __init__(self, presenter: Presenter, name: str, action: Action) -> None:
+    def __init__(self, presenter: Presenter, name: str, action: TeacherAction) -> None:
         super().__init__(presenter)
         self._name, self._action = name, action
 
@@ -115,10 +115,10 @@ class ChosenNode(Layer):
 class PlannedCut(Layer):
     """The teacher plans a partition: with a line between two rows, or with the numbers of the nodes to cut off."""
 
-    def __init__(self, presenter: Presenter, action: Action) -> None:
+    def __init__(self, presenter: Presenter, action: TeacherAction) -> None:
         super().__init__(presenter)
         self._action, self._names = action, presenter.offers.names()
-        self._above_line = max(1, len(self._names) // 2)  # a number of nodes
+        self._above_line = max(1, len(self._names) // 2)  # So many nodes are above the line.
         self._chosen: list[str] = []  # If the teacher has chosen nodes, the line doesn't count.
 
     def press(self, key: str) -> None:

@@ -28,6 +28,7 @@ COMMAND_HINTS: Final = {
     "crash": CRASH, "restart": RESTART, "pause": PAUSE, "propose": WRITE, "partition": CUT, "heal": REPAIR,
 }  # fmt: skip
 """The hint for each command that a teacher can give, by the command's word in a lesson."""
+COMMAND_KEYS: Final = tuple(key for key, _ in COMMAND_HINTS.values())
 GENERAL_HINTS: Final = (
     ("PageUp", tr_as("key", "back")),
     ("F5", tr("full screen")),

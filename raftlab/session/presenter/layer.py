@@ -39,9 +39,9 @@ class Reply(Struct):
     Attributes:
         message: This text appears in the bottom line.
         shows_help: The bottom line lists all keys.
-        has_undone_actions: The key has taken back all of the teacher's actions in this scene.
+        has_undone_actions: The key has taken back all of the teacher's actions in this part.
         has_left_steps: The key's action has replaced prepared steps that were still to come.
-        longer_numbers: A second digit opens these scenes. After "1" in the list of scenes, "0" opens scene 10.
+        longer_numbers: A second digit opens these parts. After "1" in the list of parts, "0" opens part 10.
     """
 
     message: str = ""

@@ -1,4 +1,4 @@
-"""Work out what the teacher can do next in a scene, and which keys the bottom line offers for it."""
+"""Work out what the teacher can do next in a part, and which keys the bottom line offers for it."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ if TYPE_CHECKING:
     from raftlab.session.part import Part, Task
 
 _BUYERS: Final = ("Kim", "Mia", "Max", "Zoe", "Sam", "Amy", "Joe", "Liz", "Ben", "Sue", "Ted", "Pam")
-"""The key `w` sends these buyers, one after another. They want the seats a, b, c and so on."""
+"""A lecture's cluster sells tickets. The key `w` sends these buyers in turn. They want the seats a, b, c and so on."""
 
 
 def has_dashed_entry(scene: Scene) -> bool:
@@ -53,15 +53,15 @@ class Offers:
         cluster = self.player.state()
         return any(cluster.is_cut(one, other) for one, other in permutations(cluster.nodes, 2))
 
-    def partition(self, part: Sequence[str]) -> Partition:
-        """Return the command that cuts off the nodes in `part`. Nodes that are already separated stay separated."""
-        found = []
+    def partition(self, nodes: Sequence[str]) -> Partition:
+        """Return the command that cuts off the `nodes`. Nodes that are already separated stay separated."""
+        groups = []
         for side in sides(self.player.state()):
-            found += [tuple(it for it in side if it in part), tuple(it for it in side if it not in part)]
-        return Partition(tuple(group for group in found if group))
+            groups += [tuple(it for it in side if it in nodes), tuple(it for it in side if it not in nodes)]
+        return Partition(tuple(group for group in groups if group))
 
     def _request_count(self) -> int:
-        """Return how many commands the teacher has sent in this scene."""
+        """Return how many commands the teacher has sent in this part."""
         return sum(isinstance(it.command, Propose) for it in self.player.actions)
 
     def next_request(self, leader: str | None) -> Propose:
@@ -78,14 +78,14 @@ class Offers:
         return Propose(f"z={number}", leader)
 
     def next_buyer(self, leader: str | None = None) -> Propose:
-        """Return a new buyer's request for a free seat. In a live scene, an entry has only the buyer's name."""
+        """Return a new buyer's request for a free seat. In a live part, an entry has only the buyer's name."""
         rounds, place = divmod(self._request_count(), len(_BUYERS))
         suffix = str(rounds + 1) if rounds else ""
         name, seat = _BUYERS[place] + suffix, ascii_letters[place] + suffix
         return Propose(name if self.part.is_live else f"{seat}={name}", leader, client=name)
 
     def open_task(self) -> Task | None:
-        """Return the scene's task, unless the lesson's solution has begun."""
+        """Return the part's task, unless the lesson's solution has begun."""
         task, actions = self.part.task, self.player.actions
         last_prepared_beat = actions[0].beat if actions else self.player.beat
         return task if task and last_prepared_beat <= task.last_slide else None
@@ -100,7 +100,7 @@ class Offers:
     def planned_action(self) -> Crash | Restart | Propose | None:
         """Return the command that PageDown gives after the teacher's action, or None.
 
-        In any scene of a lecture, a new buyer can show the effect of a fault. A live scene then crashes followers
+        In any part of a lecture, a new buyer can show the effect of a fault. A live part then crashes followers
         until its question appears. After the question, it restarts nodes until a majority runs.
         """
         player = self.player
@@ -138,19 +138,15 @@ class Offers:
 
     def node_hints(self, name: str) -> tuple[Key, ...]:
         """Return the hints for the keys that act on a chosen node."""
-        node = self.player.state().nodes[name]
+        cluster = self.player.state()
+        node = cluster.nodes[name]
         if node.status is CRASHED:
             return (RESTART,)
         if node.status is PAUSED:
             return (RUN_AGAIN, CRASH)
-        cluster = self.player.state()
-        alone = all(cluster.is_cut(name, other) for other in cluster.nodes if other != name)
-        return (
-            CRASH,
-            PAUSE,
-            REPAIR if alone else ("/", tr_as("action", "cut off")),
-            *((WRITE,) if node.role is LEADER else ()),
-        )
+        is_cut_off = all(cluster.is_cut(name, other) for other in cluster.nodes if other != name)
+        hints = (CRASH, PAUSE, REPAIR if is_cut_off else ("/", tr_as("action", "cut off")))
+        return (*hints, WRITE) if node.role is LEADER else hints
 
     def task_hints(self, task: Task) -> tuple[Key, ...]:
         player = self.player

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from raftlab.language import tr, tr_as
 from raftlab.scene.lecture_screens import Key, LectureScreen
-from raftlab.session.presenter.keys import BACK, COMMAND_HINTS, GENERAL_HINTS, GO_ON, HELP, NEXT
+from raftlab.session.presenter.keys import BACK, COMMAND_KEYS, GENERAL_HINTS, GO_ON, HELP, NEXT
 from raftlab.session.presenter.layer import Layer
 
 
@@ -32,12 +32,12 @@ class TitleSlide(Layer):
             self._go_on()
         elif key in BACK and presenter.at:
             self.close()
-            presenter.previous_scene()
+            presenter.previous_part()
         elif key in BACK:
             presenter.show_title()
         elif key in ("s", "end", *HELP):
             presenter.story.press(key)
-        elif key in ("o", "u", *dict(COMMAND_HINTS.values())) or key.isdecimal():
+        elif key in ("o", "u", *COMMAND_KEYS) or key.isdecimal():
             presenter.reply.message = tr("begin the scene first")
 
     def _go_on(self) -> None:
@@ -52,7 +52,7 @@ class TitleSlide(Layer):
 
 class LectureTitle(TitleSlide):
     def _go_on(self) -> None:
-        self.presenter.layers.append(SceneTitle(self.presenter))
+        self.presenter.layers.append(PartTitle(self.presenter))
 
     def view(self) -> LectureScreen:
         return LectureScreen(
@@ -60,7 +60,7 @@ class LectureTitle(TitleSlide):
         )
 
 
-class SceneTitle(TitleSlide):
+class PartTitle(TitleSlide):
     def _go_on(self) -> None:
         self.presenter.player.start()
 
@@ -74,7 +74,7 @@ class SceneTitle(TitleSlide):
 
 
 class RuleList(Layer):
-    """The last picture of a lecture. It lists the rules up to the current scene, or all rules if there are none yet."""
+    """The last picture of a lecture. It lists the rules up to the current part, or all rules if there are none yet."""
 
     def press(self, key: str) -> None:
         if key in BACK:

@@ -1,7 +1,7 @@
-"""The bottom layer plays the beats of the current scene. Two more layers end a series of the teacher's actions.
+"""The bottom layer plays the beats of the current part. Two more layers end a series of the teacher's actions.
 
 After the last beat of an action, PageDown first shows `NextActionHints`. The next PageDown does the planned action, if
-there is one. Otherwise it returns to the prepared steps. A live scene doesn't return: it ends with its `SceneRule`.
+there is one. Otherwise it returns to the prepared steps. A live part doesn't return: it ends with its `PartRule`.
 """
 
 from __future__ import annotations
@@ -14,11 +14,11 @@ from raftlab.core.commands import Propose
 from raftlab.language import sentences, tr
 from raftlab.scene.audience import OLD_ENTRY
 from raftlab.scene.lecture_screens import Key, LectureScreen
-from raftlab.session.presenter.acting import Action, PlannedCut
-from raftlab.session.presenter.keys import BACK, COMMAND_HINTS, CRASH, HELP, NEXT, UNDO, WRITE
+from raftlab.session.presenter.acting import TeacherAction, PlannedCut
+from raftlab.session.presenter.keys import BACK, COMMAND_HINTS, COMMAND_KEYS, CRASH, HELP, NEXT, UNDO, WRITE
 from raftlab.session.presenter.layer import Layer
 from raftlab.session.presenter.offers import has_dashed_entry
-from raftlab.session.presenter.scene_list import SceneList
+from raftlab.session.presenter.part_list import PartList
 from raftlab.session.real_player import RealPlayer
 
 if TYPE_CHECKING:
@@ -37,7 +37,7 @@ class Story(Layer):
 
     @property
     def _is_what_if(self) -> bool:
-        """Return whether the teacher has changed a scene of a lecture."""
+        """Return whether the teacher has changed a part of a lecture."""
         return bool(self.presenter.player.has_acted and self.presenter.part.lecture)
 
     # -- keys -----------------------------------------------------------------------------------------------------
@@ -58,7 +58,7 @@ class Story(Layer):
         elif key == "end":
             presenter.show_rules()
         elif key == "s":
-            presenter.layers.append(SceneList(presenter))
+            presenter.layers.append(PartList(presenter))
         elif key == "a":
             player.play()
         elif key == "o":
@@ -67,7 +67,7 @@ class Story(Layer):
             self._undo()
         elif key in HELP:
             presenter.reply.shows_help = True
-        elif key in dict(COMMAND_HINTS.values()) or (key.isascii() and key.isdecimal()):
+        elif key in COMMAND_KEYS or (key.isascii() and key.isdecimal()):
             self._begin_action(key)
 
     def _next(self) -> None:
@@ -93,17 +93,17 @@ class Story(Layer):
         self.presenter.reply.message = tr("We start again, with the lesson's own solution.")
 
     def go_on_after_action(self) -> None:
-        """Do the next planned action. Without one, show a live scene's rule, or end the teacher's actions."""
+        """Do the next planned action. Without one, show a live part's rule, or end the teacher's actions."""
         presenter = self.presenter
         if command := presenter.offers.planned_action():
-            Action(presenter).give(command)
+            TeacherAction(presenter).give(command)
         elif presenter.part.is_live and presenter.part.rule:
-            presenter.layers.append(SceneRule(presenter))
+            presenter.layers.append(PartRule(presenter))
         else:
             self._end_actions()
 
     def _end_actions(self) -> None:
-        """Return to the prepared steps. If the scene is live, or the teacher hasn't acted, leave the scene."""
+        """Return to the prepared steps. If the part is live, or the teacher hasn't acted, leave the part."""
         presenter = self.presenter
         if not presenter.part.is_live and presenter.player.leave_actions():
             presenter.reply.has_undone_actions = True
@@ -119,7 +119,7 @@ class Story(Layer):
 
     def _begin_action(self, key: str) -> None:
         """Handle a node's number, or the key of a command."""
-        presenter, reply, action = self.presenter, self.presenter.reply, Action(self.presenter)
+        presenter, reply, action = self.presenter, self.presenter.reply, TeacherAction(self.presenter)
         if not presenter.player.can_act:
             reply.message = self._why_no_action()
         elif name := presenter.offers.node_for(key):
@@ -169,7 +169,7 @@ class Story(Layer):
         return self._beat_view(scene)
 
     def _with_remarks(self, scene: Scene) -> Scene:
-        """Say that the teacher's actions are undone. Or name the scene that explains why an old entry must wait."""
+        """Say that the teacher's actions are undone. Or name the part that explains why an old entry must wait."""
         presenter = self.presenter
         if presenter.reply.has_undone_actions:
             scene = replace(scene, sentence=tr("We undo your change, and return to the story."), reason=scene.sentence)
@@ -193,7 +193,7 @@ class Story(Layer):
         return LectureScreen(self.scene(), keys=hints, message=_HELP)
 
     def _first_view(self, scene: Scene) -> LectureScreen:
-        """Return the first picture of a scene in a lecture."""
+        """Return the first picture of a part in a lecture."""
         presenter, part = self.presenter, self.presenter.part
         hints = (presenter.offers.digits_hint(), CRASH) if part.is_live else ()
         heading = "" if part.lecture else part.title  # A title slide has shown the title.
@@ -245,8 +245,8 @@ class NextActionHints(Layer):
         return replace(view, scene=scene, keys=presenter.offers.next_action_hints())
 
 
-class SceneRule(Layer):
-    """Shows a live scene's rule above the cluster that the teacher's actions have left."""
+class PartRule(Layer):
+    """Shows a live part's rule above the cluster that the teacher's actions have left."""
 
     def press(self, key: str) -> None:
         self.close()

@@ -1,4 +1,4 @@
-"""Let the teacher choose a scene from a list: with the arrow keys, by its number, or by typing a part of its title."""
+"""Let the teacher choose a part from a list: with the arrow keys, by its number, or by typing some of its title."""
 
 from __future__ import annotations
 
@@ -14,8 +14,8 @@ if TYPE_CHECKING:
     from raftlab.session.presenter import Presenter
 
 
-class SceneList(Layer):
-    """Shows the scenes of the lecture. A typed text also finds the presenter's other scenes."""
+class PartList(Layer):
+    """Shows the parts of the lecture. A typed text also finds the presenter's other parts."""
 
     stops_animation = takes_every_key = True
 
@@ -24,13 +24,13 @@ class SceneList(Layer):
         parts, planned = presenter.parts, presenter.planned
         without_rule = [it.without for it in parts]
         added = [it for it in parts if it not in planned and it not in without_rule]
-        self._listed = [*planned, *added]  # Added scenes come last, so that the planned scenes keep their numbers.
+        self._listed = [*planned, *added]  # Added parts come last, so that the planned parts keep their numbers.
         self._typed = ""
         self._marked = self._listed.index(presenter.part_with_rule or presenter.part)
 
     @property
-    def _found(self) -> list[Part]:
-        """Return the scenes that the list shows now."""
+    def _matching(self) -> list[Part]:
+        """Return the parts that the list shows now."""
         if not self._typed:
             return self._listed
         parts = self.presenter.parts
@@ -38,7 +38,7 @@ class SceneList(Layer):
         return [it for it in searched if self._typed in f"{it.title} {it.name}".casefold()]
 
     def press(self, key: str) -> None:
-        numbered = {str(number): part for number, part in enumerate(self._found, 1)}
+        numbered = {str(number): part for number, part in enumerate(self._matching, 1)}
         is_remote_enter = key in ("space", *BLACK) and not self._typed  # A remote control has no Enter key.
         if key == "escape" and not self._typed:
             self.close()
@@ -46,23 +46,23 @@ class SceneList(Layer):
             self._open_marked()
         elif key in numbered:
             self.close()
-            self.presenter.open_scene(numbered[key])
+            self.presenter.open_part(numbered[key])
             longer = {number[-1]: part for number, part in numbered.items() if number[:-1] == key}
             self.presenter.reply.longer_numbers = longer
         else:
             self._move_or_type(key)
 
     def _open_marked(self) -> None:
-        """Close the list, and begin the marked scene. If this scene is already on the screen, it just goes on."""
-        presenter, found = self.presenter, self._found
+        """Close the list, and begin the marked part. If this part is already on the screen, it just goes on."""
+        presenter, matching = self.presenter, self._matching
         self.close()
-        if self._marked >= len(found):
+        if self._marked >= len(matching):
             return
-        if found[self._marked] is not presenter.part or presenter.top is not presenter.story:
-            presenter.open_scene(found[self._marked])
+        if matching[self._marked] is not presenter.part or presenter.top is not presenter.story:
+            presenter.open_part(matching[self._marked])
 
     def _move_or_type(self, key: str) -> None:
-        count = max(1, len(self._found))
+        count = max(1, len(self._matching))
         if key == "escape":
             self._typed = ""
         elif key == "backspace":
@@ -80,15 +80,15 @@ class SceneList(Layer):
     def turn_page(self, pages: int) -> None:
         """Turn the list forward by `pages`, or back if `pages` is negative."""
         first = (self._marked // PLACES + pages) * PLACES
-        if 0 <= first < len(self._found):
+        if 0 <= first < len(self._matching):
             self._marked = first
 
     def view(self) -> LectureScreen:
-        """Return the page that has the marked scene."""
-        found, first = self._found, self._marked // PLACES * PLACES
-        shown = found[first : first + PLACES]
+        """Return the page that has the marked part."""
+        matching, first = self._matching, self._marked // PLACES * PLACES
+        shown = matching[first : first + PLACES]
         pictures = tuple(part.begin().show.best_scene() for part in shown)
         titles = tuple(tr("Extra: {title}", title=it.title) if it.is_extra else it.title for it in shown)
         return LectureScreen(
-            titles=titles, pictures=pictures, first=first, total=len(found), chosen=self._marked, typed=self._typed
+            titles=titles, pictures=pictures, first=first, total=len(matching), chosen=self._marked, typed=self._typed
         )
