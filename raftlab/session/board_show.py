@@ -17,10 +17,7 @@ if TYPE_CHECKING:
 
 
 class BoardShow:
-    """Shows the states of a board one by one.
-
-    It skips the first state, which the learner has already seen.
-    """
+    """Shows the states of a board one by one. It skips the first state, which the learner has already seen."""
 
     def __init__(self, states: Sequence[Board], title: str) -> None:
         sheets = [state.sheet() for state in states]
@@ -28,7 +25,7 @@ class BoardShow:
         self._last = len(sheets) - 1
         self._beat, self._at_ms = 1, 0.0
         if self._last == 0 or (self._last == 1 and not self.show.moves(1)):
-            self.finish()
+            self.finish()  # There is nothing to wait for.
 
     @property
     def is_playing(self) -> bool:

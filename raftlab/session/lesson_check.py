@@ -93,7 +93,7 @@ def _step_problems(play: LessonPlay) -> Iterator[str]:
 
 
 def _try(play: LessonPlay, actions: tuple[Action, ...], *, wait: bool = True) -> str:
-    """Play the actions from the step's start. Return GENERAL (solved), NOT_YET (no verdict) or a failure's name."""
+    """Play the actions from the step's start. Return "" (solved), NOT_YET (no verdict) or a failure's name."""
     play.reset()
     play.follow(actions)
     if wait:

@@ -52,7 +52,7 @@ class ShownOption(NamedTuple):
 def preview(name: str, at: str | None) -> LessonShow:
     """Return the picture of a step, to show in the list of lessons. The learner's progress doesn't change."""
     play = LessonPlay(*open_lesson(name), Progress(), at)
-    if play.kind == "watch":
+    if play.step.plays_by_itself:
         play.conclude()
     return LessonShow(play)
 
@@ -93,19 +93,20 @@ class LessonControls:
     @property
     def can_reset(self) -> bool:
         """Return whether it is useful to begin the step again."""
-        return self.play.kind == "act" or (self.play.kind in ("watch", "predict") and self.play.passed)
+        step = self.play.step
+        return step.is_task or (self.play.passed and (step.plays_by_itself or step.is_prediction))
 
     @property
     def has_failed(self) -> bool:
         """Return whether the learner must try the task again."""
         play = self.play
-        return play.kind == "act" and play.verdict is not None and not play.verdict.right and not self.show.is_playing
+        return play.step.is_task and play.verdict is not None and not play.verdict.right and not self.show.is_playing
 
     @property
     def is_open(self) -> bool:
         """Return whether the learner still works on the step: it isn't passed, or this is a second try."""
         play = self.play
-        return not play.passed or (play.kind == "act" and (play.verdict is None or self.has_failed))
+        return not play.passed or (play.step.is_task and (play.verdict is None or self.has_failed))
 
     @property
     def is_over(self) -> bool:
@@ -123,11 +124,13 @@ class LessonControls:
         play = self.play
         if self.show.is_playing:
             return tr("go on")
-        if play.kind == "act" and play.verdict is None:
+        if play.step.is_task and play.verdict is None:
             return None
         if play.passed and not self.has_failed:
             return tr("next step") if play.index + 1 < play.steps else tr("finish the lesson")
-        return {"watch": tr_as("a story", "watch"), "act": tr("try again")}.get(play.kind, tr("check my answer"))
+        if play.step.plays_by_itself:
+            return tr_as("a story", "watch")
+        return tr("try again") if play.step.is_task else tr("check my answer")
 
     @property
     def goal(self) -> str:
@@ -149,7 +152,7 @@ class LessonControls:
         """Return what the simulation waits for, or "" if it isn't the learner's turn."""
         if not self.show.learners_turn:
             return ""
-        if self.show.stands_still:
+        if self.show.stops_early:
             return tr("The task isn't finished yet. The simulation waits. Act now, or press `space` to watch.")
         step = self.play.step
         needs_entry = any(isinstance(it, Give) and isinstance(it.command, Propose) for it in step.solution)
@@ -162,21 +165,19 @@ class LessonControls:
         step, verdict = self.play.step, self.play.verdict
         if verdict is None or not verdict.words or self.show.is_playing:
             return None
-        is_shown = step.answer and self.play.solution_shown
         title = step.right_title if verdict.right else step.wrong_title
-        if is_shown:
+        if step.answer and self.play.solution_shown:
             title = tr("This is the solution.")
-        where = step.taught_in and where_to_learn(step.taught_in)
-        return Reply(verdict.right, title, verdict.words, where)
+        return Reply(verdict.right, title, verdict.words, where_to_learn(step.taught_in) if step.taught_in else "")
 
     def options(self) -> Iterator[ShownOption]:
+        """Yield the options of the question. After a wrong answer, only a prediction gives the right one away."""
         play, is_playing = self.play, self.show.is_playing
-        over = play.verdict is not None and not is_playing
-        is_given = play.chosen is not None and (over or is_playing)
+        has_answered = play.chosen is not None and (play.verdict is not None or is_playing)
+        shows_right = play.verdict is not None and not is_playing and (play.step.is_prediction or play.passed)
         for place, option in enumerate(play.choices):
-            right = over and option.name == play.step.answer and (play.kind == "predict" or play.passed)
-            is_chosen = option.name == play.chosen if is_given else place == self.choice
-            yield ShownOption(option.label, is_chosen, right)
+            is_chosen = option.name == play.chosen if has_answered else place == self.choice
+            yield ShownOption(option.label, is_chosen, shows_right and option.name == play.step.answer)
 
     def board_keys(self) -> dict[str, Key]:
         """Return the keyboard keys that act on the board now. A question or an animation can block some keys."""
@@ -201,7 +202,7 @@ class LessonControls:
                 self.answer(play.choices[self.choice].name)
         elif play.asks_number:
             self._end_number()
-        elif play.kind == "watch":
+        elif play.step.plays_by_itself:
             show.watch()
         elif play.verdict is not None:
             self.reset()
@@ -215,7 +216,7 @@ class LessonControls:
         elif self.play.passed or self.play.index < self.play.reached:
             self.message = ""
             self._next_step()
-        elif self.play.kind == "watch":
+        elif self.play.step.plays_by_itself:
             self.show.watch()
             self.show.finish()
         else:
@@ -224,7 +225,7 @@ class LessonControls:
     def _wanted(self) -> str:
         """Return what the learner must do before the next step. In a task, also name the help that is left."""
         play = self.play
-        if play.kind != "act":
+        if not play.step.is_task:
             return play.step.wanted
         if play.passed:
             return tr("You have solved this task before. Press n for the next step.")
@@ -245,13 +246,13 @@ class LessonControls:
 
     def reset(self) -> None:
         """Begin the step again. After a prediction, keep the answer, and only show the result again."""
-        if self.play.kind == "predict" and self.play.passed:
+        if self.play.step.is_prediction and self.play.passed:
             self._begin_step()
             self.show.replay()
             return
         self.play.reset()
         self._begin_step()
-        if self.play.kind == "watch":
+        if self.play.step.plays_by_itself:
             self.show.watch()
 
     def hint(self) -> None:
@@ -268,9 +269,9 @@ class LessonControls:
         """Handle `space`: pause or continue the animation. If the animation has ended, let the clusters run on."""
         if self.show.is_playing:
             self.show.paused = not self.show.paused
-        elif self.play.verdict is None and self.play.kind == "watch":
+        elif self.play.verdict is None and self.play.step.plays_by_itself:
             self.show.watch()
-        elif self.play.verdict is None and self.play.kind == "act":
+        elif self.play.verdict is None and self.play.step.is_task:
             self.show.wait()
             is_quiet = not self.show.is_playing and self.play.verdict is None
             self.message = tr("Some time passes. Nothing important happens.") if is_quiet else ""
@@ -290,7 +291,7 @@ class LessonControls:
     def _rest(self) -> None:
         """Show a still picture. A step's text describes its start, so say if the picture shows a later moment."""
         if self.play.verdict is not None and self.play.step.goal is not None:
-            # After a restart, the lesson shows the author's solution, and not the learner's.
+            # In a later visit, the picture shows the author's solution, and not the learner's.
             solved = tr("This is the last picture of one possible solution.")
             is_solved = self.play.passed and self.play.step.allow
             self.show.show_last_picture(solved if is_solved else tr("This is the last picture of this step."))
@@ -308,9 +309,9 @@ class LessonControls:
             self.mark(digit - 1)
 
     def mark_next(self, way: int) -> None:
-        """Mark the option below (`way` 1) or above (`way` -1) the marked option."""
-        start = self.choice if self.choice >= 0 or way > 0 else 0
-        self.mark((start + way) % len(self.play.choices))
+        """Mark the option below (`way` 1) or above (`way` -1) the marked option. Without a mark, begin at an end."""
+        count = len(self.play.choices)
+        self.mark(count - 1 if self.choice < 0 and way < 0 else (self.choice + way) % count)
 
     def mark(self, place: int) -> None:
         """Mark the option with the index `place` (-1: no option). After a wrong answer, this begins a new try."""
@@ -320,7 +321,7 @@ class LessonControls:
 
     def answer(self, text: str) -> None:
         """Submit an answer. If the answer is not valid, put the reason into `message`."""
-        self.mark(self.choice)
+        self.mark(self.choice)  # After a wrong answer, this begins the next try.
         with self._attempt():
             self.show.answer(text)
         self.typed = ""
@@ -332,7 +333,7 @@ class LessonControls:
         if not step.missing(typed):
             self.answer(typed)
             self.typed = step.kept(typed)
-        elif self.typed == typed:
+        elif self.typed == typed:  # The key hasn't ended a number, so say what is missing.
             self.message = step.missing(typed)
 
     def move(self, move: str) -> None:

@@ -34,8 +34,8 @@ if TYPE_CHECKING:
     from raftlab.tutor.text_file import StepWords, Words
 
 
-class Choice(Struct, frozen=True):
-    """A choice is one option of a question. The learner sees `label`, and `LessonPlay.answer` gets `name`."""
+class AnswerOption(Struct, frozen=True):
+    """One option of a question. The learner sees `label`, and `LessonPlay.answer` gets `name`."""
 
     name: str
     label: str
@@ -101,9 +101,9 @@ class LessonPlay:
         return self._words.goal
 
     @property
-    def choices(self) -> tuple[Choice, ...]:
+    def choices(self) -> tuple[AnswerOption, ...]:
         """Return the options of a question. The result is empty if the step offers none."""
-        return tuple(Choice(option, self._words.options.get(option, option)) for option in self.step.options)
+        return tuple(AnswerOption(option, self._words.options.get(option, option)) for option in self.step.options)
 
     @property
     def asks_number(self) -> bool:
@@ -156,11 +156,10 @@ class LessonPlay:
     @property
     def solution_shown(self) -> bool:
         """Return whether the step shows a solution that the learner hasn't found, now or in an earlier visit."""
+        # In a later visit, `_solve` sets the judge's flag in each finished step. Only the record knows more.
         record = self._recorder.record.steps.get(self.step.id)
-        if record is None or record.shown:
-            return self._current.judge.solution_shown
-        has_predicted_wrongly = self.kind == "predict" and record.tries > 0
-        return self._current.judge.solution_shown and has_predicted_wrongly
+        was_right = record is not None and not record.shown and not (self.step.is_prediction and record.tries > 0)
+        return self._current.judge.solution_shown and not was_right
 
     @property
     def hints_left(self) -> int:
@@ -179,10 +178,7 @@ class LessonPlay:
 
     @property
     def allowed(self) -> frozenset[str]:
-        """Return the names of the commands that the step allows, such as "crash".
-
-        Only an `act` step allows commands.
-        """
+        """Return the names of the commands that a task allows, such as "crash". Other steps allow none."""
         return frozenset(self.step.allow)
 
     @property
@@ -197,7 +193,7 @@ class LessonPlay:
             return []
         board = self.boards[-1]
         acts = self.step.focus == self.step.board and self.verdict is None
-        words = (*board.looks, *(self.step.allow if acts else ()))
+        words = (*board.looks, *(self.step.allow if acts else ()))  # `looks` only change what the learner sees.
         return [key for key in board.controls() if key.move.partition(" ")[0] in words]
 
     @property
@@ -228,7 +224,11 @@ class LessonPlay:
             self.go(self._index + 1)
             return True
         if not played.passed:
-            return self._finish_showing()
+            if not self.showing:
+                return False
+            self._runner.finish_script(played)
+            self.conclude()
+            return True
         if self._index + 1 >= len(self.lesson.steps):
             return False
         if not played.judge.done:
@@ -251,7 +251,7 @@ class LessonPlay:
         self._current.save_view(self.session)
         self._pass_on_solution()
         self._index = max(0, min(index, self.reached))
-        self._current.show(self.session)
+        self._current.restore_view(self.session)
         self._recorder.save_place(self._current)
 
     @property
@@ -292,7 +292,7 @@ class LessonPlay:
             CommandError: the step doesn't allow the command, this try has ended, or the command isn't possible.
         """
         played = self._current
-        played.look(self.session.now_us)
+        played.judge_new_events(self.session.now_us)
         self._note_progress()
         if self.allowed and self.verdict is not None and self.verdict.right:
             raise CommandError(tr("you have already solved this task, so raftlab skips this command"))
@@ -348,10 +348,7 @@ class LessonPlay:
 
     @property
     def already_met(self) -> bool:
-        """Return whether the step's goal is met.
-
-        A goal that is met before the first action is a mistake in the lesson.
-        """
+        """Return whether the step's goal is met. Before the first action, this is a mistake in the lesson."""
         return self._current.judge.already_met
 
     # -- inside ----------------------------------------------------------------------------------------------
@@ -372,7 +369,7 @@ class LessonPlay:
         played = self._clusters.give_to(step)
         self._played.append(played)
         self._index = self.reached
-        played.show(self.session)
+        played.restore_view(self.session)
         self.session.move_to(played.now_us)  # A hidden cluster doesn't run, so it must catch up now.
         played.skip_to_now()
         played.script.add(step.setup)
@@ -387,7 +384,7 @@ class LessonPlay:
         if played.step.allow and played.judge.done and any(lane.live for lane in played.lanes):
             for later in self._played[self._index + 1 :]:
                 if later.names != played.names or later.step.setup or later.step.goal is not None:
-                    return
+                    return  # This step has other clusters, or runs them itself.
                 later.begin_after(played)
 
     def _resume(self, wanted: str | None) -> None:
@@ -395,7 +392,7 @@ class LessonPlay:
         at = self._recorder.place_to_resume(wanted)
         if at is None:
             return
-        self._solve_up_to(max(at, self._recorder.first_unsolved()))
+        self._solve_up_to(max(at, self._recorder.first_unsolved()))  # Finished steps after `at` must be open, too.
         if at <= self.reached:
             self.go(at)
 
@@ -419,15 +416,6 @@ class LessonPlay:
             self.conclude()
         played.result_saved = True
         self._recorder.is_on = was_on
-
-    def _finish_showing(self) -> bool:
-        """Run the clusters until there is a verdict. Return False if the learner must act instead."""
-        played = self._current
-        if not self.showing:
-            return False
-        self._runner.finish_script(played)
-        self.conclude()
-        return True
 
     def _note_progress(self) -> None:
         """Mark the step as passed if it is done, and save the learner's progress."""

@@ -42,15 +42,14 @@ class LessonRunner:
                 return
             due_us = played.next_due_us()
             session.move_to(until_us if due_us is None else min(until_us, max(due_us, session.now_us + 1)))
-            played.look(session.now_us)
+            played.judge_new_events(session.now_us)
             self.give_due(played)
 
     def finish_script(self, played: PlayedStep) -> None:
         """Run the script to its end without an animation. Stop early if there is a verdict."""
-        end_us = self._session.now_us + _LONGEST_US
         self.give_due(played)
-        while not played.script.finished and self._session.now_us < end_us and played.judge.verdict is None:
-            self.run_until(played, end_us, script_only=True)
+        if not played.script.finished and played.judge.verdict is None:
+            self.run_until(played, self._session.now_us + _LONGEST_US, script_only=True)
 
     def conclude(self, played: PlayedStep) -> None:
         """Run the clusters until there is a verdict, but for at most `_LONGEST_US`."""
@@ -63,7 +62,7 @@ class LessonRunner:
         if played.in_past:
             return
         while (action := played.script.next_action(played.clusters, self._session.now_us)) is not None:
-            by_learner = played.begun and bool(played.step.allow)
+            by_learner = played.begun and played.step.is_task  # A task's solution must obey the learner's limits.
             try:
                 if isinstance(action, Move):
                     self.move(played, action.text, by_learner=by_learner)
@@ -75,7 +74,7 @@ class LessonRunner:
                 self.problems.append(f"{self._file}:{played.step.line}: {played.step.id}: {error}")
         if played.judge.revealing and played.script.finished and not played.judge.open:
             played.judge.begin_reveal(played.clusters, self._session.now_us)
-            played.look_at_board(self._session.now_us)
+            played.judge_board(self._session.now_us)
 
     def move(self, played: PlayedStep, text: str, *, by_learner: bool) -> None:
         """Make a move on the board. The judge sees only the board's last state.
@@ -86,17 +85,12 @@ class LessonRunner:
         board = played.boards[-1]
         word, _, rest = text.partition(" ")
         if word not in (*board.moves, *board.looks):
-            raise CommandError(
-                tr(
-                    "there is no move {word!r}. This board has {moves}",
-                    word=word,
-                    moves=", ".join(board.moves) or tr("no moves"),
-                )
-            )
+            moves = ", ".join(board.moves) or tr("no moves")
+            raise CommandError(tr("there is no move {word!r}. This board has {moves}", word=word, moves=moves))
         if by_learner and word not in board.looks:
             _check_allowed(played, word)
         played.boards += board.move(word, rest)
-        played.look_at_board(self._session.now_us)
+        played.judge_board(self._session.now_us)
 
     def answer(self, played: PlayedStep, text: str) -> None:
         """Answer the question. After a prediction, the clusters begin to show the result.
@@ -119,13 +113,13 @@ class LessonRunner:
         session = self._session
         if by_learner:
             _check_allowed(played, word_of(command))
-        played.look(session.now_us)
+        played.judge_new_events(session.now_us)
         lane = played.lanes[number]
         timeline, position = lane.timeline, lane.position
         session.do(command, number)
         if lane.timeline is not timeline:
-            played.rewound(number, position)
-        played.look(session.now_us)
+            played.note_fork(number, position)
+        played.judge_new_events(session.now_us)
 
 
 def _check_allowed(played: PlayedStep, word: str) -> None:

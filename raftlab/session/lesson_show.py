@@ -77,7 +77,7 @@ class LessonShow:
         return self._playlist.is_ahead and not self.is_playing and self.play.verdict is None
 
     @property
-    def stands_still(self) -> bool:
+    def stops_early(self) -> bool:
         """Return whether the animation stops early, so that the learner can still act."""
         return self._playlist.held_back is not None
 
@@ -115,7 +115,7 @@ class LessonShow:
 
     def _tables_follow_picture(self, *, has_timers: bool) -> bool:
         """Return whether the tables stay at the picture's moment. The cluster can be further than its last beat."""
-        if self._playlist.now is not None or self.stands_still:
+        if self._playlist.now is not None or self.stops_early:
             return True  # The animation plays, or waits before its next beat.
         if self.learners_turn:
             return has_timers  # The next command acts on the present. Only timers must match the picture's clock.
@@ -360,7 +360,7 @@ class LessonShow:
 
     def _end(self) -> None:
         """End the animation. If the try has no verdict yet, the clusters can run a little longer (see `_AFTER_US`)."""
-        if self._playlist.plays_ahead and self.play.verdict is None and not self.stands_still:
+        if self._playlist.plays_ahead and self.play.verdict is None and not self.stops_early:
             self.play.let_pass(_AFTER_US)
             if self.play.verdict is None:
                 self._replace_outdated_pictures()

@@ -122,11 +122,12 @@ def _text_slides(page: Slide, text: str, *, title: str) -> list[Slide]:
     captions: list[tuple[str, str]] = []
     for paragraph in paragraphs(text):
         for place, sentence in enumerate(sentences_of(paragraph)):
+            # A sentence can go into the last caption's second line. But only a very short paragraph begins there.
             can_follow = place > 0 or (bool(captions) and words_to_read(paragraph) <= _BOLD_WORDS)
             longer = sentences(captions[-1][1], sentence) if can_follow else ""
             if can_follow and fits_one_line(captions[-1][0], longer) and not any(it in sentence for it in bold):
                 captions[-1] = captions[-1][0], longer
-            elif sentence[0] + sentence[-1] in ("()", "（）"):
+            elif sentence[0] + sentence[-1] in ("()", "（）"):  # A remark in brackets gets its own slide.
                 first, *rest = sentences_of(sentence[1:-1])
                 captions.append((first, sentences(*rest)))
             else:

@@ -96,10 +96,8 @@ def _two_leaders(cluster: Cluster) -> str:
     leaders = sorted(cluster.leaders(), key=lambda it: it.current_term)
     if len({it.current_term for it in leaders if runs(cluster, it.name)}) == len(leaders) == 2:
         old, new = leaders
-        return tr(
-            "{leader} leads term {term}. {old} is the old leader of term {old_term}.",
-            leader=new.name, term=new.current_term, old=old.name, old_term=old.current_term,
-        )  # fmt: skip
+        text = tr("{leader} leads term {term}. {old} is the old leader of term {old_term}.")
+        return text.format(leader=new.name, term=new.current_term, old=old.name, old_term=old.current_term)
     return ""
 
 

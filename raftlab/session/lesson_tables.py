@@ -55,6 +55,7 @@ class StepTables:
             # The timer bars of two clusters have the same scale, so that people can compare them.
             longest_us = max(it.state().parameters.election_timeout_max_us for it in lanes)
             scaled = (replace(it, full_us=longest_us if self._has_two_clusters else 0) for it in tables)
+            # A table can name nodes of both clusters. Each cluster gets only the rows of its own nodes.
             foreign = {name for it in lanes for name in it.state().nodes} - {*lanes[cluster].state().nodes}
             own = (replace(it, names=tuple(name for name in it.names if name not in foreign)) for it in scaled)
             rows = tuple(row for it in own for row in it.rows(timeline, position, heading=headings))

@@ -70,14 +70,13 @@ class PlayedStep:
 
     # -- changing steps --------------------------------------------------------------------------------------
 
-    def show(self, session: Session) -> None:
+    def restore_view(self, session: Session) -> None:
         """Put this step's clusters, focus and time into the session."""
         session.lanes = self.lanes
         session.focus, session.now_us = self.focus, self.now_us
-        session.end_us = None
 
     def save_view(self, session: Session) -> None:
-        """Save the session's focus and time, so that `show` can restore them."""
+        """Save the session's focus and time for `restore_view`."""
         self.focus, self.now_us = session.focus, session.now_us
 
     def hand_over(self) -> dict[str, Lane]:
@@ -112,20 +111,21 @@ class PlayedStep:
     def restart(self, session: Session) -> None:
         """Begin another try from the start of the step."""
         self.lanes = [Lane.forked(*start) for start in self._start]
-        self.boards = [self.boards[-1].again(start) for start in self.boards[:1]]
+        if self.boards:
+            self.boards = [self.boards[-1].again(self.boards[0])]
         self.save_view(session)
         self.now_us = self._start_us
-        self.show(session)
+        self.restore_view(session)
         self._begin_try(self._start_us)
 
     def _begin_try(self, now_us: int) -> None:
         self.skip_to_now()
         self.script = Script(() if self.step.answer else self.step.script)
         self.judge.begin(self.clusters, now_us)
-        self.look_at_board(now_us)
+        self.judge_board(now_us)
         self.showing = self.judge.open and not self.step.allow
 
-    def look_at_board(self, now_us: int) -> None:
+    def judge_board(self, now_us: int) -> None:
         """Let the judge see the newest state of the board."""
         if self.boards:
             self.judge.see_board(self.boards[-1], now_us)
@@ -137,7 +137,7 @@ class PlayedStep:
 
     # -- what happens ----------------------------------------------------------------------------------------
 
-    def look(self, now_us: int) -> None:
+    def judge_new_events(self, now_us: int) -> None:
         """Pass the new events to the judge and the script, in the order of time."""
         news = {}
         for number, lane in enumerate(self.lanes):
@@ -154,7 +154,7 @@ class PlayedStep:
         """Return whether a cluster's position is before the last event that the judge has seen."""
         return any(lane.position < seen for lane, seen in zip(self.lanes, self._seen, strict=True))
 
-    def rewound(self, number: int, position: int) -> None:
+    def note_fork(self, number: int, position: int) -> None:
         """Handle a fork of the cluster with this `number`. The judge must see the new events after `position`."""
         if position < self._seen[number]:
             self._seen[number] = position

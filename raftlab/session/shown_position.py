@@ -28,9 +28,9 @@ def position_on_screen(player: Player, first: int, *, has_timers: bool) -> int:
         return before
     start = show.first_of(number)
     if show.act(number).start.client and beat.is_about("client.", "read.ask"):
-        # While a request is on the way, the client waits.
-        is_answered = isinstance(show.timeline.event(beat.position), ClientAnswered | ReadAnswered)
-        start = beat.position - is_answered
+        # While the request is on its way, the tables must show a client that waits, and not its answer.
+        is_answer = isinstance(show.timeline.event(beat.position), ClientAnswered | ReadAnswered)
+        start = beat.position - 1 if is_answer else beat.position
     return max(before, min(start, _result_position(show, number)))
 
 
@@ -39,8 +39,9 @@ def _result_position(show: Show, number: int) -> int:
 
     One step of a node can make two beats, such as a confirmation and the commit. The second beat is not included.
     """
-    following = (max(show.beats[number].position, it.position - 1) for it in show.beats[number + 1 : number + 2])
-    return min([show.last_of(number), *following])
+    if number + 1 == len(show.beats):
+        return show.last_of(number)
+    return min(show.last_of(number), max(show.beats[number].position, show.beats[number + 1].position - 1))
 
 
 def _first_timeout(timeline: Timeline, position: int) -> int:

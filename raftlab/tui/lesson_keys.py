@@ -90,8 +90,8 @@ def is_possible(screen: LearnScreen, action: str, parameters: tuple[object, ...]
         case "reset":
             return screen.controls.can_reset
         case "space":
-            can_wait = play.kind == "act" and not screen.controls.on_board
-            return screen.show.is_playing or (play.verdict is None and (play.kind == "watch" or can_wait))
+            can_wait = play.step.is_task and not screen.controls.on_board
+            return screen.show.is_playing or (play.verdict is None and (play.step.plays_by_itself or can_wait))
     return True
 
 
@@ -120,10 +120,10 @@ def label_of(screen: LearnScreen, action: str) -> str | None:
     if action == "do('space')":
         if screen.show.moving:
             return tr_as("key", "stop")
-        return tr_as("key", "play") if screen.show.is_playing or play.kind == "watch" else tr_as("key", "wait")
+        return tr_as("key", "play") if screen.show.is_playing or play.step.plays_by_itself else tr_as("key", "wait")
     if action == "do('reset')" and screen.controls.has_failed:
         return None
-    if action == "do('reset')" and play.kind != "act":
+    if action == "do('reset')" and not play.step.is_task:
         return tr("watch again")
     if action == "enter" and screen.pause.is_on:
         return None

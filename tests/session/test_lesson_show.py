@@ -127,7 +127,7 @@ def test_nobody_has_to_be_quick_the_story_stops_before_the_try_is_lost() -> None
     assert leader is not None
     show.do(Crash(leader.name))
     told(show)
-    assert (show.stands_still, show.play.verdict) == (True, None)
+    assert (show.stops_early, show.play.verdict) == (True, None)
 
     show.wait()
     told(show)
@@ -675,7 +675,7 @@ def test_the_picture_does_not_pause_for_a_failure_that_would_come_after_the_goal
     show.do(Propose("x=2"))
     show.finish()
 
-    assert (show.stands_still, show.play.passed) == (False, True)
+    assert (show.stops_early, show.play.passed) == (False, True)
 
 
 @pytest.mark.parametrize("text", ["300", "300 ms", "300ms"])
@@ -739,5 +739,5 @@ def test_without_a_majority_a_task_waits_before_the_next_election() -> None:
     show.do(Crash("n2"))
     show.finish()
 
-    assert show.stands_still
+    assert show.stops_early
     assert show.play.session.state().nodes["n3"].current_term == 2

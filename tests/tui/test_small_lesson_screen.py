@@ -182,7 +182,7 @@ def test_no_other_leader_gets_the_request_after_f_is_cut_off() -> None:
     screen.show.finish()
 
     assert [it.name for it in screen.play.session.state().leaders()] == ["f"]
-    assert screen.show.stands_still
+    assert screen.show.stops_early
 
 
 async def test_you_can_type_your_own_command_into_a_list_of_commands() -> None:

@@ -484,7 +484,7 @@ def test_events_of_two_clusters_are_seen_in_the_order_in_which_they_happened(mon
     monkeypatch.setattr(it._current.judge, "see", lambda name, event, cluster: seen.append(event.at_us))
 
     it.session.move_to(2_000_000)
-    it._current.look(2_000_000)
+    it._current.judge_new_events(2_000_000)
 
     assert len(seen) > 10
     assert seen == sorted(seen)

@@ -31,6 +31,7 @@ class WatchStep(LessonStep, frozen=True, kw_only=True):
     """In this step, the learner watches the clusters run until they reach the goal."""
 
     kind = "watch"
+    plays_by_itself = True
     required = ("until",)
     optional = ("within", "holds-for", "then")
     optional_sections = ("right",)
@@ -51,6 +52,7 @@ class ActStep(LessonStep, frozen=True, kw_only=True):
     """The learner gives commands until the clusters reach the goal."""
 
     kind = "act"
+    is_task = True
     wanted = tr("First do your task.")
     right_title = tr("Done.")
     wrong_title = tr("Not yet.")

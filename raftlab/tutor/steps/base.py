@@ -77,6 +77,12 @@ class LessonStep(Struct, frozen=True, kw_only=True):
     wrong: tuple[WrongPath, ...] = ()
 
     kind: ClassVar[str]
+    is_task: ClassVar[bool] = False
+    """The learner gives commands to reach a goal, and can try again after a failure."""
+    plays_by_itself: ClassVar[bool] = False
+    """The learner only starts the clusters, and watches them."""
+    is_prediction: ClassVar[bool] = False
+    """The learner answers only once. Then the clusters show the right answer."""
     required: ClassVar[tuple[str, ...]] = ()
     """A step of this kind must have these keys in lesson.yaml."""
     optional: ClassVar[tuple[str, ...]] = ()

@@ -86,6 +86,7 @@ class PredictStep(AskStep, frozen=True, kw_only=True):
     """The learner predicts what the cluster does. Then the script runs until the cluster reaches the goal."""
 
     kind = "predict"
+    is_prediction = True
     wanted = tr("First predict what will happen.")
     wrong_title = tr("Not quite.")
     required = ("options", "answer", "shows")

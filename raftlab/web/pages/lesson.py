@@ -177,7 +177,7 @@ class LessonPage(Page):
             self._jumps += 1
 
         label = tr("Go to the question") if self.play.step.answer else tr("Go to the buttons")
-        is_needed = not (self._has_moved or self.play.passed or self.play.kind == "watch")
+        is_needed = not (self._has_moved or self.play.passed or self.play.step.plays_by_itself)
         return self._browser.is_phone and tag("div.jump", is_needed and button(label, jump, main=True, id="to-task"))
 
     def _reply(self) -> Iterator[Child]:
@@ -229,9 +229,9 @@ class LessonPage(Page):
             ("n", tr("next step"), controls.next, is_second_try and not is_playing),
             (
                 "t",
-                tr("Try again") if play.kind == "act" else tr("Watch again"),
+                tr("Try again") if play.step.is_task else tr("Watch again"),
                 controls.reset,
-                controls.can_reset and not controls.has_failed and not (is_playing and play.kind != "act"),
+                controls.can_reset and not controls.has_failed and not (is_playing and not play.step.is_task),
             ),
             ("e", tr("Save a report for your teacher"), self._ask_name, play.lesson.exam and controls.is_over),
             ("b", tr("Back"), controls.back, play.index),
