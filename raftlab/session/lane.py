@@ -3,7 +3,7 @@
 You can fork a recorded simulation: drop the events after any position, and simulate again from there. A simulation step
 is atomic. So if you fork in the middle of a step, the simulation first finishes that step.
 
-This module imports the simulation and the checker late, so that a recording opens quickly.
+This module imports the simulation and the checker late, so that a trace opens quickly.
 """
 
 from __future__ import annotations
@@ -48,7 +48,8 @@ def continuing(timeline: Timeline) -> Iterator[None]:
 class Lane:
     """A lane is one run of a cluster. It has the run's timeline, and the position that the user sees.
 
-    `position` is the position of the last event that has happened (-1: none). `live` is None for a recording.
+    `position` is the position of the last event that has happened (-1: none).
+    `live` is the simulation that adds events. It is None if the events come from a file or an earlier simulation.
     With `scripted`, the rest of the scenario's script continues after a fork.
     """
 
@@ -120,10 +121,9 @@ class Lane:
     def forward(self) -> bool:
         """Go to the next event. Return False if there is none."""
         if self.at_end and self.live is not None:
-            due_us = self.live.next_due_us()
-            while self.at_end and due_us is not None:
-                self.live.run(due_us)
-                due_us = self.live.next_due_us()
+            with continuing(self.timeline):
+                while self.at_end and (due_us := self.live.next_due_us()) is not None:
+                    self.live.run(due_us)  # An outdated item, such as a cancelled timer, makes no event.
         if self.at_end:
             return False
         self.position += 1

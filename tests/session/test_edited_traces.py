@@ -51,6 +51,16 @@ def test_a_run_with_an_unknown_rule_cannot_continue(tmp_path: Path) -> None:
         Lane.forked(timeline, 0, "")
 
 
+def test_a_failure_in_the_next_step_of_a_continued_trace_is_one_message(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    lane = Lane.forked(opened(tmp_path, *RUN.events(0)), len(RUN) - 1, "")
+    monkeypatch.setattr(type(lane.live), "run", lambda *_: {}["a node that the file has invented"])
+
+    with pytest.raises(CommandError, match="can't continue this trace"):
+        lane.forward()
+
+
 def test_a_trace_can_end_where_an_election_starts() -> None:
     assert Show(RUN.fork(RUN.postings("BecameCandidate")[0])).beats
 
