@@ -149,7 +149,7 @@ def _quiet_words(command: AnyCommand, before: Cluster) -> str:
             text = tr("The link between {one} and {other} works again, but {node} is cut off.")
             return text.format(one=one, other=other, node=node)
         return tr("{node} is cut off from the other two nodes.", node=node)
-    if isinstance(command, SetTimer):  # Each other node would start an election.
+    if isinstance(command, SetTimer):  # A timeout makes no beat only on a leader.
         return tr("{node} is a leader, so it starts no election.", node=command.node)
     return tr("All links work again.") if isinstance(command, Heal) else tr("Nothing changes.")
 
@@ -158,7 +158,7 @@ def _quiet_reason(command: AnyCommand, before: Cluster) -> str:
     """Return the second line for a command that causes no beat, or ""."""
     if isinstance(command, Propose | Read) and not before.leaders():
         return tr("There is no leader, so the request fails. Start an election first.")
-    if isinstance(command, Heal):  # A heartbeat here would end experiments 5 and 6 before their last move.
+    if isinstance(command, Heal):  # No heartbeat follows, because it would end experiments 5 and 6 too early.
         return tr("In this game, the nodes send nothing until your next action.")
     if isinstance(command, Partition):
         node = min(command.groups, key=len)[0]

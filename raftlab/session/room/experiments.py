@@ -65,10 +65,11 @@ def numbered_title(experiment: Experiment) -> str:
 
 
 def moves_of(experiment: Experiment) -> list[Move]:
-    """Return all moves of an experiment, with its preparation. A write without a text sends `x=1`, then `x=2`."""
+    """Return all moves of an experiment, with its preparation. Without a text, the second write sends `x=2`."""
     moves, writes = [], 0
     for word, node, *own_text in map(str.split, experiment.prepared_moves + experiment.moves):
-        writes += word == "write"
+        if word == "write":
+            writes += 1
         label, command = MOVES[word]
         text = own_text[0] if own_text else f"x={writes}"
         moves.append(Move(label.format(node=node, text=text), command(node, text)))

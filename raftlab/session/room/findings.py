@@ -8,13 +8,7 @@ from raftlab.core.commands import Restart
 from raftlab.core.errors import CommandError
 from raftlab.language import sentences, tr
 from raftlab.session.room.content import Experiment, content
-from raftlab.session.room.experiments import (
-    OWN,
-    commands_of,
-    experiment_for,
-    number_of,
-    whole_run,
-)
+from raftlab.session.room.experiments import OWN, commands_of, experiment_for, number_of, whole_run
 from raftlab.session.room.secret_run import SecretRun
 
 _HARMLESS: Final = {
@@ -66,22 +60,22 @@ class Findings:
 
     def _evidence_against(self, variant: str) -> str:
         """Say why a guess is wrong. If no finished experiment shows this, name the experiment that tests the rule."""
-        own = experiment_for(variant)
-        own_number = number_of(own)
-        if self.results.get(own) == "":
-            return tr("Experiment {number} tests this rule, and it went well. So this rule is on.", number=own_number)
+        test = experiment_for(variant)
+        test_number = number_of(test)
+        if self.results.get(test) == "":
+            return tr("Experiment {number} tests this rule, and it went well. So this rule is on.", number=test_number)
         for number, experiment in enumerate(content().experiments, 1):
             if self.results.get(experiment) and not whole_run(variant, experiment).broken:
                 answer = tr("This rule can't explain why experiment {number} went wrong.", number=number)
-                if own.compare_with and not any(isinstance(it, Restart) for it in commands_of(experiment)):
+                if test.compare_with and not any(isinstance(it, Restart) for it in commands_of(experiment)):
                     return sentences(answer, tr("No node restarts in this experiment."))
                 return sentences(answer, _HARMLESS[variant])
-        if own in self.results and own.compare_with:
+        if test in self.results and test.compare_with:
             return tr(
                 "This rule is on. Does the problem appear without a restart? To find out, try experiment {number}.",
-                number=own.compare_with,
+                number=test.compare_with,
             )
-        return tr("This rule is on. To see how it works, try experiment {number}.", number=own_number)
+        return tr("This rule is on. To see how it works, try experiment {number}.", number=test_number)
 
     def about_restart(self, experiment: Experiment) -> str:
         """Say whether a restart causes a problem. Return "" unless `experiment` is part of a finished comparison."""

@@ -15,23 +15,12 @@ from raftlab.core.operations import Opaque, parse
 from raftlab.language import tr
 from raftlab.session.room.content import NODES, Experiment, content
 from raftlab.session.room.definitions import Definitions
-from raftlab.session.room.experiments import (
-    OWN,
-    Move,
-    all_experiments,
-    commands_of,
-    moves_of,
-    run_of,
-    whole_run,
-)
+from raftlab.session.room.experiments import OWN, Move, all_experiments, commands_of, moves_of, run_of, whole_run
 from raftlab.session.room.findings import Findings
 from raftlab.session.room.game_ending import show_ending
 from raftlab.session.room.game_menus import experiments_panel
 from raftlab.session.room.hints import Hints
-from raftlab.session.room.panel import (
-    Panel,
-    is_last,
-)
+from raftlab.session.room.panel import Panel, is_last
 from raftlab.session.room.running_panel import running_panel
 from raftlab.session.room.secret_run import SecretRun
 
@@ -94,7 +83,7 @@ class Game:
         saved = " ".join([self.findings.secret, *numbers, *sorted(self.findings.wrong_guesses)])
         own = self.run if self.screen is running_panel and self.moves_left() is None else self._own_run
         if own and own.commands:
-            saved += "\n" + json.encode((all_experiments().index(own.experiment or OWN), own.commands)).decode()
+            saved += "\n" + json.encode((all_experiments().index(own.experiment), own.commands)).decode()
         return "" if self._is_won else saved
 
     def restore(self, saved: str) -> None:
@@ -195,7 +184,7 @@ class Game:
         """Continue the experiment if the player has left it in the middle. Otherwise start the experiment."""
         is_unfinished = (self.moves_left() or self.run.is_paused) and not self.run.broken
         if experiment is OWN and self._own_run:
-            self.start(self._own_run.experiment or OWN)
+            self.start(self._own_run.experiment)
             self.run = self._own_run
         elif experiment is self.experiment and is_unfinished:
             self.show(running_panel)

@@ -10,13 +10,7 @@ from msgspec.structs import replace
 from raftlab.language import sentences, tr
 from raftlab.session.room.content import content
 from raftlab.session.room.definitions import Place
-from raftlab.session.room.experiments import (
-    commands_of,
-    experiment_for,
-    number_of,
-    numbered_title,
-    whole_run,
-)
+from raftlab.session.room.experiments import commands_of, experiment_for, number_of, numbered_title, whole_run
 from raftlab.session.room.game_menus import LEAVE
 from raftlab.session.room.panel import (
     Button,

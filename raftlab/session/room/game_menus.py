@@ -10,16 +10,8 @@ from msgspec.structs import replace
 
 from raftlab.language import listed, tr, tr_count
 from raftlab.session.room.content import content
-from raftlab.session.room.experiments import (
-    all_experiments,
-    numbered_title,
-    suspects,
-)
-from raftlab.session.room.panel import (
-    Button,
-    Panel,
-    paragraphs,
-)
+from raftlab.session.room.experiments import all_experiments, numbered_title, suspects
+from raftlab.session.room.panel import Button, Panel, paragraphs
 from raftlab.session.room.problems import symptom_of
 
 if TYPE_CHECKING:
@@ -40,22 +32,20 @@ def experiments_panel(game: Game) -> Panel:
     """Return the list of experiments, with the results of the finished ones."""
     options = []
     for number, experiment in enumerate(all_experiments(), 1):
-        button = partial(Button, experiment.title, partial(game.choose, experiment), str(number), experiment.question)
+        button = Button(experiment.title, partial(game.choose, experiment), str(number), experiment.question)
         if game.findings.results.get(experiment):
-            options.append(button(tr("went wrong"), "bad"))
-        else:
-            options.append(
-                button(tr("nothing went wrong"), "good") if experiment in game.findings.results else button()
-            )
+            button = replace(button, badge=tr("went wrong"), look="bad")
+        elif experiment in game.findings.results:
+            button = replace(button, badge=tr("nothing went wrong"), look="good")
+        options.append(button)
     has_begun = game.findings.results or game.hints.were_used or game.findings.wrong_guesses
+    is_new = not (has_begun or game.definitions.any_seen)
     text = paragraphs(
         "" if has_begun else game.welcome,
         tr("In this game, all 3 nodes ignore the same rule of Raft. Which one?"),
         tr("**The problem:** {symptom}", symptom=game.findings.symptom),
         tr("Choose an experiment that could show this problem. Watch the nodes, and then name the rule."),
-        ""
-        if has_begun or game.definitions.any_seen
-        else tr('New to Raft? First look at the pictures in "Raft words".'),
+        tr('New to Raft? First look at the pictures in "Raft words".') if is_new else "",
     )
     buttons, heading = [guess_button(game), hint_button(game), LEAVE], tr("Choose an experiment")
     news = game.reply or game.hints.text
@@ -67,8 +57,9 @@ def _guessing_panel(game: Game, before: Callable[[Game], Panel]) -> Panel:
     options = []
     for number, name in enumerate(suspects(), 1):
         rule = content().rules[name]
-        button = partial(Button, rule.title, partial(game.guess, name), str(number), rule.sentence)
-        options.append(button(tr("not this rule"), "bad") if name in game.findings.wrong_guesses else button())
+        button = Button(rule.title, partial(game.guess, name), str(number), rule.sentence)
+        is_excluded = name in game.findings.wrong_guesses
+        options.append(replace(button, badge=tr("not this rule"), look="bad") if is_excluded else button)
     seen = [f"- {symptom_of(name)} ({numbered_title(it)})" for it, name in game.findings.results.items() if name]
     text = tr("No experiment has gone wrong yet.")
     if seen:

@@ -6,15 +6,8 @@ from typing import TYPE_CHECKING
 
 from raftlab.language import sentences, tr
 from raftlab.session.room.content import Experiment, content
-from raftlab.session.room.experiments import (
-    OWN,
-    experiment_for,
-    number_of,
-    suspects,
-)
-from raftlab.session.room.panel import (
-    paragraphs,
-)
+from raftlab.session.room.experiments import OWN, experiment_for, number_of, suspects
+from raftlab.session.room.panel import paragraphs
 
 if TYPE_CHECKING:
     from raftlab.session.room.findings import Findings
@@ -69,7 +62,8 @@ class Hints:
     def _two_rules(self) -> str:
         """Offer the secret rule and one other rule that the player hasn't excluded yet."""
         names, secret = suspects(), self._findings.secret
-        start = names.index(secret) // 2 * 2  # Two rules share a hint, so it doesn't tell which one is off.
+        # Rules 0 and 1 get the same hint, and so do rules 2 and 3. So the hint doesn't tell which of the two is off.
+        start = names.index(secret) // 2 * 2
         others = [it for it in names[start:] + names[:start] if it != secret]
         rival = next(filter(self._findings.is_possible, others), None)
         titles = [content().rules[it].title for it in names if it in (secret, rival)]

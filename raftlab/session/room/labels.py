@@ -8,13 +8,7 @@ from typing import Final
 
 from msgspec.structs import replace
 
-from raftlab.core.events import (
-    BecameCandidate,
-    MessageSent,
-    NodeCrashed,
-    VoteGranted,
-    VoteRefused,
-)
+from raftlab.core.events import BecameCandidate, MessageSent, NodeCrashed, VoteGranted, VoteRefused
 from raftlab.language import listed, tr, tr_as
 from raftlab.scene.acts.director import Act, Flight, refusal_words
 from raftlab.scene.acts.messages import look_of
@@ -115,29 +109,31 @@ def _with_deletions(start: Picture, end: Picture) -> Picture:
 
 
 def _lacks(row: Row, picture: Picture) -> str:
-    """Name the committed entry that should follow a node's last entry, or return "". For a leader, any index counts."""
-    index, stored = row.log[-1].index + 1 if row.log else 1, {(it.index, it.term) for it in row.log}
-    committed = (it for other in picture.rows for it in other.log if it.state == "committed")
-    cells = (
-        it for it in committed if (it.index, it.term) not in stored and (it.index == index or row.role == "leader")
-    )
-    own = {it.text for it in row.log}  # A player can send the same command twice.
-    if (cell := next(cells, None)) is None:
+    """Name or count the committed entries that a node lacks after its log's end. A leader can also lack older ones."""
+    next_index = row.log[-1].index + 1 if row.log else 1
+    stored = {(it.index, it.term) for it in row.log}
+    committed = [it for other in picture.rows for it in other.log if it.state == "committed"]
+    missing = [it for it in committed if (it.index, it.term) not in stored]
+    if (cell := next((it for it in missing if it.index == next_index or row.role == "leader"), None)) is None:
         return ""
-    entry = tr("entry {index} of term {term}") if cell.index < index else tr("entry {index}")
-    name = cell.text if cell.command and cell.text not in own else entry.format(index=cell.index, term=cell.term)
-    later = {it.index for other in picture.rows for it in other.log if it.state == "committed" and it.index >= index}
-    return tr("lacks {count} entries", count=len(later)) if len(later) > 1 else tr("lacks {command}", command=name)
+    if (count := len({it.index for it in committed if it.index >= next_index})) > 1:
+        return tr("lacks {count} entries", count=count)
+    if cell.command and all(it.text != cell.text for it in row.log):  # A player can send the same command twice.
+        return tr("lacks {command}", command=cell.text)
+    entry = tr("entry {index} of term {term}") if cell.index < next_index else tr("entry {index}")
+    return tr("lacks {command}", command=entry.format(index=cell.index, term=cell.term))
 
 
 def _votes(row: Row, timeline: Timeline, position: int) -> str:
     """Name the other nodes that a node has voted for in its term. This stays true if the node forgets a vote."""
     names, text = list[str](), ""
     for event in timeline.events(0, position + 1):
-        if isinstance(event, VoteGranted) and event.node == row.name != event.candidate and event.term == row.term:
+        if event.node != row.name:
+            continue
+        if isinstance(event, VoteGranted) and event.candidate != row.name and event.term == row.term:
             names = list(dict.fromkeys([*names, event.candidate]))
             text = tr("voted for {names}", names=listed(names))
-        elif isinstance(event, NodeCrashed) and event.node == row.name and names:
+        elif isinstance(event, NodeCrashed) and names:
             is_down = row.status == "crashed"
             text = tr("voted for {names}, then crashed") if is_down else tr("voted for {names}, then restarted")
             text = text.format(names=listed(names))

@@ -101,7 +101,9 @@ def start_at_difference(player: Player, bad: Player) -> None:
     own, other = (
         [(it.sentence, it.reason) for it in one.show.beats if it.kind != "found.mistake"] for one in (player, bad)
     )
-    shared = next((place for place, it in enumerate(own) if [it] != other[place : place + 1]), len(own) - 1)
+    shared, most = 0, min(len(own) - 1, len(other))  # At least one picture must be left to watch.
+    while shared < most and own[shared] == other[shared]:
+        shared += 1
     if shared:
         player.go(shared - 1)
     else:
@@ -116,14 +118,14 @@ def caption_waits(player: Player) -> bool:
 
 def next_button(player: Player) -> Button:
     """Return the button that shows the next picture."""
-    return Button(tr("Next"), partial(step_on, player), "enter")
+    return Button(tr("Next"), partial(_show_next, player), "enter")
 
 
 def previous_button(player: Player) -> Button:
     return Button(tr("Previous picture"), player.back, "left", look="previous")
 
 
-def step_on(player: Player) -> None:
+def _show_next(player: Player) -> None:
     """End the animation, and play the next beat. If the caption was still waiting, stay, so that people can read it."""
     stays = caption_waits(player)
     player.finish()

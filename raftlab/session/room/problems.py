@@ -5,13 +5,7 @@ from __future__ import annotations
 from typing import Final, NamedTuple
 
 from raftlab.core.commands import AnyCommand, Propose
-from raftlab.core.events import (
-    CommitAdvanced,
-    EntriesAppended,
-    EntryAppended,
-    InvariantBroken,
-    ReadAnswered,
-)
+from raftlab.core.events import CommitAdvanced, EntriesAppended, EntryAppended, InvariantBroken, ReadAnswered
 from raftlab.core.model import Cluster
 from raftlab.explore import GUARANTEES
 from raftlab.language import sentences, tr

@@ -11,13 +11,7 @@ from msgspec.structs import replace
 from raftlab.language import sentences, tr
 from raftlab.session.room.content import Experiment, content
 from raftlab.session.room.definitions import Place
-from raftlab.session.room.experiments import (
-    OWN,
-    Move,
-    number_of,
-    numbered_title,
-    picture_count,
-)
+from raftlab.session.room.experiments import OWN, Move, number_of, numbered_title, picture_count
 from raftlab.session.room.game_menus import guess_button, hint_button
 from raftlab.session.room.panel import (
     Button,

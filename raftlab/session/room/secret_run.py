@@ -35,6 +35,7 @@ _TIMERS: Final = Parameters(
 )
 _PIPELINING: Final = replace(_TIMERS, max_inflight=MOST_COMMANDS)
 _CLUSTER: Final = Scenario("game", nodes=NODES, link=LinkModel(10_000, 0))
+_NO_EXPERIMENT: Final = Experiment("", "")
 _NO_PREPARATION: Final = Preparation(tr("No node is the leader yet."), tr("All nodes start in term 0."))
 
 
@@ -57,7 +58,7 @@ class SecretRun:
         self,
         variant: str,
         commands: list[AnyCommand],
-        experiment: Experiment | None = None,
+        experiment: Experiment = _NO_EXPERIMENT,
         only: str = "",
         *,
         is_solved: bool = False,
@@ -65,14 +66,10 @@ class SecretRun:
         ending: Ending | None = None,
     ) -> None:
         if len(commands) > MOST_COMMANDS:
-            raise CommandError(
-                tr(
-                    "An experiment can have at most {most_commands} actions. Start a new experiment.",
-                    most_commands=MOST_COMMANDS,
-                )
-            )
+            text = tr("An experiment can have at most {most_commands} actions. Start a new experiment.")
+            raise CommandError(text.format(most_commands=MOST_COMMANDS))
         self.commands, self.experiment, self.broken, self.stop_note = commands, experiment, "", ""
-        parameters = _PIPELINING if experiment and experiment.has_pipelining else _TIMERS
+        parameters = _PIPELINING if experiment.has_pipelining else _TIMERS
         self.is_paused, self.shows_damage = is_paused, only == DIFFERENT_DATA
         lane = Lane.begin(replace(_CLUSTER, parameters=parameters, off=(variant,) if variant else ()))
         beats = self._prepare(lane)
@@ -80,14 +77,15 @@ class SecretRun:
         if ending and not (self.broken or is_paused):
             beats[ending.after + 1 :] = [replace(beats[-1], sentence=ending.sentence, reason=ending.why)]
         self.player = Player(lane, self._show(lane.timeline, beats))
-        self.player.go(max(0, sum(it.position < last_start for it in beats) - 1))
-        if last_start:
+        earlier = [it for it in beats if it.position < last_start]
+        self.player.go(len(earlier) - 1)
+        if last_start:  # Play the first beat of the last command.
             self.player.next()
 
     def _prepare(self, lane: Lane) -> list[Beat]:
         """Give the commands of the preparation. Return one beat for each of its stages."""
         beats, numbered = [], enumerate(self.commands, 1)
-        for stage in (self.experiment and self.experiment.preparation) or [_NO_PREPARATION]:
+        for stage in self.experiment.preparation or [_NO_PREPARATION]:
             for number, command in islice(numbered, len(stage.moves)):
                 _give(lane, command, number * _ACTION_US)
             beats.append(still_beat(lane, stage.sentence, stage.why))
@@ -99,7 +97,7 @@ class SecretRun:
         Return the position at which the last of these commands begins, or 0 if there is none.
         """
         timeline, start = lane.timeline, 0
-        prepared = len(self.experiment.prepared_moves) if self.experiment else 0
+        prepared = len(self.experiment.prepared_moves)
         for number, command in enumerate(self.commands[prepared:], prepared + 1):
             start = len(timeline)
             _give(lane, command, number * _ACTION_US)
@@ -118,7 +116,7 @@ class SecretRun:
         return start
 
     def _show(self, timeline: Timeline, beats: list[Beat]) -> Show:
-        if self.experiment and self.shows_damage:  # The player has already seen the first problem, so keep its beat.
+        if self.shows_damage:  # The player has already seen the first problem, so keep its beat.
             first = problem_beat(timeline, problems(timeline, 0, CHECKED)[0])
             # break-raft.yaml has one note for each beat after the first problem.
             beats.insert(len(beats) - len(self.experiment.damage_notes), first)

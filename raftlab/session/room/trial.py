@@ -23,7 +23,7 @@ from raftlab.session.lane import Lane
 from raftlab.session.player import Player
 from raftlab.session.room.content import content, harm_of
 from raftlab.session.room.labels import with_labels
-from raftlab.session.room.panel import Button, Panel, is_last, paragraphs, start_at_difference, step_on
+from raftlab.session.room.panel import Button, Panel, is_last, next_button, paragraphs, start_at_difference
 from raftlab.trace import Timeline
 
 SLICE_S: Final = 0.04
@@ -164,27 +164,26 @@ class Trial:
         return Panel(stage, self._title, text, news, buttons, self._switch())
 
     def _run_without_rule(self, player: Player) -> Panel:
-        text, news = tr("Your prediction: {symptom}", symptom=content().symptoms[self._guess]), ""
-        main = Button(tr("Next"), partial(step_on, player), "enter")
-        if is_last(player):
-            # The verdict and the reason for the rule don't fit together in a small terminal.
-            text, main = self._judged(text), Button(tr("Next"), self._toggle_why, "enter")
-        else:
-            text = paragraphs(self._rule.asides.get(player.beat) or _usual_aside(player), text)
+        """Show a picture of the bad run. The last picture has the verdict, and then says why the rule exists."""
+        prediction = tr("Your prediction: {symptom}", symptom=content().symptoms[self._guess])
+        panel = Panel("story", self._title, switch=self._switch(), player=player)
+        back = Button(tr("Back"), player.back, "left")
+        if not is_last(player):
             self._shows_why = False  # On the site, the reader can click an earlier picture.
-        if self._shows_why:
-            text = ""
-            news = tr("**Why the rule exists:** {why}", why=self._rule.why)
-            main = Button(tr("Watch the same run with the rule on"), self._switch_on, "enter")
-        buttons = [main, Button(tr("Back"), self._toggle_why if self._shows_why else player.back, "left"), _LEAVE]
-        stage, harm = ("why", harm_of(self._broken)) if news else ("story", "")
-        panel = Panel(stage, self._title, "", news, buttons, self._switch(), player=player, note=text, harm=harm)
-        return replace(panel, look="verdict") if is_last(player) and not news else panel
+            note = paragraphs(self._rule.asides.get(player.beat) or _usual_aside(player), prediction)
+            return replace(panel, note=note, buttons=[next_button(player), back, _LEAVE])
+        if not self._shows_why:  # The verdict and the reason for the rule don't fit together in a small terminal.
+            main = Button(tr("Next"), self._toggle_why, "enter")
+            return replace(panel, note=self._judged(prediction), buttons=[main, back, _LEAVE], look="verdict")
+        main = Button(tr("Watch the same run with the rule on"), self._switch_on, "enter")
+        buttons = [main, replace(back, then=self._toggle_why), _LEAVE]
+        news = tr("**Why the rule exists:** {why}", why=self._rule.why)
+        return replace(panel, id="why", news=news, harm=harm_of(self._broken), buttons=buttons)
 
     def _run_with_rule(self, player: Player) -> Panel:
         note, news = tr("You see the same run again. But now the nodes follow the rule."), ""
-        main = Button(tr("Next"), partial(step_on, player), "enter")
-        if player.beat == self._first_beat > 0:
+        main = next_button(player)
+        if self._first_beat and player.beat == self._first_beat:
             note = sentences(note, tr("The earlier pictures have not changed."))
         if is_last(player):
             note, news = "", tr("**With the rule on:** {text}", text=self._rule.with_rule)
@@ -192,18 +191,8 @@ class Trial:
             if needs_clocks(self._variant):
                 main = Button(tr("Break another rule"), "", "enter")
         back = Button(tr("Back"), self._switch_off if player.beat in (0, self._first_beat) else player.back, "left")
-        buttons = [main, back, _LEAVE]
-        return Panel(
-            "rule-on",
-            self._title,
-            "",
-            news,
-            buttons,
-            self._switch(),
-            player=player,
-            note=note,
-            look="good" if news else "plain",
-        )
+        panel = Panel("rule-on", self._title, "", news, [main, back, _LEAVE], self._switch(), player=player, note=note)
+        return replace(panel, look="good") if news else panel
 
     def _judged(self, prediction: str) -> str:
         """Return the prediction, what raftlab knows about it, and what the run shows."""
@@ -271,9 +260,11 @@ def _with_other_broken_links(act: Act, _: Beat, timeline: Timeline) -> Act:
 
     def marked(picture: Picture) -> Picture:
         is_cut = timeline.state(picture.position).is_cut
-        is_single = sum(it.role != "follower" for it in picture.rows) == 1
-        names, side = [it.name for it in picture.rows if it.role == "follower" or not is_single], picture.sides()
-        pairs = (it for it in combinations(names, 2) if is_single or side[it[0]] == side[it[1]])
+        followers, side = [it.name for it in picture.rows if it.role == "follower"], picture.sides()
+        if len(followers) == len(picture.rows) - 1:
+            pairs = list(combinations(followers, 2))
+        else:  # The line of a partition already shows the links between its sides.
+            pairs = [(a.name, b.name) for a, b in combinations(picture.rows, 2) if side[a.name] == side[b.name]]
         return replace(picture, broken=tuple(it for it in pairs if is_cut(*it) or is_cut(*reversed(it))))
 
     return replace(act, start=marked(act.start), end=marked(act.end))
