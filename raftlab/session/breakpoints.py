@@ -11,7 +11,7 @@ about the cluster's state alone stops the debugger when this condition becomes t
 from __future__ import annotations
 
 import re
-from typing import TYPE_CHECKING, Final
+from typing import TYPE_CHECKING
 
 from raftlab.core.errors import QueryError
 from raftlab.language import tr
@@ -29,8 +29,6 @@ if TYPE_CHECKING:
     from raftlab.session.hit_search import Track
     from raftlab.trace import Timeline
     from raftlab.trace.postings import Alternatives
-
-_NOWHERE: Final = frozenset[int]()
 
 
 class Condition:
@@ -52,8 +50,8 @@ class Condition:
         text: str,
         timeline: Timeline,
         nodes: Iterable[str] = (),
-        broken: Collection[int] = _NOWHERE,
-        losses: Collection[int] = _NOWHERE,
+        broken: Collection[int] = (),
+        losses: Collection[int] = (),
     ) -> None:
         self.text = text.strip()
         self._timeline, self._broken = timeline, broken
@@ -61,27 +59,28 @@ class Condition:
         self._spelled_out = _spelled_out(self.text, known)
         # The typed predicate `leader is None` asks only about the state. The words "no leader" also mean the losses.
         self._means_loss = _says_no_leader(text)
-        self._losses = losses if self._means_loss else _NOWHERE
+        self._losses = losses if self._means_loss else ()
         criteria, predicate = _parts(self._spelled_out, known)
         self._criteria = parse_criteria(criteria, known) if criteria else None
-        self._query = checked_query(predicate, known) if predicate else None
-        self.needs_state = self._query is not None and self._query.needs_state
+        self._query = query = checked_query(predicate, known) if predicate else None
+        self.needs_state = query is not None and query.needs_state
         # `n1.term > 3` stays true for many events. So such a condition stops only where it becomes true.
-        about_state = self._query if self.needs_state and self._criteria is None else None
-        self._stops_at_each_match = about_state is None or about_state.about_event
+        self._stops_at_each_match = not query or not query.needs_state or query.about_event or bool(criteria)
         self.state_alone = False
-        if about_state is not None and not self._stops_at_each_match:
-            self.state_alone = about_state.about_state_alone and not self._losses  # A loss can be at any event.
+        if query and not self._stops_at_each_match:
+            self.state_alone = query.about_state_alone and not self._losses  # A loss can be at any event.
         self.required: Sequence[Alternatives] = [
-            *(self._criteria.required(has_broken_events=not broken) if self._criteria is not None else ()),
-            *(self._query.required if self._query is not None and self._stops_at_each_match else ()),
+            *(self._criteria.required(has_broken_events=not broken) if self._criteria else ()),
+            *(query.required if query and self._stops_at_each_match else ()),
         ]
-        self._ask = self._query.asker() if self._query is not None else None
-        self._held = False
+        self._ask = query.asker() if query else None
+        self._is_true = False  # This is the result for the last event that the search has checked.
         self.problem = ""
         """This is the last error in a test of the condition. A test with an error gives False."""
-        if self._query is not None and len(timeline):
-            self._try_out(timeline, len(timeline) - 1)
+        if query and len(timeline):  # Some mistakes show only in a test.
+            self._holds(timeline.state(len(timeline) - 1), timeline.event(len(timeline) - 1))
+            if self.problem:
+                raise QueryError(self.problem)
 
     @property
     def words(self) -> str:
@@ -91,14 +90,8 @@ class Condition:
         parts = [self._criteria.words if self._criteria else "", self._query.text if self._query else ""]
         return " if ".join(part for part in parts if part)
 
-    def _try_out(self, timeline: Timeline, position: int) -> None:
-        """Test the condition at `position`, and raise QueryError if it has a mistake."""
-        self._holds(timeline.state(position), timeline.event(position))
-        if self.problem:
-            raise QueryError(self.problem)
-
     def begin(self, cluster: Cluster, event: Event | None) -> None:
-        self._held = not self._stops_at_each_match and event is not None and self._holds(cluster, event)
+        self._is_true = not self._stops_at_each_match and event is not None and self._holds(cluster, event)
 
     def is_hit(self, cluster: Cluster, event: Event, position: int) -> bool:
         if self._criteria is not None and not self._criteria.matches(event, position, self._timeline, self._broken):
@@ -107,9 +100,10 @@ class Condition:
             return True
         if self._stops_at_each_match:
             return self._holds(cluster, event)
-        held, self._held = self._held, self._holds(cluster, event)
-        held = held or (self._means_loss and position == 0)  # Before the first event, there was no leader to lose.
-        return (self._held and not held) or position in self._losses
+        # Before the first event, there was no leader to lose.
+        was_true = self._is_true or (self._means_loss and position == 0)
+        self._is_true = self._holds(cluster, event)
+        return (self._is_true and not was_true) or position in self._losses
 
     def _holds(self, cluster: Cluster, event: Event) -> bool:
         query, ask = self._query, self._ask
@@ -148,17 +142,14 @@ class Breakpoint:
 
 
 class Breakpoints:
-    """Keeps the breakpoints in the order of their numbers.
+    """Keeps the breakpoints in the order of their numbers. As in gdb, a new breakpoint never gets an old number."""
 
-    As in gdb, a new breakpoint never gets an old number.
-    """
-
-    def __init__(self, tracks: Tracks, nodes: Iterable[str] = (), broken: Collection[int] = _NOWHERE) -> None:
+    def __init__(self, tracks: Tracks, nodes: Iterable[str] = (), broken: Collection[int] = ()) -> None:
         self.tracks = tracks
         self.all: list[Breakpoint] = []
         self.nodes = tuple(nodes)
         self._broken = broken
-        self._losses: Collection[int] = _NOWHERE
+        self._losses: Collection[int] = ()
         self._last_number = 0
 
     def condition(self, text: str) -> Condition:
@@ -266,27 +257,19 @@ def checked_query(text: str, nodes: Collection[str]) -> Query:
         query = Query(text, describe, nodes)
     except QueryError as error:
         raise QueryError(f"{error} {examples}" if str(error)[-1] in ".?。？" else f"{error}. {examples}") from None
-    unknown = query.unknown_names(nodes) + query.unknown_quoted_nodes(nodes)
-    if unknown and nodes:
-        there = ", ".join(nodes)
-        if len(unknown) == 1 and text == unknown[0]:
-            raise QueryError(
-                tr(
-                    "raftlab doesn't know {text!r}. Type a node ({nodes}), or begin with one of these words: {words}",
-                    text=text,
-                    nodes=there,
-                    words=", ".join(WORDS),
-                )
-            )
-        raise QueryError(
-            tr(
-                "{text!r}: raftlab doesn't know {names}. The nodes are {nodes}",
-                text=text,
-                names=", ".join(map(repr, unknown)),
-                nodes=there,
-            )
-        )
+    unknown = [*query.unknown_names(nodes), *query.unknown_quoted_nodes(nodes)]
+    if nodes and unknown == [text]:
+        problem = tr("raftlab doesn't know {text!r}. Type a node ({nodes}), or begin with one of these words: {words}")
+        raise QueryError(problem.format(text=text, nodes=", ".join(nodes), words=", ".join(WORDS)))
+    refuse_unknown_names(text, unknown, nodes)
     if fields := query.unknown_fields():
         problem = tr("a node has no field {name!r}", name=fields[0])
         raise QueryError(f"{problem}. {field_hint(fields[0]) or examples}")
     return query
+
+
+def refuse_unknown_names(text: str, unknown: Sequence[str], nodes: Collection[str]) -> None:
+    """Raise QueryError if `text` has `unknown` names. As long as no node is known, each name can be a node."""
+    if unknown and nodes:
+        problem = tr("{text!r}: raftlab doesn't know {names}. The nodes are {nodes}")
+        raise QueryError(problem.format(text=text, names=", ".join(map(repr, unknown)), nodes=", ".join(nodes)))

@@ -46,15 +46,16 @@ def typed_duration_us(text: str) -> int:
 
 def link_changes(cluster: Cluster, one: str, other: str) -> dict[str, SetLink]:
     """Return a map from labels to the possible changes of a link. A repair of both directions comes first."""
-    ways = {way: cluster.is_cut(*way) for way in ((one, other), (other, one))}
-    whole = {True: tr("repair both directions"), False: tr("cut both directions")}
-    half = {True: tr("repair only {a} → {b}"), False: tr("cut only {a} → {b}")}
-    both = {
-        words: SetLink(one, other, both=True, cut=not is_cut)
-        for is_cut, words in whole.items()
-        if is_cut in ways.values()
-    }
-    return both | {half[is_cut].format(a=a, b=b): SetLink(a, b, cut=not is_cut) for (a, b), is_cut in ways.items()}
+    cuts = {(a, b): cluster.is_cut(a, b) for a, b in ((one, other), (other, one))}
+    changes = {}
+    if any(cuts.values()):
+        changes[tr("repair both directions")] = SetLink(one, other, both=True, cut=False)
+    if not all(cuts.values()):
+        changes[tr("cut both directions")] = SetLink(one, other, both=True, cut=True)
+    for (a, b), is_cut in cuts.items():
+        label = tr("repair only {a} → {b}") if is_cut else tr("cut only {a} → {b}")
+        changes[label.format(a=a, b=b)] = SetLink(a, b, cut=not is_cut)
+    return changes
 
 
 def link_delay(source: str, target: str, text: str) -> SetLink:
@@ -127,12 +128,8 @@ def _check_change(word: str, changed: Parameters) -> None:
     if wrong := conflicts(changed):
         raise CommandError(wrong[0][1])
     if word == "heartbeat-interval" and changed.heartbeat_interval_us < LEAST_HEARTBEAT_US:
-        raise CommandError(
-            tr(
-                "raftlab can't show so many heartbeats. Choose an interval of at least {least}ms",
-                least=LEAST_HEARTBEAT_US // 1000,
-            )
-        )
+        text = tr("raftlab can't show so many heartbeats. Choose an interval of at least {least}ms")
+        raise CommandError(text.format(least=LEAST_HEARTBEAT_US // 1000))
     longest_us = MOST_HEARTBEATS * changed.heartbeat_interval_us
     if word in ("election-timeout", "heartbeat-interval") and changed.election_timeout_max_us > longest_us:
         raise CommandError(

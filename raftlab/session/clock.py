@@ -88,4 +88,5 @@ def round_times(start_us: int, end_us: int, least_us: int, unit: str) -> range:
     """Return the times for the labels of a time axis. These times are round numbers, at least `least_us` apart."""
     least_us = max(least_us, 1 if unit == "step" else 1000)  # A time axis shows only whole milliseconds.
     step = next((it for it in STEPS_US if it >= least_us), least_us)
-    return range(-(-start_us // step) * step, end_us + 1, step)
+    first_us = (start_us + step - 1) // step * step
+    return range(first_us, end_us + 1, step)

@@ -42,7 +42,8 @@ _EXAMPLES: Final = {
 _TOKEN: Final = re.compile(r"""(?P<quoted>"[^"]*"|'[^']*')|[^\s,"']+|(?P<comma>,)|(?P<lone_quote>["'])""")
 _WORD: Final = re.compile(r"[\w\"',]")
 _MOST_GUESSES: Final = 4
-_OPERATORS: Final = frozenset({"in", "is", "not", "and", "or", "if", "for"})
+_OPERATORS: Final = frozenset({"in", "is", "not", "and", "or", "for"})
+"""Such a second word shows that a text is a predicate, as in `term in (2, 3)`."""
 
 
 class Criteria(Struct, frozen=True):
@@ -135,7 +136,7 @@ def is_criteria(text: str, nodes: Collection[str] = ()) -> bool:
     first, *rest = text.split(maxsplit=1)
     if first not in WORDS and first not in nodes and not _name_in(first.rstrip(","), KINDS + MESSAGES):
         return False
-    return not rest or (rest[0].split()[0] not in _OPERATORS - {"if"} and _WORD.match(rest[0]) is not None)
+    return not rest or (rest[0].split()[0] not in _OPERATORS and _WORD.match(rest[0]) is not None)
 
 
 def parse_criteria(text: str, nodes: Iterable[str]) -> Criteria:

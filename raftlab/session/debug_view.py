@@ -20,8 +20,7 @@ if TYPE_CHECKING:
     from raftlab.core.events import Event
     from raftlab.core.model import Cluster
     from raftlab.diagnose import Diagnosis
-    from raftlab.session.event_index import EventIndex
-    from raftlab.session.event_list import Listing
+    from raftlab.session.event_index import EventIndex, Listing
     from raftlab.session.workbench import Workbench
     from raftlab.trace import Timeline
 
@@ -98,8 +97,9 @@ class DebugView(Struct, frozen=True):
         list gives None.
         """
         listed, row = self.listed, self.row_of(self.position)
-        on_row = row >= 0 and listed[row] == self.position
-        wanted = row + way * rows if way > 0 or on_row else row - rows + 1
+        wanted = row + way * rows
+        if way < 0 and row >= 0 and listed[row] != self.position:
+            wanted += 1  # The list hides the current event, so `row` is already one row above it.
         if not listed or wanted < 0:
             return -1 if way < 0 else None
         return listed[min(wanted, len(listed) - 1)]
@@ -134,9 +134,10 @@ def corrected_event(timeline: Timeline, position: int, corrections: Corrections)
 def with_corrections(cluster: Cluster, position: int, corrections: Corrections) -> Cluster:
     """Return the cluster at `position`, with the status of each node as the diagnosis knows it."""
     for event, positions in corrections:
-        node = cluster.nodes.get(event.node or "") if position in positions else None
-        should_run = isinstance(event, NodeObserved)  # The other corrections stop the node.
-        if node and (node.status in (UP, UNKNOWN)) != should_run:
-            cluster = cluster.copy()
-            event.evolve(cluster)
+        if position in positions and (node := cluster.nodes.get(event.node or "")):
+            should_run = isinstance(event, NodeObserved)  # The other corrections stop the node.
+            seems_to_run = node.status in (UP, UNKNOWN)
+            if seems_to_run != should_run:
+                cluster = cluster.copy()
+                event.evolve(cluster)
     return cluster

@@ -78,8 +78,8 @@ class DiagnosedRun:
     @cached_property
     def ends(self) -> Sequence[Period]:
         """The periods in which a real node is down. Their kind says whether the node has crashed."""
-        periods = () if self.history.simulated else self.periods
-        return [it for it in periods if it.kind in ("stopped", "down", "crashed")]
+        real = () if self.history.simulated else self.periods
+        return [it for it in real if it.kind in ("stopped", "down", "crashed")]
 
     @cached_property
     def has_two_clusters(self) -> bool:

@@ -1,7 +1,6 @@
-"""Read each event once, and collect the data for the debugger's time axis, filters and jumps.
+"""Scan the events for the debugger: `EventIndex` for its time axis and jumps, `Listing` for a typed filter.
 
-The scan works in short pieces while the user reads. So even a trace of a million events opens at once. Positions count
-from 0.
+A scan works in short pieces while the user reads. So even a trace of a million events opens at once.
 """
 
 from __future__ import annotations
@@ -18,6 +17,7 @@ from raftlab.view.overview import Overview
 if TYPE_CHECKING:
     from collections.abc import Sequence
 
+    from raftlab.session.criteria import Criteria
     from raftlab.trace import Timeline
     from raftlab.trace.search import Matcher
 
@@ -101,3 +101,33 @@ class EventIndex:
         found = self.overview.turns if kind == "important" else [mark.position for mark in self.overview.marks]
         at = bisect_right(found, position) if way > 0 else bisect_left(found, position) - 1
         return found[at] if 0 <= at < len(found) else None
+
+
+class Listing:
+    """A listing has the positions of the events that match `criteria` and have an importance of at least `level`."""
+
+    def __init__(self, timeline: Timeline, criteria: Criteria, level: int = 0) -> None:
+        self.timeline, self.criteria, self.level = timeline, criteria, level
+        self.positions = array("q")
+        self.seen = 0
+
+    @property
+    def behind(self) -> bool:
+        """Return whether the filter still has events to check."""
+        return self.seen < len(self.timeline)
+
+    def catch_up(self, budget_s: float = SHORT_SCAN_S) -> None:
+        """Add the next matching events to the list. Stop after about `budget_s` seconds."""
+        until = perf_counter() + budget_s
+        criteria, timeline, level, keep = self.criteria, self.timeline, self.level, self.positions.append
+        while self.behind:
+            start, stop = self.seen, min(self.seen + _SLICE, len(timeline))
+            required = criteria.required()
+            places = timeline.posted.within(required, start, stop) if required else range(start, stop)
+            for position in places:
+                event = timeline.event(position)
+                if criteria.matches(event, position, timeline) and (not level or event.importance() >= level):
+                    keep(position)
+            self.seen = stop
+            if perf_counter() >= until:
+                return

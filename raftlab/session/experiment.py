@@ -26,7 +26,7 @@ from raftlab.session.changes import LEAST_HEARTBEAT_US, OFFERED
 from raftlab.session.lane import Lane
 from raftlab.session.opening import built_in_scenario
 from raftlab.session.parts import WITHOUT_END_US
-from raftlab.session.player import Player
+from raftlab.session.player import Player, UserAction
 
 MOST_EVENTS: Final = 80_000
 MOST_ACTIONS: Final = 100
@@ -35,9 +35,6 @@ _LONGEST_TEXT: Final = 200
 _LARGEST_NUMBER: Final = 3_600_000_000
 """A command in a link can have texts and lists of this length, and numbers up to one hour in microseconds."""
 _DAMAGED: Final = tr("A part of this link is wrong or missing. Ask for the whole link.")
-
-Action = tuple[int, c.AnyCommand | None]
-"""An action is a beat's number and the command that the user gave at that beat. None means: let time pass."""
 
 
 class Experiment:
@@ -134,12 +131,8 @@ def _limits(*, is_modified: bool) -> Iterator[None]:
     try:
         yield
     except ScenarioError:
-        raise CommandError(
-            tr(
-                "This page can simulate at most {most:,} events. Try another action, or start again.",
-                most=MOST_EVENTS,
-            )
-        ) from None
+        text = tr("This page can simulate at most {most:,} events. Try another action, or start again.")
+        raise CommandError(text.format(most=MOST_EVENTS)) from None
     except AssertionError:
         if not is_modified:
             raise
@@ -153,18 +146,21 @@ def number_in(options: Mapping[str, str], name: str, default: int) -> int:
     return int(text)
 
 
-def _actions_in(options: Mapping[str, str]) -> list[Action]:
+def _actions_in(options: Mapping[str, str]) -> list[UserAction]:
     """Return the actions from the options of a link, or raise a RaftlabError."""
     if not (text := options.get("do")):
         return []
     try:
-        return msgspec.json.decode(urlsafe_b64decode(text + "=="), type=list[Action])
+        return msgspec.json.decode(urlsafe_b64decode(text + "=="), type=list[UserAction])
     except (ValueError, msgspec.DecodeError, RecursionError):
         raise RaftlabError(_DAMAGED) from None
 
 
 def _is_offered(command: c.AnyCommand) -> bool:
-    """Return whether a user can give this command with a menu, or with a key in a lecture."""
+    """Return whether a user can give this command with a menu, or with a key in a lecture.
+
+    A comparison such as `command == c.Crash(node)` checks that all other fields have their defaults.
+    """
     match command:
         case c.Crash(node):
             return command == c.Crash(node)

@@ -89,9 +89,8 @@ class Following:
         try:
             found = open_traces(self.paths, self.kind, copies=copies)
         except TraceError:
-            self._kept.suspect_others(
-                Path(it.file) for it in self.opened.files
-            )  # A new file may have caused the error.
+            # A new file may have caused the error.
+            self._kept.suspect_others(Path(it.file) for it in self.opened.files)
             raise
         self._kept.suspect_others(copies)
         return found

@@ -157,10 +157,8 @@ class Tracks:
         found = track.in_block(number, position, way)
         if found is not None:
             return found
-        later = [block for block in track.blocks if (block > number if way > 0 else block < number)]
-        if not later:
-            return None
-        return track.in_block(min(later) if way > 0 else max(later), position, way)
+        further = [block for block in track.blocks if (block > number if way > 0 else block < number)]
+        return track.in_block(min(further) if way > 0 else max(further), position, way) if further else None
 
     def certain_nearest(self, track: Track, position: int, way: int) -> int | None:
         """Return the result of `nearest`. But if an unchecked block could have a nearer hit, return None."""
@@ -218,7 +216,7 @@ def _check_states(timeline: Timeline, events: Sequence[Event], start: int, check
             at_position.setdefault(position, []).append(check)
     at_each_change = [it for it in checks if it.only is None]
     at_each_event = [it for it in at_each_change if not it.test.state_alone]
-    folded = 0
+    folded = 0  # The cluster has folded this many of the events. It folds more only when a test needs the state.
     for place, event in enumerate(events):
         changes_nothing = type(event) in UNASKED_KINDS and event.node in cluster.nodes
         due = at_each_event if changes_nothing else at_each_change

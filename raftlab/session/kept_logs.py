@@ -36,10 +36,7 @@ _PIECE: Final = 1 << 20
 _TEXT_TEST_BYTES: Final = 64
 """A file counts as binary if it has a zero byte among this many bytes, after the zeros at its beginning."""
 _TAIL_BYTES: Final = 4096
-"""raftlab remembers the last bytes that it has read, up to this many.
-
-If these bytes change, a rotation has happened.
-"""
+"""raftlab remembers the last bytes that it has read, up to this many. If they change, a rotation has happened."""
 
 
 class KeptLogs:
@@ -119,7 +116,7 @@ class KeptLogs:
         for path in self._suspects.difference(present):
             self._growing.pop(path, None)
         others = {path: _file_state(path) for path in present if path not in self._growing}
-        # A node can add lines to a moved file. So read moved files before the copies, or a copy could be behind.
+        # A node can add lines to a moved file. Read it before the copies grow, or its last lines would seem new.
         changed = {
             path: self._log_lines(path) for path, state in others.items() if state != self._seen_states.get(path)
         }
@@ -188,8 +185,9 @@ def _insert(copy: Path, after: bytes, new: list[bytes]) -> None:
     with open_unpacked(copy) as file:
         lines = file.readlines()
     place = max((number for number, line in enumerate(lines, 1) if line.lstrip(b"\0") == after), default=len(lines))
-    has_half_line = place < len(lines) and new[0].startswith(lines[place].rstrip(b"\n"))
-    lines[place : place + has_half_line] = new
+    if place < len(lines) and new[0].startswith(lines[place].rstrip(b"\n")):
+        del lines[place]  # The copy has only the beginning of this line.
+    lines[place:place] = new
     draft = copy.with_suffix(".new")
     draft.write_bytes(b"".join(lines))
     shutil.copystat(copy, draft)
@@ -215,7 +213,7 @@ class _Copy:
         self.path, self._log, self._mark_end, self._copied_lines = path, log, mark_end, copied_lines
         self._file: IO[bytes] = log.open("rb", buffering=0)
         self._offset, self._tail = 0, b""
-        self._known: set[int] = set()  # From a rotation until the first new line: the hashes of the old lines.
+        self._old_lines: set[int] = set()  # Their hashes, from a rotation until the first new line.
         path.touch()
 
     def open_new_file(self, copies: Iterable[_Copy]) -> None:
@@ -242,8 +240,8 @@ class _Copy:
         if file.read(len(self._tail)) != self._tail:
             self._start_again()
         while piece := file.read(_PIECE):
-            repeated = self._repeated(piece) if self._known else 0
-            if self._known:  # No new line has come. Read an incomplete last line again later.
+            repeated = self._pass_old_lines(piece) if self._old_lines else 0
+            if self._old_lines:  # The piece has no new line. Read an incomplete last line again later.
                 piece = piece[:repeated]
                 if not piece:
                     return
@@ -252,22 +250,23 @@ class _Copy:
             file.seek(self._offset)
 
     def _start_again(self) -> None:
+        """Read the log file from its beginning, because a rotation has changed it. Its old lines aren't copied."""
         self._mark_end(self.path)
-        self._known = self._copied_lines()
+        self._old_lines = self._copied_lines()
         if self._tail and not self._tail.endswith((b"\n", b"\0")):
             self._append(b"\n")
         self._offset, self._tail = self._file.seek(0), b""
 
-    def _repeated(self, piece: bytes) -> int:
-        """Return how many bytes at the start of `piece` are old lines, or the zeros that `copytruncate` can leave."""
+    def _pass_old_lines(self, piece: bytes) -> int:
+        """Return how many bytes at the start of `piece` are old lines or zeros. At a new line, clear `_old_lines`."""
         start = len(piece) - len(piece.lstrip(b"\0"))
         while end := piece.find(b"\n", start) + 1:
-            if hash(piece[start:end]) not in self._known:
-                self._known = set()
+            if hash(piece[start:end]) not in self._old_lines:
+                self._old_lines = set()
                 break
             start = end
         if not start and len(piece) == _PIECE:
-            self._known = set()  # Don't wait for ever for the end of a huge line.
+            self._old_lines = set()  # Don't wait for ever for the end of a huge line.
         return start
 
     def _append(self, data: bytes) -> None:

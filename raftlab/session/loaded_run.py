@@ -113,8 +113,12 @@ class LoadedRun:
         Skip raftlab's own notes. Only at the ends of the list can the result be such a note.
         """
         found = view.position
-        while (further := replace(view, position=found).step(way)) is not None and (max(0, further) - found) * way > 0:
-            found = max(0, further)
+        while (step := replace(view, position=found).step(way)) is not None:
+            further = max(0, step)  # The site has no picture before the first event.
+            has_moved_on = further > found if way > 0 else further < found
+            if not has_moved_on:
+                break  # The list ends here.
+            found = further
             if not self.is_own_note(found):
                 break
         return None if found == view.position else found
@@ -169,6 +173,5 @@ class LoadedRun:
         in_seconds = time.partition(".")[0]
         if isinstance(event := self.timeline.event(position), SourceNoted) and UNTIMED.search(event.text):
             return tr("{time} or later", time=in_seconds)
-        return (
-            in_seconds if self.timeline.header.has_real_times and has_whole_seconds(self.timeline, position) else time
-        )
+        is_rough = self.timeline.header.has_real_times and has_whole_seconds(self.timeline, position)
+        return in_seconds if is_rough else time

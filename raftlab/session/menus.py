@@ -217,28 +217,17 @@ class Menus:
             Option(it, node_label(cluster, it), "" if it == one else link_state(cluster, one, it), it != one)
             for it in present(cluster)
         ]
-        self._display.ask(
-            Choice(
-                tr("Choose the other end of {one}'s link.", one=one),
-                options,
-                then=lambda other: self._ask_link_change(one, other),
-            )
-        )
+        title = tr("Choose the other end of {one}'s link.", one=one)
+        self._display.ask(Choice(title, options, then=partial(self._ask_link_change, one)))
 
     def _ask_link_change(self, one: str, other: str) -> None:
         changes = link_changes(self._cluster, one, other)
-        delays = {
-            tr("delay only {a} → {b}", a=a, b=b): (a, b) for a, b in ((one, other), (other, one)) if self._with_delays
-        }
-        self._display.ask(
-            Choice(
-                tr("The link between {one} and {other}", one=one, other=other),
-                [Option(it, it) for it in (*changes, *delays)],
-                then=lambda words: (
-                    self._ask_delay(*delays[words]) if words in delays else self._display.give(changes[words])
-                ),
-            )
-        )
+        steps = {label: partial(self._display.give, command) for label, command in changes.items()}
+        if self._with_delays:
+            for a, b in ((one, other), (other, one)):
+                steps[tr("delay only {a} → {b}", a=a, b=b)] = partial(self._ask_delay, a, b)
+        title = tr("The link between {one} and {other}", one=one, other=other)
+        self._display.ask(Choice(title, [Option(it, it) for it in steps], then=lambda label: steps[label]()))
 
     def _ask_delay(self, source: str, target: str) -> None:
         change = partial(link_delay, source, target)
@@ -263,15 +252,9 @@ class Menus:
         value = parameter_text(self._cluster.parameters, word)
         if value in ("true", "false"):
             self._display.give(change("false" if value == "true" else "true"))
-        else:
-            self._display.ask(
-                Field(
-                    tr("new election timeout")
-                    if word == "election-timeout"
-                    else tr("new value for {parameter}", parameter=word),
-                    value=value,
-                    hint=OFFERED.get(word, tr("the new value")),
-                    check=change,
-                    then=lambda text: self._display.give(change(text)),
-                )
-            )
+            return
+        label = tr("new value for {parameter}", parameter=word)
+        if word == "election-timeout":
+            label = tr("new election timeout")
+        hint = OFFERED.get(word, tr("the new value"))
+        self._display.ask(Field(label, value, hint, change, lambda text: self._display.give(change(text))))

@@ -12,6 +12,7 @@ from msgspec import Struct
 
 from raftlab.content import data_path
 from raftlab.core.errors import RaftlabError, ScenarioError, TraceError
+from raftlab.core.events import InvariantBroken
 from raftlab.files import check_readable, is_notes, problem_text, read_text_file
 from raftlab.language import tr
 from raftlab.trace import Timeline, TraceHeader, TraceLoader
@@ -31,10 +32,7 @@ _FIRST_STEPS: Final = ("healthy-cluster", "leader-crash", "split-vote", "symmetr
 
 
 class Opened(Struct):
-    """A timeline and facts about its files.
-
-    `broken` has the broken invariants that an import found.
-    """
+    """A timeline and facts about its files. `broken` has the broken invariants that an import found."""
 
     timeline: Timeline
     files: list[FileReport]
@@ -52,7 +50,6 @@ class Opened(Struct):
 
     def broken_until(self, position: int) -> list[Broken]:
         """Return the invariants that broke at or before `position`, according to the trace or the import."""
-        from raftlab.core.events import InvariantBroken
         from raftlab.core.invariants.broken import Broken
 
         found = list(self.broken)
@@ -84,40 +81,29 @@ def open_traces(
     """
     paths = [path for path in paths if not is_notes(path)] or paths  # `logs/*` also matches a file of notes.
     try:
-        return _open(paths, kind, progress, whole, skip, copies)
+        for path in paths:
+            check_readable(path, TraceError)
+            refuse_scenario(path)
+        if "-" in paths:
+            from raftlab.session.standard_input import copy_of_input
+
+            with copy_of_input(kind) as file:
+                files = [file if path == "-" else path for path in paths]
+                opened = open_traces(files, kind, progress, whole=whole, skip=skip)
+            opened.input_copy = file
+            return opened
+        if kind is None and not copies and any(is_ours(path) for path in paths):
+            if len(paths) > 1:
+                raise TraceError(tr("you can't open a trace together with other files. Open the trace alone"))
+            loader = TraceLoader(paths[0])
+            if whole:
+                loader.load(progress)
+            return Opened(loader.timeline, [], [], loader=loader)
+        return _import_logs(paths, kind, progress, skip, copies)
     except OSError as error:
         if error.filename is None:
             raise  # This error is not about one of the files. For example, the pipe of the progress bar is closed.
         raise TraceError(problem_text(error)) from None
-
-
-def _open(
-    paths: Sequence[str],
-    kind: str | None,
-    progress: Callable[[float], bool | None] | None,
-    whole: bool,
-    skip: float,
-    copies: Copies | None,
-) -> Opened:
-    for path in paths:
-        check_readable(path, TraceError)
-        refuse_scenario(path)
-    if "-" in paths:
-        from raftlab.session.standard_input import copy_of_input
-
-        with copy_of_input(kind) as file:
-            files = [file if path == "-" else path for path in paths]
-            opened = open_traces(files, kind, progress, whole=whole, skip=skip)
-        opened.input_copy = file
-        return opened
-    if kind is None and not copies and any(is_ours(path) for path in paths):
-        if len(paths) > 1:
-            raise TraceError(tr("you can't open a trace together with other files. Open the trace alone"))
-        loader = TraceLoader(paths[0])
-        if whole:
-            loader.load(progress)
-        return Opened(loader.timeline, [], [], loader=loader)
-    return _import_logs(paths, kind, progress, skip, copies)
 
 
 def _import_logs(

@@ -192,10 +192,18 @@ def _lecture_part(plan: LecturePart, folder: Path) -> Part:
 
     without = _without(scenario, plan.title, plan.without, plan.beats_without, is_lecture=True)
     return Part(
-        plan.scenario or plan.trace, plan.title, begin, plan.rule, plan.notes, without, is_live=plan.is_live,
-        minutes=plan.minutes, is_extra=plan.only == "extra", before_buyer=plan.before_buyer,
+        plan.scenario or plan.trace,
+        plan.title,
+        begin,
+        plan.rule,
+        plan.notes,
+        without,
+        is_live=plan.is_live,
+        minutes=plan.minutes,
+        is_extra=plan.only == "extra",
+        before_buyer=plan.before_buyer,
         explains_old_entries=plan.explains_old_entries,
-    )  # fmt: skip
+    )
 
 
 def _files(folder: Path, name: str) -> list[str]:

@@ -8,20 +8,19 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, NamedTuple
 
-from raftlab.core.commands import Propose
+from raftlab.core.commands import AnyCommand, Propose
 from raftlab.core.errors import CommandError
 from raftlab.core.events import CommandGiven
 from raftlab.language import tr
 from raftlab.session.action_effects import ActionEffects, simulate_effects
+from raftlab.session.lane import Lane
 from raftlab.session.live_questions import crashed_count, open_questions, questions_of
 
 if TYPE_CHECKING:
-    from raftlab.core.commands import AnyCommand
     from raftlab.core.model import Cluster
     from raftlab.scene.scene import Scene
     from raftlab.scene.show import Show
     from raftlab.scene.story.beat import Beat
-    from raftlab.session.lane import Lane
     from raftlab.trace import Timeline
 
 
@@ -310,7 +309,7 @@ class Player:
             ScenarioError: `most_events` is given, and the run would have more events.
         """
         timeline, position = self._moment()
-        lane = type(self.lane)(timeline, title=self.lane.title)
+        lane = Lane(timeline, title=self.lane.title)
         lane.position = position
         simulate_effects(lane, command, most_events)
         earlier = _Branch(self.lane, self.show, UserAction(self.beat, command))

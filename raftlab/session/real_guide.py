@@ -34,7 +34,7 @@ class RealGuide:
         """Each item has a time in microseconds since the start, and a sentence."""
         self._timeline, self._seen = timeline, 0
         self._commands: dict[int, str] = {}  # The key is the number of a request.
-        self._hopeless: Counter[str | None] = Counter()  # These are elections that a node can't win.
+        self._hopeless: Counter[str | None] = Counter()  # Counts each node's tries without a majority.
         self._step_downs: dict[tuple[str | None, int], str] = {}  # The key is a leader and its term as a follower.
         self._has_cut = self._has_written = self._has_crashed = False
 
@@ -75,6 +75,7 @@ class RealGuide:
                 return shown(event.text) if event.ends_request else ""
             case e.BecameCandidate() if not _reaches_majority(before, str(event.node)):
                 self._hopeless[event.node] += 1
+                # Say this only once, and only after the first election has failed.
                 text = tr("{node} can't reach a majority. Its term grows with each failed election.")
                 return text.format(node=event.node) if self._hopeless[event.node] == 2 else ""
             case e.BecamePreCandidate() if not _reaches_majority(before, str(event.node)):
@@ -125,9 +126,9 @@ class RealGuide:
         if len(sides(cluster)) < 2:
             if not self._has_cut:
                 return tr("Try this: cut the leader off. Press `/`, then `{digit}`, then `enter`.", digit=digit)
-            return (
-                "" if self._has_crashed else tr("Try this: crash the leader. Press `c`, then `{digit}`.", digit=digit)
-            )
+            if not self._has_crashed:
+                return tr("Try this: crash the leader. Press `c`, then `{digit}`.", digit=digit)
+            return ""
         if self._has_written:
             return tr("Try this: press `x` to repair the network.")
         return tr("Try this: write a value. Press `p`, then `enter`.")

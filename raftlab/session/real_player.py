@@ -96,7 +96,7 @@ class RealPlayer(Player):
             if isinstance(command, Propose) and len(commands) > 1 and is_behind:
                 self.playing = True  # First show the effects of the earlier command, such as an election.
             else:
-                self._action = self._action or commands[-1]
+                self._action = self._action or commands[-1]  # The picture will jump to the first unseen command.
             self._news_ms = 0
 
     def tick(self, elapsed_ms: float) -> None:

@@ -43,8 +43,9 @@ def _unique_names(opened: Opened) -> set[str]:
     """Return the long IDs and the addresses of the nodes. A name such as "n1" or "3" occurs in many clusters."""
     timeline = opened.timeline
     names: set[object] = {*opened.ids}
-    for event in () if timeline.header.is_etcd else timeline.events(0, len(timeline)):
-        names.update(getattr(event, it, None) for it in ("node", "to", "sender", "leader", "candidate"))
+    if not timeline.header.is_etcd:  # For etcd, `ids` is enough.
+        for event in timeline.events(0):
+            names.update(getattr(event, it, None) for it in ("node", "to", "sender", "leader", "candidate"))
     return {it for it in names if isinstance(it, str) and _UNIQUE_NAME.search(it)}
 
 

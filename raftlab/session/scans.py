@@ -9,8 +9,7 @@ from raftlab.core.events import NodeObserved, SourceNoted
 from raftlab.core.log import UNKNOWN
 from raftlab.core.model import UP
 from raftlab.session.debug_view import DebugView, with_corrections
-from raftlab.session.event_index import SHORT_SCAN_S, EventIndex
-from raftlab.session.event_list import Listing
+from raftlab.session.event_index import SHORT_SCAN_S, EventIndex, Listing
 from raftlab.trace.why import explain
 
 if TYPE_CHECKING:

@@ -37,7 +37,6 @@ class Session:
         self.now_us = 0  # Some steps of a lesson have no cluster.
         if lanes:
             self.now_us = max(lane.now_us for lane in lanes) if lanes[0].live else lanes[0].timeline.time_of(0)
-        self.end_us: int | None = None
 
     # -- looking ---------------------------------------------------------------------------------------------
 
@@ -70,13 +69,11 @@ class Session:
         """If the session is playing, move the simulated time forward by `elapsed_us` times `speed`."""
         if self.playing:
             self.move_to(self.now_us + int(elapsed_us * self.speed))
-            if self._nothing_ahead():
+            if all(lane.live is None and lane.at_end for lane in self.lanes):
                 self.playing = False
 
     def move_to(self, time_us: int) -> None:
-        """Move all runs to a time, but not past `end_us`. Simulate each live cluster up to this time."""
-        if self.end_us is not None:
-            time_us = min(time_us, self.end_us)
+        """Move all runs to a time. Simulate each live cluster up to this time."""
         for lane in self.lanes:
             lane.move_to(time_us)
         self.now_us = time_us
@@ -122,8 +119,3 @@ class Session:
         for number, lane in enumerate(self.lanes):
             if number != self.focus:
                 lane.move_to(self.now_us)
-
-    def _nothing_ahead(self) -> bool:
-        if self.end_us is not None and self.now_us >= self.end_us:
-            return True
-        return all(lane.live is None and lane.at_end for lane in self.lanes)

@@ -23,7 +23,7 @@ _WITHIN = 4096
 
 
 def over(timeline: Timeline, position: int) -> int | None:
-    """Return the position where the next step begins, or None if the trace ends first."""
+    """Return the position where the next step begins, or None if no step begins nearby."""
     if timeline.header.is_simulation:
         for at in range(position + 1, min(len(timeline), position + _WITHIN)):
             if timeline.event(at).starts_step:

@@ -71,11 +71,9 @@ def _first_of(text: str, timeline: Timeline) -> int:
 
 def known_events(timeline: Timeline) -> str:
     """Return a sentence such as "The events are 0 to 412", for an error message."""
-    return (
-        tr("The events have the numbers 0 to {last}", last=len(timeline) - 1)
-        if len(timeline)
-        else tr("The trace has no events")
-    )
+    if not len(timeline):
+        return tr("The trace has no events")
+    return tr("The events have the numbers 0 to {last}", last=len(timeline) - 1)
 
 
 def typed_time_us(text: str, timeline: Timeline) -> int:
@@ -114,7 +112,7 @@ def _of_day(found: re.Match[str]) -> int:
 
 def _on_its_day(text: str, of_day_us: int, timeline: Timeline) -> int:
     """Add a date to a time of day, and return the microseconds since 1970. Prefer a time that the trace covers."""
-    first, last = (timeline.time_of(0), timeline.time_of(len(timeline) - 1)) if len(timeline) else (0, 0)
+    first, last = timeline.time_of(0), timeline.time_of(len(timeline) - 1)
     days = range(first // _DAY_US, last // _DAY_US + 1)
     moments = [day * _DAY_US + of_day_us for day in days]
     if len(moments) == 1:
@@ -133,4 +131,5 @@ def _on_its_day(text: str, of_day_us: int, timeline: Timeline) -> int:
                 whole=whole,
             )
         )
+    # If the trace doesn't cover this time on any of its days, take the first such time after the trace.
     return within[0] if within else next(moment for moment in [*moments, moments[-1] + _DAY_US] if moment >= first)

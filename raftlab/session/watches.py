@@ -12,6 +12,7 @@ from typing import TYPE_CHECKING
 from raftlab.core.errors import QueryError
 from raftlab.core.log import UNKNOWN
 from raftlab.language import tr
+from raftlab.session.breakpoints import refuse_unknown_names
 from raftlab.session.hit_search import HitSearch, Tracks
 from raftlab.trace.expression import Expression, value_text
 from raftlab.view.describe import describe
@@ -90,16 +91,7 @@ class Watches:
             QueryError: the text is not a valid expression.
         """
         found = Expression(text, describe)
-        unknown = found.unknown_names(self.nodes)
-        if unknown and self.nodes:
-            raise QueryError(
-                tr(
-                    "{text!r}: raftlab doesn't know {names}. The nodes are {nodes}",
-                    text=text,
-                    names=", ".join(map(repr, unknown)),
-                    nodes=", ".join(self.nodes),
-                )
-            )
+        refuse_unknown_names(text, found.unknown_names(self.nodes), self.nodes)
         timeline = self.tracks.timeline
         if len(timeline):
             found.value(timeline.state(len(timeline) - 1), timeline.event(len(timeline) - 1))  # Find mistakes early.

@@ -197,7 +197,7 @@
   old: "self._seen[number] = position\n            self.clusters[self.names[number]] = self.lanes[number].timeline.state(position)"
   new: self._seen[number] = position
   why: 'A learner goes back and acts in the past: the judge adds the new events to the old future''s state, so goals are judged wrongly.'
-- file: raftlab/session/event_list.py
+- file: raftlab/session/event_index.py
   old: event.importance() >= level
   new: event.importance() > level
   why: The list of events that is limited to an importance hides the events of exactly this importance.

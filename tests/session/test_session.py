@@ -133,11 +133,8 @@ def test_a_live_timelines_keyframes_are_the_fold_of_its_events() -> None:
         assert timeline.state(position) == folded
 
 
-def test_a_session_stops_at_its_end_and_at_its_fastest() -> None:
+def test_a_live_session_can_play_faster() -> None:
     session = Session([Lane.begin(open_scenario(BUSY_CRASH))], speed=1.0)
-    session.end_us = 1_000
-    session.move_to(5_000)
-    assert session.now_us == 1_000
 
     session.faster()
     assert session.speed == 2.0
@@ -208,14 +205,14 @@ def test_a_session_plays_until_nothing_lies_ahead() -> None:
     assert not session.playing
 
 
-def test_a_live_session_plays_until_its_end() -> None:
+def test_a_live_session_has_no_end() -> None:
     session = Session([Lane.begin(three())], speed=1.0)
-    session.playing, session.end_us = True, 1_000
+    session.playing = True
 
     session.advance(999)
     assert (session.now_us, session.playing) == (999, True)
     session.advance(999)
-    assert (session.now_us, session.playing) == (1_000, False)
+    assert (session.now_us, session.playing) == (1_998, True)
 
 
 def test_the_speed_has_a_lowest_and_a_highest_notch() -> None:

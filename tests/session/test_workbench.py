@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from raftlab.session.breakpoints import Breakpoint
 from raftlab.session.criteria import KINDS, MESSAGES, WORDS, parse_criteria
-from raftlab.session.event_list import Listing
+from raftlab.session.event_index import Listing
 from raftlab.session.scans import Scans
 from raftlab.session.workbench import Workbench
 from tests.session.searches import find_now

@@ -62,6 +62,7 @@ class NotesFile:
             if content is not None:
                 theirs = self._read_and_back_up(content)
                 old, ours = ours, merged(self.base, ours, theirs)
+                # `<` compares sets: the merge has taken a text away from such a note, and has added none.
                 if gone := {key: it for key, it in old.items() if texts_of(ours.get(key)) < texts_of(it)}:
                     text = tr("Somebody else has deleted notes. raftlab keeps them in {copy}")
                     self.news.append(text.format(copy=self._back_up(as_yaml(gone), "deleted")))

@@ -40,7 +40,7 @@ def fits(note: Note, timeline: Timeline, position: int) -> bool:
 def place_of(note: Note, timeline: Timeline) -> int:
     """Return the position of a note's event. If raftlab can't find the event, return the note's own position.
 
-    There is one exception: if real logs no longer have the event, return the last event up to the note's time.
+    But for real logs, and for a note without `what`, prefer the last event up to the note's time.
     """
     if note.position >= len(timeline):
         if not timeline.complete:

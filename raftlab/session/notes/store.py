@@ -22,7 +22,7 @@ from raftlab.session.notes.note import Key, Note, NoteSet, joined, merged, plain
 from raftlab.session.notes.placing import fits, place_of
 
 if TYPE_CHECKING:
-    from collections.abc import Container, Iterable, Iterator, Sequence
+    from collections.abc import Iterable, Iterator, Sequence
 
     from raftlab.trace import Timeline
 
@@ -95,8 +95,10 @@ class Notes:
         reached: dict[int, int] = {}  # If many notes want one position, each search starts where the last one ended.
         for position, key in wanted:
             if key not in shown:
-                reached[position] = _free(reached.get(position, position), self._shown)
-                self._shown[reached[position]] = key
+                free = reached.get(position, position)
+                while free in self._shown:
+                    free += 1
+                self._shown[free], reached[position] = key, free
 
     def _set_notes(self, notes: NoteSet) -> None:
         """Replace all notes. A note that is already shown keeps its position."""
@@ -133,11 +135,9 @@ class Notes:
         deleted = self._shown.get(position)
         self._set_notes({key: note for key, note in self._notes.items() if key != deleted})
         message = "" if self.where is None else self._save()
-        return (
-            tr("Somebody else has written a note at this event. raftlab keeps that note.")
-            if deleted in self._notes
-            else message
-        )
+        if deleted in self._notes:
+            return tr("Somebody else has written a note at this event. raftlab keeps that note.")
+        return message
 
     def save_again(self) -> list[str]:
         """Try once more to write unsaved changes. If that fails, return lines that show the notes to the user."""
@@ -202,10 +202,3 @@ def _rank(note: Note, place: int, timeline: Timeline) -> tuple[bool, bool]:
     """Return a sort key for notes that want one place. A note that fits the event wins, or else one that is there."""
     does_fit = place < len(timeline) and fits(note, timeline, place)
     return not does_fit, note.position != place
-
-
-def _free(position: int, taken: Container[int]) -> int:
-    """Return the first free position at or after `position`."""
-    while position in taken:
-        position += 1
-    return position

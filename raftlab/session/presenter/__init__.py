@@ -16,12 +16,12 @@ from msgspec.structs import replace
 
 from raftlab.language import tr
 from raftlab.scene.scene import LETTERS
-from raftlab.session.presenter.acting import TeacherAction, ChosenNode
+from raftlab.session.presenter.acting import ChosenNode, TeacherAction
 from raftlab.session.presenter.keys import BACK, BLACK, GENERAL_HINTS, GO_ON, HELP, NEXT
 from raftlab.session.presenter.layer import Layer, Reply
 from raftlab.session.presenter.offers import Offers
 from raftlab.session.presenter.part_list import PartList
-from raftlab.session.presenter.slides import BlackScreen, LectureTitle, RuleList, PartTitle, TitleSlide
+from raftlab.session.presenter.slides import BlackScreen, LectureTitle, PartTitle, RuleList, TitleSlide
 from raftlab.session.presenter.story import Story
 from raftlab.session.real_player import RealPlayer
 
@@ -183,7 +183,7 @@ class Presenter:
             self._reaction_left_ms = rest_of_step_ms + _REACTION_MS
         self._reaction_left_ms = max(0, self._reaction_left_ms - elapsed_ms)
 
-    # -- from part to part --------------------------------------------------------------------------------------
+    # -- from part to part ----------------------------------------------------------------------------------------
 
     def go(self, number: int) -> None:
         """Show the part `parts[number]` from its beginning, without its title slide."""

@@ -14,7 +14,7 @@ from raftlab.core.commands import Propose
 from raftlab.language import sentences, tr
 from raftlab.scene.audience import OLD_ENTRY
 from raftlab.scene.lecture_screens import Key, LectureScreen
-from raftlab.session.presenter.acting import TeacherAction, PlannedCut
+from raftlab.session.presenter.acting import PlannedCut, TeacherAction
 from raftlab.session.presenter.keys import BACK, COMMAND_HINTS, COMMAND_KEYS, CRASH, HELP, NEXT, UNDO, WRITE
 from raftlab.session.presenter.layer import Layer
 from raftlab.session.presenter.offers import has_dashed_entry
