@@ -65,12 +65,12 @@ class Answer(Struct, frozen=True):
 
     @property
     def file(self) -> str:
-        """Return the first file. Its name is the name of the recording."""
+        """The first file. Its name is the name of the recording."""
         return self.files[0]
 
     @property
     def first(self) -> Finding | None:
-        """Return the first broken rule, or None. The later broken rules are often only its effects."""
+        """The first broken rule, or None. The later broken rules are often only its effects."""
         return self.broken[0] if self.broken else None
 
     def as_json(self) -> dict[str, Any]:

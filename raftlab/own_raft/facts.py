@@ -50,7 +50,9 @@ def _follower_behind(events: Sequence[e.Event], logs: Mapping[str, Log], win: e.
     ends = {name: log.last_term for name, log in logs.items() if terms.get(name) == win.term}
     behind = sorted(name for name, term in ends.items() if term is not UNKNOWN and term < win.term)
     log = logs[str(win.node)]
-    if not behind or win.term not in (log.term_at(commit), log.term_at(max(0, log.last_index - 2))):
+    has_committed = log.term_at(commit) == win.term
+    has_three_entries = log.term_at(max(0, log.last_index - 2)) == win.term  # Fewer entries can still be on their way.
+    if not behind or not (has_committed or has_three_entries):
         return ""
     return tr(
         "{leader} stores an entry from term {term}. {node} also reaches this term. But at the end, {node}"

@@ -85,8 +85,8 @@ def notes_on(recording: Recording, trace: Imported, unrest: timers.Unrest | None
 def false_assumption(recording: Recording) -> Assumption | None:
     """Return the most important assumption that is false for a recording, or None."""
     # A doubt about a majority would distract from a rule that is certainly broken.
-    left_out = {*recording.assumptions, *((Assumption.MAJORITIES, Assumption.ORDER) if recording.violations else ())}
-    return next((it for it in _UNCHECKED if it not in left_out), None)
+    ignored = (Assumption.MAJORITIES, Assumption.ORDER) if recording.violations else ()
+    return next((it for it in _UNCHECKED if it not in recording.assumptions and it not in ignored), None)
 
 
 def _several_clusters(recording: Recording) -> str:
@@ -146,10 +146,8 @@ def _later_rules(later: Sequence[Violation]) -> str:
 def _other_causes(first: Violation, recording: Recording) -> Iterator[str]:
     """Yield the possible causes of the first broken rule that the rule's advice doesn't name."""
     state, states = first.state, recording.states
-    if (
-        first.invariant in ("Step Down", "Election Quorum", "Quorum Commit")
-        and Assumption.NUMBERED in recording.assumptions
-    ):
+    lacks_majority = first.invariant in ("Step Down", "Election Quorum", "Quorum Commit")
+    if lacks_majority and Assumption.NUMBERED in recording.assumptions:
         yield tr(
             "You can also get this result if your code records a change too late, or never. Each node must record its"
             " state before it sends a message."
@@ -224,7 +222,7 @@ def _election_problems(recording: Recording) -> Iterator[str]:
             "higher term. A candidate must count its own vote."
         )
     broken = {it.invariant for it in recording.violations}
-    if "Vote Once" not in broken and (state := next(filter(_resets_vote, states), None)):
+    if "Vote Once" not in broken and (state := _first_reset_of_vote(states)):
         yield sentences(
             tr("{node} resets its vote, although it is still in term {term}.", node=state.node, term=state.term),
             tr("So the node can vote twice in this term. Reset the vote only when a new term begins."),
@@ -232,7 +230,7 @@ def _election_problems(recording: Recording) -> Iterator[str]:
     if "Leader Creates Entries" in broken:
         return  # The candidate may have created its entry itself.
     leaders = {it.term: it.node for it in states if it.role is LEADER}
-    if state := next((it for it in states if _stores_as_loser(it, leaders)), None):
+    if state := _candidate_that_stores(states, leaders):
         yield tr(
             "In term {term}, {node} is still a candidate when it stores an entry from leader {leader}. This alone "
             "loses no data. But Figure 2 says that {node} must become a follower. Check that your code changes the "
@@ -250,14 +248,14 @@ def _candidate_without_own_vote(states: Sequence[State]) -> State | None:
     return next((it for it in states if it.role is CANDIDATE and (it.term, it.node) in voted_for), None)
 
 
-def _resets_vote(state: State) -> bool:
-    """Return whether a running node deletes its vote, although its term stays the same."""
-    old = state.previous
-    return state.vote is None and bool(old.vote) and state.term == old.term and not (state.restarted or state.dead)
+def _first_reset_of_vote(states: Sequence[State]) -> State | None:
+    """Return the first state in which a running node deletes its vote, although its term stays the same."""
+    resets = (it for it in states if it.vote is None and it.previous.vote and it.term == it.previous.term)
+    return next((it for it in resets if not (it.restarted or it.dead)), None)
 
 
-def _stores_as_loser(state: State, leaders: dict[int, str]) -> bool:
-    """Return whether a running candidate stores an entry from its term, although another node leads this term."""
-    if state.role is not CANDIDATE or not state.added or state.restarted or state.dead:
-        return False
-    return state.added[-1].term == state.term and leaders.get(state.term, state.node) != state.node
+def _candidate_that_stores(states: Sequence[State], leaders: dict[int, str]) -> State | None:
+    """Return a running candidate that stores an entry from its term, although another node leads this term."""
+    storing = (it for it in states if it.role is CANDIDATE and it.added and it.added[-1].term == it.term)
+    losers = (it for it in storing if it.term in leaders and leaders[it.term] != it.node)
+    return next((it for it in losers if not (it.restarted or it.dead)), None)

@@ -49,9 +49,8 @@ def find_tests(command: list[str], names: tuple[str, ...], scratch: Path) -> Tes
         tests = _pytest(command, start.index("pytest") + 1, scratch)
     else:
         program = start[-1] if start[1:2] == ["-m"] else start[0]
-        tests = {
-            next((Path(it).stem for it in reversed(command[1:] or command) if os.path.isfile(it)), program): command
-        }
+        scripts = [Path(it).stem for it in command[1:] or command if os.path.isfile(it)]
+        tests = {scripts[-1] if scripts else program: command}  # `python my_test.py` gets the name "my_test".
     if not tests:
         raise RaftlabError(
             tr("`{command}` finds no test. Check the folder and the names of the tests", command=shlex.join(command))

@@ -17,8 +17,8 @@ HEADLINE: Final = tr("Again and again, a node starts an election although the cl
 LOOK_AT: Final = tr("Check that a follower resets its election timer after each AppendEntries from its leader.")
 ADVICE: Final = tr("Also check that the time between two heartbeats is much shorter than the election timeout.")
 
-_IN_A_ROW: Final = 3
-"""We need at least this many such elections in a row. A test with partitions can cause a few by chance."""
+_FEWEST_IN_A_ROW, _ENOUGH_IN_A_ROW, _PART_OF_ALL_LEADERS = 3, 10, 0.6
+"""A test with partitions can disturb some leaders by chance. So a series of 3 to 9 must have 60% of all leaders."""
 _SOON_US: Final = 30_000
 """An election counts only if the leader sees the candidate's new term within this time."""
 
@@ -47,37 +47,10 @@ class Unrest(Struct, frozen=True):
 
 def find_unrest(events: Iterable[e.Event]) -> Unrest | None:
     """Return the longest series of elections that disturb a leader, or None if the series is too short."""
-    leads: dict[str | None, tuple[int, e.BecameLeader]] = {}
-    rivals: dict[int, tuple[int, e.BecameCandidate]] = {}  # the first candidate of each term
-    ends: dict[int, Disturbance | None] = {}  # by term: the election that disturbed its leader, or None
-    committed = 0
-    for position, event in enumerate(events):
-        if type(event) is e.CommitAdvanced:
-            committed = position
-        elif type(event) is e.BecameLeader:
-            leads[event.node], ends[event.term] = (position, event), None
-        elif type(event) is e.BecameCandidate:
-            rivals.setdefault(event.term, (position, event))
-        elif type(event) is e.NodeRestarted:
-            leads.clear()
-        elif type(event) is e.BecameFollower:
-            leads.pop(event.node, None)
-        elif type(event) is e.TermAdvanced and (led := leads.pop(event.node, None)) and event.term in rivals:
-            (won, leader), (asked, rival) = led, rivals[event.term]
-            led_us = rival.at_us - leader.at_us
-            # With simulated time, all lines are close together. So the limit also depends on how long the leader led.
-            is_soon = event.at_us - rival.at_us <= (min(_SOON_US, led_us / 10) if rival.term in ends else _SOON_US)
-            if is_soon and rival.term == leader.term + 1 and asked > max(won, committed):
-                ends[leader.term] = Disturbance(
-                    Proof(won, tr("{node} becomes the leader of term {term}.", node=leader.node, term=leader.term)),
-                    Proof(
-                        asked, tr("{time:,} ms later, {node} starts an election.", time=led_us // 1000, node=rival.node)
-                    ),
-                    Proof(position, tr("{node} moves to term {term}.", node=leader.node, term=rival.term)),
-                )
-    rows = ([it for it in row if it] for _, row in groupby(ends.values(), bool))
+    disturbed = _disturbance_by_term(events)
+    rows = ([it for it in row if it] for _, row in groupby(disturbed.values(), bool))
     longest = max(rows, key=len, default=[])
-    if len(longest) < max(_IN_A_ROW, min(10, 0.6 * len(ends))):
+    if len(longest) < max(_FEWEST_IN_A_ROW, min(_ENOUGH_IN_A_ROW, _PART_OF_ALL_LEADERS * len(disturbed))):
         return None
     effect = tr(
         "This happens {count} times in a row. If your test cuts off nodes or loses messages, this can be normal. "
@@ -85,3 +58,35 @@ def find_unrest(events: Iterable[e.Event]) -> Unrest | None:
         count=len(longest),
     )
     return Unrest(effect, longest[0])
+
+
+def _disturbance_by_term(events: Iterable[e.Event]) -> dict[int, Disturbance | None]:
+    """For each term with a leader, return the election that disturbed this leader, or None."""
+    leaders: dict[str | None, tuple[int, e.BecameLeader]] = {}  # the win of each current leader, with its position
+    rivals: dict[int, tuple[int, e.BecameCandidate]] = {}  # the first candidate of each term
+    disturbed: dict[int, Disturbance | None] = {}
+    last_commit = 0
+    for position, event in enumerate(events):
+        if type(event) is e.CommitAdvanced:
+            last_commit = position
+        elif type(event) is e.BecameLeader:
+            leaders[event.node], disturbed[event.term] = (position, event), None
+        elif type(event) is e.BecameCandidate:
+            rivals.setdefault(event.term, (position, event))
+        elif type(event) is e.NodeRestarted:
+            leaders.clear()
+        elif type(event) is e.BecameFollower:
+            leaders.pop(event.node, None)
+        elif type(event) is e.TermAdvanced and (win := leaders.pop(event.node, None)) and event.term in rivals:
+            (won, leader), (asked, rival) = win, rivals[event.term]
+            led_us = rival.at_us - leader.at_us
+            # With simulated time, all lines are close together. So the limit can depend on how long the leader led.
+            soon_us = min(_SOON_US, led_us / 10) if rival.term in disturbed else _SOON_US
+            if event.at_us - rival.at_us <= soon_us and rival.term == leader.term + 1 and asked > max(won, last_commit):
+                election = tr("{time:,} ms later, {node} starts an election.", time=led_us // 1000, node=rival.node)
+                disturbed[leader.term] = Disturbance(
+                    Proof(won, tr("{node} becomes the leader of term {term}.", node=leader.node, term=leader.term)),
+                    Proof(asked, election),
+                    Proof(position, tr("{node} moves to term {term}.", node=leader.node, term=rival.term)),
+                )
+    return disturbed

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from heapq import merge
+from operator import attrgetter
 from typing import TYPE_CHECKING, Final
 
 from msgspec import Struct
@@ -14,7 +15,7 @@ from raftlab.core.origin import OWN_RAFT
 from raftlab.importers.imported import FileReport
 from raftlab.importers.own_raft.clusters import split
 from raftlab.importers.own_raft.lines import FileLine, decode_lines
-from raftlab.importers.own_raft.states import omits_entries, states_of
+from raftlab.importers.own_raft.states import states_of
 from raftlab.importers.printable import printable
 from raftlab.language import stored, tr
 
@@ -46,6 +47,7 @@ class Recording(Struct):
         """Yield each state in which a node keeps its old vote in a new term, although this candidate hasn't asked."""
         if Assumption.NUMBERED not in self.assumptions:
             return
+        # For each (term, node), find the first line from which the node can have sent vote requests.
         can_ask = (it for it in reversed(self.states) if it.role is not FOLLOWER or it.dead)
         asks_from_line = {(it.term, it.node): it.line for it in can_ask}
         has_true_order = len(self.files) == 1 and Assumption.EVERY_CHANGE in self.assumptions
@@ -73,7 +75,8 @@ def read_recording(sources: Sequence[Source], progress: Progress | None = None) 
     assumptions = _assumptions_for(files, clusters, names)
     for cluster in clusters:
         states = states_of(cluster, names)
-        contradicted = {Assumption.ENTRIES, Assumption.EVERY_CHANGE} if any(map(omits_entries, states)) else set()
+        omits_entries = any(map(attrgetter("omits_entries"), states))
+        contradicted = {Assumption.ENTRIES, Assumption.EVERY_CHANGE} if omits_entries else set()
         verdict = check_states(states, assumptions - contradicted)
         if verdict.violations:
             break
@@ -143,4 +146,4 @@ def _assumptions_for(files: list[Lines], clusters: list[Lines], names: dict[str,
 
 def _is_numbered(lines: Lines) -> bool:
     """Return whether the field `n` numbers these lines 1, 2, 3 and so on, without a gap."""
-    return sorted(it.line.n for it in lines) == list(range(1, len(lines) + 1))
+    return sorted([it.line.n for it in lines]) == list(range(1, len(lines) + 1))

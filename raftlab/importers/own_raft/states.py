@@ -46,10 +46,11 @@ def states_of(lines: list[FileLine], names: dict[str, str]) -> list[State]:
         if not old.line:
             _check_first_line(file_line)
         is_replaced = line.boot < boot
+        previous = _empty_state(node) if is_replaced else old
         state = State(
             node=node,
             log=old.log,
-            previous=_empty_state(node) if is_replaced else old,
+            previous=previous,
             file=file_line.file,
             line=file_line.number,
             at_us=at_us,
@@ -59,6 +60,7 @@ def states_of(lines: list[FileLine], names: dict[str, str]) -> list[State]:
             commit=line.commit,
             unsaved=bool(line.unsaved),
             restarted=line.boot > boot,
+            is_first=not previous.line,
         )
         states.append(state)
         if role is None or is_replaced or (node, line.boot) in stopped:
@@ -72,28 +74,13 @@ def states_of(lines: list[FileLine], names: dict[str, str]) -> list[State]:
     return states
 
 
-def omits_entries(state: State) -> bool:
-    """Return whether the line of this state leaves out new entries, although the node's whole log was known before.
-
-    After a restart with an older snapshot, a line can't be expected to list all entries.
-    """
-    old, log = state.previous.log, state.log
-    if state.dead or log is old or log.snapshot_index < old.snapshot_index:
-        return False
-    return _is_complete(old) and not _is_complete(log)
-
-
-def _is_complete(log: Log) -> bool:
-    return len(log) == log.last_index - log.snapshot_index
-
-
 def _empty_state(node: str) -> State:
     return State(node, Log(), UNKNOWN)
 
 
 @lru_cache(64)
 def _role(text: str) -> Role | None:
-    """Return the role for a name such as "Leader", "StateLeader" or "Role.LEADER", or None for a stopped node."""
+    """Return the role for a name such as "StateLeader", or None for a stopped node. Raise KeyError for other names."""
     word = re.sub(r"^.*[.:]|state|role|[^a-z]", "", text[:_LONGEST_ROLE].lower())
     return None if word in _STOPPED else _ROLES[word]
 
@@ -119,21 +106,17 @@ def _check_first_line(file_line: FileLine) -> None:
 
 
 def _step_down(states: list[State]) -> None:
-    """Treat each leader that has just moved to a higher term as a follower.
+    """Treat each leader that has just moved to a higher term, and has reset its vote, as a follower.
 
     Correct code can record the higher term just before the leader steps down. But if one such leader is still the
     leader in its next line, the code has a bug. Then all roles stay as the lines say.
     """
-    moved = {id(it): it for it in states if _leads_higher_term_without_vote(it)}
+    in_higher_term = (it for it in states if it.term > it.previous.term)
+    moved = {id(it): it for it in in_higher_term if it.stays_leader and it.previous.vote and not it.vote}
     following = (it for it in states if id(it.previous) in moved and not it.dead)
     if not any(it.role is LEADER and it.vote != it.node for it in following):
         for state in moved.values():
             state.role, state.steps_down = FOLLOWER, True
-
-
-def _leads_higher_term_without_vote(state: State) -> bool:
-    old = state.previous
-    return state.stays_leader and state.term > old.term and bool(old.vote) and not state.vote
 
 
 def _entries(line: Line) -> tuple[Entry, ...]:
@@ -156,9 +139,9 @@ def _change_log(state: State, file_line: FileLine) -> None:
     the entries up to 3 (`last_kept`), deletes 4 and 5, and adds the new entry 4.
     """
     line, old = file_line.line, state.previous.log
-    listed, snapshot_index = _entries(line), max(0, line.first - 1)
+    listed, snapshot_index = _entries(line), (line.first or 1) - 1
     _check_listed(file_line, listed)
-    repeated = _count_repeated(listed, old)
+    repeated = _count_repeated(listed, old) if listed and listed[0].index <= old.last_index else 0
     last_kept = listed[0].index - 1 + repeated if listed else line.last
     added = listed[repeated:]
     if not added and (line.last, snapshot_index) == (old.last_index, old.snapshot_index):
@@ -174,6 +157,9 @@ def _change_log(state: State, file_line: FileLine) -> None:
         log.extend(added)
     if len(log) != line.last - snapshot_index:  # The lines don't show all entries.
         log.observe_end(line.last, log.term_at(line.last) or UNKNOWN)
+        was_complete = len(old) == old.last_index - old.snapshot_index
+        # After a restart with an older snapshot, a line can't be expected to list all entries.
+        state.omits_entries = was_complete and snapshot_index >= old.snapshot_index
     if last_kept < old.last_index:
         gone = old.between(last_kept + 1, old.last_index)
         if snapshot_index < old.snapshot_index:

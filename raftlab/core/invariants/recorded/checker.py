@@ -35,7 +35,7 @@ def check_states(states: Sequence[State], assumptions: set[Assumption]) -> Verdi
     for state in states:
         old = state.previous
         if state.dead:
-            if not state.is_first:
+            if not state.is_first:  # A first line shows no crash: no process has run yet, or a newer one runs.
                 disks.note_crash(state)
             continue
         found.latest[state.node] = state

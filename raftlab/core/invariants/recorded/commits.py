@@ -130,7 +130,8 @@ class Commits:
             copies=copies,
             size=found.size,
         )
-        start = _commit_index(leader.previous) if leader.since(entry) is leader else stores(leader, entry)
+        stores_and_commits = leader.since(entry) is leader  # Don't quote the same line twice.
+        start = _commit_index(leader.previous) if stores_and_commits else stores(leader, entry)
         others = [_lacking(it, entry) for it in found.latest.values() if it.lacks(entry)]
         proofs = *in_order([start, *others[:_MOST_FOLLOWERS]]), commits(leader, entry)
         found.add("Quorum Commit", text, *proofs, needs=(Assumption.EVERY_CHANGE, Assumption.VOTERS), index=entry.index)
@@ -141,9 +142,8 @@ class Commits:
         first_new = state.previous.commit + 1
         if index < first_new or not self._differs(state, index):
             return
-        if not self._found.has(
-            "State Machine Safety", (Assumption.ENTRIES,)
-        ):  # The search can be long, so do it only once.
+        # The search for the first difference can be long, so do it only once.
+        if not self._found.has("State Machine Safety", (Assumption.ENTRIES,)):
             while index > first_new and self._differs(state, index - 1):
                 index -= 1
             self._report_different_commits(state, state.log_at_commit().between(index, index)[0])
@@ -188,7 +188,7 @@ class Commits:
         self._found.add("Snapshot Term", text, *proofs, index=index)
 
     def check_new_leader(self, leader: State) -> None:
-        """Check that a new leader has the last entry that a node committed in a lower term."""
+        """Check that a new leader has the highest entry that was first committed in a lower term."""
         committer = next((it for it in reversed(self._rises) if it.term < leader.term), None)
         if committer is None:
             return
@@ -224,6 +224,7 @@ def _commits_as_leader(leader: State, entry: Entry) -> bool:
 
 
 def _lacking(state: State, entry: Entry) -> Proof:
+    """Return the proof that a node has another entry at this index, or that its log is too short."""
     node, index, last = state.node, entry.index, state.log.last_index
     if index <= last:
         term = state.log.term_at(index)
@@ -243,6 +244,5 @@ def _lacking(state: State, entry: Entry) -> Proof:
 
 
 def _commit_index(state: State) -> Proof:
-    return Proof(
-        state, "commit", stored("The commit index of {node} is {commit}.", node=state.node, commit=state.commit)
-    )
+    text = stored("The commit index of {node} is {commit}.", node=state.node, commit=state.commit)
+    return Proof(state, "commit", text)

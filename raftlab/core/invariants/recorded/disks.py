@@ -79,6 +79,7 @@ class Disks:
         if lost is None or any(self._must_survive(it, restart) for it in lost):
             self._report_loss(restart)
             return
+        # The node should have saved these changes. But if its crash came at once, its disk was perhaps already gone.
         overdue = [it for it in lost if not self._can_be_unsaved(it, shows_crash=killed_us is not None)]
         end_us = restart.at_us if killed_us is None else killed_us
         if not all(0 < end_us - it.at_us < KILL_US for it in overdue):
@@ -92,7 +93,7 @@ class Disks:
 
     def _must_survive(self, state: State, restart: State) -> bool:
         """Return whether the change in `state` must survive a crash, even if the crash comes at once."""
-        if state.added:
+        if state.added:  # A committed entry must survive, and so must a vote for the winner.
             entry = state.added[0]
             if entry.index <= self._commits.highest and self._found.is_majority(self._logs.copies(entry, restart)):
                 return True

@@ -71,7 +71,7 @@ class Findings:
         self._found.setdefault((invariant, (*needs, Assumption.ENTRIES) if index else needs), violation)
 
     def has(self, invariant: str, needs: tuple[Assumption, ...]) -> bool:
-        """Return whether `add` would ignore a violation, because it has one of this rule with the same needs."""
+        """Return whether this rule already has a violation with exactly these needs. `add` keeps only the first."""
         return (invariant, needs) in self._found
 
     def nodes_until(self, now: State, states: dict[str, State]) -> set[str]:
@@ -82,7 +82,10 @@ class Findings:
         return {node for node, it in states.items() if it.line <= now.line or Assumption.ORDER not in self.assumptions}
 
     def next_states(self, now: State) -> list[State]:
-        """For each node, return the first state that is certainly later than `now`. Skip nodes without such a state."""
+        """For each node, return the first state that is certainly later than `now`. Skip nodes without such a state.
+
+        If the order of the lines is unknown, only a higher term counts as later.
+        """
         key = attrgetter("line" if Assumption.ORDER in self.assumptions else "term")
         found = []
         for states in self._by_node.values():

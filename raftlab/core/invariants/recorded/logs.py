@@ -164,22 +164,17 @@ class Logs:
             )
             proofs = stores(old, replaced), Proof(state, "log", text)
         else:
-            headline = (
-                stored(
-                    "{node} stores entry {index} from term {term} again, but now after a different entry.",
-                    node=node,
-                    index=entry.index,
-                    term=entry.term,
+            values = {"node": node, "index": entry.index, "term": entry.term}
+            if first.state.node == node:
+                headline = stored(
+                    "{node} stores entry {index} from term {term} again, but now after a different entry.", **values
                 )
-                if first.state.node == node
-                else stored(
+            else:
+                headline = stored(
                     "{first} and {node} both have term {term} at index {index}, but their earlier entries differ.",
                     first=first.state.node,
-                    node=node,
-                    index=entry.index,
-                    term=entry.term,
+                    **values,
                 )
-            )
             proofs = _stores_after(first.state, entry, first.term_before), _stores_after(state, entry, before)
         self._found.add("Log Matching", headline, *proofs, index=index)
 
@@ -220,7 +215,7 @@ def commands_differ(one: str, other: str) -> bool:
     order of words.
     """
     if not one or not other or max(len(one), len(other)) == LONGEST_COMMAND:
-        return False
+        return False  # A command is missing, or the recorder has cut it.
     words = [sorted(re.findall(r"-?\w+", re.sub(r"(0x|@)[0-9a-fA-F]{5,}", "", it))) for it in (one, other)]
     return words[0] != words[1]
 

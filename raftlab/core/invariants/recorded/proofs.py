@@ -57,9 +57,8 @@ def commits(state: State, entry: Entry) -> Proof:
             index=entry.index,
             term=entry.term,
         )
-        return Proof(state, "commit", text)
-    return Proof(
-        state,
-        "commit",
-        stored("{node} commits entry {index} from term {term}.", node=state.node, index=entry.index, term=entry.term),
-    )
+    else:
+        text = stored(
+            "{node} commits entry {index} from term {term}.", node=state.node, index=entry.index, term=entry.term
+        )
+    return Proof(state, "commit", text)

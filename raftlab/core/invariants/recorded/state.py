@@ -28,15 +28,12 @@ class State(Struct, gc=False):
     commit: int = 0
     unsaved: bool = False  # The node has not saved its term, its vote or its log since their last change.
     restarted: bool = False  # This is the first line of a new process, and the node has had a process before.
+    is_first: bool = False  # `previous` is the empty state, which has no line.
     dead: bool = False  # The test has killed the process that writes this line.
     added: tuple[Entry, ...] = ()
     deleted: Entry | None = None  # the first entry that is gone
+    omits_entries: bool = False  # The line leaves out new entries, although the node's whole log was known before.
     steps_down: bool = False  # The line still says "leader", but the node counts as a follower.
-
-    @property
-    def is_first(self) -> bool:
-        """Whether the recording has no earlier state of this node."""
-        return not self.previous.line
 
     @property
     def stays_leader(self) -> bool:
