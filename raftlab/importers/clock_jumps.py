@@ -112,11 +112,11 @@ def _unclear_gap(log: Log, logs: Sequence[Log], links: Sequence[Link], offsets: 
     places = {line: place for place, line in enumerate(log.lines)}
     for place, gap_us in gaps:
         start_us, end_us = log.lines[place - 1].at_us, log.lines[place].at_us
-        others_notice = bisect(others, end_us - _NEAR_US) < bisect(others, end_us + _NEAR_US)
-        if not others or place <= last_sent or others_notice:
+        others_log_at_end = bisect(others, end_us - _NEAR_US) < bisect(others, end_us + _NEAR_US)
+        if not others or place <= last_sent or others_log_at_end:
             continue
         delays = [it.delay().delay_us - shift.get(it.a, 0) for it in received if places.get(it.effect, 0) >= place]
-        if delays:
+        if delays:  # After a jump, each received message seems to be late by about the length of the gap.
             is_unclear = gap_us / 2 < min(delays) < gap_us + _LONG_US
         else:
             # Without the gap, the file would end together with the others.
@@ -141,10 +141,10 @@ def _replace_outliers(lines: Sequence[Timed]) -> list[Timed]:
         if line.at_us >= before.at_us - JUMP_US:
             continue
         if place + 1 == len(lines) or lines[place + 1].at_us >= before.at_us - JUMP_US:
-            line.at_us = before.at_us
+            line.at_us = before.at_us  # This line is too early, as in the times 50, 10, 51.
             outliers.append(line)
         elif place == 1 or lines[place - 2].at_us <= line.at_us + JUMP_US:
-            before.at_us = lines[place - 2].at_us if place > 1 else line.at_us
+            before.at_us = lines[place - 2].at_us if place > 1 else line.at_us  # It is too late, as in 10, 50, 11.
             outliers.append(before)
     return outliers
 
@@ -154,6 +154,7 @@ def _jump_us(log: Log, place: int, links: Sequence[Link]) -> int:
     after = set(log.lines[place:])
     others = [it.delay() for it in links if it.cause not in after and it.effect not in after]
     offsets = find_offsets(others)
+    # A message from after the jump gives a lower limit for its size. A message to there gives an upper limit.
     least, most = [], [log.lines[place].at_us - log.lines[place - 1].at_us]
     for link in links:
         delay_us = link.delay().delay_us + offsets.get(link.a, 0) - offsets.get(link.b, 0)

@@ -7,18 +7,16 @@ direction, we use the smallest possible correction. If no message contradicts th
 
 from __future__ import annotations
 
+from collections import Counter
 from typing import TYPE_CHECKING, Final, NamedTuple
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Sequence
 
-SLACK_US: Final = 20_000
-"""We ignore a difference between two clocks if it is at most SLACK_US plus the resolution of their stamps."""
+TOLERANCE_US: Final = 20_000
+"""We ignore a difference between two clocks if it is at most TOLERANCE_US plus the resolution of their stamps."""
 
 _NO_BOUND: Final = 1 << 62
-
-Bounds = dict[tuple[str, str], tuple[int, int]]
-"""Maps the clocks (a, b) to the upper limit of offset(b) - offset(a) and its tolerance, both in microseconds."""
 
 
 class Delay(NamedTuple):
@@ -31,22 +29,24 @@ class Delay(NamedTuple):
 
 
 class _Edge(NamedTuple):
-    """The limits for two clocks: offset(b) - offset(a) is from `least` to `most`, with the tolerance `slack`."""
+    """The limits for two clocks: offset(b) - offset(a) is from `least` to `most`. They are `width` apart."""
 
     width: int
     a: str
     b: str
     least: int
     most: int
-    slack: int
+    tolerance: int
 
     @property
-    def agree(self) -> bool:
-        return self.least - self.slack <= 0 <= self.most + self.slack
+    def agrees(self) -> bool:
+        """Whether the two clocks can show the same time."""
+        return self.least - self.tolerance <= 0 <= self.most + self.tolerance
 
     @property
     def guess(self) -> int:
-        if self.agree:
+        """The best guess for offset(b) - offset(a)."""
+        if self.agrees:
             return 0
         if self.width < _NO_BOUND:
             return (self.least + self.most) // 2
@@ -55,33 +55,28 @@ class _Edge(NamedTuple):
 
 def find_offsets(delays: Iterable[Delay]) -> dict[str, int]:
     """Return how far each wrong clock is ahead, in microseconds. We trust the clock that most others agree with."""
-    edges = sorted(_edges(_bounds(delays)), key=lambda edge: (edge.width >= _NO_BOUND, not edge.agree, edge))
-    clocks = sorted({clock for edge in edges for clock in (edge.a, edge.b)})
-    if all(edge.agree for edge in edges):
+    # The best edges come first: those with messages in both directions, then those that agree, then the narrow ones.
+    edges = sorted(_edges(delays), key=lambda edge: (edge.width >= _NO_BOUND, not edge.agrees, edge))
+    if all(edge.agrees for edge in edges):
         return {}
+    clocks = {clock for edge in edges for clock in (edge.a, edge.b)}
+    agreements = Counter(clock for edge in edges if edge.agrees for clock in (edge.a, edge.b))
     offsets: dict[str, int] = {}
-    for clock in sorted(clocks, key=lambda each: (-_friends(each, edges), each)):
+    for clock in sorted(clocks, key=lambda each: (-agreements[each], each)):
         if clock not in offsets:
             _spread(clock, edges, offsets)
-    return {clock: offset for clock, offset in offsets.items() if abs(offset) > SLACK_US}
+    return {clock: offset for clock, offset in offsets.items() if abs(offset) > TOLERANCE_US}
 
 
 def contradiction_us(delays: Iterable[Delay]) -> int:
     """Return by how much the messages between two clocks contradict each other, whatever the offset is, or 0."""
-    return max([0, *(-edge.width for edge in _edges(_bounds(delays)))])
-
-
-def _friends(clock: str, edges: Iterable[_Edge]) -> int:
-    return sum(edge.agree for edge in edges if clock in (edge.a, edge.b))
+    return max([0, *(-edge.width for edge in _edges(delays))])
 
 
 def _spread(root: str, edges: Sequence[_Edge], offsets: dict[str, int]) -> None:
     """Add the offsets of all clocks that `edges` connect with `root`. Earlier edges in the list are used first."""
     offsets[root] = 0
-    while True:
-        edge = next((edge for edge in edges if (edge.a in offsets) != (edge.b in offsets)), None)
-        if edge is None:
-            return
+    while edge := next((it for it in edges if (it.a in offsets) != (it.b in offsets)), None):
         if edge.a in offsets:
             offsets[edge.b] = _near(edge, offsets[edge.a])
         else:
@@ -90,23 +85,19 @@ def _spread(root: str, edges: Sequence[_Edge], offsets: dict[str, int]) -> None:
 
 def _near(edge: _Edge, known: int) -> int:
     """Return one clock's offset from the `known` offset of the other clock. Return 0 if the limits allow that."""
-    may_be_right = edge.least - edge.slack <= -known <= edge.most + edge.slack
+    may_be_right = edge.least - edge.tolerance <= -known <= edge.most + edge.tolerance
     return 0 if may_be_right else known + edge.guess
 
 
-def _edges(bounds: Bounds) -> Iterable[_Edge]:
-    for (a, b), (most, slack) in bounds.items():
-        back = bounds.get((b, a))
-        if back is None:
-            yield _Edge(_NO_BOUND, a, b, -_NO_BOUND, most, slack)
-        elif a < b:
-            yield _Edge(most + back[0], a, b, -back[0], most, slack)
-
-
-def _bounds(delays: Iterable[Delay]) -> Bounds:
-    """Return the shortest delay in each direction between two clocks, with its tolerance."""
-    bounds: Bounds = {}
+def _edges(delays: Iterable[Delay]) -> Iterable[_Edge]:
+    """Yield the limits for each pair of clocks. The shortest delay in each direction gives one limit."""
+    shortest: dict[tuple[str, str], tuple[int, int]] = {}  # the delay and its tolerance, for each (a, b)
     for a, b, delay_us, resolution_us in delays:
         if a != b:
-            bounds[a, b] = min((delay_us, SLACK_US + resolution_us), bounds.get((a, b), (_NO_BOUND, 0)))
-    return bounds
+            shortest[a, b] = min((delay_us, TOLERANCE_US + resolution_us), shortest.get((a, b), (_NO_BOUND, 0)))
+    for (a, b), (most, tolerance) in shortest.items():
+        if (b, a) not in shortest:
+            yield _Edge(_NO_BOUND, a, b, -_NO_BOUND, most, tolerance)
+        elif a < b:
+            back_us, _ = shortest[b, a]
+            yield _Edge(most + back_us, a, b, -back_us, most, tolerance)

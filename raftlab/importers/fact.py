@@ -24,6 +24,21 @@ class Fact(Struct, eq=False):
     payload: Any = None  # a captured message, a WAL record or a poll
     uncertainty_us: int = 0  # If the stamp has only whole seconds, the real time can be this much after `at_us`.
 
+    @property
+    def receiver(self) -> str:
+        """The node that gets a captured message ("wire"). `node` is its sender."""
+        return self.args[0]
+
+    @property
+    def new_term(self) -> str:
+        """The term in a line about a new role, such as "became_leader"."""
+        return self.args[0]
+
+    @property
+    def text(self) -> str:
+        """The text of a "note" or of a "fatal" error."""
+        return self.args[0]
+
 
 class Stream(Struct, eq=False):
     """The facts from one node or one capture, in their original order.
@@ -38,6 +53,10 @@ class Stream(Struct, eq=False):
     node: str = ""
     resolution_us: int = 1_000
     end_us: int = 0
+
+    def started_names(self) -> list[str]:
+        """Return the node's name from each line about the start of a process. A name can be ""."""
+        return [it.args[0] for it in self.facts if it.form == "process_started"]
 
     def give_to(self, node: str) -> None:
         """Record that the node with this id has written all facts, with its own clock."""

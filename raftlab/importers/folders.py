@@ -37,20 +37,14 @@ class Unread(NamedTuple):
     copy_of: str = ""
 
 
-class _File(NamedTuple):
-    """A file. `is_in_folder` means that the user has named only its folder or its archive."""
-
-    path: Path
-    is_in_folder: bool
-
-
 def gather_sources(paths: Sequence[Path | str], copies: Copies | None = None) -> tuple[list[Source], list[Unread]]:
     """Return the files to read and the skipped files. The files in a folder are sorted by name.
 
     Raise TraceError if a named file is missing, is empty, or can't be read.
     """
     copies = copies or {}
-    files = [file for path in paths for file in _files_at(path, copies)]
+    # A file counts as `is_in_folder` if the user has named only its folder or its archive.
+    files = [(file, file != Path(name)) for name in paths for file in _files_at(name, copies)]
     segments: dict[Path, list[Path]] = {}
     for path, _ in files:
         if _WAL_SEGMENT.fullmatch(path.name) and path not in copies:
@@ -92,18 +86,17 @@ def _same_bytes(one: Source, other: Source) -> bool:
     return all(cmp(*files, shallow=False) for files in zip(one.segments, other.segments, strict=True))
 
 
-def _files_at(name: Path | str, copies: Copies) -> list[_File]:
+def _files_at(name: Path | str, copies: Copies) -> list[Path]:
     """Return the files in a folder or an archive, or else the named file. Raise TraceError for an empty folder."""
     path = Path(name)
     copied = {it for it in copies if path in it.parents}
     if not copied and not os.path.isdir(path):
-        in_archive = sorted(it for it in unpack_archive_at(path) if path in it.parents)
-        return [_File(it, is_in_folder=True) for it in in_archive] or [_File(path, is_in_folder=False)]
+        return sorted(it for it in unpack_archive_at(path) if path in it.parents) or [path]
     if not copied and not any(path.iterdir()):
         raise TraceError(
             tr("this folder is empty. Choose log files, or a folder that contains log files"), file=str(name)
         )
-    return [_File(it, is_in_folder=True) for it in sorted({*files_in(path), *copied})]
+    return sorted({*files_in(path), *copied})
 
 
 def files_in(folder: Path) -> Iterator[Path]:

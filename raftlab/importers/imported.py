@@ -43,14 +43,14 @@ def without_collector() -> Iterator[None]:
 class FileReport(Struct):
     """Counts the used and the skipped lines of one file.
 
-    `told` is the number of lines that gave events, and `events` is the number of these events. `skipped` counts all
+    `used` is the number of lines that gave events, and `events` is the number of these events. `skipped` counts all
     other lines by their reason. If raftlab skips the file as a copy, `copy_of` names the original.
     """
 
     file: str
     kind: str
     lines: int = 0
-    told: int = 0
+    used: int = 0
     events: int = 0
     skipped: dict[str, int] = {}
     copy_of: str = ""
@@ -78,7 +78,7 @@ class Imported(Struct):
     `at_us` counts: microseconds since 1970 ("clock"), microseconds since the start ("us"), or steps ("step"). `clocks`
     says by how many microseconds each corrected clock was ahead. `origins` keep the original time stamps. `cut_short`
     is a warning about incomplete input, or "". If `checked` is true, the events already include the broken rules.
-    `ids` has etcd's ids of all nodes that the files mention. `TraceHeader` explains the last two fields.
+    `ids` has etcd's ids of all nodes that the files mention. `TraceHeader` explains the other fields.
     """
 
     events: list[Event]
@@ -150,7 +150,7 @@ class TraceBuilder:
         reason = make_events(line)
         report.events += max(0, len(self.events) - before)
         if self.origin in self.origins[before:]:  # The end of a process can cite an earlier line.
-            report.told += 1
+            report.used += 1
         else:
             assert reason, f"line {line.line} gave no event, and no reason was given"
             report.skip(reason)
@@ -186,12 +186,8 @@ class TraceBuilder:
             fact.at_us = len(self.events)
             yield fact
 
-    def event_count(self) -> int:
-        """Return the number of events, without the ClusterCreated."""
-        return max(0, len(self.events) - 1)
-
     def send(self, node: str, to: str, message: AnyMessage, cause: int | None, *, arrives: bool) -> int:
-        """Add a sent message. `arrives` means that a later line shows its arrival."""
+        """Add a sent message, and return its position. `arrives` means that a later line shows its arrival."""
         position = self.emit(MessageSent, node, cause, to=to, message=message)
         if not arrives:
             self._unseen.append((self.now_us + UNSEEN_AFTER_US, node, to, position))

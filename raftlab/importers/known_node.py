@@ -72,15 +72,15 @@ class KnownNode:
         self.hear_term(term, just_now=True)
         leader = leader or self.next_leader
         self.emit(e.BecameFollower, self.cause, term=term, leader=leader, reason=reason or self.reason)
-        self._has_role(FOLLOWER, leader, None)
+        self._set_role(FOLLOWER, leader, None)
 
     def start_pre_vote(self, term: int = UNKNOWN) -> None:
         """Emit that the node becomes a pre-candidate, which asks the others whether it could win."""
         self.hear_term(term)
-        self._has_role(PRE_CANDIDATE, None, self.emit(e.BecamePreCandidate, self.cause, term=term))
+        self._set_role(PRE_CANDIDATE, None, self.emit(e.BecamePreCandidate, self.cause, term=term))
 
     def start_election(self, term: int = UNKNOWN) -> None:
-        """Emit that the node becomes a candidate in a new term, and votes for itself (Raft paper, 5.2)."""
+        """Emit that the node becomes a candidate and votes for itself, unless the trace already shows this."""
         if self["role"] == PRE_CANDIDATE:
             self.cause = self._last_yes or self.cause
         if term is UNKNOWN:
@@ -91,7 +91,7 @@ class KnownNode:
         elif (self["role"], self["term"], self["vote"]) == (CANDIDATE, term, self.name):
             return
         self.hear_term(term, just_now=True)
-        self._has_role(CANDIDATE, None, self.emit(e.BecameCandidate, self.cause, term=term))
+        self._set_role(CANDIDATE, None, self.emit(e.BecameCandidate, self.cause, term=term))
         self.vote(self.name, term)
 
     def lead(self, term: int = UNKNOWN) -> None:
@@ -100,9 +100,9 @@ class KnownNode:
         if self["vote"] is UNKNOWN:
             self.observe(vote=self.name)
         self.emit(e.BecameLeader, self._last_yes or self.cause, term=term)
-        self._has_role(LEADER, self.name, None)
+        self._set_role(LEADER, self.name, None)
 
-    def _has_role(self, role: Role, leader: str | None, cause: int | None) -> None:
+    def _set_role(self, role: Role, leader: str | None, cause: int | None) -> None:
         self.known.update(role=role, leader=leader)
         self.cause, self.reason, self.next_leader = cause, "", None
         self._counted_itself, self._last_yes = False, None
@@ -114,7 +114,7 @@ class KnownNode:
             if self["vote"] == candidate and term is not UNKNOWN:
                 return
             if candidate != self.name and self["role"] != PRE_CANDIDATE:
-                self._is_follower(term)
+                self._make_follower(term)
             self.known["vote"] = candidate
         self.emit(e.VoteGranted, self.cause, candidate=candidate, term=term, pre=pre)
 
@@ -136,12 +136,13 @@ class KnownNode:
         """Emit the node's leader, if it has changed."""
         self.hear_term(term)
         if leader not in (None, self.name):
-            self._is_follower(term)
+            self._make_follower(term)
         if self["leader"] != leader:
             self.emit(e.LeaderLearned, leader=leader, term=term)
             self.known["leader"] = leader
 
-    def _is_follower(self, term: int) -> None:
+    def _make_follower(self, term: int) -> None:
+        """Emit that the node is a follower, because it votes for another node or knows another leader."""
         if self["role"] is UNKNOWN:
             self.observe(role=FOLLOWER)
         elif self["role"] != FOLLOWER:
@@ -158,4 +159,4 @@ class KnownNode:
         """Emit that the node restarts. It keeps its term and its vote."""
         self.emit(e.NodeRestarted)
         self.known = {field: self[field] for field in ("term", "vote") if field in self.known}
-        self._has_role(FOLLOWER, None, None)
+        self._set_role(FOLLOWER, None, None)

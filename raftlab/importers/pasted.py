@@ -57,8 +57,13 @@ def clean_lines(source: Source, report: FileReport, progress: Progress | None = 
 
 def _without_copies(lines: Iterable[tuple[int, bytes]], report: FileReport) -> Iterator[tuple[int, bytes]]:
     """Skip blocks of lines that were pasted twice. Otherwise a node could seem to start again without its data."""
-    first: dict[int, int] = {}
-    for is_new, group in groupby(lines, lambda it: first.setdefault(hash(it[1].rstrip()), it[0]) == it[0]):
+    first_numbers: dict[int, int] = {}  # the number of the first line with each text, by the hash of the text
+
+    def is_first_of_its_text(numbered: tuple[int, bytes]) -> bool:
+        number, line = numbered
+        return first_numbers.setdefault(hash(line.rstrip()), number) == number
+
+    for is_new, group in groupby(lines, is_first_of_its_text):
         piece = group if is_new else list(group)  # noqa: B031 (only one branch runs)
         # A program may really repeat a line. But a repeated block with 3 different exact times must be a copy.
         if is_new or len({found[0] for _, line in piece if (found := _EXACT_TIME.search(line))}) < 3:

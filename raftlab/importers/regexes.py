@@ -69,11 +69,3 @@ def user_pattern(text: str, flags: int = 0) -> re.Pattern[str]:
             return re.compile(re.sub(r"\(\?<(?=[A-Za-z_])", "(?P<", text), flags)
     except (re.error, RecursionError, OverflowError, ValueError) as error:
         raise ValueError(tr("{text!r} isn't a regular expression: {error}", text=text, error=error)) from None
-
-
-def compiled(text: str, file: str, line: int, column: int | None = None) -> re.Pattern[str]:
-    """Compile a pattern in which ^ and $ match at each line. Raise TraceError if the pattern is invalid."""
-    try:
-        return user_pattern(text.strip(), re.MULTILINE)
-    except ValueError as error:
-        raise TraceError(str(error), file=file, line=line, column=column) from None

@@ -19,8 +19,8 @@ from raftlab.core.events import NodeObserved, SourceNoted
 from raftlab.core.model import UP
 from raftlab.core.origin import Origin
 from raftlab.importers.imported import FileReport, Imported, TraceBuilder
-from raftlab.importers.regexes import compiled, patience
-from raftlab.importers.text_log import Line, wait_for_known
+from raftlab.importers.regexes import patience, user_pattern
+from raftlab.importers.text_log import Line, order_by_vector_clocks
 from raftlab.importers.weave import weave
 from raftlab.language import stored, tr
 
@@ -34,8 +34,7 @@ KIND: Final = "shiviz"
 MOST_BYTES: Final = 64 << 20
 """We refuse larger files. We keep the whole file in memory, because a record can have several lines."""
 
-MOST_OF_A_LINE: Final = 16 << 10
-
+_LONGEST_LINE_BYTES: Final = 16 << 10
 _HEADER_GROUPS: Final = (b"(?<host>", b"(?<clock>", b"(?<event>")
 _GOVECTOR: Final = re.compile(rb'^\S+ \{"[^"]+": ?\d+(?:, ?"[^"]+": ?\d+)*\}\s*$')
 _DEFAULTS: Final = (
@@ -62,12 +61,12 @@ def read(sources: Sequence[Source], progress: Progress | None = None) -> Importe
     reports = [FileReport(source.name, KIND) for source in sources]
     hosts: dict[str, list[Line]] = {}
     for number, (source, report) in enumerate(zip(sources, reports, strict=True)):
-        with patience(lambda report=report: report.lines + report.told, report.file):  # type: ignore[misc]
+        with patience(lambda report=report: report.lines + report.used, report.file):  # type: ignore[misc]
             for record in _records(source, number, report, progress):
                 hosts.setdefault(record.node, []).append(record)
     for records in hosts.values():
         records.sort(key=lambda record: record.clock[record.node])
-    wait_for_known(hosts.values())
+    order_by_vector_clocks(hosts.values())
     trace = _make_events(hosts, reports)
     return trace.imported(
         reports,
@@ -78,27 +77,31 @@ def read(sources: Sequence[Source], progress: Progress | None = None) -> Importe
 
 
 def _records(source: Source, number: int, report: FileReport, progress: Progress | None) -> Iterable[Line]:
+    """Yield the records of the first run in a file, and count its lines. `number` is the index of the file."""
     text = _text(source, report, progress)
-    starts = [0, *(found.end() for found in re.finditer("\n", text))]
-    pattern, cut, begin = _how(text, source.name)
-    report.skip(stored("describes the format of the log"), bisect_right(starts, begin) - 1)
-    end = len(text)
+    line_ends = [found.end() for found in re.finditer("\n", text)]
+
+    def lines_before(offset: int) -> int:
+        return bisect_right(line_ends, offset)
+
+    pattern, run_delimiter, begin = _layout(text, source.name)
+    counted, end = lines_before(begin), len(text)
+    report.skip(stored("describes the format of the log"), counted)
     opening = pattern.search(text, begin)  # Ignore a delimiter that comes before the first record.
-    if cut and opening and (delimiter := cut.search(text, opening.end())):
-        end = delimiter.start()
-        report.skip(stored("not from the first run in this file"), report.lines - (bisect_right(starts, end) - 1))
-    reached = bisect_right(starts, begin) - 1
+    if run_delimiter and opening and (second_run := run_delimiter.search(text, opening.end())):
+        end = second_run.start()
+        report.skip(stored("not from the first run in this file"), report.lines - lines_before(end))
     for found in pattern.finditer(text, begin, end):
-        first, last = bisect_right(starts, found.start()) - 1, bisect_right(starts, max(found.end() - 1, 0)) - 1
-        report.skip(_OUTSIDE, first - reached)
-        reached = last + 1
-        record = _record(found, number, first + 1)
+        first, last = lines_before(found.start()) + 1, lines_before(found.end() - 1) + 1
+        report.skip(_OUTSIDE, first - 1 - counted)
+        counted = last
+        record = _record(found, number, first)
         if isinstance(record, str):
             report.skip(record, last - first + 1)
         else:
-            report.told += last - first + 1
+            report.used += last - first + 1
             yield record
-    report.skip(_OUTSIDE, report.lines - reached if end == len(text) else bisect_right(starts, end) - 1 - reached)
+    report.skip(_OUTSIDE, lines_before(end) - counted)
 
 
 def _text(source: Source, report: FileReport, progress: Progress | None) -> str:
@@ -115,18 +118,25 @@ def _text(source: Source, report: FileReport, progress: Progress | None) -> str:
                 line=count,
             )
         # A pattern can be very slow on a huge line. So we replace such a line with an empty line.
-        pieces.append(b"\n" if len(line) > MOST_OF_A_LINE else line if line.endswith(b"\n") else line + b"\n")
+        pieces.append(b"\n" if len(line) > _LONGEST_LINE_BYTES else line.removesuffix(b"\n") + b"\n")
     return b"".join(pieces).decode("utf-8", "replace").replace("\r\n", "\n")
 
 
-def _how(text: str, file: str) -> tuple[re.Pattern[str], re.Pattern[str] | None, int]:
+def _layout(text: str, file: str) -> tuple[re.Pattern[str], re.Pattern[str] | None, int]:
     """Return the pattern for a record, the pattern that separates runs, and the offset of the first record."""
     first, _, rest = text.partition("\n")
     if all(group.decode() in first for group in _HEADER_GROUPS):
         second, _, _ = rest.partition("\n")
-        cut = compiled(second, file, 2) if second.strip() else None
-        return compiled(first, file, 1), cut, len(first) + len(second) + 2
+        run_delimiter = _compiled(second, file, 2) if second.strip() else None
+        return _compiled(first, file, 1), run_delimiter, len(first) + len(second) + 2
     return max(_DEFAULTS, key=lambda pattern: _fit(pattern, text)), None, 0
+
+
+def _compiled(text: str, file: str, line: int) -> re.Pattern[str]:
+    try:
+        return user_pattern(text.strip(), re.MULTILINE)
+    except ValueError as error:
+        raise TraceError(str(error), file=file, line=line) from None
 
 
 def _fit(pattern: re.Pattern[str], text: str) -> tuple[int, int]:
@@ -153,9 +163,9 @@ def _make_events(hosts: dict[str, list[Line]], reports: Sequence[FileReport]) ->
     for step, record in enumerate(weave(list(hosts.values()))):
         report = reports[record.source]
         trace.turn_to(step, Origin(report.file, record.line, record.stamp))
-        before = trace.event_count()
         if record.node not in trace.nodes:
             trace.emit(NodeObserved, record.node, status=UP)
+            report.events += 1
         record.position = trace.emit(SourceNoted, record.node, record.cause(), text=record.text)
-        report.events += trace.event_count() - before
+        report.events += 1
     return trace

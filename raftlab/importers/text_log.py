@@ -70,8 +70,9 @@ def correct_clocks(lines: Sequence[Line]) -> Corrections:
         if cause.stamp and line.stamp
     ]
     corrections = undo_jumps([Log(node, its) for (_, node), its in logs.items()], links)
-    for line in lines if corrections.offsets else ():
-        line.at_us -= corrections.offsets.get(line.node, 0)
+    if corrections.offsets:
+        for line in lines:
+            line.at_us -= corrections.offsets.get(line.node, 0)
     return corrections
 
 
@@ -89,20 +90,22 @@ def in_order(lines: Sequence[L]) -> Iterator[L]:
         if line.awaits:
             line.needs += tuple(shown[it] for it in line.awaits if it in shown and shown[it].node != line.node)
         line.at_us = line.at_us * len(lines) + place  # Lines with the same time also keep their order.
-    wait_for_known(streams.values())
+    order_by_vector_clocks(streams.values())
     for line in weave(list(streams.values())):
         line.at_us //= len(lines)
         yield line
 
 
-def wait_for_known(streams: Iterable[Sequence[Line]]) -> None:
+def order_by_vector_clocks(streams: Iterable[Sequence[Line]]) -> None:
     """Use the vector clocks to find the lines of other nodes that come before each line. Add them to its `needs`."""
-    at = {(line.node, line.clock.get(line.node, 0)): line for stream in streams for line in stream if line.clock}
-    for stream in streams if at else ():
+    by_count = {(it.node, it.clock.get(it.node, 0)): it for stream in streams for it in stream if it.clock}
+    if not by_count:
+        return
+    for stream in streams:
         known: dict[str, int] = {}
         for line in stream:
             news = [(node, count) for node, count in line.clock.items() if count > known.get(node, 0)]
-            line.needs += tuple(at[each] for each in news if each[0] != line.node and each in at)
+            line.needs += tuple(by_count[it] for it in news if it in by_count and by_count[it].node != line.node)
             known.update(news)
 
 

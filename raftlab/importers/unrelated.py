@@ -29,7 +29,7 @@ _ID_OR_ADDRESS: Final = re.compile(r"[0-9a-f-]{12,}|(?!(127\.0\.0\.1|0\.0\.0\.0|
 
 
 class _Group(Struct, eq=False):
-    """Files that name common nodes. `words` has these nodes, and all other IDs and addresses in the files."""
+    """Files that name a common node or address. `words` has their `nodes`, and all their other IDs and addresses."""
 
     files: list[str]
     first_us: int
@@ -93,7 +93,8 @@ def _groups(imported: Imported) -> list[_Group]:
             continue
         group = by_file.setdefault(origin.file, _Group([origin.file], event.at_us, event.at_us))
         new = group.read(event, imported.peer_urls, known)
-        for other in {it for it in by_file.values() if it is not group and it.words & new} if new else ():
+        related = {it for it in by_file.values() if it is not group and it.words & new} if new else set()
+        for other in related:
             group.join(other)
             by_file |= dict.fromkeys(other.files, group)
         if len(group.files) >= count:

@@ -81,8 +81,8 @@
   old: if key.detail and len(sent)
   new: if len(sent)
 - file: raftlab/importers/etcd/clocks.py
-  old: if seen >= term)
-  new: if seen > term)
+  old: raft.term >= term)
+  new: raft.term > term)
 - file: raftlab/diagnose/changes.py
   old: set(new.voters) - old.members
   new: set(new.voters) - set(old.voters)

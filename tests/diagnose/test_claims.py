@@ -272,8 +272,8 @@ def test_a_copied_id_keeps_the_name_of_its_owner_without_the_owners_file() -> No
     names = Names()
     names.initial_cluster("n2=http://b:1,n3=http://c:1")
     for identifier, url in ("2b", "http://b:1"), ("3c", "http://c:1"):
-        names.lives_at(identifier, (url,))
-        names.say(identifier, "n3")
+        names.set_urls(identifier, (url,))
+        names.set_name(identifier, "n3")
 
     assert [names.key("2b"), names.key("3c")] == ["n2", "n3"]
 

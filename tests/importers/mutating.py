@@ -98,8 +98,8 @@ def check_account(imported: Imported) -> None:
     """Every line is told or skipped, and there are as many as the file has."""
     for report in imported.files:
         skipped = sum(report.skipped.values())
-        assert report.lines == report.told + skipped, f"{report.lines} lines, {report.told} told, {skipped} skipped"
-        assert report.told >= 0
+        assert report.lines == report.used + skipped, f"{report.lines} lines, {report.used} used, {skipped} skipped"
+        assert report.used >= 0
         assert all(count > 0 for count in report.skipped.values()), report.skipped
         head = Path(report.file).read_bytes()[:4]
         packed = head.startswith(b"\x1f\x8b") or head == b"\x28\xb5\x2f\xfd"

@@ -31,7 +31,7 @@ def test_every_line_is_an_event_or_counted(imported: Imported) -> None:
     for report in imported.files:
         with gzip.open(report.file) if report.file.endswith(".gz") else Path(report.file).open("rb") as file:
             assert report.lines == sum(1 for _ in file)
-        assert report.lines == report.told + sum(report.skipped.values())
+        assert report.lines == report.used + sum(report.skipped.values())
         assert "a Raft line in a form that raftlab doesn't know" not in report.skipped
     assert sum(report.events for report in imported.files) == sum(origin is not None for origin in imported.origins)
 
@@ -40,7 +40,7 @@ def test_lines_with_events_are_those_that_the_origins_name(imported: Imported) -
     for report in imported.files:
         lines = {origin.line for origin in imported.origins if origin is not None and origin.file == report.file}
 
-        assert len(lines) == report.told
+        assert len(lines) == report.used
 
 
 def test_event_0_creates_the_cluster_and_times_never_fall(imported: Imported) -> None:

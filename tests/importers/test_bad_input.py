@@ -123,8 +123,8 @@ def test_no_file_at_all() -> None:
 def assert_breaks_off(path: Path) -> None:
     """What there is has been read, and what isn't there is told."""
     report = read([path]).files[0]
-    assert report.told > 50
-    assert report.lines == report.told + sum(report.skipped.values())
+    assert report.used > 50
+    assert report.lines == report.used + sum(report.skipped.values())
     assert [count for reason, count in report.skipped.items() if "is damaged or incomplete" in reason] == [1]
 
 
@@ -160,7 +160,7 @@ def test_strange_lines_are_counted_and_the_rest_is_read(tmp_path: Path) -> None:
     report = read([path]).files[0]
 
     assert report.lines == 9
-    assert report.told == 1
+    assert report.used == 1
     assert report.skipped == {
         "not a line of an etcd log": 4,
         "the end of the line is missing": 1,
@@ -172,7 +172,7 @@ def test_strange_lines_are_counted_and_the_rest_is_read(tmp_path: Path) -> None:
 def test_the_last_line_needs_no_end(tmp_path: Path) -> None:
     path = write(tmp_path / "n1.log", zap34(0, f"{A} became follower at term 1").rstrip("\n"))
 
-    assert read([path]).files[0].told == 1
+    assert read([path]).files[0].used == 1
 
 
 def test_a_file_packed_with_zstd(tmp_path: Path) -> None:
@@ -204,7 +204,7 @@ def test_a_line_without_end_takes_no_more_memory_than_others(tmp_path: Path) -> 
 
     report = read([path]).files[0]
 
-    assert (report.lines, report.told, sum(report.skipped.values())) == (3, 2, 1)
+    assert (report.lines, report.used, sum(report.skipped.values())) == (3, 2, 1)
 
 
 def test_a_directory_is_looked_through(tmp_path: Path) -> None:

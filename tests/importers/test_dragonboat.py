@@ -115,7 +115,7 @@ def test_an_election_in_both_forms(form: str, tmp_path: Path) -> None:
     assert (one.log.last_index, one.log.last_term, one.commit_index, one.last_applied) == (8, 3, 8, UNKNOWN)
     assert one.votes == {"n00001": True, "n00002": True, "n00003": False}
     assert broken(imported) == set()
-    assert all(it.lines == it.told + sum(it.skipped.values()) for it in imported.files)
+    assert all(it.lines == it.used + sum(it.skipped.values()) for it in imported.files)
     assert imported.files[0].skipped == {"not about raft": 1, "repeats what other lines say": 1}
     assert imported.knows == ("roles", "terms", "votes")
 
@@ -277,7 +277,7 @@ def test_of_several_shards_the_one_told_most_of(tmp_path: Path) -> None:
     assert at_the_end(imported).nodes["n00001"].role is LEADER
     report = imported.files[0]
     assert report.skipped["not from 00040, the group with the most lines"] == 1
-    assert report.lines == report.told + sum(report.skipped.values())
+    assert report.lines == report.used + sum(report.skipped.values())
 
 
 def test_two_leaders_of_one_term_are_noticed(tmp_path: Path) -> None:

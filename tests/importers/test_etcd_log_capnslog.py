@@ -54,7 +54,7 @@ def test_an_election_in_each_shape(lines: list[str], tmp_path: Path) -> None:
     imported = read([path])
 
     assert detect(path) == "etcd-log"
-    assert imported.files[0].told == 6
+    assert imported.files[0].used == 6
     assert len(of(imported, BecameCandidate)) == len(of(imported, BecameLeader)) == 1
     assert state_of(imported).nodes[A].current_term == 2
 
@@ -183,7 +183,7 @@ def test_names_and_urls(tmp_path: Path) -> None:
 
     assert set(imported.nodes) == {"one", "three"}
     assert state_of(imported).nodes["one"].leader == "two"
-    assert [report.lines == report.told + sum(report.skipped.values()) for report in imported.files] == [True, True]
+    assert [report.lines == report.used + sum(report.skipped.values()) for report in imported.files] == [True, True]
 
 
 def test_last_words_a_panic_and_a_removal(tmp_path: Path) -> None:

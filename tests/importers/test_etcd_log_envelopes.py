@@ -58,7 +58,7 @@ def each_nodes(imported: Imported) -> dict[str | None, list[Any]]:
 
 
 def accounted(imported: Imported) -> bool:
-    return all(it.lines == it.told + sum(it.skipped.values()) for it in imported.files)
+    return all(it.lines == it.used + sum(it.skipped.values()) for it in imported.files)
 
 
 @RECORDINGS

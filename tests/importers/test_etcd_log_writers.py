@@ -54,7 +54,7 @@ def test_naked_lines_of_several_nodes_are_told_as_far_as_they_name_theirs(tmp_pa
     assert of(imported, SourceNoted) == []
     report = imported.files[0]
     assert report.skipped["a line from an unknown node, in a file with several nodes"] == 2
-    assert report.lines == report.told + sum(report.skipped.values())
+    assert report.lines == report.used + sum(report.skipped.values())
 
 
 def published(identifier: str, name: str) -> dict[str, str]:
@@ -122,7 +122,7 @@ def test_a_rotated_log_is_one_story_whatever_the_order_of_its_files(cut: float, 
     for paths in ([*older, *newer], [*newer, *older]):
         imported = read(paths)
         assert imported.events == whole
-        assert all(it.lines == it.told + sum(it.skipped.values()) for it in imported.files)
+        assert all(it.lines == it.used + sum(it.skipped.values()) for it in imported.files)
 
 
 def test_a_quiet_file_that_was_cut_from_no_log_at_hand_keeps_its_warning(tmp_path: Path) -> None:
@@ -235,7 +235,7 @@ def test_an_orderers_log(form: str, tmp_path: Path) -> None:
     assert imported.nodes == ("10",)
     assert len(of(imported, BecameCandidate)) == len(of(imported, BecameLeader)) == 1
     report = imported.files[0]
-    assert report.told == 4
+    assert report.used == 4
     assert report.skipped == {
         "not about raft": 1,
         "from channel syschannel, which is another Raft group (raftlab shows mychannel)": 1,

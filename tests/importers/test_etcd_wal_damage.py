@@ -47,7 +47,7 @@ def _said(imported: Imported) -> str:
 
 def _accounted(imported: Imported) -> None:
     for report in imported.files:
-        assert report.lines == report.told + sum(report.skipped.values()), report
+        assert report.lines == report.used + sum(report.skipped.values()), report
 
 
 def test_a_data_directory_with_all_that_etcd_leaves_in_it(tmp_path: Path) -> None:

@@ -135,7 +135,7 @@ def test_every_record_is_accounted_for(imported: Imported, recorded: tuple[Path,
 
     assert [report.lines for report in counted] == [_truth(path).records for path in recorded[1]]
     for report in imported.files:
-        assert report.lines == report.told + sum(report.skipped.values())
+        assert report.lines == report.used + sum(report.skipped.values())
     for origin in imported.origins:
         assert origin is None or origin.line > 0
 
@@ -268,7 +268,7 @@ def test_a_wal_joins_with_the_logs_of_others_too() -> None:
     (cut,) = of(imported, LogTruncated, "n1")
     elected = [event for event in imported.events if type(event).__name__ == "BecameLeader"]
     assert cut.at_us >= elected[-1].at_us
-    assert imported.files[-1].told + sum(imported.files[-1].skipped.values()) == imported.files[-1].lines
+    assert imported.files[-1].used + sum(imported.files[-1].skipped.values()) == imported.files[-1].lines
 
 
 def test_an_installed_snapshot_begins_a_log_anew() -> None:

@@ -178,7 +178,7 @@ def test_names_are_known_from_other_files(tmp_path: Path) -> None:
 
     assert imported.nodes == ("n1", "n9")
     names = Names()
-    names.say(A, "n1")
+    names.set_name(A, "n1")
     assert [names.identifier(word) for word in ("n1", A, "n9")] == [A, A, "n9"]
 
 

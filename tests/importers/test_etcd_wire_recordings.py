@@ -85,7 +85,7 @@ def test_every_line_is_told_or_skipped(case: tuple[Path, str, Imported]) -> None
 
     for report in imported.files:
         assert report.lines == len(lines_of(Path(report.file)))
-        assert report.lines == report.told + sum(report.skipped.values())
+        assert report.lines == report.used + sum(report.skipped.values())
     assert sum(report.events for report in imported.files) == sum(origin is not None for origin in imported.origins)
     assert all(before.at_us <= after.at_us for before, after in zip(imported.events, imported.events[1:], strict=False))
 

@@ -107,7 +107,7 @@ def test_every_form_tells_the_same_story(form: str, tmp_path: Path) -> None:
     (config,) = [event for event in imported.events if isinstance(event, ConfigChanged)]
     assert config.config.voters == ("s1", "s2", "s3")
     report = imported.files[0]
-    assert report.lines == 13 == report.told + sum(report.skipped.values())
+    assert report.lines == 13 == report.used + sum(report.skipped.values())
     assert detect(tmp_path / "0.log") == "hashicorp-raft"
 
 

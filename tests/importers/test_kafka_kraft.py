@@ -128,7 +128,7 @@ def test_an_election_in_every_form(form: type[str], tmp_path: Path) -> None:
         "3": (FOLLOWER, 5, UNKNOWN, "1", 40),
     }
     assert broken(imported) == set()
-    assert all(it.lines == it.told + sum(it.skipped.values()) for it in imported.files)
+    assert all(it.lines == it.used + sum(it.skipped.values()) for it in imported.files)
     assert imported.files[0].skipped == {"not about raft": 1}
     assert [event.config.voters for event in imported.events if isinstance(event, ConfigChanged)] == [
         ("1", "2", "3")

@@ -10,8 +10,8 @@ from msgspec import convert
 
 from raftlab.importers import shiviz
 from raftlab.importers.etcd.json_lines import TOO_HIGH
-from raftlab.importers.etcd.log.dates import Yearless, years_for
-from raftlab.importers.etcd.log.shapes import is_etcds, passes
+from raftlab.importers.etcd.log.dates import Yearless, times_us
+from raftlab.importers.etcd.log.shapes import can_skip, is_etcds
 from raftlab.importers.etcd.names import Names
 from raftlab.importers.etcd.status import reader as status
 from raftlab.importers.etcd.wal.frames import Frames
@@ -36,7 +36,7 @@ def test_the_year_comes_from_the_nearest_line_or_from_the_file(stamps: str, days
     lines = [(at, it) for at, text in enumerate(stamps.split(", "), 11) if (it := Yearless.read(text))]
     dated = [(10 * at, micros(f"{day} 00:00:00") or 0) for at, day in enumerate(days.split())]
 
-    assert years_for(lines, dated, micros("2024-05-01 00:00:00") or 0) == [micros(it) for it in times.split(", ")]
+    assert times_us(lines, dated, micros("2024-05-01 00:00:00") or 0) == [micros(it) for it in times.split(", ")]
 
 
 @pytest.mark.parametrize("day", ["May 00", "May 32", "Mai 01", "May"])
@@ -89,8 +89,8 @@ def test_only_a_possible_poll_gets_a_time(fields: dict[str, Any], second: int | 
         (shiviz.recognises, b"(?<host> (?<clock> (?<event>"),
         (is_etcds, b'{ "level": "ts": "msg":'),
         (is_etcds, b"1234567a became leader at term 9"),
-        (passes, b'{"level" }\n'),
-        (passes, b'{\\"level\\" }\n'),
+        (can_skip, b'{"level" }\n'),
+        (can_skip, b'{\\"level\\" }\n'),
     ],
 )
 def test_a_line_needs_all_its_parts(recognises: Any, line: bytes) -> None:
@@ -101,11 +101,11 @@ def test_a_line_needs_all_its_parts(recognises: Any, line: bytes) -> None:
 def test_empty_and_later_names_change_nothing() -> None:
     names = Names()
     for identifier, name in ("", "x"), ("a", ""), ("b", "one"), ("b", "two"), ("c", "b"):
-        names.say(identifier, name)
+        names.set_name(identifier, name)
     for identifier, urls in ("", "x"), ("d", ""), ("d", "@uv"), ("d", "w"), ("b", "x"):
-        names.lives_at(identifier, tuple(urls))
+        names.set_urls(identifier, tuple(urls))
     for cluster in "", "0", "f", "f":
-        names.belongs("a.log", cluster)
+        names.set_cluster("a.log", cluster)
     names.initial_cluster("=v, one=v,two=v")
 
     assert (names.identifiers(), names.urls("d"), names.clusters) == (["b", "c", "d"], "u,v", {"f": ["a.log"]})
@@ -116,8 +116,8 @@ def test_each_replacement_at_an_address_gets_one_more_plus() -> None:
     names = Names()
     names.initial_cluster("n=u")
     for identifier, url in "au", "bu", "cu", "dv":
-        names.say(identifier, "n")
-        names.lives_at(identifier, (url,))
+        names.set_name(identifier, "n")
+        names.set_urls(identifier, (url,))
 
     assert [names.key(it) for it in "abcd"] == ["n", "n+", "n++", "d"]
 

@@ -41,7 +41,7 @@ def roles_in(path: Path) -> list[tuple[str, int, int]]:
     """Return each new role with its second and its line."""
     imported = read([path])
     report = imported.files[0]
-    assert report.lines == report.told + sum(report.skipped.values())
+    assert report.lines == report.used + sum(report.skipped.values())
     return [
         (type(event).__name__.removeprefix("Became"), event.at_us // 1_000_000 % 60, origin.line)
         for event, origin in zip(imported.events, imported.origins, strict=True)

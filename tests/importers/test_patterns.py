@@ -126,13 +126,13 @@ def test_a_leader_of_an_unknown_term_comes_after_the_others(tmp_path: Path) -> N
 def test_every_line_is_accounted_for(tmp_path: Path) -> None:
     first, second = read(paths(tmp_path), patterns(tmp_path)).files
 
-    assert (first.kind, first.lines, first.told) == ("shop-raft", 9, 6)
+    assert (first.kind, first.lines, first.used) == ("shop-raft", 9, 6)
     assert first.skipped == {
         "a request of a client": 1,
         "matches no pattern": 1,
         "not about raft": 1,
     }
-    assert second.lines == second.told + sum(second.skipped.values())
+    assert second.lines == second.used + sum(second.skipped.values())
     assert any("granted can't be 'maybe'" in reason for reason in second.skipped)
 
 

@@ -126,7 +126,7 @@ def test_an_election_in_every_form(form: type[str], tmp_path: Path) -> None:
     }
     assert broken(imported) == set()
     assert imported.knows == ("roles",)
-    assert all(it.lines == it.told + sum(it.skipped.values()) for it in imported.files)
+    assert all(it.lines == it.used + sum(it.skipped.values()) for it in imported.files)
     kinds = [(type(event).__name__, event.node) for event in imported.events]
     for kind in ("BecamePreCandidate", "BecameCandidate", "BecameLeader"):
         assert kinds.count((kind, A)) == 1
@@ -298,7 +298,7 @@ def test_of_several_clusters_the_one_told_most_of(tmp_path: Path) -> None:
     assert at_the_end(imported).nodes[A].current_term == 7
     report = imported.files[0]
     assert [it.node for it in imported.events if isinstance(it, SourceNoted) and "another group" in it.text] == [A, A]
-    assert report.lines == report.told + sum(report.skipped.values())
+    assert report.lines == report.used + sum(report.skipped.values())
 
 
 def test_a_candidate_and_what_else_it_says(tmp_path: Path) -> None:

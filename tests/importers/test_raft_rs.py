@@ -118,7 +118,7 @@ def test_the_request_and_its_answer_are_paired(tmp_path: Path) -> None:
 
 def test_every_line_is_accounted_for_and_other_regions_are_told(tmp_path: Path) -> None:
     for report in import_of(tmp_path, ONE, TWO).files:
-        assert report.lines == report.told + sum(report.skipped.values())
+        assert report.lines == report.used + sum(report.skipped.values())
     first = import_of(tmp_path, ONE, TWO).files[0]
     assert first.skipped["not from 32832, the group with the most lines"] == 1
 
@@ -169,7 +169,7 @@ def test_other_loggers(text: str, tmp_path: Path) -> None:
     ]  # fmt: skip
     assert "MessageSent" in kinds
     assert [event.term for event in imported.events if isinstance(event, VoteGranted)] == [25]
-    assert imported.files[0].lines == 4 == imported.files[0].told
+    assert imported.files[0].lines == 4 == imported.files[0].used
 
 
 @pytest.mark.parametrize(("minute", "skew_s"), [("19:09", 0), ("19:02", 420), ("21:09", 7200)])

@@ -73,7 +73,7 @@ def test_the_check_sees_a_line_that_is_lost(tmp_path: Path) -> None:
     path = tmp_path / "zap-1.log"
     path.write_bytes(sample("zap-1.log"))
     imported = read([path])
-    imported.files[0].told -= 1
+    imported.files[0].used -= 1
 
     with pytest.raises(AssertionError, match="told"):
         check_account(imported)
@@ -121,7 +121,7 @@ for path in sys.argv[1:]:
     except TraceError as error:
         print(error)
     else:
-        print(report.lines, report.told + sum(report.skipped.values()))
+        print(report.lines, report.used + sum(report.skipped.values()))
 """
 
 

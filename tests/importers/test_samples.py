@@ -9,7 +9,7 @@ import pytest
 
 from raftlab.importers import detect, registry
 from raftlab.importers.etcd import raft_lines
-from raftlab.importers.etcd.log.dates import Yearless, years_for
+from raftlab.importers.etcd.log.dates import Yearless, times_us
 from raftlab.importers.etcd.log.envelopes import peeled
 from raftlab.importers.etcd.log.server_texts import NOISE, TEXTS, server_text
 from raftlab.importers.etcd.wal import proto, reader
@@ -98,7 +98,7 @@ def test_a_day_gets_its_year(days: str, dated: dict[int, str], modified: str, ex
 
     stamps = [(line, Yearless.read(f"{day} 01:02:03.1234567")) for line, day in enumerate(days.split(","), 10)]
 
-    found = years_for(stamps, [(line, time_us(day)) for line, day in dated.items()], time_us(modified))
+    found = times_us(stamps, [(line, time_us(day)) for line, day in dated.items()], time_us(modified))
 
     assert found == [time_us(day) for day in expected.split()]
 

@@ -47,7 +47,7 @@ def causes(imported: Imported) -> dict[str, str]:
 
 
 def accounted(imported: Imported) -> bool:
-    return all(report.lines == report.told + sum(report.skipped.values()) for report in imported.files)
+    return all(report.lines == report.used + sum(report.skipped.values()) for report in imported.files)
 
 
 def test_a_receipt_comes_after_what_it_knows_of(tmp_path: Path) -> None:
@@ -65,7 +65,7 @@ def test_a_receipt_comes_after_what_it_knows_of(tmp_path: Path) -> None:
     order = [text for _, text in notes(imported)]
     assert order.index("Sending a question") < order.index("Received the question")
     assert accounted(imported)
-    assert imported.files[0].told == 12
+    assert imported.files[0].used == 12
 
 
 def test_a_file_a_host(tmp_path: Path) -> None:

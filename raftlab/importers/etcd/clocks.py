@@ -10,28 +10,22 @@ from raftlab.importers.etcd.pairing import arrived_key, sent_key
 from raftlab.importers.etcd.wire.joining import wire_key
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator, Sequence
+    from collections.abc import Callable, Iterator, Sequence
 
     from raftlab.importers.etcd.pairing import Key
     from raftlab.importers.fact import Fact, Stream
 
-    Placed = tuple[Fact, Stream]
-    Passing = dict[Key, list[Placed]]
+    ByKey = dict[Key, list[Fact]]
 
 _REACHES: Final = frozenset({"became_follower", "became_candidate", "became_leader"})
 
 
 def correct_times(streams: Sequence[Stream]) -> Corrections:
     """Correct the times of all facts, and return the corrections."""
-    pairs = _surely_paired(streams) if len({stream.clock for stream in streams}) > 1 else ()
-    links = [
-        Link(there.clock, here.clock, sending, arrival, max(there.resolution_us, here.resolution_us))
-        for (sending, there), (arrival, here) in pairs
-        if there.clock is not None and here.clock is not None
-    ]
     logs = [Log(it.node, it.facts) for it in streams if it.clock == it.node]
-    corrections = undo_jumps(logs, links)
-    for log in logs:
+    has_several_clocks = len({stream.clock for stream in streams}) > 1
+    corrections = undo_jumps(logs, list(_links(streams)) if has_several_clocks else [])
+    for log in logs:  # A jump back that `undo_jumps` couldn't measure is still there. But time must never go back.
         shift_us = 0
         for before, line in pairwise(log.lines):
             if line.at_us + shift_us < before.at_us - JUMP_US:
@@ -44,65 +38,64 @@ def correct_times(streams: Sequence[Stream]) -> Corrections:
     return corrections
 
 
-def _surely_paired(streams: Sequence[Stream]) -> Iterator[tuple[Placed, Placed]]:
-    """Yield the pairs (cause, effect) that we can match without looking at their times."""
-    placed = [(fact, stream) for stream in streams for fact in stream.facts]
-    sendings: Passing = {}
-    arrivals: Passing = {}
-    elected: dict[tuple[str, str], Placed] = {}
-    for each in placed:
-        fact = each[0]
-        for key, found in ((sent_key(fact), sendings), (arrived_key(fact), arrivals)):
-            if key is not None:
-                found.setdefault(key, []).append(each)
-        if fact.form == "became_leader":
-            elected.setdefault((fact.node, fact.args[0]), each)
+def _links(streams: Sequence[Stream]) -> Iterator[Link]:
+    """Yield the causes and effects that we can match without looking at their times."""
+    stream_of = {fact: stream for stream in streams for fact in stream.facts}
+    facts = list(stream_of)
+    sendings, arrivals = _by_key(facts, sent_key), _by_key(facts, arrived_key)
+    pairs = *_logged(sendings, arrivals), *_elected(facts), *_captured(stream_of, sendings, arrivals), *_polled(facts)
+    for cause, effect in pairs:
+        there, here = stream_of[cause], stream_of[effect]
+        if there.clock is not None and here.clock is not None:
+            yield Link(there.clock, here.clock, cause, effect, max(there.resolution_us, here.resolution_us))
+
+
+def _by_key(facts: Sequence[Fact], key_of: Callable[[Fact], Key | None]) -> ByKey:
+    found: ByKey = {}
+    for fact in facts:
+        if (key := key_of(fact)) is not None:
+            found.setdefault(key, []).append(fact)
+    return found
+
+
+def _logged(sendings: ByKey, arrivals: ByKey) -> Iterator[tuple[Fact, Fact]]:
+    """Pair the two lines about each message that was logged only once."""
     for key, sent in sendings.items():
         arrived = arrivals.get(key, ())
         # Without a term in the key, we could pair two lines that are about different messages.
         if key.detail and len(sent) == len(arrived) == 1:
             yield sent[0], arrived[0]
-    for each in placed:
-        if each[0].form == "leader_learned" and each[0].args in elected:
-            yield elected[each[0].args], each
-    yield from _captured(placed, sendings, arrivals)
-    yield from _polled(placed)
 
 
-def _captured(placed: Sequence[Placed], sendings: Passing, arrivals: Passing) -> Iterator[tuple[Placed, Placed]]:
+def _elected(facts: Sequence[Fact]) -> Iterator[tuple[Fact, Fact]]:
+    """Pair a leader's line about its win with each line that names this leader and its term."""
+    wins = {(it.node, it.new_term): it for it in reversed(facts) if it.form == "became_leader"}
+    return ((wins[it.args], it) for it in facts if it.form == "leader_learned" and it.args in wins)
+
+
+def _captured(stream_of: dict[Fact, Stream], sendings: ByKey, arrivals: ByKey) -> Iterator[tuple[Fact, Fact]]:
     """Yield the pairs (sending, capture) and (capture, arrival) for each message that was captured only once."""
-    passing: Passing = {}
-    for each in placed:
-        key = wire_key(each[0]) if each[0].form == "wire" else None
-        if key is not None:
-            passing.setdefault(key, []).append(each)
-    for key, passed in passing.items():
-        if len(passed) == 1:
-            sent, arrived = sendings.get(key, ()), arrivals.get(key, ())
+    for key, captured in _by_key([it for it in stream_of if it.form == "wire"], wire_key).items():
+        if len(captured) == 1:
+            sent, arrived = sendings.get(key, []), arrivals.get(key, [])
             if len(sent) == 1:
-                yield sent[0], passed[0]
+                yield sent[0], captured[0]
             # A node can log two lines for one arrival: one about the higher term, and one about its answer.
-            if arrived and all(each[1] is arrived[0][1] for each in arrived):
-                yield passed[0], arrived[0]
+            if len({stream_of[it] for it in arrived}) == 1:
+                yield captured[0], arrived[0]
 
 
-def _polled(placed: Sequence[Placed]) -> Iterator[tuple[Placed, Placed]]:
+def _polled(facts: Sequence[Fact]) -> Iterator[tuple[Fact, Fact]]:
     """Pair each line in which a node reaches a new term with the status polls just before and after this change."""
-    polls: dict[str, list[tuple[int, Placed]]] = {}
-    for each in placed:
-        fact = each[0]
+    polls: dict[str, list[Fact]] = {}
+    for fact in facts:
         if fact.form == "poll" and fact.payload.raft is not None:
-            polls.setdefault(fact.node, []).append((fact.payload.raft.term, each))
-    if not polls:
-        return
-    reached: dict[tuple[str, int], Placed] = {}
-    for each in placed:
-        if each[0].form in _REACHES:
-            reached.setdefault((each[0].node, int(each[0].args[0])), each)
+            polls.setdefault(fact.node, []).append(fact)
+    lines = (it for it in reversed(facts) if it.form in _REACHES and it.node in polls)
+    reached = {(it.node, int(it.new_term)): it for it in lines}  # the first line of each node in each term
     for (node, term), line in reached.items():
-        found = polls.get(node, [])
-        after = next((poll for seen, poll in found if seen >= term), None)
-        before = next((poll for seen, poll in reversed(found) if seen < term), None)
+        after = next((it for it in polls[node] if it.payload.raft.term >= term), None)
+        before = next((it for it in reversed(polls[node]) if it.payload.raft.term < term), None)
         if after is not None and before is not None:
             # We need both polls. A single poll says too little about the difference between the clocks.
             yield line, after

@@ -12,10 +12,7 @@ from typing import TYPE_CHECKING, Any, Final, NamedTuple
 
 from raftlab.core import events as e
 from raftlab.core.model import LEADER, UNKNOWN, UP
-from raftlab.importers.etcd.line_values import (
-    NOBODY,
-    OBSERVED,
-)
+from raftlab.importers.etcd.line_values import NOBODY, OBSERVED
 from raftlab.importers.fact import Fact
 from raftlab.importers.imported import TraceBuilder
 from raftlab.importers.known_node import KnownNode
@@ -148,9 +145,9 @@ class Builder:
         self.reports = reports
         self.members: dict[str, Member] = {}
         self.last_us: dict[str, int] = {}  # the time of each node's last line
-        self.places: dict[str, str] = {}  # Each node's data directory and URL, for a note before a repair.
-        self.first_leaders: dict[Fact, int] = {}
-        self.failed_starts: set[Fact] = set()
+        self.directory_notes: dict[str, str] = {}  # Such a note waits until its node has a problem to repair.
+        self.first_leaders: dict[Fact, int] = {}  # See `roles.first_leaders`.
+        self.failed_starts: set[Fact] = set()  # See `processes.failed_starts`.
         self.knows_commits = False
         self.observer: Observer | None = None
 
@@ -222,7 +219,7 @@ class Builder:
             member.trigger = member.trigger_fact = None
 
     def show_end(self, member: Member, term: int, index: int, vote: str | None = None) -> None:
-        """Emit the last entry and the vote that a line shows, unless the trace already has them."""
+        """Emit the last entry and the vote that a line shows, if they are new and no better source shows them."""
         observed: dict[str, Any] = {}
         if self.sees_log(member):
             assert self.observer is not None
@@ -249,7 +246,7 @@ class Builder:
             self.lose_applied(member)
             return
         if member.led_at is not None and member.led_at != member.term:
-            member.end = None
+            member.end = None  # The leader of that earlier term can have added entries.
         member.led_at = member.term
         self.lose_tail(member)
 
@@ -278,13 +275,13 @@ class Builder:
         member.end, member.tail_known = LogEnd(term, index), True
 
     def set_progress(
-        self, leader: Member, peer: str, match: int, following: int, state: str, cause: int | None
+        self, leader: Member, peer: str, match: int, next_index: int, state: str, cause: int | None
     ) -> None:
         """Emit a leader's matchIndex and nextIndex for a follower."""
-        leader.progress[peer] = match, following, state
+        leader.progress[peer] = match, next_index, state
         leader.emit(
-            e.ProgressChanged, cause, peer=peer, match_index=match, next_index=following,
-            sent_index=max(0, following - 1), state=state,
+            e.ProgressChanged, cause, peer=peer, match_index=match, next_index=next_index,
+            sent_index=max(0, next_index - 1), state=state,
         )  # fmt: skip
 
     def readable(self, text: str) -> str:

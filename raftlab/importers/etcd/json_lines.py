@@ -42,5 +42,5 @@ def member_id(name: str, identifier: str, ids: dict[str, str], names: Names) -> 
         return ids.get(name, name)
     if name and name != identifier:
         ids[name] = identifier
-        names.say(identifier, name)
+        names.set_name(identifier, name)
     return identifier

@@ -1,7 +1,7 @@
 """Give names to the `args` of a fact. For example, `VoteRequest(*fact.args).term` is the term in a "vote_sent" line.
 
 Each class lists the groups of a pattern in `raft_lines`, in their order. All values are texts, and nodes are ids.
-A line about a new role has no class here: its only value is the term.
+A line with only one value has no class here. `Fact` has names for the most common of these values.
 """
 
 from __future__ import annotations

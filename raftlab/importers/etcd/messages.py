@@ -89,6 +89,6 @@ def message_of(
 
 
 def bare_message(kind: str, term: int) -> m.AnyMessage:
-    """Return a message with only a kind and a term. Other fields keep their defaults, so a reply says no."""
+    """Return a message with only a kind and a term. Other fields keep their defaults: unknown, or "no"."""
     known = _MESSAGES.get(kind)
     return m.OtherMessage(term, kind) if known is None else known(term)

@@ -25,32 +25,32 @@ class Names:
         self._name_at_url: dict[str, str] = {}
         self._keys: dict[str, str] = {}
         self._taken: set[str] = set()
-        self.group = ""
+        self.group = ""  # the chosen channel of Hyperledger Fabric
         self.settings: dict[tuple[str, str], set[str]] = {}  # by (flag, node), where the node "" means all nodes
-        self.clusters: dict[str, list[str]] = {}
+        self.clusters: dict[str, list[str]] = {}  # the files of each cluster id
 
-    def belongs(self, file: str, cluster: str) -> None:
+    def set_cluster(self, file: str, cluster: str) -> None:
         """Record that a file belongs to the cluster with this id."""
         if cluster and cluster != "0" and file not in self.clusters.setdefault(cluster, []):
             self.clusters[cluster].append(file)
 
-    def say(self, identifier: str, name: str) -> None:
+    def set_name(self, identifier: str, name: str) -> None:
         """Record the name of an id. Replace an old name only if another id also has it, as after a disk swap."""
-        if identifier and name and not self.bearer(self._names.get(identifier, "")):
+        if identifier and name and not self.only_id_named(self._names.get(identifier, "")):
             self._names[identifier] = name
 
     def move(self, name: str, wrong: str, right: str) -> None:
         """Record that a name belongs to the id `right`, although a process with this name logged the id `wrong`."""
         if self._names.get(wrong) == name:
             del self._names[wrong]
-        self.say(right, name)
+        self.set_name(right, name)
 
-    def bearer(self, name: str) -> str:
+    def only_id_named(self, name: str) -> str:
         """Return the id of the node with this name. Return "" if no node or several nodes have the name."""
         found = [identifier for identifier, its_name in self._names.items() if its_name == name]
         return found[0] if len(found) == 1 else ""
 
-    def lives_at(self, identifier: str, urls: tuple[str, ...]) -> None:
+    def set_urls(self, identifier: str, urls: tuple[str, ...]) -> None:
         """Record the peer URLs of an id, unless it already has some."""
         if identifier and urls:
             self._urls.setdefault(identifier, urls)
@@ -70,11 +70,11 @@ class Names:
         """If two nodes with different names both have etcd's default id, change the second node's id to `ID@NAME`."""
         if stream.node != DEFAULT_ID:
             return
-        own = [it.args[0] for it in stream.facts if it.form == "process_started" and it.args[0]]
+        own = [name for name in stream.started_names() if name]
         if own and self._names.get(DEFAULT_ID) not in own:
             new = f"{DEFAULT_ID}@{own[0]}"
             stream.give_to(new)
-            self.say(new, own[0])
+            self.set_name(new, own[0])
             for fact in stream.facts:
                 fact.args = tuple(new if it == DEFAULT_ID else it for it in fact.args)
 
@@ -83,16 +83,14 @@ class Names:
 
         Such a node never logs its id. But its error lists all nodes, and only the added node has no name yet.
         """
-        name = next((it.args[0] for it in stream.facts if it.form == "process_started"), "")
-        error = next((it.args[0] for it in stream.facts if it.form == "fatal"), "")
+        name = next(iter(stream.started_names()), "")
+        error = next((it.text for it in stream.facts if it.form == "fatal"), "")
         listed = dict(_LISTED.findall(error))
-        added = [
-            identifier for identifier, its_name in listed.items() if not its_name and identifier not in self._names
-        ]
+        added = [it for it, its_name in listed.items() if not its_name and it not in self._names]
         is_new = name and not stream.node and name not in (*listed.values(), *self._names.values())
         if is_new and len(added) == 1 and added == _UNMATCHED.findall(error):
             stream.give_to(added[0])
-            self.say(stream.node, name)
+            self.set_name(stream.node, name)
 
     def find_blocked_id(self, stream: Stream, streams: list[Stream]) -> None:
         """If a node can't open its peer port before it logs an id, give its stream the id that has this address.
@@ -101,13 +99,13 @@ class Names:
         """
         if stream.node or not stream.facts or stream.facts[-1].form != "fatal":
             return
-        busy = _BUSY.search(stream.facts[-1].args[0])
+        busy = _BUSY.search(stream.facts[-1].text)
         found = [it for it, urls in self._urls.items() if busy and any(url.endswith(f"//{busy[1]}") for url in urls)]
         if len(found) != 1 or any(it.node == found[0] for it in streams):
             return
-        notes = [it for other in streams for it in other.facts if it.form == "note" and found[0] in it.args[0]]
-        fails = any(it.at_us > stream.facts[-1].at_us and it.args[0].startswith(_PROBE_FAILS) for it in notes)
-        if fails and not any(it.args[0].startswith("peer became active") for it in notes):  # not translated
+        notes = [it for other in streams for it in other.facts if it.form == "note" and found[0] in it.text]
+        fails = any(it.at_us > stream.facts[-1].at_us and it.text.startswith(_PROBE_FAILS) for it in notes)
+        if fails and not any(it.text.startswith("peer became active") for it in notes):  # not translated
             stream.give_to(found[0])
 
     def key(self, identifier: str) -> str:
@@ -117,19 +115,22 @@ class Names:
         """
         key = self._keys.get(identifier)
         if key is None:
-            owner = self._name_by_url(identifier)
-            name = self._names.get(identifier) or owner
-            if name and owner and not self.bearer(name) and owner not in self._names.values():
-                name = owner  # A node was started with a copy of the owner's data, so it logs the owner's id.
-            is_anothers = identifier not in self._names and name in self._names.values()
-            key = identifier if name is None or is_anothers or name in self._taken else name
-            if key != name and identifier in self._names and owner == name:
-                key = next(
-                    it for number in count(1) if (it := self._names[identifier] + "+" * number) not in self._taken
-                )
+            key = self._keys[identifier] = self._new_key(identifier)
             self._taken.add(key)
-            self._keys[identifier] = key
         return key
+
+    def _new_key(self, identifier: str) -> str:
+        logged, of_url = self._names.get(identifier), self._name_by_url(identifier)
+        is_url_name_free = of_url is not None and of_url not in self._names.values()
+        name = logged
+        # Two ids can have the same logged name, if a node was started with a copy of another node's data.
+        if is_url_name_free and not (logged and self.only_id_named(logged)):
+            name = of_url
+        if name and name not in self._taken:
+            return name
+        if logged and name == of_url:
+            return next(it for number in count(1) if (it := logged + "+" * number) not in self._taken)
+        return identifier
 
     def named(self, config: Config) -> Config:
         """Return the configuration with sorted node names in place of the ids."""
@@ -151,7 +152,7 @@ class Names:
         return tuple(sorted(it for it in {*self._keys, *self.identifiers()} if DEFAULT_ID not in it))
 
     def identifier(self, word: str) -> str:
-        """Return the id of the node with this name. If there is no such node, return `word`."""
+        """Return the id for a word that is an id or a name. If no node has this name, return `word`."""
         if word in self._names:
             return word
         return next((identifier for identifier, name in self._names.items() if name == word), word)

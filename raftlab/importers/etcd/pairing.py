@@ -30,7 +30,7 @@ from raftlab.importers.fact import Fact
 if TYPE_CHECKING:
     from collections.abc import Sequence
 
-_SLACK_US: Final = 50_000
+_CLOCK_ERROR_US: Final = 50_000
 """A sending can seem to come this much later than its arrival, because the nodes' clocks differ a little."""
 
 ONCE_A_TERM: Final = frozenset({"MsgVote", "MsgVoteResp"})
@@ -58,12 +58,12 @@ def pair(streams: Sequence[Sequence[Fact]]) -> dict[str, Fact | str]:
         if fact.form == "vote_sent":
             asked.setdefault((fact.node, VoteRequest(*fact.args).to), []).append(fact)
         if fact.form == "became_leader":
-            leaders[fact.args[0]] = fact
+            leaders[fact.new_term] = fact
         elif fact.form == "leader_learned":
             leader, term = fact.args
             leaders.setdefault(term, leader)
     # After a restore from a backup, the terms start again. So one term number can have several leaders.
-    for term, count in Counter(fact.args[0] for fact in facts if fact.form == "became_leader").items():
+    for term, count in Counter(fact.new_term for fact in facts if fact.form == "became_leader").items():
         if count > 1:
             del leaders[term]
     for fact in facts:
@@ -82,6 +82,7 @@ def pair(streams: Sequence[Sequence[Fact]]) -> dict[str, Fact | str]:
 def _order_repairs(streams: Sequence[Sequence[Fact]]) -> None:
     """A follower finds a conflict only after the leader has gone back. Keep this order if the times are equal."""
     forms = ("conflict", "progress")
+    # A follower's refusal is followed by its conflict. The refusal's arrival is followed by the leader's retry.
     following = {fact: later for stream in streams for fact, later in pairwise(stream) if later.form in forms}
     for refusal, conflict in following.items():
         if refusal.arrival and (retry := following.get(refusal.arrival)) and retry.at_us == conflict.at_us:
@@ -90,8 +91,8 @@ def _order_repairs(streams: Sequence[Sequence[Fact]]) -> None:
 
 def _link(arrival: Fact, key: Key, sendings: Sequence[Fact]) -> None:
     """Link an arrival with one of the `sendings` that have its key, if one of them fits. They are sorted by time."""
-    after = bisect_right(sendings, arrival.at_us + _SLACK_US, key=attrgetter("at_us"))
-    in_time = bisect_right(sendings, arrival.at_us + arrival.uncertainty_us + _SLACK_US, key=attrgetter("at_us"))
+    after = bisect_right(sendings, arrival.at_us + _CLOCK_ERROR_US, key=attrgetter("at_us"))
+    in_time = bisect_right(sendings, arrival.at_us + arrival.uncertainty_us + _CLOCK_ERROR_US, key=attrgetter("at_us"))
     latest = after - 1
     while latest >= 0 and sendings[latest].arrival is not None:
         latest -= 1
@@ -130,7 +131,7 @@ def _can_be_ignored_request(sending: Fact, arrival: Fact) -> bool:
     request, ignored = VoteRequest(*sending.args), VoteDecision(*arrival.args)
     has_same_log = (request.last_term, request.last_index) == (ignored.last_term, ignored.last_index)
     fits = request.kind == ignored.kind and has_same_log
-    in_time = sending.at_us <= arrival.at_us + _SLACK_US
+    in_time = sending.at_us <= arrival.at_us + _CLOCK_ERROR_US
     return fits and in_time and int(request.term) > int(ignored.own_term)
 
 
@@ -157,7 +158,8 @@ def sent_key(fact: Fact) -> Key | None:
             decision = VoteDecision(*fact.args)
             return vote_key(decision.kind + "Resp", fact.node, decision.candidate, decision.own_term)
         case "timeout_now_sent":
-            return Key("MsgTimeoutNow", fact.node, fact.args[0])
+            (to,) = fact.args
+            return Key("MsgTimeoutNow", fact.node, to)
         case "append_rejected":
             refusal = AppendRefusal(*fact.args)
             return Key("MsgAppResp", fact.node, refusal.leader, refusal.prev_log_index)

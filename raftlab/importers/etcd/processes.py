@@ -10,9 +10,7 @@ from raftlab.core import notes
 from raftlab.core.etcd_flags import DEFAULT_PEER_URL, ON_COMMAND_LINE
 from raftlab.core.model import FOLLOWER, UNKNOWN, UP
 from raftlab.importers.etcd.cluster import REPEATS, LogEnd
-from raftlab.importers.etcd.line_values import (
-    RaftStart,
-)
+from raftlab.importers.etcd.line_values import RaftStart
 from raftlab.language import stored
 
 if TYPE_CHECKING:
@@ -96,10 +94,10 @@ def removed(builder: Builder, member: Member, fact: Fact) -> str | None:
 def note(builder: Builder, member: Member, fact: Fact) -> None:
     """Emit a line as a note. After a fatal error, also emit the end of the process."""
     _end_old_process(builder, member, fact)
-    can_need_repair = fact.form == "fatal" or fact.args[0].startswith("updated member")  # not translated
-    if can_need_repair and (place := builder.places.pop(member.id, None)):
-        builder.trace.emit(e.SourceNoted, member.name, text=place)
-    text = builder.readable(fact.args[0])
+    can_need_repair = fact.form == "fatal" or fact.text.startswith("updated member")  # not translated
+    if can_need_repair and (directory_note := builder.directory_notes.pop(member.id, None)):
+        builder.trace.emit(e.SourceNoted, member.name, text=directory_note)
+    text = builder.readable(fact.text)
     if fact.form == "fatal":
         if member.signal is not None and text.startswith(_EARLY_ERRORS):
             builder.crash(member, earlier=True)
@@ -114,7 +112,7 @@ def note(builder: Builder, member: Member, fact: Fact) -> None:
 
 
 def failed_starts(streams: Sequence[Sequence[Fact]]) -> set[Fact]:
-    """Return the first fact of each process that ends before it logs its start."""
+    """Return the first fact of each process that ends before it logs its start. It logs only settings and notes."""
     found = set()
     for facts in streams:
         first = None
@@ -124,7 +122,7 @@ def failed_starts(streams: Sequence[Sequence[Fact]]) -> set[Fact]:
             elif fact.form not in ("settings", "note"):
                 if first and fact.form in ("fatal", "process_ended"):
                     found.add(first)
-                elif fact.form == "fatal" and fact.args[0].startswith(_FIRST_ERRORS):
+                elif fact.form == "fatal" and fact.text.startswith(_FIRST_ERRORS):
                     found.add(fact)
                 first = None
     return found
@@ -155,11 +153,11 @@ def _note_settings(builder: Builder, member: Member, fact: Fact, values: Sequenc
         elif _varies(builder, member, text) or _LONG_TIMEOUT.fullmatch(text) or _has_other_port(builder, member, text):
             builder.trace.emit(e.SourceNoted, member.name, text=_NO_FLAG.sub("", text))
         if text.startswith("--data-dir="):  # A repair can need the node's data directory and URL.
-            place = _place_note(text.partition("=")[2], builder.names.urls(member.id))
+            directory_note = _directory_note(text.partition("=")[2], builder.names.urls(member.id))
             if not member.introduced:  # A note would show the node before its start.
-                builder.places[member.id] = place
+                builder.directory_notes[member.id] = directory_note
             elif fact.form == "settings" or f"--initial-advertise-peer-urls={DEFAULT_PEER_URL}" in fact.args:
-                builder.trace.emit(e.SourceNoted, member.name, text=place)
+                builder.trace.emit(e.SourceNoted, member.name, text=directory_note)
 
 
 def _varies(builder: Builder, member: Member, setting: str) -> bool:
@@ -189,11 +187,11 @@ def _has_other_port(builder: Builder, member: Member, setting: str) -> bool:
     return not all(others)
 
 
-def _place_note(directory: str, url: str) -> str:
+def _directory_note(directory: str, url: str) -> str:
     """Return the text of a note with a node's data directory, and with its peer URL if that is known."""
     return notes.PLACE.write(directory=directory, url=url) if url else notes.PLACE.write(directory=directory)
 
 
 def is_about_a_directory(text: str) -> bool:
-    """Return whether a note comes from `_place_note`."""
-    return text.startswith(_place_note("", "").removesuffix("`"))
+    """Return whether a note comes from `_directory_note`."""
+    return text.startswith(_directory_note("", "").removesuffix("`"))

@@ -148,19 +148,21 @@ def _compiled(pattern: str) -> re.Pattern[str]:
     return re.compile(pattern, re.ASCII | re.DOTALL)
 
 
-_SECOND: Final = _by_word(_OF_A_NODE, r"[0-9a-f]+ ")
-_FIRST: Final = _by_word(_OTHERS, "")
+_BY_WORD_AFTER_ID: Final = _by_word(_OF_A_NODE, r"[0-9a-f]+ ")
+_BY_FIRST_WORD: Final = _by_word(_OTHERS, "")
 
 _HEX: Final = frozenset("0123456789abcdef")
 _ABSURD: Final = re.compile(r"\d\d{20}", re.ASCII)
 """Matches a number that is too long for 64 bits. Such a number can't be a term, an index or an id."""
 
 LINE_STARTS: Final = (
-    rf"{_ME} (?:{'|'.join(re.escape(word) for word in _SECOND)})[ .]?|" + "|".join(re.escape(word) for word in _FIRST)
+    rf"{_ME} (?:{'|'.join(re.escape(word) for word in _BY_WORD_AFTER_ID)})[ .]?|"
+    + "|".join(re.escape(word) for word in _BY_FIRST_WORD)
 ).encode()
 """Matches the start of each known message. With it, we can skip other lines without decoding them."""
 
 _NAMED_IN_TEXT: Final = frozenset({"new_raft", "leader_learned", "leader_lost"})
+_UNKNOWN: Final = ("unknown", "", ())
 
 
 def voters_last_entry(line: str) -> tuple[int, int] | None:
@@ -173,23 +175,19 @@ def form_of(text: str) -> tuple[str, str, tuple[str, ...]] | None:
     """Return (form, node id, args) for a message of the Raft library, or None. The id is "" if the text has none."""
     words = text.split(" ", 2)
     first = words[0]
+    begins_with_id = len(words) > 1 and _HEX.issuperset(first)
     if _ABSURD.search(text) is not None:
-        return ("unknown", "", ()) if len(words) > 1 and _HEX.issuperset(first) else None
-    forms = _FIRST.get(_first_word(first))
-    if forms is not None:
+        return _UNKNOWN if begins_with_id else None
+    if forms := _BY_FIRST_WORD.get(_first_word(first)):
         for form, pattern in forms:
-            found = _compiled(pattern).fullmatch(text)
-            if found is not None:
+            if found := _compiled(pattern).fullmatch(text):
                 args = found.groups("")
                 return (form, args[0], args[1:]) if form in _NAMED_IN_TEXT else (form, "", args)
-    elif len(words) > 1 and _HEX.issuperset(first):
-        second = "[quorum:" if words[1].startswith("[quorum:") else words[1]
-        for form, pattern in _SECOND.get(second, ()):
-            found = _compiled(pattern).fullmatch(text)
-            if found is not None:
-                return form, first, found.groups("")
-        if len(first) < 8 and second not in _SECOND:
-            return None  # The first word only looks like a hexadecimal id, as "added" does.
-    else:
+        return _UNKNOWN
+    if not begins_with_id:
         return None
-    return "unknown", "", ()
+    forms = _BY_WORD_AFTER_ID.get("[quorum:" if words[1].startswith("[quorum:") else words[1], [])
+    for form, pattern in forms:
+        if found := _compiled(pattern).fullmatch(text):
+            return form, first, found.groups("")
+    return _UNKNOWN if forms or len(first) >= 8 else None  # A short word can only look like an id, as "added" does.

@@ -9,11 +9,7 @@ from raftlab.core import events as e
 from raftlab.core import messages as m
 from raftlab.core.model import UNKNOWN, Config
 from raftlab.importers.etcd.cluster import NO_STATE, REPEATS
-from raftlab.importers.etcd.line_values import (
-    AppendRefusal,
-    RefusalArrival,
-    SentSnapshot,
-)
+from raftlab.importers.etcd.line_values import AppendRefusal, RefusalArrival, SentSnapshot
 from raftlab.language import stored
 
 if TYPE_CHECKING:
@@ -22,7 +18,7 @@ if TYPE_CHECKING:
 
 _PROGRESS: Final = re.compile(r"(?:State|ProgressState)(\w+) match=(\d+) next=(\d+)", re.ASCII)
 _OLD_PROGRESS: Final = re.compile(r"next = (\d+), match = (\d+), state = (?:ProgressState)?(\w+)", re.ASCII)
-_HALF: Final = re.compile(r"(voters|learners)=\(([\d ]*)\)(?:&&\(([\d ]*)\))?", re.ASCII)
+_NODE_LIST: Final = re.compile(r"(voters|learners)=\(([\d ]*)\)(?:&&\(([\d ]*)\))?", re.ASCII)
 
 
 def append_rejected(builder: Builder, member: Member, fact: Fact) -> None:
@@ -77,23 +73,23 @@ def progress(builder: Builder, member: Member, fact: Fact) -> str | None:
     peer, text = fact.args
     found, old = _PROGRESS.search(text), _OLD_PROGRESS.search(text)
     if found is not None:
-        state, match, following = found[1].lower(), int(found[2]), int(found[3])
+        state, match, next_index = found[1].lower(), int(found[2]), int(found[3])
     elif old is not None:
-        state, match, following = old[3].lower(), int(old[2]), int(old[1])
+        state, match, next_index = old[3].lower(), int(old[2]), int(old[1])
     else:
         return NO_STATE
     name = builder.names.key(peer)
-    if member.progress.get(name) == (match, following, state):
+    if member.progress.get(name) == (match, next_index, state):
         return REPEATS
-    builder.set_progress(member, name, match, following, state, member.cause_of(fact))
+    builder.set_progress(member, name, match, next_index, state, member.cause_of(fact))
     return None
 
 
 def config(builder: Builder, member: Member, fact: Fact) -> str | None:
     """Emit a new configuration from a text such as `voters=(1 2 3)&&(1 2) learners=(4)`. These ids are decimal."""
-    halves = {half: (new, old or "") for half, new, old in _HALF.findall(fact.args[0])}
-    voters, outgoing = halves.get("voters", ("", ""))
-    learners, _ = halves.get("learners", ("", ""))
+    lists = {word: (new, old) for word, new, old in _NODE_LIST.findall(fact.args[0])}
+    voters, outgoing = lists.get("voters", ("", ""))
+    learners, _ = lists.get("learners", ("", ""))
     changed = Config(
         _names(builder, member, voters), _names(builder, member, outgoing), _names(builder, member, learners)
     )
@@ -134,11 +130,8 @@ def timeout_now_received(builder: Builder, member: Member, fact: Fact) -> None:
         member.got_timeout_now = True
     else:
         cause = builder.arrive(member, fact.args[0], m.TimeoutNow(member.term or 0), fact)
-        member.emit(
-            e.SourceNoted,
-            cause,
-            text=stored("this node gets a request to start an election, but can't become the leader"),
-        )
+        text = stored("this node gets a request to start an election, but can't become the leader")
+        member.emit(e.SourceNoted, cause, text=text)
 
 
 def snapshot_sent(builder: Builder, member: Member, fact: Fact) -> None:

@@ -12,10 +12,7 @@ from typing import TYPE_CHECKING, Final, NamedTuple
 from raftlab.core import events as e
 from raftlab.core.model import CANDIDATE, PRE_CANDIDATE
 from raftlab.importers.etcd.cluster import REPEATS
-from raftlab.importers.etcd.line_values import (
-    KnownLeader,
-    OtherTerm,
-)
+from raftlab.importers.etcd.line_values import KnownLeader, OtherTerm
 from raftlab.importers.etcd.messages import FROM_LEADER
 from raftlab.language import stored
 
@@ -39,7 +36,7 @@ class _StepDown(NamedTuple):
 
 def became_follower(builder: Builder, member: Member, fact: Fact) -> None:
     """Emit that a node becomes a follower. Other lines show its leader and the reason."""
-    term = int(fact.args[0])
+    term = int(fact.new_term)
     why = _why_follower(builder, member, fact)
     member.cause = why.cause
     has_just_started = member.booting and _previous_form(member) in ("new_raft", "config")
@@ -61,12 +58,12 @@ def _message_with_new_term(member: Member, became_follower: Fact) -> OtherTerm |
     if heard is None or heard.form != "higher_term":
         return None
     message = OtherTerm(*heard.args)
-    return message if message.term == became_follower.args[0] else None
+    return message if message.term == became_follower.new_term else None
 
 
 def _why_follower(builder: Builder, member: Member, fact: Fact) -> _StepDown:
     """Explain the line "became follower" with the node's earlier lines."""
-    term, cause = fact.args[0], member.cause_of(fact)
+    term, cause = fact.new_term, member.cause_of(fact)
     if cause is not None and (message := _message_with_new_term(member, fact)):
         sender = builder.name(message.sender)
         reason = stored("{kind} of a higher term from {name}", kind=message.kind, name=sender)
@@ -98,7 +95,7 @@ def became_candidate(builder: Builder, member: Member, fact: Fact) -> str:
     """Emit that a node becomes a candidate or a pre-candidate, unless an earlier line has already shown this."""
     member.cause = member.cause_of(fact)
     start = member.start_pre_vote if fact.form == "became_pre_candidate" else member.start_election
-    start(int(fact.args[0]))
+    start(int(fact.new_term))
     member.booting = False
     member.set_trigger(member.cause, fact)
     return REPEATS
@@ -107,7 +104,7 @@ def became_candidate(builder: Builder, member: Member, fact: Fact) -> str:
 def became_leader(builder: Builder, member: Member, fact: Fact) -> None:
     """Emit that a node becomes the leader. Store the event's position, because it causes events on other nodes."""
     member.cause = member.cause_of(fact)
-    member.lead(int(fact.args[0]))
+    member.lead(int(fact.new_term))
     fact.position = len(builder.trace.events) - 1
     builder.set_leader(member, member.name)
     member.progress.clear()
@@ -168,14 +165,14 @@ def first_leaders(streams: Sequence[Sequence[Fact]]) -> dict[Fact, int]:
             continue
         before = [it for it in facts[: facts.index(follows)] if it.node == follows.node]
         if reason := next((it for it in reversed(before) if it.form in ("higher_term", "quorum_not_active")), None):
-            term = OtherTerm(*reason.args).own_term if reason.form == "higher_term" else follows.args[0]
+            term = OtherTerm(*reason.args).own_term if reason.form == "higher_term" else follows.new_term
             found[before[0]] = int(term)
     return found
 
 
 def leader_forgotten(builder: Builder, member: Member, fact: Fact) -> None:
     """Emit that a node forgets its leader, because the application asked it to."""
-    member.emit(e.LeaderLearned, None, leader=None, term=int(KnownLeader(*fact.args).term))
+    member.emit(e.LeaderLearned, leader=None, term=int(KnownLeader(*fact.args).term))
     member.known["leader"] = None
 
 

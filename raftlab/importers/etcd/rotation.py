@@ -14,7 +14,7 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Final
 
 from raftlab.importers.clock_jumps import JUMP_US
-from raftlab.importers.etcd.second_process import SLACK_US, note_second_process, second_start
+from raftlab.importers.etcd.second_process import OVERLAP_US, note_second_process, second_start
 from raftlab.importers.text_log import NOTHING_NEW
 from raftlab.language import stored
 
@@ -26,7 +26,7 @@ if TYPE_CHECKING:
 
 NO_OWNER: Final = stored("a line that doesn't show which node wrote it")
 
-_CUT: Final = re.compile(r"(?<=\.log)[.-]\d+(?=\.|$)|[.-]\d{4}-?\d\d-?\d\d(?:[T_-][\d.:-]*\d)?|\.(?:gz|zst)$")
+_ROTATION: Final = re.compile(r"(?<=\.log)[.-]\d+(?=\.|$)|[.-]\d{4}-?\d\d-?\d\d(?:[T_-][\d.:-]*\d)?|\.(?:gz|zst)$")
 """Matches what rotation adds to a file name: a number, a date with an optional time, or `.gz` or `.zst`."""
 
 
@@ -41,7 +41,7 @@ def join_rotated(streams: Sequence[Stream], reports: Sequence[FileReport]) -> li
         if stream.clock is not None and stream.clock == stream.node and stream.facts:
             by_node.setdefault(stream.node, []).append(stream)
             if len(by_node[stream.node]) > 1:
-                continue
+                continue  # The node's first file keeps a place in `joined` for all its files.
         joined.append(stream)
     for parts in by_node.values():
         if len(parts) > 1:
@@ -93,7 +93,7 @@ def _owned(streams: Sequence[Stream], reports: Sequence[FileReport]) -> Iterable
 
 def _is_worth_keeping(stream: Stream, *, knows_a_node: bool) -> bool:
     """Return whether a stream without a node has warnings or errors that the user must see."""
-    notes = [fact.args[0] for fact in stream.facts if fact.form in ("note", "fatal")]
+    notes = [fact.text for fact in stream.facts if fact.form in ("note", "fatal")]
     # A panic alone is no reason to keep one more file: Go only repeats it on standard error, without a time.
     only_panics = all(note.startswith("panic: ") for note in notes)
     return not only_panics if knows_a_node else bool(notes)
@@ -101,8 +101,7 @@ def _is_worth_keeping(stream: Stream, *, knows_a_node: bool) -> bool:
 
 def _own_name(stream: Stream) -> str:
     """Return the node's name from the last start in the stream, or else a name such as "unnamed-2"."""
-    names = (fact.args[0] for fact in reversed(stream.facts) if fact.form == "process_started")
-    return next(names, "") or f"unnamed-{stream.facts[0].source + 1}"
+    return next(reversed(stream.started_names()), "") or f"unnamed-{stream.facts[0].source + 1}"
 
 
 def _path(stream: Stream, reports: Sequence[FileReport]) -> Path:
@@ -111,15 +110,16 @@ def _path(stream: Stream, reports: Sequence[FileReport]) -> Path:
 
 def unrotated(path: Path) -> Path:
     """Return the path that a log file had before its rotation, such as n1.log for n1.log.2.gz."""
-    return path.with_name(_CUT.sub("", path.name) or path.name)
+    return path.with_name(_ROTATION.sub("", path.name) or path.name)
 
 
 def _rank(path: Path) -> tuple[float, bool]:
     """Return a key for the usual order of a log's files: high numbers or early dates come first, and n1.log last."""
-    digits = re.sub(r"\D", "", "".join(_CUT.findall(path.name)))
+    digits = re.sub(r"\D", "", "".join(_ROTATION.findall(path.name)))
     if not digits:
         return inf, path == unrotated(path)
-    return int(digits) if len(digits) >= len("20240131") else -int(digits), False
+    is_date = len(digits) >= len("20240131")
+    return (int(digits) if is_date else -int(digits)), False
 
 
 def _join_across_jumps(files: list[Stream], reports: Sequence[FileReport]) -> list[Stream]:
@@ -130,7 +130,7 @@ def _join_across_jumps(files: list[Stream], reports: Sequence[FileReport]) -> li
         current = order[len(rotated) :]
         order = min(rotated, rotated[::-1], key=lambda it: _misfit(it, current)) + current
     jumps = _jumps(order)
-    if not jumps or any(_is_copy(*it) for it in jumps):
+    if not jumps or any(_share_a_line(*it) for it in jumps):
         return files
     for part in order[1:]:
         _append(order[0], part)
@@ -139,26 +139,27 @@ def _join_across_jumps(files: list[Stream], reports: Sequence[FileReport]) -> li
 
 def _jumps(order: list[Stream]) -> list[tuple[Stream, Stream]]:
     """Return each pair of neighbours in which the second file begins before the first file ends."""
-    return [(a, b) for a, b in pairwise(order) if b.facts[0].at_us < a.facts[-1].at_us - SLACK_US]
+    return [(a, b) for a, b in pairwise(order) if b.facts[0].at_us < a.facts[-1].at_us - OVERLAP_US]
 
 
 def _misfit(rotated: list[Stream], current: list[Stream]) -> tuple[int, int]:
     """Return how often the term falls with this order of the rotated files, and the gap before n1.log."""
-    terms = [int(it.args[0]) for part in rotated + current for it in part.facts if it.form.startswith("became_")]
+    terms = [int(it.new_term) for part in rotated + current for it in part.facts if it.form.startswith("became_")]
     gap_us = abs(current[0].facts[0].at_us - rotated[-1].facts[-1].at_us) if rotated and current else 0
     return sum(later < term for term, later in pairwise(terms)), gap_us
 
 
-def _is_copy(first: Stream, second: Stream) -> bool:
+def _share_a_line(first: Stream, second: Stream) -> bool:
     lines = {(it.at_us, it.args) for it in first.facts}
     return any((it.at_us, it.args) in lines for it in second.facts)
 
 
 def _join_by_time(parts: list[Stream]) -> list[Stream]:
+    """Append each part to the first stream that has ended before it. Parts that overlap stay apart."""
     whole: list[Stream] = []
     for part in sorted(parts, key=lambda it: (it.facts[0].at_us, it.facts[-1].at_us)):
         for before in whole:
-            slack_us = max(SLACK_US, before.resolution_us, part.resolution_us)
+            slack_us = max(OVERLAP_US, before.resolution_us, part.resolution_us)
             if part.facts[0].at_us >= before.facts[-1].at_us - slack_us and not second_start(before, part):
                 _append(before, part)
                 break

@@ -1,4 +1,8 @@
-"""Find out whether two log files come from two processes that use one id at the same time."""
+"""Find two processes that use one id, for example because somebody has copied or swapped a data directory.
+
+A borrower runs at the address of one node, its host, but with the id of another node, the owner. We give its lines to
+the host. If we find no host, and both processes run at the same time, we add a note about the second process.
+"""
 
 from __future__ import annotations
 
@@ -16,7 +20,7 @@ if TYPE_CHECKING:
     from raftlab.importers.etcd.names import Names
     from raftlab.importers.imported import FileReport
 
-SLACK_US: Final = 10_000
+OVERLAP_US: Final = 10_000
 """Two files of one process can overlap by this much, because threads can write their lines out of order."""
 
 _START_US: Final = 1_000_000
@@ -40,72 +44,78 @@ def without_borrowed_ids(streams: Sequence[Stream], names: Names) -> list[Stream
     """Return the streams, but give each process that uses the id of another node to the node at its address."""
     hosts = {it: host for it in streams if (host := _host_of(it, streams, names))}
     kept = list(streams)
-    displaced = {it: host for it, host in hosts.items() if _is_displaced(it, streams, hosts)}
+    borrowers = {it: host for it, host in hosts.items() if not _can_have_moved(it, streams, hosts)}
     # Find all lines first. After a swap, the new id of one sender is the old id of the other.
-    senders = {fact: host for it, host in displaced.items() for fact in _messages_from(it, streams, hosts)}
+    senders = {fact: host for it, host in borrowers.items() for fact in _messages_from(it, streams, hosts)}
     for fact, host in senders.items():
         place = _SENDER[fact.form]
         fact.args = (*fact.args[:place], host, *fact.args[place + 1 :])
-    for copy, host in displaced.items():
-        borrowed = copy.node
-        copy.give_to(host)
-        if before := _earlier_run(copy, host, kept):
-            before.facts = sorted(before.facts + copy.facts, key=attrgetter("line"))
-            before.end_us = max(before.end_us, copy.end_us)
-            kept.remove(copy)
+    for borrower, host in borrowers.items():
+        borrowed = borrower.node
+        borrower.give_to(host)
+        if before := _earlier_run(borrower, host, kept):
+            before.facts = sorted(before.facts + borrower.facts, key=attrgetter("line"))
+            before.end_us = max(before.end_us, borrower.end_us)
+            kept.remove(borrower)
         else:
-            names.move(_name_in(copy), borrowed, host)
+            names.move(_name_in(borrower), borrowed, host)
             for owner in (it for it in kept if it.node == borrowed):
-                names.say(borrowed, _name_in(owner))
+                names.set_name(borrowed, _name_in(owner))
     return kept
 
 
-def _messages_from(copy: Stream, streams: Sequence[Stream], hosts: dict[Stream, str]) -> Iterator[Fact]:
-    """Yield the lines in which the borrowed id surely means `copy`.
+def _messages_from(borrower: Stream, streams: Sequence[Stream], hosts: dict[Stream, str]) -> Iterator[Fact]:
+    """Yield the lines in which the borrowed id surely means `borrower`.
 
-    After a swap, no other process has this id. Otherwise we are sure only about the terms that `copy` has won.
+    After a swap, no other process has this id. Otherwise we are sure only about the terms that `borrower` has won.
     """
     wins = [it for stream in streams for it in stream.facts if it.form == "became_leader"]
-    terms = {it.args[0] for it in wins if it in copy.facts} - {it.args[0] for it in wins if it not in copy.facts}
-    swapped = [it for it, host in hosts.items() if host == copy.node]
-    start_us = max(next(fact.at_us for fact in it.facts if fact.form == "new_raft") for it in (copy, *swapped))
+    terms = {it.new_term for it in wins if it in borrower.facts}
+    terms -= {it.new_term for it in wins if it not in borrower.facts}
+    swapped = [it for it, host in hosts.items() if host == borrower.node]
+    start_us = max(_raft_start(it).at_us for it in (borrower, *swapped))
     for stream in streams:
-        for fact in (it for it in stream.facts if it.form in _SENDER and it.args[_SENDER[it.form]] == copy.node):
-            names_winner = fact.form in _NAME_A_WINNER or (stream is copy and fact.form == "vote_received")
-            has_won = names_winner and fact.args[-1] in terms and not any("PreVote" in (it or "") for it in fact.args)
-            if has_won or (swapped and start_us <= fact.at_us <= copy.end_us):
+        for fact in (it for it in stream.facts if it.form in _SENDER and it.args[_SENDER[it.form]] == borrower.node):
+            names_winner = fact.form in _NAME_A_WINNER or (stream is borrower and fact.form == "vote_received")
+            has_won = names_winner and fact.args[-1] in terms and not any("PreVote" in it for it in fact.args)
+            if has_won or (swapped and start_us <= fact.at_us <= borrower.end_us):
                 yield fact
 
 
-def _host_of(copy: Stream, streams: Sequence[Stream], names: Names) -> str:
-    """Return the id of the node at whose address `copy` runs with another id, or ""."""
-    if all(it.form != "new_raft" for it in copy.facts):
+def _host_of(borrower: Stream, streams: Sequence[Stream], names: Names) -> str:
+    """Return the id of the node at whose address `borrower` runs with another id, or ""."""
+    if all(it.form != "new_raft" for it in borrower.facts):
         return ""
-    expected = {found[1] for it in copy.facts if it.form == "note" and (found := _EXPECTED_ID.search(it.args[0]))}
-    flags = {flag for it in copy.facts if it.form in _STARTS for flag in it.args}
-    here = {it for it in (copy.node, *expected) if f"--initial-advertise-peer-urls={names.urls(it)}" in flags}
-    if copy.node in here:  # The node has replaced an old id at this address, and other nodes can still try that id.
+    expected = {found[1] for it in borrower.facts if it.form == "note" and (found := _EXPECTED_ID.search(it.text))}
+    flags = {flag for it in borrower.facts if it.form in _STARTS for flag in it.args}
+    here = {it for it in (borrower.node, *expected) if f"--initial-advertise-peer-urls={names.urls(it)}" in flags}
+    if borrower.node in here:  # The node has replaced an old id at this address, and other nodes can still try that id.
         expected -= here
-    hosts = (it for it in sorted(expected) if it in here or _earlier_run(copy, it, streams))
+    hosts = (it for it in sorted(expected) if it in here or _earlier_run(borrower, it, streams))
     return next(hosts, "")
 
 
-def _is_displaced(copy: Stream, streams: Sequence[Stream], hosts: dict[Stream, str]) -> bool:
-    """Return False if the owner of the id is down and its address is free: somebody can have moved this node."""
-    start = next(it for it in copy.facts if it.form == "new_raft")
-    owners = [it for it in streams if it.node == copy.node and it.facts and it.facts[0].source != start.source]
-    return not owners or copy.node in hosts.values() or any(_runs_at(it, start.at_us) for it in owners)
+def _can_have_moved(borrower: Stream, streams: Sequence[Stream], hosts: dict[Stream, str]) -> bool:
+    """Return whether the owner of the id is down and its address is free. Then this can be the owner itself."""
+    start = _raft_start(borrower)
+    owners = [it for it in streams if it.node == borrower.node and it.facts and it.facts[0].source != start.source]
+    is_address_free = borrower.node not in hosts.values()
+    return bool(owners) and is_address_free and not any(_runs_at(it, start.at_us) for it in owners)
 
 
-def _earlier_run(copy: Stream, node: str, streams: Sequence[Stream]) -> Stream | None:
-    """Return the stream of this node, if the node wrote to the file of `copy` before `copy` started."""
-    start = next(it for it in copy.facts if it.form == "new_raft")
-    runs = (it for it in streams if it is not copy and it.node == node and it.facts)
+def _earlier_run(borrower: Stream, node: str, streams: Sequence[Stream]) -> Stream | None:
+    """Return the stream of this node, if the node wrote to the file of `borrower` before `borrower` started."""
+    start = _raft_start(borrower)
+    runs = (it for it in streams if it is not borrower and it.node == node and it.facts)
     return next((it for it in runs if it.facts[0].source == start.source and it.facts[0].line < start.line), None)
 
 
+def _raft_start(borrower: Stream) -> Fact:
+    return next(it for it in borrower.facts if it.form == "new_raft")
+
+
 def _name_in(stream: Stream) -> str:
-    return next((it.args[0] for it in stream.facts if it.form == "process_started"), "")
+    return next(iter(stream.started_names()), "")
 
 
 def second_start(first: Stream, second: Stream) -> Fact | None:
@@ -114,11 +124,11 @@ def second_start(first: Stream, second: Stream) -> Fact | None:
     if not start or not _runs_at(first, start.at_us):
         return None
     # etcd 3.4 writes whole seconds in a line about Raft, but the line before it can give a finer time.
-    is_coarse = start.at_us % second.resolution_us == 0
-    if first.end_us <= start.at_us + max(SLACK_US, second.resolution_us * is_coarse):
+    uncertainty_us = second.resolution_us if start.at_us % second.resolution_us == 0 else 0
+    if first.end_us <= start.at_us + max(OVERLAP_US, uncertainty_us):
         return None
     # If the process runs at another node's address, its own warning about the id explains more.
-    if any(it.form == "note" and "ID mismatch" in it.args[0] for it in second.facts):  # not translated
+    if any(it.form == "note" and "ID mismatch" in it.text for it in second.facts):  # not translated
         return None
     return None if _shows_the_same_start(first, second, start) else start
 
@@ -142,7 +152,7 @@ def _shows_the_same_start(first: Stream, second: Stream, start: Fact) -> bool:
 
 
 def _is_an_end(fact: Fact) -> bool:
-    is_signal = fact.form == "note" and fact.args[0].startswith("received signal")  # not translated
+    is_signal = fact.form == "note" and fact.text.startswith("received signal")  # not translated
     return is_signal or fact.form in ("fatal", "process_ended")
 
 
@@ -153,7 +163,8 @@ def note_second_process(first: Stream, second: Stream, start: Fact, reports: Seq
     """
     end = next((it for it in reversed(second.facts) if _is_an_end(it) or it.form == "new_raft"), start)
     # The first process stops logging as soon as the second one no longer takes its connections away.
-    ends_first = end.at_us < first.end_us + _START_US * _runs_at(first, end.at_us)
+    first_end_us = first.end_us + _START_US if _runs_at(first, end.at_us) else first.end_us
+    ends_first = end.at_us < first_end_us
     if not (_is_an_end(end) and ends_first) or any(it.form == "became_leader" for it in second.facts):
         second.facts.insert(second.facts.index(start) + 1, _note(start))
         return
@@ -162,7 +173,7 @@ def note_second_process(first: Stream, second: Stream, start: Fact, reports: Seq
         if fact.form == "new_raft":
             notes.append(_note(fact))
         elif fact.form == "fatal" and notes and notes[-1].args == (_NOTE,):
-            notes.append(_note(fact, SECOND_PROCESS_STOPS.write(error=fact.args[0])))
+            notes.append(_note(fact, SECOND_PROCESS_STOPS.write(error=fact.text)))
         else:
             reports[fact.source].skip(stored("from a second process with the same ID"))
     second.facts = notes

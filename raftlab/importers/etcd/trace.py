@@ -8,9 +8,7 @@ from typing import TYPE_CHECKING, Final
 from raftlab.importers.etcd import processes, replication, roles, votes
 from raftlab.importers.etcd.clocks import correct_times
 from raftlab.importers.etcd.cluster import NO_STATE, REPEATS, Builder
-from raftlab.importers.etcd.line_values import (
-    OBSERVED,
-)
+from raftlab.importers.etcd.line_values import OBSERVED
 from raftlab.importers.etcd.pairing import pair
 from raftlab.importers.etcd.status import events as etcd_status
 from raftlab.importers.etcd.wal import events as etcd_wal
@@ -137,8 +135,8 @@ def _add_settings(imported: Imported, names: Names, streams: Sequence[Sequence[F
 
 def _known(builder: Builder, logged: set[str], has_clock: bool, has_wal: bool) -> tuple[str, ...]:
     """Return the topics that the trace shows completely, such as "terms" and "votes"."""
-    observers = builder.observer
-    wired, polled = (observers.is_wired, observers.is_polled) if observers is not None else (False, False)
+    wired = builder.observer is not None and builder.observer.is_wired
+    polled = builder.observer is not None and builder.observer.is_polled
     found = {
         "roles": has_clock, "terms": True, "votes": True, "leaders": has_clock, "config": bool(logged) or has_wal,
         "entries": has_wal or wired, "commits": builder.knows_commits or wired or polled, "messages": wired,

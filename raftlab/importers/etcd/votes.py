@@ -7,11 +7,7 @@ from typing import TYPE_CHECKING, Final
 from raftlab.core import messages as m
 from raftlab.core import notes
 from raftlab.core.events import SourceNoted, VoteCounted, VoteGranted, VoteRefused
-from raftlab.importers.etcd.line_values import (
-    OtherTerm,
-    VoteDecision,
-    VoteRequest,
-)
+from raftlab.importers.etcd.line_values import OtherTerm, VoteDecision, VoteRequest
 from raftlab.importers.etcd.messages import bare_message
 
 if TYPE_CHECKING:

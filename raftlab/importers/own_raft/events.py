@@ -34,7 +34,7 @@ def trace_of(recording: Recording) -> Imported:
         report, count = reports[state.file], len(events) - start
         if count:
             origins += [Origin(state.file, state.line)] * count
-            report.told += 1
+            report.used += 1
             report.events += count
         else:
             report.skip(stored("from a killed process") if state.dead else stored("nothing new"))

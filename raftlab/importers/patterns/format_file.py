@@ -197,6 +197,7 @@ def _line_pattern(reader: Reader, parts: dict[str, str], shared: set[str]) -> Li
     used = frozenset(re.findall(r"\{(\w+)\}", texts)).union(*(template.fields.groups for template in templates))
     for group in sorted(match.groupindex.keys() - used - _GENERAL) if templates else ():
         keys["match"].wrong(_no_field(templates[0].fields, group))
+    # The events use LOG_ENDS only if a line has all of them. So if the pattern lacks the first, only that one matters.
     used |= {"id", "next_leader", *(LOG_ENDS if LOG_ENDS[0] in match.groupindex else LOG_ENDS[:1])}
     return LinePattern(match, templates, "", unless, "go_on" in keys and keys["go_on"].boolean(), used)
 

@@ -64,10 +64,11 @@ class Log:
             report.lines += 1
             text = raw[:_LONGEST].decode("utf-8", "replace")
             if new_run and new_run.search(text.rstrip("\r\n")):
-                for earlier in () if run else self.lines[first:]:  # The earlier lines form their own run.
-                    earlier.group = earlier.group or stored("the run from line {number}", number=1)
+                if not run:  # The earlier lines form their own run.
+                    for earlier in self.lines[first:]:
+                        earlier.group = earlier.group or stored("the run from line {number}", number=1)
                 run = stored("the run from line {number}", number=number)
-            for word in words:
+            for word in words:  # This loop is faster than `any`.
                 if word in text:
                     break
             else:
@@ -92,24 +93,24 @@ class Log:
             trouble = trouble or pattern.search(text) is not None
         for pattern in format_.lines:
             if found := pattern.search(text):
-                values, start = groups_of(found), found.start() or found.start("text")
+                values, prefix_end = groups_of(found), found.start() or found.start("text")
                 break
         else:
             if not trouble:
                 return NAMES_ONLY if has_names else NOT_RAFT
-            values, start = {}, 0
+            values, prefix_end = {}, 0
         needs_prefix = format_.trouble or "time" not in values or "node" not in values
-        writer, stamp = read_prefix(text[: start or _LONGEST_PREFIX]) if needs_prefix else ("", "")
+        writer, stamp = read_prefix(text[: prefix_end or _LONGEST_PREFIX]) if needs_prefix else ("", "")
         if writer == text:  # A line with only one word has no prefix.
             writer = ""
         if found:
             text = values.pop("text", "")
-        elif stamp and not text.startswith("panic"):
+        elif stamp and not text.startswith("panic"):  # A time in Go's panic belongs to the message.
             text = text.partition(stamp)[2].lstrip("] ")
         if found and format_.patterns_have_places:
             values |= next((groups_of(it) for pattern in format_.patterns if (it := pattern.match.search(text))), {})
         stamp = values.pop("time", stamp if format_.time == "iso" else "")
-        at_us = (micros_without_date(stamp) if format_.time == "iso" else _time_us(stamp, format_.time)) if stamp else 0
+        at_us = _time_us(stamp, format_.time) if stamp else 0
         if at_us is None:
             return NO_TIME
         line = LogLine(stamp, at_us, values.pop("node", ""), text, source, values=values)
@@ -181,9 +182,11 @@ class Log:
 
     def _find_nodes(self) -> None:
         """If a line names no node, take the node from the other lines of the same file and host."""
-        named: dict[tuple[int, str], dict[str, None]] = {}
+        named: dict[tuple[int, str], dict[str, None]] = {}  # the nodes of each (file, host), in their order
         for source, host, node in {(it.source, it.writer, it.node): None for it in self.lines if it.about_raft}:
-            named.setdefault((source, host), {}).update({self.name(node): None} if node else {})
+            nodes = named.setdefault((source, host), {})
+            if node:
+                nodes[self.name(node)] = None
         files = {source for source, _ in named}
         latest: dict[tuple[int, str], str] = {}
         for line in self.lines:
@@ -222,6 +225,8 @@ def groups_of(found: re.Match[str]) -> dict[str, str]:
 
 
 def _time_us(text: str, how: str) -> int | None:
+    if how == "iso":
+        return micros_without_date(text)
     if how == "none":
         return 0
     try:

@@ -6,7 +6,7 @@ from typing import TYPE_CHECKING, Final, NamedTuple
 
 from raftlab.core.events import MessageSent
 from raftlab.core.messages import RequestVote, RequestVoteReply
-from raftlab.importers.clocks import SLACK_US
+from raftlab.importers.clocks import TOLERANCE_US
 
 if TYPE_CHECKING:
     from raftlab.importers.patterns.plans import Planned
@@ -33,7 +33,8 @@ def pair_by_time(messages: list[Planned]) -> None:
     free = sorted((it for it in messages if it.partner is None), key=lambda it: it.line.at_us)
     for sent, arrived in _group_equal(free, by_term=False):
         alone = len(sent) == len(arrived) == 1  # With only one possible pair, the times don't matter.
-        slack_us = SLACK_US if len(sent) == len(arrived) and sent[0].line.stamp else 0
+        # If no message is missing, a sending can seem a little later than its arrival.
+        slack_us = TOLERANCE_US if len(sent) == len(arrived) and sent[0].line.stamp else 0
         for arrival in reversed(arrived):
             while sent and sent[-1].line.at_us > arrival.line.at_us + slack_us and not alone:
                 sent.pop()
@@ -42,7 +43,7 @@ def pair_by_time(messages: list[Planned]) -> None:
 
 
 def _group_equal(messages: list[Planned], by_term: bool) -> list[_EqualMessages]:
-    """Group equal messages. Return the sendings and the arrivals of each group."""
+    """Group the messages by their nodes, and by their `id` or else their content. Keep their order in each group."""
     found: dict[object, _EqualMessages] = {}
     without_sender = {it.values.get("id") for it in messages if it.fields.get("sender") == ANY_SENDER}
     for it in messages:
@@ -50,7 +51,7 @@ def _group_equal(messages: list[Planned], by_term: bool) -> list[_EqualMessages]
         sender, to = (it.line.node, it.fields["to"]) if is_sent else (it.fields["sender"], it.line.node)
         what = it.values.get("id", it.fields.get("message"))
         way = to if what in without_sender else (sender, to)
-        sent, arrived = found.setdefault((way, what, by_term and _term(it)), _EqualMessages([], []))
+        sent, arrived = found.setdefault((way, what, _term(it) if by_term else 0), _EqualMessages([], []))
         (sent if is_sent else arrived).append(it)
     return list(found.values())
 

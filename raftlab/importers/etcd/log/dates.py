@@ -13,7 +13,8 @@ if TYPE_CHECKING:
     from collections.abc import Sequence
 
 _STAMP: Final = re.compile(r"([A-Z][a-z]{2}) ([ \d]\d) (?:(\d{4}) )?(\d\d):(\d\d):(\d\d)(?:\.(\d{1,9}))?", re.ASCII)
-_HALF_A_YEAR_US: Final = 183 * 86_400 * 1_000_000
+_DAY_US: Final = 86_400_000_000
+_HALF_A_YEAR_US: Final = 183 * _DAY_US
 
 
 class Yearless(NamedTuple):
@@ -37,11 +38,11 @@ class Yearless(NamedTuple):
 
     def in_year(self, year: int) -> int:
         """Return this stamp's time in `year`, in microseconds since 1970. An invalid 29 February becomes 1 March."""
-        days = timegm((year, self.month, 1, 0, 0, 0)) + (self.day - 1) * 86_400
-        return (days + self.seconds) * 1_000_000 + self.micros
+        midnight_s = timegm((year, self.month, 1, 0, 0, 0)) + (self.day - 1) * 86_400
+        return (midnight_s + self.seconds) * 1_000_000 + self.micros
 
 
-def years_for(
+def times_us(
     stamps: Sequence[tuple[int, Yearless]], dated_us: Sequence[tuple[int, int]], modified_us: int
 ) -> list[int]:
     """Return the time of each stamp in microseconds since 1970. Guess the years that are missing.
@@ -52,36 +53,38 @@ def years_for(
     """
     if not stamps:
         return []
-    turns = _turns([stamp for _, stamp in stamps])
-    base = _first_year(stamps, turns, dated_us, modified_us)
+    offsets = _year_offsets([stamp for _, stamp in stamps])
+    if dated_us:
+        first_year = _nearest_year(*stamps[0], dated_us)
+    else:
+        _, last = stamps[-1]
+        last_year = _year(modified_us)
+        if last.in_year(last_year) > modified_us + _DAY_US:  # No line is newer than its file, except for time zones.
+            last_year -= 1
+        first_year = last_year - offsets[-1]
     return [
-        stamp.in_year(stamp.year if stamp.year is not None else base + turn)
-        for (_, stamp), turn in zip(stamps, turns, strict=True)
+        stamp.in_year(stamp.year if stamp.year is not None else first_year + offset)
+        for (_, stamp), offset in zip(stamps, offsets, strict=True)
     ]
 
 
-def _turns(stamps: Sequence[Yearless]) -> list[int]:
+def _year_offsets(stamps: Sequence[Yearless]) -> list[int]:
     """Return each stamp's year, counted from the year of the first stamp."""
-    turns = []
-    turn, before_us = 0, stamps[0].in_year(2000)
+    offsets = []
+    offset, before_us = 0, stamps[0].in_year(2000)
     for stamp in stamps:
         at_us = stamp.in_year(2000)
         if before_us - at_us > _HALF_A_YEAR_US:
-            turn += 1
+            offset += 1
         elif at_us - before_us > _HALF_A_YEAR_US:
-            turn -= 1
-        turns.append(turn)
+            offset -= 1
+        offsets.append(offset)
         before_us = at_us
-    return turns
+    return offsets
 
 
-def _first_year(
-    stamps: Sequence[tuple[int, Yearless]], turns: Sequence[int], dated_us: Sequence[tuple[int, int]], modified_us: int
-) -> int:
-    if not dated_us:
-        year = _year(modified_us)
-        return year - turns[-1] - (stamps[-1][1].in_year(year) > modified_us + 86_400_000_000)
-    line, stamp = stamps[0]
+def _nearest_year(line: int, stamp: Yearless, dated_us: Sequence[tuple[int, int]]) -> int:
+    """Return the year in which a stamp is nearest to the time of the nearest line with a full date."""
     anchor_us = min(dated_us, key=lambda dated: abs(dated[0] - line))[1]
     year = _year(anchor_us)
     return min((year - 1, year, year + 1), key=lambda each: abs(stamp.in_year(each) - anchor_us))

@@ -10,7 +10,7 @@ from msgspec import Struct
 
 from raftlab.core.etcd_flags import SHARED
 from raftlab.importers.clock_jumps import JUMP_US
-from raftlab.importers.etcd.log.dates import Yearless, years_for
+from raftlab.importers.etcd.log.dates import Yearless, times_us
 from raftlab.importers.etcd.log.envelopes import Key
 from raftlab.importers.etcd.rotation import NO_OWNER
 from raftlab.importers.fact import Fact, Stream
@@ -31,14 +31,14 @@ SECOND_US: Final = 1_000_000
 class FactLine(Struct, eq=False):
     """The fact of one line, and the data that we need to find its time. `key` names the line's host or container.
 
-    `yearless` is set for a syslog stamp. If the stamp has only whole seconds, `fine` has each writer's latest stamp
-    with microseconds. `channel` is the name of the Raft group in Hyperledger Fabric.
+    `yearless` is set for a syslog stamp. If the stamp has only whole seconds, `exact_stamps` has each writer's latest
+    stamp with microseconds. `channel` is the name of the Raft group in Hyperledger Fabric.
     """
 
     fact: Fact
     key: Key
     yearless: Yearless | None = None
-    fine: dict[Key, bytes] | None = None
+    exact_stamps: dict[Key, bytes] | None = None
     channel: str = ""
 
 
@@ -49,32 +49,33 @@ class FileFacts:
         self.number, self.report, self.names = number, report, names
         self.modified_us = modified_us
         self.lines: list[FactLine] = []
-        self.fine: dict[Key, bytes] = {}
+        self.exact_stamps: dict[Key, bytes] = {}
         self.dated_us: list[tuple[int, int]] = []
 
     def add(
         self, line: int, wrapping: Wrapping, stamp: str, form: str, args: tuple[str, ...], node: str = "",
-        *, whole: bool = False, channel: str = "",
+        *, is_coarse: bool = False, channel: str = "",
     ) -> str | None:  # fmt: skip
         """Add a fact, or return the reason why the line is skipped.
 
-        If `stamp` is empty, the time comes from `wrapping`. `whole` means that the stamp has only whole seconds.
+        If `stamp` is empty, the time comes from `wrapping`. `is_coarse` means that the stamp has only whole seconds.
         """
         yearless = None
         if not stamp:
             stamp = wrapping.stamp.decode()
             yearless = Yearless.read(stamp)
-            whole = "." not in stamp
+            is_coarse = "." not in stamp
         at_us = 0 if yearless is not None else micros(stamp)
         if at_us is None:
             return NO_TIME
-        if yearless is None and not whole:
+        if yearless is None and not is_coarse:
             self.dated_us.append((line, at_us))
         if form == "note" and "cluster ID mismatch" in args[0]:
             # This warning means that nodes of two clusters talk to each other. So accept the files of both clusters.
-            self.names.belongs(self.report.file, "another")
+            self.names.set_cluster(self.report.file, "another")
         fact = Fact(self.number, line, at_us, stamp, node, form, args)
-        self.lines.append(FactLine(fact, wrapping.key, yearless, dict(self.fine) if whole else None, channel))
+        exact_stamps = dict(self.exact_stamps) if is_coarse else None
+        self.lines.append(FactLine(fact, wrapping.key, yearless, exact_stamps, channel))
         return None
 
     def finish(self) -> list[Stream]:
@@ -82,7 +83,7 @@ class FileFacts:
         lines = self._of_one_group()
         self._date(lines)
         for fact in (each.fact for each in lines if each.fact.form in _NAMERS):
-            self.names.say(fact.node, fact.args[0])
+            self.names.set_name(fact.node, fact.args[0])
         settle_owners([(each.key, each.fact) for each in lines], self.names)
         by_node: dict[str, list[FactLine]] = {}
         for each in lines:
@@ -93,10 +94,11 @@ class FileFacts:
             among_several = stored("a line from an unknown node, in a file with several nodes")
             self.report.skip(among_several if several else NO_OWNER, unowned)
         # If the file has only one node, writers without lines about Raft can also give us exact times.
-        silent = set(self.fine) - {each.key for each in lines} if len(by_node) == 1 else set()
+        silent = set(self.exact_stamps) - {each.key for each in lines} if len(by_node) == 1 else set()
         streams = [self._stream(node, own, silent) for node, own in by_node.items()]
         if len(streams) == 1:  # A line without a fact also shows that the process still runs.
-            streams[0].end_us = max([streams[0].end_us, *(micros(it.decode()) or 0 for it in self.fine.values())])
+            last_lines_us = (micros(it.decode()) or 0 for it in self.exact_stamps.values())
+            streams[0].end_us = max([streams[0].end_us, *last_lines_us])
         return streams
 
     def _of_one_group(self) -> list[FactLine]:
@@ -120,10 +122,10 @@ class FileFacts:
         return [each for each in self.lines if each.channel in ("", chosen)]
 
     def _date(self, lines: list[FactLine]) -> None:
-        lacking = [each for each in lines if each.yearless is not None]
-        dates = [(each.fact.line, each.yearless) for each in lacking if each.yearless is not None]
-        for each, at_us in zip(lacking, years_for(dates, self.dated_us, self.modified_us), strict=True):
-            each.fact.at_us = at_us
+        """Set the time of each line whose stamp has no year."""
+        stamps = {each.fact: (each.fact.line, each.yearless) for each in lines if each.yearless is not None}
+        for fact, at_us in zip(stamps, times_us(list(stamps.values()), self.dated_us, self.modified_us), strict=True):
+            fact.at_us = at_us
 
     def _stream(self, node: str, lines: list[FactLine], silent: set[Key]) -> Stream:
         """Return one node's facts as a stream. Threads can log out of order, so fix times that go back a little."""
@@ -133,11 +135,12 @@ class FileFacts:
         for each in lines:
             fact = each.fact
             if fact.form in _NAMERS:
-                self.names.say(node, fact.args[0])
-            for flag, _, value in (it[2:].partition("=") for it in fact.args) if fact.form in _STARTS else ():
-                self.names.settings.setdefault((flag, "" if flag in SHARED else node), set()).add(value)
-            if each.fine is not None:
-                fact.at_us = _narrowed(fact.at_us, [each.fine[key] for key in keys if key in each.fine])
+                self.names.set_name(node, fact.args[0])
+            if fact.form in _STARTS:
+                for flag, _, value in (it[2:].partition("=") for it in fact.args):
+                    self.names.settings.setdefault((flag, "" if flag in SHARED else node), set()).add(value)
+            if each.exact_stamps is not None:
+                fact.at_us = _narrowed(fact.at_us, [stamp for key, stamp in each.exact_stamps.items() if key in keys])
                 fact.uncertainty_us = SECOND_US - fact.at_us % SECOND_US
                 resolution_us = SECOND_US
             if latest_us - JUMP_US <= fact.at_us < latest_us:
@@ -161,8 +164,8 @@ def _start_first(facts: list[Fact]) -> None:
 
 def _narrowed(second_us: int, stamps: list[bytes]) -> int:
     """Return the latest of `stamps` within the second that starts at `second_us`, or else `second_us`."""
-    fine = [micros(stamp.decode()) or 0 for stamp in stamps]
-    return max([second_us, *(at_us for at_us in fine if at_us - second_us < SECOND_US)])
+    exact = [micros(stamp.decode()) or 0 for stamp in stamps]
+    return max([second_us, *(at_us for at_us in exact if at_us - second_us < SECOND_US)])
 
 
 _NAMERS: Final = frozenset({"process_started", "named"})
@@ -188,14 +191,14 @@ def settle_owners(lines: Sequence[tuple[Key, Fact]], names: Names) -> None:
     for key, facts in by_writer.items():
         known.setdefault(_program(key), set()).update(fact.node for fact in facts if fact.node)
     for key, facts in by_writer.items():
-        runs = _runs(facts)
-        if not runs:
+        ids = _ids_in_order(facts)
+        if not ids:
             owners = known[_program(key)] or set(filter(None, (_id_by_name(fact, names) for fact in facts)))
             if len(owners) == 1:
                 _give(facts, *owners)
-        elif len(runs) == 1:
-            _give(facts, runs[0])
-        elif len(runs) == len(set(runs)) or _changes_only_at_starts(facts):
+        elif len(ids) == 1:
+            _give(facts, ids[0])
+        elif len(ids) == len(set(ids)) or _changes_only_at_starts(facts):
             _fill_gaps(facts)
         else:
             for fact in facts:
@@ -204,7 +207,7 @@ def settle_owners(lines: Sequence[tuple[Key, Fact]], names: Names) -> None:
 
 def _id_by_name(fact: Fact, names: Names) -> str:
     """If a line about a process's start or end has a node's name, return that node's id. Otherwise return ""."""
-    return names.bearer(fact.args[0]) if fact.args and fact.form in ("process_started", "process_ended") else ""
+    return names.only_id_named(fact.args[0]) if fact.args and fact.form in ("process_started", "process_ended") else ""
 
 
 def _program(key: Key) -> Key:
@@ -212,13 +215,13 @@ def _program(key: Key) -> Key:
     return tuple(_PROCESS.sub("", part) for part in key)
 
 
-def _runs(facts: Sequence[Fact]) -> list[str]:
+def _ids_in_order(facts: Sequence[Fact]) -> list[str]:
     """Return the node ids of the facts in order. For example, a, a, b, a gives a, b, a."""
-    runs: list[str] = []
+    ids: list[str] = []
     for fact in facts:
-        if fact.node and (not runs or runs[-1] != fact.node):
-            runs.append(fact.node)
-    return runs
+        if fact.node and (not ids or ids[-1] != fact.node):
+            ids.append(fact.node)
+    return ids
 
 
 def _changes_only_at_starts(facts: Sequence[Fact]) -> bool:
@@ -234,6 +237,7 @@ def _changes_only_at_starts(facts: Sequence[Fact]) -> bool:
 
 
 def _fill_gaps(facts: Sequence[Fact]) -> None:
+    """Give an id to the facts between two facts with ids. If these ids differ, the new one begins at a start."""
     gap: list[Fact] = []
     before = ""
     for fact in facts:

@@ -28,8 +28,8 @@ from raftlab.importers.etcd.log.shapes import (
     ZAP_START,
     ZAP_TROUBLE,
     ZAP_UNIMPORTANT,
+    can_skip,
     is_etcds,
-    passes,
 )
 from raftlab.importers.pasted import clean_lines
 from raftlab.importers.text_log import INCOMPLETE, NOT_RAFT
@@ -79,7 +79,7 @@ class _Reader:
         others = 0
         skipped = {NOT_RAFT: 0}
         for number, line in lines:
-            if is_unimportant(line) or passes(line):
+            if is_unimportant(line) or can_skip(line):
                 others += 1
                 continue
             reason = self._take(number, line)
@@ -91,10 +91,10 @@ class _Reader:
 
     def _take(self, number: int, line: bytes) -> str | None:
         """Read one line. Return the reason if it is skipped."""
-        if b"\x1b" in line:
-            line = uncoloured(line)
         wrapping = NAKED
         for _ in range(DEPTH + 1):
+            if b"\x1b" in line:
+                line = uncoloured(line)
             if line[:1] == b"{":
                 found = self._wrapped_or_object(number, line, wrapping)
             else:
@@ -104,11 +104,9 @@ class _Reader:
                 found = self._peeler.peel(line, wrapping)
                 if found is None:
                     return text.take_bare(self.facts, number, line, wrapping)
-            if not isinstance(found, tuple):
+            if not isinstance(found, tuple):  # The line was etcd's own JSON, and has no more prefixes.
                 return found
             line, wrapping = found
-            if b"\x1b" in line:
-                line = uncoloured(line)
         return NOT_ETCDS
 
     def _wrapped_or_object(self, number: int, line: bytes, wrapping: Wrapping) -> tuple[bytes, Wrapping] | str | None:

@@ -69,7 +69,7 @@ _ID_DIGITS: Final = 8
 """A word needs at least this many digits to count as a node id. Most ids have 16 hexadecimal digits."""
 
 
-def passes(line: bytes) -> bool:
+def can_skip(line: bytes) -> bool:
     """Return whether we can skip a line: it is complete JSON, with no warning, no error and nothing about Raft."""
     begin = line.find(ZAP_START)
     if begin >= 0:
@@ -99,4 +99,5 @@ def is_etcds(line: bytes) -> bool:
 def _is_bare(line: bytes) -> bool:
     """Return whether a line that has no time and no level is a known Raft message and contains a node's id."""
     found = form_of(line.decode("utf-8", "replace").rstrip()) if BARE_MATTERS.match(line) else None
-    return found is not None and found[0] not in ("unknown", "note", "no_state") and len(found[1]) >= _ID_DIGITS
+    form, node, _ = found or ("unknown", "", ())
+    return form not in ("unknown", "note", "no_state") and len(node) >= _ID_DIGITS

@@ -27,14 +27,13 @@ _GO_STOPS: Final = re.compile(
 
 def take(facts: FileFacts, number: int, line: bytes, head: re.Match[bytes], wrapping: Wrapping) -> str | None:
     """Add the fact of a line that starts with a time and a level (`head`). Return the reason if it is skipped."""
-    kind = head.lastgroup
+    kind = head.lastgroup  # The last group of TEXT that has matched shows which logger wrote the line.
     if kind == "level":
         return _capnslog(facts, number, line, head, wrapping)
     if kind in ("whole", "header"):
         if RAFT_MATTERS.match(line, head.end()) is None:
             return NOT_RAFT
-        stamp = head["whole"].decode()
-        return _raft(facts, number, _rest(line, head), stamp, wrapping)
+        return _raft(facts, number, _rest(line, head), head["whole"].decode(), wrapping)
     if kind == "grpc":
         return NOT_RAFT
     return _fabric(facts, number, line, head, wrapping)
@@ -44,7 +43,7 @@ def take_bare(facts: FileFacts, number: int, line: bytes, wrapping: Wrapping) ->
     """Add the fact of a line that has no time of its own. Return the reason if the line is skipped."""
     if _GO_STOPS.match(line):
         text = line.decode("utf-8", "replace").strip()
-        reason = facts.add(number, wrapping, _own_time(facts, wrapping), "fatal", (text,))
+        reason = facts.add(number, wrapping, _borrowed_stamp(facts, wrapping), "fatal", (text,))
         return NOTHING_NEW if reason and _repeats_a_panic(facts, text) else reason
     found = BARE_MATTERS.match(line) if wrapping.stamp else None
     if found is None:
@@ -58,22 +57,22 @@ def take_bare(facts: FileFacts, number: int, line: bytes, wrapping: Wrapping) ->
 def _repeats_a_panic(facts: FileFacts, text: str) -> bool:
     """Return whether Go only repeats the panic that etcd has just logged."""
     last = facts.lines[-1].fact if facts.lines else None
-    return last is not None and last.form == "fatal" and text.removeprefix("panic: ") in last.args[0]
+    return last is not None and last.form == "fatal" and text.removeprefix("panic: ") in last.text
 
 
-def _own_time(facts: FileFacts, wrapping: Wrapping) -> str:
+def _borrowed_stamp(facts: FileFacts, wrapping: Wrapping) -> str:
     """Return the previous line's time stamp, because a panic has none. Return "" if the line's prefix has a time."""
     if wrapping.stamp:
         return ""
-    fine = facts.fine.get(wrapping.key)
-    if fine is not None:
-        return fine.decode()
+    exact = facts.exact_stamps.get(wrapping.key)
+    if exact is not None:
+        return exact.decode()
     last = facts.lines[-1].fact if facts.lines else None
     return last.stamp if last is not None and last.form != "fatal" else ""
 
 
 def _capnslog(facts: FileFacts, number: int, line: bytes, head: re.Match[bytes], wrapping: Wrapping) -> str | None:
-    facts.fine[wrapping.key] = head["fine"]
+    facts.exact_stamps[wrapping.key] = head["fine"]
     matters = CAPNSLOG_MATTERS.match(line, head.end())
     critical = head["level"] == b"C"
     if matters is None and not critical and head["level"] not in _LEVELS:
@@ -99,10 +98,8 @@ def _raft(
     if found is None:
         return NOT_RAFT
     form, node, args = found
-    return facts.add(
-        number, wrapping, stamp, form, args, node or owner,
-        whole=bool(stamp) and "." not in stamp, channel=channel,
-    )  # fmt: skip
+    is_coarse = "." not in stamp
+    return facts.add(number, wrapping, stamp, form, args, node or owner, is_coarse=is_coarse, channel=channel)
 
 
 def _server(facts: FileFacts, number: int, message: str, stamp: str, wrapping: Wrapping) -> str | None:
@@ -118,10 +115,10 @@ def _server(facts: FileFacts, number: int, message: str, stamp: str, wrapping: W
             facts.names.initial_cluster(args[0])
             return NAMES_ONLY
         case "lives_at":
-            facts.names.lives_at(args[0], tuple(args[1].split(" ")))
+            facts.names.set_urls(args[0], tuple(args[1].split(" ")))
             return NAMES_ONLY
         case "local":
-            facts.names.belongs(facts.report.file, args[1])
+            facts.names.set_cluster(facts.report.file, args[1])
             return facts.add(number, wrapping, stamp, form, (), args[0])
     return facts.add(number, wrapping, stamp, form, args)
 

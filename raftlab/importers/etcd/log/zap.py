@@ -24,6 +24,8 @@ if TYPE_CHECKING:
     from raftlab.importers.etcd.log.file_facts import FileFacts
 
 _LEFT: Final = "permanently removed from the cluster"
+_FLAG: Final = re.compile(r"'--?([\w-]+)(?:=|', '(?!-))?([^']*)")
+"""Finds each flag and its value in a printed list, such as `['--name=n1', '--data-dir', 'd', '--debug']`."""
 
 Fields = dict[str, Any]
 
@@ -33,15 +35,14 @@ def take(facts: FileFacts, number: int, fields: Fields, wrapping: Wrapping) -> s
     text = fields.get("msg")
     if not isinstance(text, str):
         return NOT_RAFT
-    say = _ZapLine(facts, number, fields, wrapping)
-    found = form_of(text)
+    line = _ZapLine(facts, number, fields, wrapping)
+    form, node, args = form_of(text) or ("", "", ())
     if fields.get("level") in ("fatal", "panic") or text == "failed to verify flags":
-        return say("fatal", (_with_fields(text, fields),), found[1] if found is not None else "")
+        return line.add("fatal", (_with_fields(text, fields),), node)
     # A warning that isn't about Raft can begin with the same word as a Raft message, such as "found".
-    if found is not None and (found[0] != "unknown" or fields.get("level") not in ("warn", "error")):
-        form, node, args = found
-        return say(form, args, node)
-    return _server(say, text)
+    if form and (form != "unknown" or fields.get("level") not in ("warn", "error")):
+        return line.add(form, args, node)
+    return _server(line, text)
 
 
 def _with_fields(text: str, fields: Fields) -> str:
@@ -61,14 +62,15 @@ def _as_logged(value: object) -> str:
 
 
 class _ZapLine:
-    """The fields of one JSON line. Call the object to add a fact with the line's time and node."""
+    """The fields of one JSON line."""
 
     __slots__ = ("facts", "fields", "number", "wrapping")
 
     def __init__(self, facts: FileFacts, number: int, fields: Fields, wrapping: Wrapping) -> None:
         self.facts, self.number, self.fields, self.wrapping = facts, number, fields, wrapping
 
-    def __call__(self, form: str, args: tuple[str, ...], node: str = "") -> str | None:
+    def add(self, form: str, args: tuple[str, ...], node: str = "") -> str | None:
+        """Add a fact with the line's time and node. Return the reason if the line is skipped."""
         stamp = self.fields.get("ts", "")
         stamp = stamp if isinstance(stamp, str) else repr(stamp)
         return self.facts.add(self.number, self.wrapping, stamp, form, args, node or self.owner())
@@ -83,63 +85,63 @@ class _ZapLine:
         return str(self.fields.get(key, ""))
 
 
-def _server(say: _ZapLine, text: str) -> str | None:
+def _server(line: _ZapLine, text: str) -> str | None:
     """Read a line that doesn't come from the Raft library."""
-    names = say.facts.names
+    names = line.facts.names
     match text:
         case "starting an etcd server":
-            names.initial_cluster(say.text("initial-cluster"))
-            flags = {key: say.text(key).strip("[']") for key in ("data-dir", "initial-advertise-peer-urls")}
-            token = say.text("initial-cluster-token")  # With discovery, this is a secret URL.
-            if say.text("initial-cluster-state") == "new" and re.fullmatch(r"[\w.-]+", token):
+            names.initial_cluster(line.text("initial-cluster"))
+            flags = {key: line.text(key).strip("[']") for key in ("data-dir", "initial-advertise-peer-urls")}
+            token = line.text("initial-cluster-token")  # With discovery, this is a secret URL.
+            if line.text("initial-cluster-state") == "new" and re.fullmatch(r"[\w.-]+", token):
                 flags["initial-cluster-token"] = token
-            timers = f"heartbeat = {say.text('heartbeat-interval')}", f"election = {say.text('election-timeout')}"
+            timers = f"heartbeat = {line.text('heartbeat-interval')}", f"election = {line.text('election-timeout')}"
             risky = (it for it in timers if re.fullmatch(RISKY_TIMER, it))
-            return say("process_started", (say.text("name"), _with_fields(text, flags), *risky, *settings(say.fields)))
+            return line.add(
+                "process_started", (line.text("name"), _with_fields(text, flags), *risky, *settings(line.fields))
+            )
         case "Running: ":
-            given = {
-                key: it or "true" for key, it in re.findall(r"'--?([\w-]+)(?:=|', '(?!-))?([^']*)", say.text("args"))
-            }
-            return say("settings", (*settings({key: given.get(key, "") for key in ON_COMMAND_LINE}),))
+            given = {key: it or "true" for key, it in _FLAG.findall(line.text("args"))}
+            return line.add("settings", tuple(settings({key: given.get(key, "") for key in ON_COMMAND_LINE})))
         case "starting local member" | "restarting local member":
-            names.belongs(say.facts.report.file, say.text("cluster-id"))
-            return say("local", ())
+            names.set_cluster(line.facts.report.file, line.text("cluster-id"))
+            return line.add("local", ())
         case "published local member to cluster through raft":
-            found = re.match(r"\{Name:(.*?) ClientURLs:", say.text("local-member-attributes"))
-            return say("named", (found[1] if found is not None else "",))
+            found = re.match(r"\{Name:(.*?) ClientURLs:", line.text("local-member-attributes"))
+            return line.add("named", (found[1] if found is not None else "",))
         case "applyEntryNormal":
-            found = re.search(r'/0/members/([0-9a-f]+)/attributes.*?"name\\*": *\\*"([^"\\]+)', say.text("V2request"))
+            found = re.search(r'/0/members/([0-9a-f]+)/attributes.*?"name\\*": *\\*"([^"\\]+)', line.text("V2request"))
             if found is None:
                 return NOT_RAFT
-            names.say(found[1], found[2])
+            names.set_name(found[1], found[2])
             return NAMES_ONLY
         case "added member" | "recovered/added member from store":
             for prefix in ("added-peer", "recovered-remote-peer"):
-                urls = say.fields.get(f"{prefix}-peer-urls", say.fields.get(f"{prefix}-urls"))
+                urls = line.fields.get(f"{prefix}-peer-urls", line.fields.get(f"{prefix}-urls"))
                 if isinstance(urls, list):
-                    names.lives_at(say.text(f"{prefix}-id"), tuple(str(url) for url in urls))
+                    names.set_urls(line.text(f"{prefix}-id"), tuple(str(url) for url in urls))
             return NAMES_ONLY
         case "removed member":
-            return say("removed", (say.text("removed-remote-peer-id"),))
-        case "lost TCP streaming connection with remote peer" if say.owner():
-            return say("local", ())  # In a short file, this can be the only line with the node's id.
+            return line.add("removed", (line.text("removed-remote-peer-id"),))
+        case "lost TCP streaming connection with remote peer" if line.owner():
+            return line.add("local", ())  # In a short file, this can be the only line with the node's id.
         case "closed etcd server":
-            name = say.text("name")
-            return say("process_ended", (name,) if name else ())
+            name = line.text("name")
+            return line.add("process_ended", (name,) if name else ())
         case "saved snapshot" | "Applying entry":
             form, key = ("snapshot_taken", "snapshot-index") if text == "saved snapshot" else ("entry_applied", "index")
-            index = say.fields.get(key)
-            return say(form, (str(index),)) if type(index) is int else NOT_RAFT
-        case "server error" if _LEFT in say.text("error"):
-            return say("removed_itself", ())
-        case "request stats" if re.search("KV/(Put|Txn|Delete)", say.text("response type")):
-            took = say.text("time spent")  # Keep only requests that took 1 s or more: faster ones are normal.
-            return say("note", (f"request stats (time spent: {took})",)) if re.search(r"\ds$", took) else NOT_RAFT
-        case _ if found := re.search(SLOW_STEP, say.text("steps")):
-            return say("note", (f"process raft request (duration: {found[1]})",))
+            index = line.fields.get(key)
+            return line.add(form, (str(index),)) if type(index) is int else NOT_RAFT
+        case "server error" if _LEFT in line.text("error"):
+            return line.add("removed_itself", ())
+        case "request stats" if re.search("KV/(Put|Txn|Delete)", line.text("response type")):
+            took = line.text("time spent")  # Keep only requests that took 1 s or more: faster ones are normal.
+            return line.add("note", (f"request stats (time spent: {took})",)) if re.search(r"\ds$", took) else NOT_RAFT
+        case _ if found := re.search(SLOW_STEP, line.text("steps")):
+            return line.add("note", (f"process raft request (duration: {found[1]})",))
         case _ if text in ZAP_NOTES:
-            return say("note", (_with_fields(text, say.fields),))
-        case _ if say.text("level") in ("warn", "error") and not NOISE.match(text):
-            level = "error" if say.text("level") == "error" else "warning"
-            return say("note", (f"{level}: {_with_fields(text, say.fields)}",))
+            return line.add("note", (_with_fields(text, line.fields),))
+        case _ if line.text("level") in ("warn", "error") and not NOISE.match(text):
+            level = "error" if line.text("level") == "error" else "warning"
+            return line.add("note", (f"{level}: {_with_fields(text, line.fields)}",))
     return NOT_RAFT

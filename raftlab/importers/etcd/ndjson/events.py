@@ -10,9 +10,7 @@ from msgspec import Struct, field
 from raftlab.core import events as e
 from raftlab.core.messages import AppendEntries, InstallSnapshot, OtherMessage
 from raftlab.core.model import CANDIDATE, FOLLOWER, LEADER, PRE_CANDIDATE, UNKNOWN, UP, Config, Entry
-from raftlab.importers.etcd.line_values import (
-    NOBODY,
-)
+from raftlab.importers.etcd.line_values import NOBODY
 from raftlab.importers.etcd.messages import FROM_LEADER, ROLES, message_of
 from raftlab.importers.imported import TraceBuilder
 from raftlab.importers.known_node import KnownNode
@@ -151,8 +149,8 @@ class TracedNode(KnownNode):
         """Emit the events of a line. Return a reason, which the report uses only if there was no event."""
         self._catch_up(line)
         if line.name in ("Replicate", "ChangeConf"):
-            first = all(entry.term != self["term"] for entry in self.log[-1:])
-            kind = "config" if line.name == "ChangeConf" else "noop" if first else "normal"
+            is_first_in_term = not self.log or self.log[-1].term != self["term"]
+            kind = "config" if line.name == "ChangeConf" else "noop" if is_first_in_term else "normal"
             self._append(Entry(max(self.last, line.log) + 1, self["term"], kind))
         elif line.name == "ApplyConfChange":
             if (voters := ((line.prop or {}).get("cc") or {}).get("newconf")) is not None:
@@ -164,6 +162,7 @@ class TracedNode(KnownNode):
         return _SAYS_NOTHING.get(line.name) or stored("{name}: nothing new", name=line.name)
 
     def _catch_up(self, line: Line) -> None:
+        """Emit the differences between the node's known state and the state in this line."""
         role, term = ROLES[line.role], line.state.term
         if not line.name.startswith(("Receive", "Replicate", "ChangeConf")):
             self._store(line)

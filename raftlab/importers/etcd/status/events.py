@@ -23,7 +23,8 @@ LATE = stored("a poll whose answer is already out of date")
 def poll_error(builder: Builder, member: Member, fact: Fact) -> str | None:
     """Emit a note that the node doesn't answer a poll. This doesn't prove that the node has crashed."""
     poll: Poll = fact.payload
-    observer = _observer(builder)
+    observer = builder.observer
+    assert observer is not None
     before = observer.silent.get(member.id)
     observer.silent[member.id] = poll.error
     if before == poll.error:
@@ -38,7 +39,8 @@ def poll_error(builder: Builder, member: Member, fact: Fact) -> str | None:
 def poll(builder: Builder, member: Member, fact: Fact) -> str | None:
     """Emit the changes that a polled node reports. Skip an answer that is older than the known state."""
     answer: Poll = fact.payload
-    observer = _observer(builder)
+    observer = builder.observer
+    assert observer is not None
     logged = member.id in observer.logged
     if observer.silent.pop(member.id, None) is not None:
         builder.trace.emit(e.SourceNoted, member.name, text=notes.ANSWERS_POLLS.write())
@@ -60,11 +62,6 @@ def poll(builder: Builder, member: Member, fact: Fact) -> str | None:
     return SAYS_NOTHING_NEW
 
 
-def _observer(builder: Builder) -> Observer:
-    assert builder.observer is not None
-    return builder.observer
-
-
 def _is_late(state: Node, status: RaftStatus) -> bool:
     """Return whether a poll is out of date: it has a lower term, or a role that the node has already left."""
     now = state.current_term
@@ -74,6 +71,7 @@ def _is_late(state: Node, status: RaftStatus) -> bool:
 
 
 def _rank(role: Role) -> int:
+    """Return the order of the roles within one term. A node that has become a follower can't lead this term again."""
     return {CANDIDATE: 0, LEADER: 1}.get(role, 2)
 
 
@@ -87,13 +85,13 @@ def _show_role(observer: Observer, member: Member, status: RaftStatus) -> None:
         "leader": (builder.name(status.lead), state.leader),
     }
     news: dict[str, Any] = {name: now for name, (now, known) in polled.items() if now != known}
-    elects = status.role is LEADER and (member.id, status.term) not in observer.led
-    if elects:
+    is_new_leader = status.role is LEADER and (member.id, status.term) not in observer.led
+    if is_new_leader:
         news.pop("role", None)
         news.pop("leader", None)
     if news:
         member.emit(e.NodeObserved, **news)
-    if elects:
+    if is_new_leader:
         observer.led.add((member.id, status.term))
         member.emit(e.BecameLeader, term=status.term)
     member.known["term"] = status.term
@@ -112,14 +110,14 @@ def _vote(observer: Observer, member: Member, status: RaftStatus) -> None:
 def _indices(observer: Observer, member: Member, status: RaftStatus) -> None:
     """Emit the commit index and the applied index. They can go down only if we have no log file and no messages."""
     state = observer.state(member)
-    alone = member.id not in observer.logged and not observer.is_wired
+    has_only_polls = member.id not in observer.logged and not observer.is_wired
     commit, applied = state.commit_index, state.last_applied
     news: dict[str, Any] = {}
-    if commit is UNKNOWN or (alone and status.commit < commit):
+    if commit is UNKNOWN or (has_only_polls and status.commit < commit):
         news["commit"] = status.commit
     elif status.commit > commit:
         member.emit(e.CommitAdvanced, index=status.commit)
-    if applied is UNKNOWN or status.applied > applied or (alone and status.applied < applied):
+    if applied is UNKNOWN or status.applied > applied or (has_only_polls and status.applied < applied):
         news["applied"] = status.applied
     if news:
         member.emit(e.NodeObserved, **news)
@@ -130,7 +128,7 @@ def _leader_view(observer: Observer, member: Member, status: RaftStatus) -> None
     """Emit the leader's matchIndex and nextIndex for each follower. Its own matchIndex is its last index."""
     state = observer.state(member)
     if status.role is not LEADER:
-        if member.id in observer.ends_polled:
+        if member.id in observer.ends_polled:  # The node no longer leads, so polls no longer show its last index.
             observer.ends_polled.discard(member.id)
             if not observer.is_wired and member.id not in observer.logged:
                 member.emit(e.NodeObserved, unknown=("last_index", "last_term"))
@@ -150,7 +148,8 @@ def _leader_view(observer: Observer, member: Member, status: RaftStatus) -> None
         ):
             continue
         observer.builder.set_progress(member, name, peer.match, peer.next, peer.word, None)
-    for name in [each for each in state.progress if each not in {observer.builder.names.key(it) for it in progress}]:
+    peers = {observer.builder.names.key(it) for it in progress}
+    for name in [each for each in state.progress if each not in peers]:
         member.emit(e.PeerForgotten, peer=name)
         member.progress.pop(name, None)
 

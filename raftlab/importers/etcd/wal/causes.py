@@ -4,9 +4,7 @@ from bisect import bisect_left
 from collections import Counter
 from collections.abc import Sequence
 
-from raftlab.importers.etcd.line_values import (
-    NOBODY,
-)
+from raftlab.importers.etcd.line_values import NOBODY, KnownLeader
 from raftlab.importers.etcd.wal.records import HardState, Stored
 from raftlab.importers.fact import Fact
 
@@ -38,10 +36,9 @@ def _leaders(records: Sequence[Fact], others: Sequence[Fact]) -> dict[int, str]:
         leaders.setdefault(term, vote)
     for fact in others:
         if fact.form == "became_leader":
-            leaders[int(fact.args[0])] = fact.node
-        elif fact.form == "leader_learned" and fact.args[0] not in NOBODY:
-            leader, term_text = fact.args
-            leaders[int(term_text)] = leader
+            leaders[int(fact.new_term)] = fact.node
+        elif fact.form == "leader_learned" and (known := KnownLeader(*fact.args)).leader not in NOBODY:
+            leaders[int(known.term)] = known.leader
     return leaders
 
 
@@ -55,8 +52,8 @@ def _link_entries(records: Sequence[Fact], others: Sequence[Fact], leaders: dict
             for _, term, index, _ in fact.payload.entries:
                 if leaders.get(term) == fact.node and fact.payload.term == term:
                     carried.setdefault((fact.node, term, index), fact)
-                if leaders.get(term) != fact.args[0]:
-                    carried.setdefault((fact.args[0], term, index), fact)
+                if leaders.get(term) != fact.receiver:
+                    carried.setdefault((fact.receiver, term, index), fact)
     for fact, entry in entries:
         causes = created.get((entry.term, entry.index)), carried.get((fact.node, entry.term, entry.index))
         fact.needs += tuple(cause for cause in causes if cause is not None and cause is not fact)

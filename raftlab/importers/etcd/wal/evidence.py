@@ -32,8 +32,8 @@ class Evidence:
 
     def __init__(self, facts: Sequence[Fact], node: str) -> None:
         self.elected_us: dict[int, int] = {}
-        self._begun_us: dict[int, int] = {}
-        self._first_us: dict[int, int] = {}
+        self._begun_us: dict[int, int] = {}  # when any node first logs each term
+        self._first_us: dict[int, int] = {}  # when a message or a poll first shows this node in each term
         terms, commits = [], []
         ends: dict[int, list[tuple[int, int]]] = {}
         for fact in facts:
@@ -41,7 +41,7 @@ class Evidence:
                 terms.append((term, fact.at_us))
                 self._first_us.setdefault(term, fact.at_us)
             if fact.form in ("became_candidate", "became_follower"):
-                self._begun_us.setdefault(int(fact.args[0]), fact.at_us)
+                self._begun_us.setdefault(int(fact.new_term), fact.at_us)
             elif fact.form in ("became_leader", "leader_learned"):
                 self.elected_us.setdefault(int(fact.args[-1]), fact.at_us)
             elif fact.form == "poll" and fact.node == node:
@@ -60,6 +60,7 @@ class Evidence:
         earliest_us = self._terms.earliest_us(term)
         if not earliest_us:
             return self._begun_us.get(term, 0)
+        # The node was last seen in a lower term. So assume that its election timer ran out as early as possible.
         last_sample_us = earliest_us - 1
         timeout_us = last_sample_us + _SHORTEST_ELECTION_TIMEOUT_US
         return min([timeout_us, *(at_us for higher, at_us in self._first_us.items() if higher > term)])
@@ -69,5 +70,5 @@ def _term_shown(fact: Fact, node: str) -> int:
     """Return the node's term according to a captured message or a poll, or 0 if the fact doesn't show it."""
     seen = fact.payload
     if fact.form == "wire" and seen.type not in PRE_VOTES and seen.type not in WITHOUT_TERM:
-        return int(seen.term) if fact.node == node or (fact.args[0] == node and seen.type in FROM_LEADER) else 0
+        return int(seen.term) if fact.node == node or (fact.receiver == node and seen.type in FROM_LEADER) else 0
     return int(seen.raft.term) if fact.form == "poll" and fact.node == node and seen.raft else 0

@@ -115,7 +115,8 @@ class Frames:
 
     def _frames(self, file: BufferedIOBase) -> Iterator[Record]:
         while any(word := file.read(8)):
-            length, padding = int.from_bytes(word[:7], "little"), word[-1] & 7 if word[-1] & 128 else 0
+            length = int.from_bytes(word[:7], "little")
+            padding = word[-1] & 7 if word[-1] & 128 else 0
             if not 0 < length <= _SEGMENT_BYTES:
                 raise self.damage(stored("its header gives a length of {length:,} bytes", length=length))
             frame = b"".join(_chunks(file, length + padding))

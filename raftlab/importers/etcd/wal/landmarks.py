@@ -30,14 +30,15 @@ _LOSES_LEADER = frozenset({"became_candidate", "became_pre_candidate", "leader_l
 class Landmarks:
     """Lookup tables for one node's log file. A position is an index into `facts`.
 
-    For each position, `terms` has the term, `led` says whether a leader is known, and `process` identifies the process.
+    `terms`, `has_leader` and `process` (a number for each process) have the node's state at each position.
     `ends` gives the last line that shows each `End`. `boots` gives the last start with each (term, commit index, End).
+    `votes` gives the line for each (term, candidate). The other tables give the lines for each log index.
     """
 
     def __init__(self, facts: Sequence[Fact]) -> None:
         self.facts = facts
         self.terms: list[int] = []
-        self.led: list[bool] = []
+        self.has_leader: list[bool] = []
         self.process: list[int] = []
         self.ends: dict[End, int] = {}
         self.boots: dict[tuple[int, int, End], int] = {}
@@ -46,17 +47,18 @@ class Landmarks:
         self.taken: dict[int, int] = {}
         self.restored: dict[int, int] = {}
         self.applied: dict[int, int] = {}
-        term, led, process = 0, False, 0
+        term, has_leader, process = 0, False, 0
         for place, fact in enumerate(facts):
             before = term
             term = _term_after(fact, term)
             if fact.form == "became_leader" or (fact.form == "leader_learned" and fact.args[0] not in NOBODY):
-                led = True
+                has_leader = True
             elif term != before or fact.form in _LOSES_LEADER:
-                led = False
-            process += fact.form in _STARTS_AND_ENDS
+                has_leader = False
+            if fact.form in _STARTS_AND_ENDS:
+                process += 1
             self.terms.append(term)
-            self.led.append(led)
+            self.has_leader.append(has_leader)
             self.process.append(process)
             self._mark(place, fact)
 
@@ -77,7 +79,7 @@ class Landmarks:
                 if form == "vote_cast" and not decision.is_pre:
                     self.votes.setdefault((int(decision.own_term), decision.candidate), place)
             case "became_candidate":
-                self.votes.setdefault((int(args[0]), fact.node), place)
+                self.votes.setdefault((int(fact.new_term), fact.node), place)
             case "conflict":
                 self.conflicts.setdefault(int(args[0]), []).append(place)
             case "snapshot_taken":
@@ -106,12 +108,12 @@ class Landmarks:
 
     def under_leader(self, term: int, start: int) -> int:
         """Return the first position from `start` on where the node knows the leader of `term`, or else `start`."""
-        if start < 0 or self.led[start] or self.terms[start] != term:
+        if start < 0 or self.has_leader[start] or self.terms[start] != term:
             return start
         for place in range(start + 1, len(self.terms)):
             if self.terms[place] != term or self.process[place] != self.process[start]:
                 return start
-            if self.led[place]:
+            if self.has_leader[place]:
                 return place
         return start
 
@@ -124,7 +126,7 @@ def _term_after(fact: Fact, term: int) -> int:
     """Return the node's term after a line. `term` is its term before this line."""
     match fact.form:
         case form if form in NEW_ROLES:
-            return int(fact.args[0])
+            return int(fact.new_term)
         case "new_raft":
             return max(term, int(RaftStart(*fact.args).term))
         case "leader_learned":

@@ -10,9 +10,7 @@ from operator import attrgetter
 from typing import Final
 
 from raftlab.core.errors import TraceError
-from raftlab.importers.etcd.line_values import (
-    OBSERVED,
-)
+from raftlab.importers.etcd.line_values import OBSERVED
 from raftlab.importers.etcd.wal.causes import link_causes
 from raftlab.importers.etcd.wal.evidence import Evidence
 from raftlab.importers.etcd.wal.landmarks import Landmarks
@@ -95,13 +93,14 @@ class _Wal:
         for fact in self.records:
             payload = fact.payload
             if not isinstance(payload, SnapshotMark) or payload.installed:
+                # A process that starts with the state so far has not saved this change yet.
                 place = max(place, marks.boots.get((state.term, commit, end), -1))
             if payload.state not in (None, state):
                 state = payload.state
                 place = max(marks.at_term(state.term, place), marks.votes.get((state.term, state.vote or ""), -1))
             match payload:
                 case Stored(entry, overwrites):
-                    place = max(place, marks.ends.get(end, -1))
+                    place = max(place, marks.ends.get(end, -1))  # This line still shows the old end of the log.
                     if overwrites:
                         place = next((each for each in marks.conflicts.get(entry.index, ()) if each >= place), place)
                     place, end = marks.under_leader(state.term, place), (entry.term, entry.index)
@@ -155,20 +154,20 @@ class _Wal:
         """If a record only raises the commit index, move it to the end of its term, or to the next restart."""
         begun_us = {it.payload.state.term: it.at_us for it in reversed(self.records) if it.payload.state}
         ended_us = {term: begun_us[higher] for term, higher in pairwise(sorted(begun_us))}
-        order: dict[Fact, tuple[int, bool]] = {}
+        order: dict[Fact, tuple[int, bool]] = {}  # A moved record comes last at its line, or last in its term.
         state = State(0, None)
         for fact in self.records:
             payload = fact.payload
-            moves = isinstance(payload, HardState) and payload.state == state and not payload.notes
+            only_commits = isinstance(payload, HardState) and payload.state == state and not payload.notes
+            is_before_log_file = bool(self.lines) and self.places[fact] < 0
+            moves = only_commits and not is_before_log_file
             state = payload.state or state
-            if moves and not self.lines:
-                fact.at_us = ended_us.get(state.term, self.end_us)
-            elif moves and self.places[fact] >= 0:
+            if moves and self.lines:
                 end = self.marks.end_of_term(self.places[fact])
                 self.places[fact] = end - 1
                 fact.at_us = self.lines[end].at_us if end < len(self.lines) else self.end_us
-            else:
-                moves = False
+            elif moves:
+                fact.at_us = ended_us.get(state.term, self.end_us)
             order[fact] = self.places[fact] if self.lines else state.term, moves
         self.records.sort(key=order.__getitem__)
 

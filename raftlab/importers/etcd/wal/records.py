@@ -14,7 +14,7 @@ from raftlab.core.model import Config, Entry
 from raftlab.importers.etcd.wal import frames
 from raftlab.importers.etcd.wal.frames import Record, Trouble
 from raftlab.importers.etcd.wal.proto import integer, integers, message, octets
-from raftlab.importers.etcd.wal.requests import changes_of, describe
+from raftlab.importers.etcd.wal.requests import ADD_LEARNER, ADD_VOTER, REMOVE, changes_of, describe
 from raftlab.importers.fact import Fact
 from raftlab.language import stored
 
@@ -22,7 +22,7 @@ if TYPE_CHECKING:
     from raftlab.importers.etcd.names import Names
     from raftlab.importers.imported import FileReport
 
-FRAMEWORK: Final = stored("a record about the WAL itself (checksum or owner)")
+_ABOUT_THE_WAL: Final = stored("a record about the WAL itself (checksum or owner)")
 REPEATS: Final = stored("a WAL record that repeats earlier records")
 
 
@@ -75,10 +75,10 @@ class Reading:
         self._state_known = False
         self._commit = 0
         self._last: int | None = None
-        self._terms: dict[int, int] = {}
+        self._terms: dict[int, int] = {}  # the term of each entry, by its index
         self._config: Config | None = None
-        self._changes: dict[int, tuple[int, bytes]] = {}
-        self._ahead: Stored | None = None
+        self._changes: dict[int, tuple[int, bytes]] = {}  # the type and the data of each uncommitted membership change
+        self._early_entry: Stored | None = None  # the first entry of a term that no record has saved yet
         self.notes: list[str] = []
 
     def take(self, record: Record | Trouble) -> None:
@@ -87,7 +87,7 @@ class Reading:
             case Trouble():
                 self._trouble(record)
             case Record(kind=frames.CRC):
-                self._report.skip(FRAMEWORK)
+                self._report.skip(_ABOUT_THE_WAL)
             case Record(kind=frames.METADATA):
                 self._metadata(record)
             case Record(kind=frames.ENTRY):
@@ -109,8 +109,8 @@ class Reading:
 
     def finish(self) -> list[Fact]:
         """Return the facts. Add the remaining notes to the last fact."""
-        if self._ahead is not None:
-            self._ahead.state = State(self._ahead.entry.term, None)
+        if self._early_entry is not None:
+            self._early_entry.state = State(self._early_entry.entry.term, None)
         if self.notes and self.facts:
             self.facts[-1].payload.notes += tuple(self.notes)
         for fact in self.facts:
@@ -125,17 +125,12 @@ class Reading:
     def _metadata(self, record: Record) -> None:
         found = message(record.data)
         node = f"{integer(found, 1):x}"
-        self._names.belongs(self._report.file, f"{integer(found, 2):x}")
+        self._names.set_cluster(self._report.file, f"{integer(found, 2):x}")
         if self.node and node != self.node:
-            raise ValueError(
-                stored(
-                    "it belongs to {node}, but the records before it belong to {other_node}",
-                    node=node,
-                    other_node=self.node,
-                )
-            )
+            nodes = {"node": node, "other_node": self.node}
+            raise ValueError(stored("it belongs to {node}, but the records before it belong to {other_node}", **nodes))
         self.node = node
-        self._report.skip(FRAMEWORK)
+        self._report.skip(_ABOUT_THE_WAL)
 
     def _entry(self, record: Record) -> None:
         found = message(record.data)
@@ -147,8 +142,8 @@ class Reading:
             raise ValueError(stored("it overwrites entry {index}, which is committed", index=index))
         kind, text, member = describe(entry_type, data)
         if member is not None:
-            self._names.say(member.id, member.name)
-            self._names.lives_at(member.id, member.urls)
+            self._names.set_name(member.id, member.name)
+            self._names.set_urls(member.id, member.urls)
         if index > last + 1:
             self.notes.append(stored("the WAL lacks the entries {first} to {last}", first=last + 1, last=index - 1))
         if index <= last:
@@ -156,8 +151,8 @@ class Reading:
                 del self._terms[old]
                 self._changes.pop(old, None)
         added = Stored(Entry(index, term, kind, text), overwrites=index <= last)
-        if term > self._state.term and self._ahead is None:
-            self._ahead = added
+        if term > self._state.term and self._early_entry is None:
+            self._early_entry = added
         self._terms[index] = term
         self._last = index
         if entry_type:
@@ -169,16 +164,16 @@ class Reading:
         state, commit = State(integer(found, 1), f"{integer(found, 2):x}"), integer(found, 3)
         if state.term < self._state.term or (commit < self._commit and self._state_known):
             raise ValueError(stored("the term or the commit index goes down"))
-        if self._ahead is not None:
-            if state.term < self._ahead.entry.term:
+        if self._early_entry is not None:
+            if state.term < self._early_entry.entry.term:
                 raise ValueError(
                     stored(
                         "its term is {term}, but an earlier entry has the higher term {entry_term}",
                         term=state.term,
-                        entry_term=self._ahead.entry.term,
+                        entry_term=self._early_entry.entry.term,
                     )
                 )
-            self._ahead.state, self._ahead = state, None
+            self._early_entry.state, self._early_entry = state, None
         same = (state, commit) == (self._state, self._commit) and self._state_known
         self._state, self._commit, self._state_known = state, commit, True
         if same:
@@ -192,7 +187,7 @@ class Reading:
         for index in sorted(index for index in self._changes if index <= commit):
             change = self._changes.pop(index)
             if self._config is not None:
-                self._config = changed(self._config, *change)
+                self._config = changed(self._config, *change)  # After a joint change, the configuration is unknown.
             if self._config is not None:
                 applied.append((index, self._config))
         return tuple(applied)
@@ -218,10 +213,10 @@ class Reading:
 
 def _config_of(conf_state: bytes) -> Config:
     found = message(conf_state)
-    voters, learners, outgoing, following = (
+    voters, learners, outgoing, learners_next = (
         tuple(f"{identifier:x}" for identifier in integers(found, number)) for number in (1, 2, 3, 4)
     )
-    return Config(voters, outgoing, learners, following, bool(integer(found, 5)))
+    return Config(voters, outgoing, learners, learners_next, bool(integer(found, 5)))
 
 
 def changed(config: Config, entry_type: int, data: bytes) -> Config | None:
@@ -232,8 +227,9 @@ def changed(config: Config, entry_type: int, data: bytes) -> Config | None:
     ((kind, node),) = changes
     voters = tuple(each for each in config.voters if each != node)
     learners = tuple(each for each in config.learners if each != node)
-    if kind == 0:
-        return Config((*voters, node), (), learners)
-    if kind == 1:
-        return Config(voters, (), learners)
-    return Config(voters, (), (*learners, node)) if kind == 3 else config
+    after = {
+        ADD_VOTER: Config((*voters, node), (), learners),
+        REMOVE: Config(voters, (), learners),
+        ADD_LEARNER: Config(voters, (), (*learners, node)),
+    }
+    return after.get(kind, config)

@@ -7,6 +7,8 @@
 
 Unprintable bytes are escaped with backslashes. A long value is cut, and its length and hash are added. The text leaves
 out the passwords of etcd's users, the request's id, and flags that only change the answer.
+
+The numbers in this module are the field numbers in etcd's raft_internal.proto, etcdserver.proto and rpc.proto.
 """
 
 # not translated: the text of an entry is a command, as in etcdctl
@@ -24,7 +26,8 @@ if TYPE_CHECKING:
 VALUE_SHOWN: Final = 64
 """A value with more characters than this is cut."""
 
-CONFIG_CHANGE, CONFIG_CHANGE_V2 = 1, 2
+CONFIG_CHANGES: Final = (1, 2)
+"""The values of raftpb.EntryType for a membership change: in the old form, and in the form that can be joint."""
 _V2_METHODS: Final = frozenset({b"PUT", b"POST", b"DELETE", b"GET", b"QGET", b"SYNC"})
 
 
@@ -47,13 +50,13 @@ class Described(NamedTuple):
 def describe(entry_type: int, data: bytes) -> Described:
     """Return the description of an entry. If we can't decode the data, the text gives its length and its hash."""
     try:
-        if entry_type in (CONFIG_CHANGE, CONFIG_CHANGE_V2):
+        if entry_type in CONFIG_CHANGES:
             return _change_of_members(entry_type, data)
         if not data:
             return Described("noop", "")
         return _request(data)
     except (ValueError, TypeError, AttributeError, RecursionError):
-        kind = "config" if entry_type in (CONFIG_CHANGE, CONFIG_CHANGE_V2) else "normal"
+        kind = "config" if entry_type in CONFIG_CHANGES else "normal"
         return Described(kind, f"not understood: {len(data)} B, sha256 {_digest(data)}")
 
 
@@ -221,13 +224,14 @@ _REQUESTS: Final[dict[int, Callable[[Fields], str]]] = {
 
 # -- members ----------------------------------------------------------------------------------------------------------
 
-_CHANGES: Final = ("add", "remove", "update", "add")
+ADD_VOTER, REMOVE, UPDATE, ADD_LEARNER = range(4)
+_CHANGES: Final = {ADD_VOTER: "add", REMOVE: "remove", UPDATE: "update", ADD_LEARNER: "add"}
 
 
 def changes_of(entry_type: int, data: bytes) -> tuple[list[tuple[int, str]], bool, bytes]:
     """Return three things about a membership change: its (type, id) pairs, whether it is joint, and its context."""
     found = message(data)
-    if entry_type == CONFIG_CHANGE:
+    if entry_type == CONFIG_CHANGES[0]:
         return [(integer(found, 2), f"{integer(found, 3):x}")], False, octets(found, 4)
     changes = [(integer(each, 1), f"{integer(each, 2):x}") for each in messages(found, 2)]
     return changes, len(changes) != 1 or bool(integer(found, 1)), octets(found, 3)
@@ -245,7 +249,7 @@ def _one_change(kind: int, identifier: str, context: bytes) -> Described:
     details: Any = json.loads(context) if context.startswith(b"{") else {}
     name = str(details.get("name", ""))
     urls = tuple(str(url) for url in details.get("peerURLs") or ())
-    what = _CHANGES[kind] if kind < len(_CHANGES) else f"change {kind}"
+    what = _CHANGES.get(kind, f"change {kind}")
     words = ["member", "promote" if details.get("isPromote") else what, *([name] if name else []), identifier, *urls]
-    learner = " (learner)" if kind == 3 else ""
+    learner = " (learner)" if kind == ADD_LEARNER else ""
     return Described("config", " ".join(words) + learner, Member(identifier, name, urls))

@@ -12,10 +12,7 @@ from typing import TYPE_CHECKING, Final, NamedTuple
 
 from raftlab.core.events import AppendRefused, NodeObserved
 from raftlab.core.model import LEADER, UNKNOWN, Cluster, Node
-from raftlab.importers.etcd.line_values import (
-    NEW_ROLES,
-    OBSERVED,
-)
+from raftlab.importers.etcd.line_values import NEW_ROLES, OBSERVED
 from raftlab.importers.etcd.messages import BY_LEADER, HEARTBEAT_US, WITHOUT_TERM
 from raftlab.importers.etcd.wal.records import Stored
 from raftlab.importers.etcd.wire import roles
@@ -66,10 +63,10 @@ class Observer:
         self.is_wired = bool(wires)
         self.is_polled = any(fact.form == "poll" for fact in facts)
         self.heartbeat_us = _heartbeat_interval_us(by_time)
-        self.peers = {node for fact in wires for node in (fact.node, fact.args[0])}  # the nodes in the messages
+        self.peers = {node for fact in wires for node in (fact.node, fact.receiver)}  # the nodes in the messages
         self.logged = {fact.node for fact in facts if fact.form in NEW_ROLES or fact.form == "new_raft"}
         """We have the log files of these nodes."""
-        self.elected = {(fact.node, int(fact.args[0])) for fact in facts if fact.form == "became_leader"}
+        self.elected = {(fact.node, int(fact.new_term)) for fact in facts if fact.form == "became_leader"}
         """The id and the term of each leader that has logged its election."""
         self.led: set[tuple[str, int]] = set()  # the id and the term of each other leader so far
         self.votes: dict[tuple[str, int], str] = {}  # each node's vote in each term
@@ -79,10 +76,10 @@ class Observer:
         self._before_silence = _last_before_silence(by_time, _SILENT_HEARTBEATS * self.heartbeat_us)
         self._cluster = Cluster.empty()
         self._due: dict[str, int] = {}  # when each node's state becomes unknown
-        self._next_due = 0
+        self._next_due = 0  # `forget` has nothing to do until this time.
         self._delayed: dict[str, _Arrival] = {}
-        stored = (fact.payload.entry for fact in facts if isinstance(fact.payload, Stored))
-        self.replicas = Replicas(self, wires, {(entry.index, entry.term): entry for entry in stored})
+        saved = (fact.payload.entry for fact in facts if isinstance(fact.payload, Stored))
+        self.replicas = Replicas(self, wires, {(entry.index, entry.term): entry for entry in saved})
 
     def forget_end_if_silent(self, leader: Member, fact: Fact) -> None:
         """If a leader sends nothing for a while after this message, mark the end of its log as unknown."""
@@ -129,8 +126,8 @@ class Observer:
                 self.replicas.takes_entries(member, sender, seen, receipt)
             case "MsgHeartbeat":
                 self.replicas.takes_heartbeat(member, seen, receipt)
-            case "MsgSnap":
-                self.replicas.offer_snapshot(member, sender, seen)
+            case "MsgSnap" if seen.snapshot is not None and member.id not in self.logged:  # A log file would show it.
+                self.replicas.keep_offer(member, sender, seen)
             case "MsgAppResp":
                 self.hear(member, sender.id)
                 self.replicas.hear_match(member, sender, seen, receipt)
@@ -173,14 +170,10 @@ class Observer:
         for identifier, due in sorted(self._due.items(), key=itemgetter(1, 0)):
             if due < until_us:
                 del self._due[identifier]
-                self._lose(self.builder.member(identifier), due)
+                if identifier not in self.logged:
+                    self.builder.trace.turn_to(due, None)
+                    self.builder.member(identifier).emit(NodeObserved, unknown=_STATE)
         self._next_due = min(self._due.values(), default=until_us + self.heartbeat_us)
-
-    def _lose(self, member: Member, at_us: int) -> None:
-        if member.id in self.logged:
-            return
-        self.builder.trace.turn_to(at_us, None)
-        member.emit(NodeObserved, unknown=_STATE)
 
 
 def _heartbeat_interval_us(wires: Sequence[Fact]) -> int:
@@ -189,7 +182,7 @@ def _heartbeat_interval_us(wires: Sequence[Fact]) -> int:
     gaps_us = []
     for fact in wires:
         if fact.payload.type == "MsgHeartbeat":
-            link = fact.node, fact.args[0]
+            link = fact.node, fact.receiver
             if link in last_us:
                 gaps_us.append(fact.at_us - last_us[link])
             last_us[link] = fact.at_us
@@ -210,13 +203,13 @@ def _last_before_silence(wires: Sequence[Fact], silence_us: int) -> set[Fact]:
 
 
 def wire(builder: Builder, member: Member, fact: Fact) -> str | None:
-    """Emit the sending and the arrival of a message, unless a log file has them. `fact.args[0]` is the receiver."""
+    """Emit the sending and the arrival of a message, unless a log file has them."""
     seen: Wire = fact.payload
     observer = builder.observer
     assert observer is not None
     if fact.sending is not None and fact.arrival is not None:
         return stored("a message that is also in the log files")
-    to = builder.member(fact.args[0])
+    to = builder.member(fact.receiver)
     observer.catch_up(member, None)
     observer.catch_up(to, None)
     position = fact.sending.position if fact.sending is not None else None

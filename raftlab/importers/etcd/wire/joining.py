@@ -6,12 +6,13 @@ A line gets the matching message that is nearest in time. For a vote message tha
 from __future__ import annotations
 
 from operator import attrgetter
-from typing import TYPE_CHECKING, Final, Literal
+from typing import TYPE_CHECKING, Final
 
 from raftlab.importers.etcd.line_values import (
     NEW_ROLES,
     OBSERVED,
     AppendRefusal,
+    KnownLeader,
     OtherTerm,
     VoteAnswer,
     VoteRequest,
@@ -26,14 +27,12 @@ if TYPE_CHECKING:
     from raftlab.importers.etcd.names import Names
     from raftlab.importers.fact import Fact, Stream
 
-EARLIER_US: Final = 2_000_000
-"""We allow this much time between a message's capture and the log line about its sending or its arrival."""
-
-SLACK_US: Final = 3_000
-"""Time stamps from one machine can be out of order by this much, because several threads write them."""
-LATER_US: Final = 1_050_000
-"""A captured message can seem early or late by this much, because some log files have only whole seconds."""
-
+_LONGEST_DELAY_US: Final = 2_000_000
+"""A message is captured at most this long after the line about its sending, or before the line about its arrival."""
+_COARSE_STAMP_US: Final = 1_050_000
+"""A line and a capture can seem to be in the wrong order by this much, because some stamps have only whole seconds."""
+_THREAD_DELAY_US: Final = 3_000
+"""Even exact stamps from one machine can be out of order by this much, because several threads write them."""
 
 Captured = dict[Key, list["Fact"]]
 """The captured messages with each key, in the order of time."""
@@ -72,12 +71,12 @@ def _arrived_message(line: Fact, by_key: Captured, by_term: Captured) -> Fact | 
     if line.form == "append_rejected":
         refusal = AppendRefusal(*line.args)
         entries = _append_key(refusal.leader, line.node, refusal.prev_log_index, refusal.prev_log_term)
-        return _nearest(line, entries, by_key, "arrival")
+        return _match_arrival(line, entries, by_key)
     key = arrived_key(line)
-    found = None if key is None else _nearest(line, key, by_key, "arrival")
+    found = None if key is None else _match_arrival(line, key, by_key)
     if found is None and line.form in ("higher_term", "lower_term"):
         message = OtherTerm(*line.args)
-        return _nearest(line, Key(message.kind, message.sender, line.node, message.term), by_term, "arrival")
+        return _match_arrival(line, Key(message.kind, message.sender, line.node, message.term), by_term)
     return found
 
 
@@ -88,7 +87,7 @@ def _append_key(leader: str, to: str, prev_log_index: str, prev_log_term: str) -
 def wire_key(fact: Fact) -> Key | None:
     """Return the key that matches a captured message with its log lines, or None if there is no such key."""
     wire: Wire = fact.payload
-    kind, sender, to = wire.type, fact.node, fact.args[0]
+    kind, sender, to = wire.type, fact.node, fact.receiver
     match kind:
         case _ if kind in VOTES:
             return vote_key(kind, sender, to, str(wire.term))
@@ -112,13 +111,15 @@ def _tables(wires: Iterable[Fact]) -> tuple[Captured, Captured]:
         if key is not None:
             by_key.setdefault(key, []).append(fact)
         wire = fact.payload
-        by_term.setdefault(Key(wire.type, fact.node, fact.args[0], str(wire.term)), []).append(fact)
+        by_term.setdefault(Key(wire.type, fact.node, fact.receiver, str(wire.term)), []).append(fact)
     return by_key, by_term
 
 
 def _join_sending(sent: Fact, key: Key, by_key: Captured) -> None:
     """Link a captured message with the sender's log line, and with the receiver's log line if there is one."""
-    found = _nearest(sent, key, by_key, "sending")
+    messages = by_key.get(key, [])
+    delays_us = {it: it.at_us - sent.at_us for it in messages if it.sending is None and _fits(sent, it)}
+    found = _nearest(delays_us, is_unique=key.kind in ONCE_A_TERM and len(messages) == 1)
     if found is None:
         return
     sent.payload = found.payload
@@ -130,19 +131,18 @@ def _join_sending(sent: Fact, key: Key, by_key: Captured) -> None:
         found.needs = (*found.needs, sent)
 
 
-def _nearest(line: Fact, key: Key, captured: Captured, end: Literal["sending", "arrival"]) -> Fact | None:
-    """Return the matching message that is nearest in time and not yet linked to another line, or None."""
-    messages = captured.get(key, ())
-    free = [it for it in messages if getattr(it, end) is None and _fits(line, it)]
-    if key.kind in ONCE_A_TERM and len(messages) == 1:
-        return free[0] if free else None
-    before, after = (LATER_US, EARLIER_US) if end == "sending" else (EARLIER_US, LATER_US)
-    near = [it for it in free if -before <= it.at_us - line.at_us <= after]
-    # Prefer a message that was captured after the sending or before the arrival, even if another one is nearer.
-    way = 1 if end == "sending" else -1
-    return min(
-        near, key=lambda it: (way * (it.at_us - line.at_us) < -SLACK_US, abs(it.at_us - line.at_us)), default=None
-    )
+def _match_arrival(line: Fact, key: Key, captured: Captured) -> Fact | None:
+    """Return the best message with this key that has no line about its arrival yet, or None."""
+    messages = captured.get(key, [])
+    delays_us = {it: line.at_us - it.at_us for it in messages if it.arrival is None and _fits(line, it)}
+    return _nearest(delays_us, is_unique=key.kind in ONCE_A_TERM and len(messages) == 1)
+
+
+def _nearest(delays_us: dict[Fact, int], *, is_unique: bool) -> Fact | None:
+    """Return the message with the best delay, or None. A negative delay means that the effect seems to come first."""
+    possible = [it for it, delay_us in delays_us.items() if -_COARSE_STAMP_US <= delay_us <= _LONGEST_DELAY_US]
+    in_order = [it for it in possible if delays_us[it] >= -_THREAD_DELAY_US]
+    return min(delays_us if is_unique else in_order or possible, key=lambda it: abs(delays_us[it]), default=None)
 
 
 def _fits(line: Fact, message: Fact) -> bool:
@@ -164,9 +164,9 @@ def _wait_for_terms(wires: Iterable[Fact], logs: Iterable[Fact]) -> None:
     elected: dict[tuple[str, str], Fact] = {}
     for fact in logs:
         if fact.form in NEW_ROLES:
-            reached.setdefault((fact.node, fact.args[0]), fact)
+            reached.setdefault((fact.node, fact.new_term), fact)
             if fact.form == "became_leader":
-                elected.setdefault((fact.node, fact.args[0]), fact)
+                elected.setdefault((fact.node, fact.new_term), fact)
     for fact in wires:
         wire: Wire = fact.payload
         line = (elected if wire.type in BY_LEADER else reached).get((fact.node, str(wire.term)))
@@ -177,8 +177,7 @@ def _wait_for_terms(wires: Iterable[Fact], logs: Iterable[Fact]) -> None:
 def _wait_for_leader_messages(by_term: Captured, logs: Iterable[Fact]) -> None:
     """Make a node's line about its new leader come after the leader's first message to that node."""
     for fact in logs:
-        if fact.form == "leader_learned" and fact.args[0] != fact.node:
-            leader, term = fact.args
-            first = [by_term[key][0] for kind in FROM_LEADER if (key := Key(kind, leader, fact.node, term)) in by_term]
-            if first:
+        if fact.form == "leader_learned" and (known := KnownLeader(*fact.args)).leader != fact.node:
+            keys = (Key(kind, known.leader, fact.node, known.term) for kind in FROM_LEADER)
+            if first := [by_term[key][0] for key in keys if key in by_term]:
                 fact.needs = (*fact.needs, min(first, key=attrgetter("at_us")))

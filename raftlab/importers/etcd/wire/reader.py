@@ -11,6 +11,7 @@ from raftlab.core.messages import AnyMessage, InstallSnapshot
 from raftlab.core.model import Config, Entry
 from raftlab.importers.etcd import messages as etcd_message
 from raftlab.importers.etcd.json_lines import are_in_range, member_id, time_of, timed_lines
+from raftlab.importers.etcd.wal.requests import CONFIG_CHANGES
 from raftlab.importers.fact import Fact, Stream
 from raftlab.importers.text_log import NO_TIME, read_objects
 from raftlab.language import stored
@@ -23,10 +24,6 @@ if TYPE_CHECKING:
 KIND: Final = "etcd-wire"
 
 CLOCK: Final = "tap"
-
-
-_CONFIG_CHANGES: Final = (1, 2)
-"""These values of raftpb.EntryType mean a membership change. A normal entry has the type 0."""
 
 
 class Conf(Struct, frozen=True):
@@ -99,8 +96,8 @@ class Wire(Struct, frozen=True):
 def entries_of(wire: Wire) -> tuple[Entry, ...]:
     """Return the entries of a message. Their texts give only the size, because a capture has no commands."""
     return tuple(
-        Entry(index, term, "config" if kind in _CONFIG_CHANGES else "normal", f"{size} bytes")  # not translated
-        if size or kind in _CONFIG_CHANGES
+        Entry(index, term, "config" if kind in CONFIG_CHANGES else "normal", f"{size} bytes")  # not translated
+        if size or kind in CONFIG_CHANGES
         else Entry(index, term, "noop")
         for kind, term, index, size in wire.entries
     )
@@ -160,5 +157,5 @@ def gather(
     for facts in links.values():
         for fact in facts:
             # Replace names with ids only now, because a node's id can first appear in a later line.
-            fact.node, fact.args = ids.get(fact.node, fact.node), (ids.get(fact.args[0], fact.args[0]),)
+            fact.node, fact.args = ids.get(fact.node, fact.node), (ids.get(fact.receiver, fact.receiver),)
     return [Stream(facts, clock=CLOCK, resolution_us=1) for facts in links.values()]

@@ -11,7 +11,7 @@ from typing import TYPE_CHECKING
 from raftlab.core import events as e
 from raftlab.core.model import LEADER, UNKNOWN, Entry
 from raftlab.importers.etcd.cluster import LogEnd
-from raftlab.importers.etcd.wire.reader import Wire, entries_of
+from raftlab.importers.etcd.wire.reader import SnapshotSeen, Wire, entries_of
 from raftlab.language import stored
 
 if TYPE_CHECKING:
@@ -55,8 +55,8 @@ class Replicas:
         if wire.type in ("MsgVote", "MsgPreVote"):
             self.end_at(leader, wire.index, wire.log_term)
         elif wire.type == "MsgApp":
-            now, log = self.observer.state(leader).current_term, self.observer.state(leader).log
-            leads = now is UNKNOWN or now <= wire.term
+            state = self.observer.state(leader)
+            log, leads = state.log, state.current_term is UNKNOWN or state.current_term <= wire.term
             if leads and log.last_index is UNKNOWN and log.entry(wire.index) is None:
                 self.end_at(leader, wire.index, wire.log_term)
 
@@ -86,8 +86,8 @@ class Replicas:
     def takes_entries(self, member: Member, leader: Member, wire: Wire, receipt: int) -> None:
         """Store the entries of a MsgApp if the follower accepts them. If we can't tell yet, wait for its answer."""
         state = self.observer.state(member)
-        now, commit = state.current_term, state.commit_index
-        if now is UNKNOWN or now > wire.term:
+        commit = state.commit_index
+        if state.current_term is UNKNOWN or state.current_term > wire.term:
             self.keep_offer(member, leader, wire)
             return
         if commit is not UNKNOWN and wire.index < commit:
@@ -126,11 +126,6 @@ class Replicas:
             offers.clear()
         offers.append(wire)
 
-    def offer_snapshot(self, member: Member, leader: Member, wire: Wire) -> None:
-        """Keep a snapshot until the follower's answer shows whether the snapshot was installed."""
-        if member.id not in self.observer.logged and wire.snapshot is not None:
-            self.keep_offer(member, leader, wire)
-
     def answers(self, member: Member, leader: Member, wire: Wire) -> None:
         """Handle a follower's answer: store the waiting entries or the snapshot that the answer confirms."""
         offers = self.offers.get((member.id, leader.id))
@@ -143,15 +138,12 @@ class Replicas:
         offers[:] = [offer for offer in offers if _confirmed_index(offer) > wire.index]
         for offer in taken:
             if offer.snapshot is not None:
-                self._install(member, offer)
+                self._install(member, offer.snapshot)
             else:
                 self._store(member, offer, None)
 
-    def _install(self, member: Member, wire: Wire) -> None:
-        snapshot = wire.snapshot
-        assert snapshot is not None
-        log = self.observer.state(member).log
-        if snapshot.index > log.snapshot_index:
+    def _install(self, member: Member, snapshot: SnapshotSeen) -> None:
+        if snapshot.index > self.observer.state(member).log.snapshot_index:
             member.emit(e.SnapshotInstalled, index=snapshot.index, term=snapshot.term)
             self.builder.lose_applied(member)
             member.known["commit"] = member.snapshot = snapshot.index
@@ -172,9 +164,9 @@ class Replicas:
             new = self._after_known_entries(member, new)
         if new:
             self._append(member, tuple(new), cause)
-            if can_be_old and new[-1].index < last:
+            if can_be_old and new[-1].index < last:  # The follower had these entries, and keeps its later ones.
                 self.builder.observe_end(member, last, last_term)
-            elif last is UNKNOWN and new[-1].term < wire.term:
+            elif last is UNKNOWN and new[-1].term < wire.term:  # Entries of an old term don't show where the log ends.
                 member.emit(e.NodeObserved, cause, unknown=("last_index", "last_term"))
                 member.end, member.tail_known = None, False
         commit = min(wire.commit, wire.last)
@@ -203,8 +195,8 @@ class Replicas:
         """If the node's log is empty, fill it up to `index` with entries of term 1."""
         state = self.observer.state(member)
         log = state.log
-        begun = len(log) or log.snapshot_index or log.last_index not in (UNKNOWN, 0, index)
-        if begun or not index or state.role is LEADER:
+        is_empty = not len(log) and not log.snapshot_index and log.last_index in (UNKNOWN, 0, index)
+        if not is_empty or not index or state.role is LEADER:
             return
         entries = tuple(
             self.exact.get((each, _FIRST_TERM)) or self.first_entries.get(each) or Entry(each, _FIRST_TERM, "config")

@@ -35,10 +35,8 @@ def show_sender(observer: Observer, sender: Member, to: Member, wire: Wire) -> i
             return _starts_pre_vote(observer, sender, max(0, term - 1))
         case "MsgVoteResp" if not wire.reject:
             return _voted(observer, sender, to, term)
-        case "MsgVoteResp":
-            return _refused(observer, sender, to, term, pre=False)
-        case "MsgPreVoteResp":
-            return _refused(observer, sender, to, term, pre=True) if wire.reject else None
+        case "MsgVoteResp" | "MsgPreVoteResp" if wire.reject:
+            return _refused(observer, sender, to, term, pre=wire.type == "MsgPreVoteResp")
         case "MsgHeartbeatResp":
             return follow(observer, sender, to, term, None)
         case "MsgAppResp" if wire.index or wire.reject:
@@ -54,13 +52,13 @@ def show_sender(observer: Observer, sender: Member, to: Member, wire: Wire) -> i
 def at_term(observer: Observer, member: Member, term: int, cause: int | None) -> bool:
     """Raise the node's term to `term`, which makes it a follower. Return False if its term is already higher."""
     state = observer.state(member)
-    now = state.current_term
-    if now is UNKNOWN:
+    own_term = state.current_term
+    if own_term is UNKNOWN:
         vote: Any = observer.votes.get((member.id, term), UNKNOWN)
         member.emit(e.NodeObserved, cause, term=term, vote=vote)
-    elif now > term:
+    elif own_term > term:
         return False
-    elif now < term:
+    elif own_term < term:
         member.emit(e.TermAdvanced, cause, term=term)
         if state.role is not UNKNOWN:
             member.emit(e.BecameFollower, cause, term=term, reason=stored("a higher term"))
@@ -71,10 +69,10 @@ def at_term(observer: Observer, member: Member, term: int, cause: int | None) ->
 
 def _starts_election(observer: Observer, member: Member, term: int) -> int | None:
     state = observer.state(member)
-    now = state.current_term
-    if now is not UNKNOWN and (now > term or (now == term and state.role is not UNKNOWN)):
+    own_term = state.current_term
+    if own_term is not UNKNOWN and (own_term > term or (own_term == term and state.role is not UNKNOWN)):
         return None
-    if now != term:
+    if own_term != term:
         member.emit(e.TermAdvanced, term=term)
     position = member.emit(e.BecameCandidate, term=term)
     member.emit(e.VoteGranted, position, candidate=member.name, term=term)
@@ -86,12 +84,12 @@ def _starts_election(observer: Observer, member: Member, term: int) -> int | Non
 
 def _starts_pre_vote(observer: Observer, member: Member, term: int) -> int | None:
     state = observer.state(member)
-    now = state.current_term
-    if now is not UNKNOWN and (now > term or (now == term and state.role is PRE_CANDIDATE)):
+    own_term = state.current_term
+    if own_term is not UNKNOWN and (own_term > term or (own_term == term and state.role is PRE_CANDIDATE)):
         return None
-    if now is UNKNOWN:
+    if own_term is UNKNOWN:
         at_term(observer, member, term, None)
-    elif now < term:
+    elif own_term < term:
         member.emit(e.TermAdvanced, term=term)
     observer.trust(member)
     return member.emit(e.BecamePreCandidate, term=term)
@@ -121,25 +119,25 @@ def _refused(observer: Observer, member: Member, to: Member, term: int, pre: boo
 def lead(observer: Observer, member: Member, term: int) -> int | None:
     """Emit that the node leads this term. Return the position of BecameLeader, or None if the event isn't needed."""
     state = observer.state(member)
-    now, role = state.current_term, state.role
-    if now is not UNKNOWN and now > term:
+    own_term, role = state.current_term, state.role
+    if own_term is not UNKNOWN and own_term > term:
         return None
-    news = None
-    if now != term:
+    position = None
+    if own_term != term:
         # Every leader has voted for itself in its term.
         member.emit(e.NodeObserved, term=term, vote=member.name)
         observer.votes[member.id, term] = member.name
     if (member.id, term) not in observer.led:
         observer.led.add((member.id, term))
         observer.heard.pop(member.id, None)
-        news = member.emit(e.BecameLeader, term=term)
-    elif role is UNKNOWN or now != term:
+        position = member.emit(e.BecameLeader, term=term)
+    elif role is UNKNOWN or own_term != term:
         member.emit(e.NodeObserved, role=LEADER, leader=member.name)
     elif role is not LEADER:
         return None  # This message is old: the node has already stepped down.
     member.known["term"] = term
     observer.trust(member, _LEADER_HEARTBEATS)
-    return news
+    return position
 
 
 def _show_unlogged_leader(observer: Observer, member: Member, term: int) -> int | None:
@@ -159,45 +157,47 @@ def _show_unlogged_leader(observer: Observer, member: Member, term: int) -> int 
 
 def move_receiver(observer: Observer, member: Member, sender: Member, wire: Wire, receipt: int) -> None:
     """Emit the receiver's new term, role or leader. Do nothing if its term is unknown or we have its log file."""
-    now = observer.state(member).current_term
-    if member.id in observer.logged or now is UNKNOWN:
+    own_term = observer.state(member).current_term
+    if member.id in observer.logged or own_term is UNKNOWN:
         return
     if wire.type in FROM_LEADER:
-        if now <= wire.term:
+        if own_term <= wire.term:
             follow(observer, member, sender, wire.term, receipt)
     elif wire.type in ("MsgVoteResp", "MsgPreVoteResp"):
         _count(observer, member, sender, wire, receipt)
-    elif wire.type in ("MsgAppResp", "MsgHeartbeatResp") and now < wire.term:
+    elif wire.type in ("MsgAppResp", "MsgHeartbeatResp") and own_term < wire.term:
         at_term(observer, member, wire.term, receipt)
 
 
 def follow(observer: Observer, member: Member, leader: Member, term: int, cause: int | None) -> int | None:
     """Emit that the node follows `leader` in this term. Return the event's position, or None if nothing is new."""
     state = observer.state(member)
-    now, role = state.current_term, state.role
-    if role is FOLLOWER and now == term and state.leader == leader.name:
+    own_term, role = state.current_term, state.role
+    if role is FOLLOWER and own_term == term and state.leader == leader.name:
         observer.trust(member)
         return None
-    if now is UNKNOWN or role is UNKNOWN:
+    if own_term is UNKNOWN or role is UNKNOWN:
         if not at_term(observer, member, term, cause):
             return None
         return member.emit(e.NodeObserved, cause, role=FOLLOWER, leader=leader.name)
-    if now > term:
+    if own_term > term:
         return None
-    if now < term:
+    if own_term < term:
         member.emit(e.TermAdvanced, cause, term=term)
     member.known["term"] = term
     observer.trust(member)
-    if now < term or role is not FOLLOWER:
+    if own_term < term or role is not FOLLOWER:
         return member.emit(e.BecameFollower, cause, term=term, leader=leader.name)
     return member.emit(e.LeaderLearned, cause, leader=leader.name, term=term)
 
 
 def _count(observer: Observer, member: Member, voter: Member, wire: Wire, receipt: int) -> None:
+    """Emit that a candidate counts an answer. It steps down after a higher term, or if a majority has refused."""
     state = observer.state(member)
     pre = wire.type == "MsgPreVoteResp"
-    asked = state.current_term + (1 if pre and not wire.reject else 0)
-    if wire.term > asked and not (pre and not wire.reject):
+    is_pre_vote_yes = pre and not wire.reject  # Such an answer has the next term, which no node has reached yet.
+    asked = state.current_term + 1 if is_pre_vote_yes else state.current_term
+    if wire.term > asked and not is_pre_vote_yes:
         at_term(observer, member, wire.term, receipt)  # The voter has a higher term.
     elif wire.term == asked and state.role is (PRE_CANDIDATE if pre else CANDIDATE):
         position = member.emit(
