@@ -181,6 +181,7 @@ def write_pages(path: Path, students: dict[str, list[Run]], jobs: int) -> str:
 def _write_page(task: tuple[Path, str, list[Run]]) -> None:
     from raftlab.exports.html import page, text_page
     from raftlab.scene.show import Show
+    from raftlab.scene.story import tell
     from raftlab.scene.words import RING
     from raftlab.session import open_traces
 
@@ -200,7 +201,7 @@ def _write_page(task: tuple[Path, str, list[Run]]) -> None:
     if run.answer and run.went_wrong:
         timeline = open_traces(run.answer.files).timeline
         stop = run.first.event + 1 if run.first else run.answer.events
-        show = Show(timeline, start=max(0, stop - _EVENTS_BEFORE), stop=stop)
+        show = Show(tell(timeline, start=max(0, stop - _EVENTS_BEFORE), stop=stop))
         has_entries = any(it.log.last_index for it in timeline.state(stop - 1).nodes.values())
         text += f"<p><small>{sentences(_DASHED if has_entries else '', RING, _GREY_CROWN)}</small></p>"
         text = page(show, student, report=text, opens_at_end=bool(run.first))

@@ -51,12 +51,13 @@ def _html(opened: Opened, asked: range, scenario: Scenario | None) -> Iterable[s
     """Return an HTML page that animates the chosen events. With `scenario`, use its title and captions."""
     from raftlab.exports.html import page
     from raftlab.scene.show import Show
+    from raftlab.scene.story import tell
 
     timeline = opened.timeline
     if scenario is None:
-        show = Show(timeline, start=asked.start, stop=asked.stop)
+        show = Show(tell(timeline, start=asked.start, stop=asked.stop))
     else:
-        show = Show(timeline, scenario.topic, scenario.teaches, scenario.beats)
+        show = Show(tell(timeline, scenario.topic, scenario.teaches, scenario.beats))
     notes = [modified_label(variants_of(timeline)), *(shown(it.text) for it in opened.broken_until(asked.stop - 1)[:3])]
     notes += [incomplete_note(timeline)]
     title = (

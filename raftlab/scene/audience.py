@@ -13,10 +13,8 @@ from raftlab.scene.tickets import buyer_without_ticket
 from raftlab.scene.words import RING, as_sentence, entry_name
 
 if TYPE_CHECKING:
-    from collections.abc import Collection, Sequence
-
     from raftlab.scene.picture import Picture
-    from raftlab.scene.story.beat import Beat
+    from raftlab.scene.story import Beat, Story
     from raftlab.trace import Timeline
 
 OLD_ENTRY: Final = tr("For safety, a leader commits an older term's entry only with a new entry.")
@@ -42,21 +40,24 @@ def simplify_commit(beat: Beat, timeline: Timeline, *, is_lecture: bool) -> None
             beat.reason = tr("A majority has a new entry. So the new entry and all entries before it are safe.")
 
 
-def remove_terms(
-    beats: Sequence[Beat], timeline: Timeline, authors_reasons: Collection[str], *, explains_ring: bool
-) -> None:
-    """Use the sentences that name no term, and drop each reason that names one.
+def authors_reasons(story: Story) -> set[str]:
+    """Return the reasons that a story's author has written."""
+    return {tr(line.why) for line in story.lines if line.why}
+
+
+def remove_terms(story: Story, *, explains_ring: bool) -> None:
+    """Give the beats their sentences without a term, and drop each reason that names a term.
 
     Without terms, people need other hints: what a candidate's ring means, and who the rivals and the old leader are.
     """
     ring = RING if explains_ring else ""
-    for beat in beats:
+    for beat in story.beats:
         beat.sentence = beat.wording.without_term or beat.sentence
-        if beat.is_about("elect.start", "elect.two") and beat.reason not in authors_reasons:
+        if beat.is_about("elect.start", "elect.two") and beat.reason not in authors_reasons(story):
             beat.reason, ring = ring, ""  # Explain the ring only once.
         elif re.search(rf"(?<![a-z]){tr('term')}", beat.reason):
             beat.reason = ""
-        if hint := _about_rivals(beat, timeline):
+        if hint := _about_rivals(beat, story.timeline):
             beat.reason = sentences(beat.reason, hint)
 
 

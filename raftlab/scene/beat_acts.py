@@ -16,7 +16,9 @@ from raftlab.scene.acts.director import Act, Director
 from raftlab.scene.acts.messages import SOON_US
 from raftlab.scene.details.checks import with_check_answer
 from raftlab.scene.hiding import without, without_terms
-from raftlab.scene.lecture_details import after_timeout, entries_on_their_way, of_recording, with_timers
+from raftlab.scene.lecture_acts import LectureActs
+from raftlab.scene.lecture_details import after_timeout, entries_on_their_way, of_real_cluster, with_timers
+from raftlab.scene.stage import Stage
 from raftlab.scene.story.beat import Beat
 from raftlab.trace import Timeline
 
@@ -24,9 +26,8 @@ if TYPE_CHECKING:
     from collections.abc import Collection, Sequence
 
     from raftlab.scene.acts.director import Flight
-    from raftlab.scene.lecture_acts import LectureActs
     from raftlab.scene.picture import Cell, Picture, Row
-    from raftlab.scene.stage import Stage
+    from raftlab.scene.story import Story
 
 COMMIT_KINDS: Final = ("entry.commit", "entry.can", "entry.more")
 Detail = Callable[[Act, Beat, Timeline], Act]
@@ -36,24 +37,20 @@ Detail = Callable[[Act, Beat, Timeline], Act]
 class BeatActs:
     """Makes and keeps the act of each beat, and knows which events it shows. The first beat has the number 0.
 
-    See `Show` for the arguments `start`, `hidden` and `cuts`.
+    See `Show` for the arguments.
     """
 
     def __init__(
-        self,
-        stage: Stage,
-        beats: Sequence[Beat],
-        start: int,
-        lecture: LectureActs | None,
-        hidden: Collection[str],
-        cuts: Sequence[tuple[str, range]],
+        self, story: Story, *, is_lecture: bool, hidden: Collection[str], cuts: Sequence[tuple[str, range]]
     ) -> None:
+        self._timeline, self._beats, self._hidden, self._cuts = story.timeline, story.beats, hidden, cuts
+        stage = Stage(story.timeline, story.commits, is_steady=is_lecture, rows_return=is_lecture and story.start > 0)
         self.director = Director(stage)
-        self._timeline, self._beats = stage.timeline, beats
-        self._lecture, self._hidden, self._cuts = lecture, hidden, cuts
+        self._lecture = LectureActs(story, shows_groups=not hidden) if is_lecture else None
         self._order: ActOrder | None = None  # Only a simulation records every state, which `ActOrder` needs.
-        if self._timeline.header.is_simulation:
-            self._order = ActOrder(self.director, beats, start, is_lecture=lecture is not None)
+        if story.timeline.header.is_simulation:
+            self._order = ActOrder(self.director, story.beats, story.start, is_lecture=is_lecture)
+        self._with_all_nodes: set[int] = set()  # These beats end without pale nodes.
         self.details: list[Detail] = []
         self.hides_terms = False
         self._acts: dict[int, Act] = {}
@@ -67,8 +64,8 @@ class BeatActs:
         self._acts.clear()
 
     def show_all_nodes(self, number: int) -> None:
-        act = self.act(number)
-        self._acts[number] = replace(act, end=act.end.without_pale_nodes())
+        self._with_all_nodes.add(number)
+        self._acts.pop(number, None)
 
     def forget_after(self, number: int) -> None:
         """Forget the acts of all later beats. Call this when their numbers change."""
@@ -90,6 +87,8 @@ class BeatActs:
                 act = without_terms(act)
             if self._cuts:
                 act = _with_cuts(act, {node for node, numbers in self._cuts if number in numbers})
+            if number in self._with_all_nodes:
+                act = replace(act, end=act.end.without_pale_nodes())
             self._acts[number] = act
         return self._acts[number]
 
@@ -101,18 +100,19 @@ class BeatActs:
         """Return the act of a beat with its details, before anything is hidden."""
         # Two pictures that look the same must be equal, or the animation would wait for a change.
         act = self._detailed_act(number).changed(lambda it: replace(it, position=0))
-        if self.director.stage.is_own_raft:  # In a recording, a bug can really make a term or a commit index go down.
+        if self.director.stage.is_own_raft:  # A bug in a user's Raft can really make a term go down.
             return act
         if number and self._start_us(number) - self._beats[number - 1].at_us < SOON_US:
             # The previous beat may have shown a slightly later state. The picture must not jump back in time.
-            before = (self._whole_act if self._hidden or self.hides_terms else self.act)(number - 1).end
-            return act.changed(lambda it: _not_before(it, before, act.end))
+            is_hiding = self._hidden or self.hides_terms  # Then a finished act lacks the real terms and indices.
+            before = self._whole_act(number - 1) if is_hiding else self.act(number - 1)
+            return act.changed(lambda it: _not_before(it, before.end, act.end))
         return act
 
     def _detailed_act(self, number: int) -> Act:
         act, beat = self.plain_act(number), self._beats[number]
         if self._lecture:
-            act = self._lecture.detailed(act, number) if self._order else act.changed(of_recording)
+            act = self._lecture.detailed(act, number) if self._order else act.changed(of_real_cluster)
         elif beat.look.has_timers:
             act = act.changed(lambda it: with_timers(it, self._timeline))
         if number and self._beats[number - 1].look.has_timers and beat.is_about("elect.start", "elect.two"):
@@ -170,7 +170,10 @@ def _with_cuts(act: Act, above_line: Collection[str]) -> Act:
     """Return the act with a partition line below each of these nodes, and without the messages that would cross one."""
     cuts = tuple(at for at, row in enumerate(act.end.rows[:-1], 1) if row.name in above_line)
     side = replace(act.end, cuts=cuts).sides()
-    flights = tuple(it for it in act.flights if len({side.get(it.source), side.get(it.target)} - {None}) < 2)
+    crossing = [
+        it for it in act.flights if {it.source, it.target} <= side.keys() and side[it.source] != side[it.target]
+    ]
+    flights = tuple(it for it in act.flights if it not in crossing)
     return Act(replace(act.start, cuts=cuts), replace(act.end, cuts=cuts), flights)
 
 

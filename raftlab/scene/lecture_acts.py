@@ -7,6 +7,7 @@ from typing import TYPE_CHECKING
 from msgspec.structs import replace
 
 from raftlab.scene.acts.director import Act
+from raftlab.scene.audience import authors_reasons
 from raftlab.scene.details.checks import with_check, with_coming_check
 from raftlab.scene.details.links import with_late_votes
 from raftlab.scene.lecture_details import (
@@ -26,43 +27,31 @@ from raftlab.scene.story.beat_families import Read
 from raftlab.scene.tickets import sales_in, uncollected
 
 if TYPE_CHECKING:
-    from collections.abc import Collection, Sequence
+    from collections.abc import Sequence
 
     from raftlab.scene.picture import Picture
-    from raftlab.scene.story.beat import Beat
-    from raftlab.trace import Timeline
+    from raftlab.scene.story import Beat, Story
 
 
 class LectureActs:
     """Adds buyers, tickets, timers and labels to the acts of a lecture.
 
-    Args:
-        authors_reasons: The lecture's author has written these reasons.
-        follows_action: If true, the beats show what happens after a teacher's action, such as a crash.
-        shows_groups: If true, the nodes of a membership change get the labels "old voter" and "new voter".
+    With `shows_groups`, the nodes of a membership change get the labels "old voter" and "new voter".
     """
 
-    def __init__(
-        self,
-        timeline: Timeline,
-        beats: Sequence[Beat],
-        authors_reasons: Collection[str],
-        *,
-        follows_action: bool,
-        shows_groups: bool,
-    ) -> None:
-        self._timeline, self._beats, self._authors_reasons = timeline, beats, authors_reasons
-        self.follows_action = follows_action
-        self._sales = sales_in(timeline)
-        self._groups = voter_groups(timeline) if shows_groups else {}
+    def __init__(self, story: Story, *, shows_groups: bool) -> None:
+        self._timeline, self._beats, self._authors_reasons = story.timeline, story.beats, authors_reasons(story)
+        self.follows_action = story.start > 0  # Only a teacher's action, such as a crash, starts a story later.
+        self._sales = sales_in(story.timeline)
+        self._groups = voter_groups(story.timeline) if shows_groups else {}
 
     def detailed(self, act: Act, number: int) -> Act:
         """Return the act of a simulated beat with the details that its states provide."""
         beat, timeline = self._beats[number], self._timeline
         if beat.is_about("fault"):
             act = act.changed(_without_full_bars)
-        start = self._detailed(self._with_tickets(act.start, self._beats[number:]), beat)
-        end = self._detailed(self._with_tickets(act.end, self._beats[number + 1 :]), beat)
+        start = self._fitted_to_beat(self._with_tickets(act.start, self._beats[number:]), beat)
+        end = self._fitted_to_beat(self._with_tickets(act.end, self._beats[number + 1 :]), beat)
         act = with_late_votes(Act(start, end, act.flights), beat, timeline)
         if beat.is_about("message"):
             return with_check(act, beat, timeline)
@@ -95,7 +84,7 @@ class LectureActs:
             picture, uncollected=tuple(unsold), ticket_order=tuple(sorted(index_of, key=index_of.__getitem__))
         )
 
-    def _detailed(self, picture: Picture, beat: Beat) -> Picture:
+    def _fitted_to_beat(self, picture: Picture, beat: Beat) -> Picture:
         """Return the picture with the bars, clients, labels and timers that suit the beat."""
         if beat.is_about("stays") and any(it.is_waiting for it in picture.waiting):
             picture = replace(picture, bars=())  # A bar would hide the buyer.

@@ -46,7 +46,7 @@ def with_terms_and_timers(
     return replace(picture, rows=rows, without_terms=not has_terms)
 
 
-def of_recording(picture: Picture) -> Picture:
+def of_real_cluster(picture: Picture) -> Picture:
     """Return a lecture's picture of a real cluster. It shows where the logs end only if it knows this for all nodes."""
     if not all(row.last for row in picture.rows):  # A blank row would look like an empty log.
         picture = replace(picture, rows=tuple(replace(it, last=None) for it in picture.rows))

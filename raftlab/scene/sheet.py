@@ -10,7 +10,9 @@ from raftlab.language import tr
 from raftlab.scene.acts.director import Act
 from raftlab.scene.picture import Picture
 from raftlab.scene.show import Show
+from raftlab.scene.story import Story
 from raftlab.scene.story.beat import Beat, Wording
+from raftlab.scene.story.walk import Commits
 from raftlab.trace import Timeline, TraceHeader
 from raftlab.trace.codec import VERSION
 
@@ -69,7 +71,7 @@ class SheetShow(Show):
 
     def __init__(self, sheets: Sequence[Sheet]) -> None:
         no_run = Timeline(TraceHeader(VERSION, source="sheets"))
-        super().__init__(no_run, only_lines=True, beats=[_beat(it) for it in sheets])
+        super().__init__(Story(no_run, [_beat(it) for it in sheets], Commits()))
         self.sheets = sheets
         self.terms = ()  # Sheets have no progress bar.
         self._sheet_acts = [it.act or Act(Picture(), Picture()) for it in sheets]

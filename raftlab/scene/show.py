@@ -14,20 +14,16 @@ from raftlab.core.widths import words_to_read
 from raftlab.language import tr
 from raftlab.scene import audience
 from raftlab.scene.beat_acts import COMMIT_KINDS, BeatActs, Detail
-from raftlab.scene.lecture_acts import LectureActs
 from raftlab.scene.movement import CHANGE_MS, Movement, ease
 from raftlab.scene.scene import LETTERS, STAYS_AT, Flying, Scene
-from raftlab.scene.stage import Stage
-from raftlab.scene.story import recite, tell
 from raftlab.scene.story.beat_families import Commit
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Collection, Sequence
 
-    from raftlab.core.scenario import StoryLine
-    from raftlab.scene.acts.director import Act, Flight
+    from raftlab.scene.acts.director import Act
     from raftlab.scene.picture import Picture
-    from raftlab.scene.story.beat import Beat
+    from raftlab.scene.story import Beat, Story
     from raftlab.trace import Timeline
 
 WORD_MS: Final = 150
@@ -45,18 +41,12 @@ ANSWER_MS: Final = 5_000
 
 
 class Show:
-    """Plays the beats of a run, or of the events from the position `start` to the position before `stop`.
+    """Plays a story. The functions `tell` and `recite` of the package `story` make one.
 
     Args:
-        topic: The beats about this topic of a scenario are more important than others.
-        teaches: The last beat shows this summary of a scenario.
-        lines: An author has written these captions. With `only_lines`, the show has no other beats.
+        is_lecture: If true, the pictures have more details, such as buyers.
         hidden: The pictures leave out these things. See `hiding.without`.
-        beats: If there are any, these beats replace those that the story finds.
         cuts: Each pair is a node and the numbers of the beats that show a partition line below this node.
-        is_lecture: If true, the pictures have more details, such as buyers. This implies `is_complete`.
-        is_complete: If true, the story tells whole elections and every commit, however long it gets.
-        has_short_commits: If true, one beat shows how a leader sends an entry and commits it.
     """
 
     waiting: tuple[Flying, ...] = ()  # These messages are in every scene, and don't move.
@@ -64,39 +54,17 @@ class Show:
 
     def __init__(
         self,
-        timeline: Timeline,
-        topic: str = "",
-        teaches: str = "",
-        lines: Sequence[StoryLine] = (),
-        start: int = 0,
-        stop: int | None = None,
+        story: Story,
         *,
-        only_lines: bool = False,
-        hidden: Collection[str] = (),
-        beats: Sequence[Beat] = (),
-        cuts: Sequence[tuple[str, range]] = (),
         is_lecture: bool = False,
-        is_complete: bool = False,
-        has_short_commits: bool = False,
+        hidden: Collection[str] = (),
+        cuts: Sequence[tuple[str, range]] = (),
     ) -> None:
-        if only_lines:
-            story = recite(timeline, lines)
-        else:
-            story = tell(
-                timeline, topic, teaches, lines, start=start, stop=stop,
-                is_complete=is_complete or is_lecture, is_lecture=is_lecture, has_short_commits=has_short_commits,
-            )  # fmt: skip
-        self.timeline, self.hidden, self.is_lecture = timeline, tuple(hidden), is_lecture
-        self.beats = list(beats) or story.beats
+        self.timeline, self.beats = story.timeline, story.beats
+        self.is_lecture, self.hidden = is_lecture, hidden
         self.terms = tuple(map(self._term, self.beats))
-        self._authors_reasons = {tr(line.why) for line in lines if line.why}
-        lecture = None
-        if is_lecture:
-            lecture = LectureActs(
-                timeline, self.beats, self._authors_reasons, follows_action=start > 0, shows_groups=not hidden
-            )
-        stage = Stage(timeline, story.commits, is_steady=is_lecture, rows_return=is_lecture and start > 0)
-        self._acts = BeatActs(stage, self.beats, start, lecture, self.hidden, cuts)
+        self._story = story
+        self._acts = BeatActs(story, is_lecture=is_lecture, hidden=hidden, cuts=cuts)
         self._movements: dict[int, Movement] = {}
 
     def _term(self, beat: Beat) -> int:
@@ -114,7 +82,7 @@ class Show:
     def hide_terms(self, *, explains_ring: bool = True) -> None:
         """Show no terms in the pictures and sentences, for people who don't know elections yet."""
         self._acts.hide_terms()
-        audience.remove_terms(self.beats, self.timeline, self._authors_reasons, explains_ring=explains_ring)
+        audience.remove_terms(self._story, explains_ring=explains_ring)
 
     def explain_filled_copies(self) -> None:
         """Give a new reason to each commit that fills an entry which people don't expect."""
@@ -125,7 +93,7 @@ class Show:
                 beat.reason = surprise or beat.reason
 
     def add_detail(self, detail: Detail) -> None:
-        """Let `detail` change the act of each beat."""
+        """Let `detail` change the act of each beat, after the details that were added before it."""
         self._acts.add_detail(detail)
 
     def has_detail(self, detail: Detail) -> bool:
@@ -133,7 +101,7 @@ class Show:
         return detail in self._acts.details
 
     def show_all_nodes(self, number: int) -> None:
-        """Dim no node in the last picture of this beat. A later `add_detail` or `hide_terms` undoes this."""
+        """Dim no node in the last picture of this beat."""
         self._acts.show_all_nodes(number)
 
     def ask_after(self, number: int, asked: Beat) -> None:
@@ -186,10 +154,7 @@ class Show:
         return self._acts.clock_us(number)
 
     def moment(self, number: int) -> tuple[Timeline, int] | None:
-        """Return a beat's timeline and the position of its last event.
-
-        A subclass can return None for a beat without a timeline.
-        """
+        """Return a beat's timeline and the position of its last event. A slide without a run gives None."""
         return self.timeline, self.last_of(number)
 
     # -- timing ---------------------------------------------------------------------------------------------------
@@ -234,10 +199,9 @@ class Show:
     # -- scenes ---------------------------------------------------------------------------------------------------
 
     def lead_in(self, number: int) -> str:
-        """Return the sentence to show while a commit's messages are on their way.
+        """Return the sentence that replaces a beat's caption while its messages are on their way, or "".
 
         Without this sentence, people would read "n1 commits" beside a bar that shows no majority yet.
-        For other beats, return `Wording.lead_in`.
         """
         beat = self.beats[number]
         if not (isinstance(beat, Commit) and beat.is_about(*COMMIT_KINDS) and self.act(number).flights):
@@ -281,7 +245,7 @@ class Show:
                 before, after = replace(before, marked=beat.look.marked), replace(after, marked=beat.look.marked)
             hands_up = "" if lit is None else tr("Hands up for {letter}!", letter=LETTERS[lit])
             reason = beat.question.because if is_revealed else hands_up
-        stopped = tuple(Flying(it, STAYS_AT) for it in self._stopped_messages(number))
+        stopped = [beat.look.waiting_flight] if beat.look.waiting_flight else self._acts.slow_messages(number)
         keeps_arrows = beat.is_about("entry.send", "entry.copy", "entry.yes")
         return Scene(
             sentence,
@@ -289,10 +253,10 @@ class Show:
             before,
             after,
             change,
-            flying=stopped + movement.flying(moved_ms) + self.waiting,
-            terms=self._shown_terms(),
+            flying=(*(Flying(it, STAYS_AT) for it in stopped), *movement.flying(moved_ms), *self.waiting),
+            terms=(1,) * len(self.terms) if self._acts.hides_terms else self.terms,
             beat=number,
-            at_us=self._shown_us(number),
+            at_us=self.clock_us(number) - self.timeline.time_of(0),
             question=beat.question,
             lit=lit,
             is_revealed=bool(is_revealed),
@@ -313,16 +277,3 @@ class Show:
         if moved_ms < result_ms and (movement.is_counting or beat.wording.reason_waits or self.lead_in(number)):
             return self.lead_in(number) or beat.caption, beat.wording.command_origin
         return beat.caption, beat.reason
-
-    def _stopped_messages(self, number: int) -> list[Flight]:
-        """Return the messages that stand just before their receivers during the whole beat."""
-        flight = self.beats[number].look.waiting_flight
-        return [flight] if flight else self._acts.slow_messages(number)
-
-    def _shown_terms(self) -> tuple[int, ...]:
-        """Return the terms that give the progress bar its colours."""
-        return (1,) * len(self.terms) if self._acts.hides_terms else self.terms
-
-    def _shown_us(self, number: int) -> int:
-        """Return the time on the clock. It counts from the run's first event."""
-        return self.clock_us(number) - self.timeline.time_of(0)

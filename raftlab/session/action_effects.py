@@ -10,6 +10,7 @@ from raftlab.core.commands import Propose
 from raftlab.language import sentences, tr
 from raftlab.scene.details.commits import with_commit_news
 from raftlab.scene.show import Show
+from raftlab.scene.story import tell
 from raftlab.scene.story.after_action import (
     name_buyers,
     name_other_client,
@@ -86,13 +87,13 @@ class ActionEffects(Struct, frozen=True):
 
     def _find_beats(self, *, is_lecture: bool) -> Show:
         timeline, start = self.lane.timeline, self.position + 1
-        show = Show(timeline, start=start, is_lecture=is_lecture, is_complete=True)
-        beats = with_open_election(timeline, show.beats, self.position, self.seen)
+        story = tell(timeline, start=start, is_lecture=is_lecture, is_complete=True)
+        beats = with_open_election(timeline, story.beats, self.position, self.seen)
         if is_lecture:
             beats = with_late_entries(timeline, beats)
         if request := self._missing_request(beats[0]):
             beats = [request, *beats]
-        return Show(timeline, beats=beats, start=start, is_lecture=is_lecture) if len(beats) > len(show.beats) else show
+        return Show(story.with_beats(beats) if len(beats) > len(story.beats) else story, is_lecture=is_lecture)
 
     def _missing_request(self, first: Beat) -> Beat | None:
         """Return a beat for the user's request, if the `first` beat is about something else.

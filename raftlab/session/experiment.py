@@ -20,6 +20,7 @@ from raftlab.core.rulebook import RULES
 from raftlab.documents.settings import PARAMETERS
 from raftlab.language import tr
 from raftlab.scene.show import Show
+from raftlab.scene.story import tell
 from raftlab.scene.story.ending import damage_in
 from raftlab.scene.tickets import buyer_of
 from raftlab.session.changes import LEAST_HEARTBEAT_US, OFFERED
@@ -56,9 +57,9 @@ class Experiment:
             # Later, the logs can look healthy again. So the story ends at the moment of the damage.
             damage = damage_in(lane.timeline, len(lane.timeline))
             stop = None if damage is None else lane.timeline.index_at(lane.timeline.time_of(damage)) + 1
-            show = Show(lane.timeline, it.topic, stop=stop)
+            show = Show(tell(lane.timeline, it.topic, stop=stop))
         else:
-            show = Show(lane.timeline, it.topic, it.teaches, it.beats)
+            show = Show(tell(lane.timeline, it.topic, it.teaches, it.beats))
         self.player = Player(Lane(lane.timeline, title=it.title), show)
 
     def setup(self) -> dict[str, str]:

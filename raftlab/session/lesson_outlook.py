@@ -6,6 +6,7 @@ from typing import TYPE_CHECKING, Final, NamedTuple
 
 from raftlab.scene.reach import has_majority
 from raftlab.scene.show import Show
+from raftlab.scene.story import tell
 from raftlab.session.lane import Lane
 from raftlab.session.played_step import fold_in_order
 from raftlab.tutor.goals import WatchedGoal
@@ -58,7 +59,7 @@ def look_ahead(play: LessonPlay, firsts: Sequence[int], last_command: str) -> Ou
         copy, clusters[name] = Lane.forked(lane.timeline, lane.position, lane.title), lane.state()
         timeouts_us = _TIMEOUTS_AHEAD * clusters[name].parameters.election_timeout_max_us
         copy.move_to(now_us + max(_LEAST_AHEAD_US, timeouts_us))
-        shows.append(Show(copy.timeline, start=first + 1, has_short_commits=play.lesson.has_short_commits))
+        shows.append(Show(tell(copy.timeline, start=first + 1, has_short_commits=play.lesson.has_short_commits)))
         news[name] = copy.timeline.events(lane.position + 1)
     has_ended_try = play.verdict is not None or last_command in step.tested_by
     if has_ended_try or play.allowed <= _REQUESTS:

@@ -14,6 +14,7 @@ from raftlab.core.errors import ScenarioError
 from raftlab.documents.commands import word_of
 from raftlab.scene.sheet import Box
 from raftlab.scene.show import Show
+from raftlab.scene.story import tell
 from raftlab.scene.words import RING
 from raftlab.session.board_show import BoardShow
 from raftlab.session.lesson_details import add_details
@@ -288,12 +289,12 @@ class LessonShow:
             for line in self.play.step.beats
         ]
         try:
-            return Show(lane.timeline, lines=lines, start=start, stop=stop, has_short_commits=is_short)
+            return Show(tell(lane.timeline, lines=lines, start=start, stop=stop, has_short_commits=is_short))
         except ScenarioError as error:
             self.missed.append(str(error))
             # The step's beats are not in this run. Perhaps they fit the other cluster, or the learner has changed
-            # the run. So let `Show` choose the beats.
-            return Show(lane.timeline, start=start, stop=stop, has_short_commits=is_short)
+            # the run. So let `tell` choose the beats.
+            return Show(tell(lane.timeline, start=start, stop=stop, has_short_commits=is_short))
 
     def _first_positions(self) -> list[int]:
         """Return for each cluster the position after which its animation begins."""

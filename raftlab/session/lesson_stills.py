@@ -16,7 +16,7 @@ from raftlab.scene.picture import YES
 from raftlab.scene.reach import runs
 from raftlab.scene.scene import STAYS_AT, Flying
 from raftlab.scene.show import Show
-from raftlab.scene.story import status
+from raftlab.scene.story import recite, status
 from raftlab.scene.words import as_sentence
 from raftlab.session.lesson_details import check_and_entry, with_open_check
 from raftlab.session.player import Player
@@ -37,10 +37,11 @@ def still_player(play: LessonPlay, lane: Lane, reason: str, add_details: Callabl
     """Return a player with one picture of the cluster as it is now. `reason` is the caption's second line, or ""."""
     timeline, waiting = lane.timeline, _waiting_message(play, lane)
     line = _caption(play, lane, reason, waiting)
-    show = Show(timeline, lines=(line,), only_lines=True)
+    story = recite(timeline, (line,))
+    show = Show(story)
     if play.allowed and lane.state().leader() is not None and show.act(0).end.bars:
         # With the kind `stays`, the majority bar counts the nodes that the leader reaches, and not votes.
-        show = Show(timeline, only_lines=True, lines=(line,), beats=[replace(show.beats[0], kind="stays")])
+        show = Show(story.with_beats([replace(story.beats[0], kind="stays")]))
     add_details(show)
     if waiting:
         show.waiting = (Flying(_flight_of(waiting, lane), STAYS_AT),)

@@ -15,6 +15,7 @@ from raftlab.files import read_text_file
 from raftlab.language import sentences, tr
 from raftlab.scene.details.commits import with_commit_news
 from raftlab.scene.show import Show
+from raftlab.scene.story import recite, tell
 from raftlab.session.lane import Lane
 from raftlab.session.opening import open_scenario, open_traces, scenario_names
 from raftlab.session.part import Part
@@ -48,7 +49,7 @@ def recorded(scenario: Scenario) -> Lane:
 def scenario_player(scenario: Scenario) -> Player:
     """Simulate a scenario to its end, and return a player with the scenario's own captions."""
     lane = recorded(scenario)
-    return Player(lane, Show(lane.timeline, scenario.topic, scenario.teaches, scenario.beats))
+    return Player(lane, Show(tell(lane.timeline, scenario.topic, scenario.teaches, scenario.beats)))
 
 
 def scenario_part(name: str, first: str | None = None, last: str | None = None) -> Part:
@@ -64,7 +65,7 @@ def scenario_part(name: str, first: str | None = None, last: str | None = None) 
             return scenario_player(scenario)
         lane = recorded(scenario)
         asked = asked_range(lane.timeline, first, last)
-        return Player(lane, Show(lane.timeline, scenario.topic, start=asked.start, stop=asked.stop))
+        return Player(lane, Show(tell(lane.timeline, scenario.topic, start=asked.start, stop=asked.stop)))
 
     return Part(scenario.name, scenario.title, begin, without=without_rule(scenario))
 
@@ -82,7 +83,8 @@ def _without(
     def begin() -> Player:
         lane = recorded(replace(scenario(), off=(variant,)))
         topic = "broken rules"  # not translated
-        return Player(lane, Show(lane.timeline, topic, lines=lines, only_lines=bool(lines), is_lecture=is_lecture))
+        story = recite(lane.timeline, lines) if lines else tell(lane.timeline, topic, is_lecture=is_lecture)
+        return Player(lane, Show(story, is_lecture=is_lecture))
 
     return Part(variant, tr("{title} (without the rule)", title=title), begin) if variant else None
 
@@ -111,7 +113,7 @@ def trace_part(paths: list[str], kind: str | None = None, first: str | None = No
 
     def find() -> Show:
         asked = load_range()
-        return Show(timeline, start=asked.start, stop=asked.stop)
+        return Show(tell(timeline, start=asked.start, stop=asked.stop))
 
     def begin() -> Player:
         lane = Lane(timeline, title=name)
@@ -183,7 +185,7 @@ def _lecture_part(plan: LecturePart, folder: Path) -> Part:
         else:
             lane = recorded(scenario())
         lines = (*plan.beats, StoryLine(say=plan.rule)) if plan.rule else plan.beats
-        show = Show(lane.timeline, lines=lines, only_lines=True, hidden=plan.hide, cuts=plan.cuts, is_lecture=True)
+        show = Show(recite(lane.timeline, lines), is_lecture=True, hidden=plan.hide, cuts=plan.cuts)
         if plan.commit_news:
             show.add_detail(with_commit_news)
         if plan.rule:

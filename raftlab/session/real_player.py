@@ -10,6 +10,7 @@ from msgspec.structs import replace
 from raftlab.core.commands import Propose
 from raftlab.language import tr
 from raftlab.scene.show import Show
+from raftlab.scene.story import tell
 from raftlab.scene.story.beat_families import Commit, Deletion, OldEntryCopy
 from raftlab.session.lane import Lane
 from raftlab.session.player import Player
@@ -37,9 +38,9 @@ _OWN_ENTRY: Final = re.compile(r"`(n\d+ addr|v\d+\.\d+)`")  # not translated
 
 def _show(timeline: Timeline, start: int) -> Show:
     """Return the beats from position `start` on. Leave out beats about etcd's own entries, such as `n1 addr`."""
-    show = Show(timeline, start=start)
-    beats = [it for it in show.beats if not _is_about_own_entry(it)]
-    return show if len(beats) == len(show.beats) else Show(timeline, start=start, beats=beats)
+    story = tell(timeline, start=start)
+    beats = [it for it in story.beats if not _is_about_own_entry(it)]
+    return Show(story.with_beats(beats) if beats else story)
 
 
 def _is_about_own_entry(beat: Beat) -> bool:

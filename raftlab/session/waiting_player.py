@@ -8,6 +8,7 @@ from typing import TYPE_CHECKING
 from raftlab.core.scenario import StoryLine
 from raftlab.language import tr
 from raftlab.scene.show import Show
+from raftlab.scene.story import recite
 from raftlab.session.player import Player
 
 if TYPE_CHECKING:
@@ -21,7 +22,7 @@ class WaitingPlayer(Player):
 
     def __init__(self, lane: Lane, find: Callable[[], Show]) -> None:
         line = StoryLine(at_us=0, say=tr("Please wait: raftlab is reading all events."))
-        super().__init__(lane, Show(lane.timeline, stop=1, lines=(line,), only_lines=True))
+        super().__init__(lane, Show(recite(lane.timeline, (line,))))
         self.finish()
         self._is_waiting = True
         self._found: Show | Exception | None = None

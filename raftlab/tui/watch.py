@@ -9,6 +9,7 @@ from textual.binding import BindingType
 from raftlab.core.errors import CommandError
 from raftlab.language import tr, tr_as
 from raftlab.scene.show import Show
+from raftlab.scene.story import tell
 from raftlab.session.lane import Lane
 from raftlab.session.player import Player
 from raftlab.tui.acting import Acting
@@ -50,7 +51,7 @@ class WatchScreen(Acting):
     def at(cls, timeline: Timeline, position: int, title: str = "") -> WatchScreen:
         """Return a screen that continues the simulation after an event."""
         lane = Lane(timeline, title=title)
-        player = Player(lane, Show(timeline, start=max(0, position), stop=max(0, position) + 1))
+        player = Player(lane, Show(tell(timeline, start=max(0, position), stop=max(0, position) + 1)))
         player.act(None)
         return cls(player, title)
 

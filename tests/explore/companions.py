@@ -15,6 +15,7 @@ from raftlab.explore import Exploration, Result, default_limits, explore, needs_
 from raftlab.explore.defaults import AIMS
 from raftlab.explore.random_runs import SETTINGS, RandomRuns
 from raftlab.scene.show import Show
+from raftlab.scene.story import tell
 
 VARIANTS = {variant.id: variant for rule in RULES for variant in rule.variants}
 COUNTED = ("terms", "commands", "retries", "reads", "restarts", "torn", "snapshots", "changes", "messages", "window")
@@ -35,7 +36,7 @@ def default_result(variant: str) -> Result:
 def breaks(variant: str, result: Result | None = None) -> Result:
     result = result or default_result(variant)
     assert result.timeline is not None, variant
-    show = Show(result.timeline)
+    show = Show(tell(result.timeline))
     for number in range(len(show.beats)):
         show.act(number)
     assert "broken" in [beat.kind for beat in show.beats], variant

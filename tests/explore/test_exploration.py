@@ -241,7 +241,7 @@ def test_a_variant_about_time_is_not_blamed_in_a_search() -> None:
 def test_a_candidate_stays_a_candidate_while_another_node_makes_a_mistake() -> None:
     timeline = default_result("lead-on-in-higher-term").timeline
     assert timeline is not None
-    show = Show(timeline)
+    show = Show(tell(timeline))
 
     pictures = [show.act(at).end for at, beat in enumerate(show.beats) if beat.kind in ("found.still", "found.mistake")]
     assert [row.role for it in pictures for row in it.rows if row.name == "n2"] == ["candidate"] * 2

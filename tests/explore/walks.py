@@ -14,6 +14,7 @@ from raftlab.explore.cluster import ClusterModel
 from raftlab.explore.defaults import LIMITS
 from raftlab.explore.replay import replay
 from raftlab.scene.show import Show
+from raftlab.scene.story import tell
 
 EXTRAS = (
     "retries=2", "reads=2", "restarts=2", "torn=1", "snapshots=2", "changes=2", "membership=joint", "messages=1",
@@ -51,7 +52,7 @@ def walk(seed: int) -> None:
     found = {it.invariant for it in broken}.intersection(checked)
     assert visible(timeline.state(len(timeline) - 1)) == visible(model.cluster(state)), (seed, off, limits.text())
     assert model.broken(state) in (found or {None}), (seed, off, limits.text(), model.broken(state), found)
-    show = Show(timeline)
+    show = Show(tell(timeline))
     for number in range(len(show.beats)):
         show.act(number)
 

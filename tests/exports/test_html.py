@@ -18,6 +18,7 @@ from raftlab.cli import main
 from raftlab.core import events as e
 from raftlab.exports.html import page
 from raftlab.scene.show import Show
+from raftlab.scene.story import tell
 from tests.exports.browser import CHROMIUM, NO_BROWSER, Browser
 from tests.exports.ranges import real, told
 from tests.own_raft.lines import DOUBLE_VOTE, recording
@@ -50,14 +51,14 @@ def test_each_beat_has_its_words_its_pictures_and_a_link() -> None:
 
 
 def test_a_real_clusters_page_names_the_lines_that_prove_it() -> None:
-    assert re.search(r"<small>[^<]*n1\.log:\d+", page(Show(real().timeline), "a real cluster"))
+    assert re.search(r"<small>[^<]*n1\.log:\d+", page(Show(tell(real().timeline)), "a real cluster"))
 
 
 def test_no_text_can_end_the_document_that_contains_it() -> None:
     evil = "</script><script>alert(1)</script><!--"
     timeline = told(e.InvariantBroken(0, "n1", None, None, "Election Safety", evil))
 
-    text = page(Show(timeline), evil, [evil])
+    text = page(Show(tell(timeline)), evil, [evil])
 
     assert evil not in text
     assert "alert(1)" in data_of(text)["beats"][0]["sentence"]

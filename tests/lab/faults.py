@@ -21,6 +21,7 @@ from raftlab.lab.cluster import installed_etcds, wait_for
 from raftlab.lab.live import LiveEtcd
 from raftlab.lab.node_files import NodeFiles
 from raftlab.scene.show import Show
+from raftlab.scene.story import tell
 from raftlab.view.quorum import configuration
 from tests.lab.polls import check_polls, keeping_polls
 
@@ -100,7 +101,7 @@ def read_over_slow_links(live: LiveEtcd) -> None:
     asked = next(it for it in timeline if isinstance(it, e.ClientAsked) and it.sequence == answer.sequence)
     assert answer.value == "1"
     assert answer.at_us - asked.at_us >= 80_000
-    beats = Show(timeline, start=timeline.index_at(asked.at_us - 1)).beats
+    beats = tell(timeline, start=timeline.index_at(asked.at_us - 1)).beats
     assert not any("deleted" in beat.reason for beat in beats)
     for other in ("n2", "n3"):
         live.do(c.SetLink("n1", other, both=True, latency_us=0))
@@ -150,7 +151,7 @@ def check(live: LiveEtcd) -> str:
         checker.observe(position, event)
     assert checker.broken == [], checker.broken
     for start in (0, *live.timeline.postings("CommandGiven")):
-        show = Show(live.timeline, start=start, stop=start + 1_000)
+        show = Show(tell(live.timeline, start=start, stop=start + 1_000))
         assert all(show.scene(beat, 0).sentence for beat in range(len(show.beats)))
     return f"{len(sent)} messages decoded, {len(entries)} entries found in WALs, {check_polls(live)}"
 

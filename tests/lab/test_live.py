@@ -28,6 +28,7 @@ from raftlab.lab.endpoint import Endpoint
 from raftlab.lab.live import LiveEtcd
 from raftlab.lab.wire import append_frames, decode
 from raftlab.scene.show import Show
+from raftlab.scene.story import tell
 from raftlab.session import Opened
 from raftlab.session.opening import open_traces
 from raftlab.session.part import Part
@@ -104,7 +105,7 @@ async def test_keys_delay_one_direction_and_the_story_has_the_true_reasons() -> 
         old, start = faults.settle(live), len(live.timeline)
         new = "n2" if old == "n1" else "n1"
         faults.insist(live, c.TransferLeadership(new), lambda state: state.nodes[old].leader == new)
-        assert any("leader has asked" in beat.reason for beat in Show(live.timeline, start=start).beats)
+        assert any("leader has asked" in beat.reason for beat in tell(live.timeline, start=start).beats)
 
 
 def test_the_keys_of_the_window_act_on_a_real_node() -> None:
@@ -181,7 +182,7 @@ def test_up_prints_events_and_leaves_a_trace(tmp_path: Path) -> None:
 
     assert '"kind":"BecameLeader"' in result.stdout
     assert "raftlab diagnose" in result.stderr
-    assert any("A term is" in beat.reason for beat in Show(open_traces([trace]).timeline).beats)
+    assert any("A term is" in beat.reason for beat in tell(open_traces([trace]).timeline).beats)
     assert "raftlab diagnose" in CliRunner().invoke(main, ["check", trace]).output
     assert open_traces([trace]).timeline.postings("BecameLeader")
 
@@ -273,7 +274,7 @@ def _partition() -> Timeline:
 
 
 def test_the_first_entries_name_the_nodes_that_they_add() -> None:
-    row = Show(_partition()).act(1).end.row("n3")
+    row = Show(tell(_partition())).act(1).end.row("n3")
 
     assert row
     assert [it.text for it in row.log[:3]] == ["+n3", "+n2", "+n1"]
@@ -288,7 +289,7 @@ def test_three_confirmations_are_not_counted_as_two() -> None:
     for event in (*islice(run, commit), replace(progress, peer="n3", match_index=10), run.event(commit)):
         timeline.append(event)
 
-    confirmed = next(it for it in Show(timeline, start=write).beats if it.kind == "entry.yes")
+    confirmed = next(it for it in tell(timeline, start=write).beats if it.kind == "entry.yes")
 
     assert confirmed.reason.endswith("copies than it needs. 2 of 3 nodes are enough to commit `x=10`.")
 
@@ -297,8 +298,8 @@ def test_the_story_explains_two_leaders_and_the_return_of_the_old_one() -> None:
     timeline = _partition()
     cut, repair, _ = timeline.postings("CommandGiven")
 
-    during = " ".join(it.reason for it in Show(timeline, start=cut, stop=repair).beats)
-    after = [it.sentence for it in Show(timeline, start=repair).beats]
+    during = " ".join(it.reason for it in tell(timeline, start=cut, stop=repair).beats)
+    after = [it.sentence for it in tell(timeline, start=repair).beats]
 
     assert "Each node waits a random time" in during
     assert "n3 is still the leader of the older term 2. This is safe" in during

@@ -17,6 +17,7 @@ from raftlab.scene.cells.drawing import CellDrawing
 from raftlab.scene.colours import DARK
 from raftlab.scene.moment import Moments
 from raftlab.scene.show import Show
+from raftlab.scene.story import tell
 from raftlab.session import open_traces
 from raftlab.view.describe import describe
 from tests.own_raft.lines import AGAIN, DOUBLE_VOTE, ELECTED, SECOND, STORED, UNREST, recording
@@ -178,7 +179,7 @@ def test_a_recording_can_begin_in_the_middle_of_a_run(path):
 def test_a_story_does_not_call_too_few_recorded_votes_a_majority(path):
     path.write_text(recording("a term=1 role=candidate vote=a; a role=leader").replace("{", '{"every":"timer",', 1))
 
-    beats = Show(open_traces([str(path)]).timeline).beats
+    beats = tell(open_traces([str(path)]).timeline).beats
 
     assert [it.reason for it in beats if it.kind == "elect.win"] == [""]
 
@@ -218,7 +219,7 @@ def test_no_values_end_in_a_traceback(path):
             check(path)
         except TraceError:
             continue
-        show = Show(open_traces([str(path)]).timeline)
+        show = Show(tell(open_traces([str(path)]).timeline))
         for number, beat in enumerate(show.beats):
             show.scene(number, 9_000)
             Moments(show.timeline).scene(beat.position, "")

@@ -17,6 +17,7 @@ from raftlab.scene.cells.places import places
 from raftlab.scene.colours import DARK
 from raftlab.scene.moment import Moments
 from raftlab.scene.show import Show
+from raftlab.scene.story import tell
 from raftlab.session.opening import open_traces
 from raftlab.trace.why import explain
 from raftlab.view.describe import describe
@@ -139,7 +140,7 @@ def test_a_committed_entry_that_is_missing_is_lit(tmp_path):
 
 
 def test_the_story_shows_a_term_and_a_commit_index_that_fall(tmp_path):
-    show = Show(played(tmp_path, f"{STORED}; a commit=1; b commit=1; b boot=1 term=0 commit=0"))
+    show = Show(tell(played(tmp_path, f"{STORED}; a commit=1; b commit=1; b boot=1 term=0 commit=0")))
     row = show.act(len(show.beats) - 1).end.row("b")
     assert (row.term, row.log[0].state) == (0, "waiting")
 
@@ -203,7 +204,7 @@ def test_a_story_shows_no_timer_and_no_message(tmp_path, end):
         f"a term=3 role=follower vote=none log=13; b commit=2; c boot=1{end}"
     )
     timeline = played(tmp_path, changes)
-    show = Show(timeline)
+    show = Show(tell(timeline))
 
     acts = [show.act(number) for number in range(len(show.beats))]
     texts = [text for it in show.beats for text in (it.sentence, it.reason)] + list(map(describe, timeline.events()))
@@ -214,7 +215,7 @@ def test_a_story_shows_no_timer_and_no_message(tmp_path, end):
 
 
 def test_the_bar_for_a_commit_without_a_majority_counts_only_the_entry_of_the_leader(tmp_path):
-    show = Show(played(tmp_path, f"{SECOND}; b log=12; a log=11; b commit=2"))
+    show = Show(tell(played(tmp_path, f"{SECOND}; b log=12; a log=11; b commit=2")))
 
     proofs = [show.act(number).end for number, it in enumerate(show.beats) if it.kind == "proof"]
 

@@ -9,6 +9,7 @@ from raftlab.importers.own_raft.lines import Line
 from raftlab.own_raft.answer import check
 from raftlab.own_raft.rules import RULES
 from raftlab.scene.show import Show
+from raftlab.scene.story import tell
 from raftlab.session import open_traces
 from tests.own_raft.lines import DOUBLE_VOTE, ELECTED, SECOND, STORED, recording
 from tests.own_raft.recordings import CASES, SHARED, false_alarms, from_engine, from_shared
@@ -106,7 +107,7 @@ def test_a_bug_breaks_its_rule_first_and_all_faces_agree(tmp_path, rule, changes
     assert [timeline.origin(it.event).line for it in first.steps] == [it.line for it in first.steps]
     (finding,) = diagnose(timeline).findings
     assert (finding.headline, finding.main, finding.do_first[0].text) == (first.text, first.event, first.rule.look_at)
-    show = Show(timeline)
+    show = Show(tell(timeline))
     assert [show.scene(it, 9_000) for it in range(len(show.beats))][-1].sentence == first.text
 
 

@@ -5,6 +5,7 @@ from __future__ import annotations
 from functools import cache
 
 from raftlab.scene.show import Show
+from raftlab.scene.story import tell
 from raftlab.session import Lane, open_scenario
 
 
@@ -14,4 +15,4 @@ def show(name: str) -> Show:
     scenario = open_scenario(name)
     lane = Lane.begin(scenario)
     lane.move_to(scenario.end_us or 10_000_000)
-    return Show(lane.timeline, scenario.topic, scenario.teaches, scenario.beats)
+    return Show(tell(lane.timeline, scenario.topic, scenario.teaches, scenario.beats))

@@ -8,6 +8,7 @@ from raftlab.core.events import ClientAnswered
 from raftlab.core.scenario import StoryLine
 from raftlab.documents.scenario import read_scenario
 from raftlab.scene.show import Show
+from raftlab.scene.story import recite
 from raftlab.scene.tables import Table
 from raftlab.session import Lane
 from raftlab.view.describe import describe
@@ -40,5 +41,5 @@ def test_a_repeated_request_gets_the_first_result(command: str, cell: str, told:
     (row,) = Table("clients", ("Ann",)).rows(timeline, lane.position)
     assert answer.index > 1  # The command is in the log twice.
     assert row[-1].text.startswith(cell)
-    assert told in Show(timeline, lines=(StoryLine(see="client.told"),), only_lines=True).beats[0].sentence
+    assert told in Show(recite(timeline, (StoryLine(see="client.told"),))).beats[0].sentence
     assert sentence in describe(answer)

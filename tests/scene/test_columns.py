@@ -6,6 +6,7 @@ import pytest
 
 from raftlab.documents.scenario import read_scenario
 from raftlab.scene.show import Show
+from raftlab.scene.story import tell
 from raftlab.session import Lane
 
 CONFLICT = """
@@ -28,7 +29,7 @@ def test_a_beat_crosses_out_all_deleted_entries_that_fit(shared, deleted, column
     text = CONFLICT.format(leader=[*same, [3, "y=3"]], follower=same + [[2, "z=3"]] * deleted)
     lane = Lane.begin(read_scenario(text, "a", "a.yaml"))
     lane.move_to(1_000_000)
-    show = Show(lane.timeline)
+    show = Show(tell(lane.timeline))
     number = next(at for at, beat in enumerate(show.beats) if beat.kind == "log.drop")
 
     _, picture = show.movement(number).landings[0]

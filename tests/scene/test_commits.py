@@ -3,6 +3,7 @@
 from raftlab.core.log import Entry, Log
 from raftlab.scene.moment import Moments
 from raftlab.scene.show import Show
+from raftlab.scene.story import tell
 from raftlab.scene.story.walk import Commits, Walk
 from tests.scene.shows import show
 
@@ -58,7 +59,7 @@ def test_a_commit_does_not_claim_that_a_majority_is_always_enough() -> None:
 
 
 def test_a_commit_keeps_its_count_if_the_terms_are_hidden() -> None:
-    story = Show(show("healthy-cluster").timeline)
+    story = Show(tell(show("healthy-cluster").timeline))
     story.hide_terms()
 
     assert next(it for it in story.beats if it.kind == "entry.commit").reason.endswith("have confirmed entry 1.")

@@ -12,6 +12,7 @@ from raftlab.core.log import UNKNOWN
 from raftlab.core.scenario import Scheduled, StoryLine
 from raftlab.documents.scenario import read_scenario
 from raftlab.scene.show import Show
+from raftlab.scene.story import tell
 from raftlab.session import Lane, open_scenario
 from raftlab.session.opening import scenario_names
 from raftlab.trace import Timeline
@@ -81,7 +82,7 @@ def test_a_second_candidate_has_not_got_the_request_of_the_first_one() -> None:
     lane = Lane.begin(replace(open_scenario("split-vote"), seed=2))
     lane.move_to(500_000)
 
-    second = next(it for it in Show(lane.timeline, "first steps").beats if "also asks" in it.sentence)
+    second = next(it for it in tell(lane.timeline, "first steps").beats if "also asks" in it.sentence)
     assert second.reason == "Its election timer has run out. n3's request hasn't reached n2 yet."
 
 
@@ -89,7 +90,7 @@ def test_an_author_can_replace_words_and_add_moments() -> None:
     timeline = show("healthy-cluster").timeline
     lines = (StoryLine(see="elect.win", say="We have a leader."), StoryLine(at_us=3_000_000, say="All is quiet."))
 
-    told = Show(timeline, "first steps", "", lines).beats
+    told = tell(timeline, "first steps", "", lines).beats
 
     assert [beat.sentence for beat in told if beat.kind in ("elect.win", "own")] == [
         "We have a leader.",
@@ -143,7 +144,7 @@ def test_nodes_that_crash_together_are_named_in_their_order() -> None:
 def test_a_part_of_a_run_knows_who_had_a_vote_before() -> None:
     timeline = show("single-server-change").timeline
 
-    changes = [beat.sentence for beat in Show(timeline, "members", start=600).beats if beat.kind == "conf.new"]
+    changes = [beat.sentence for beat in tell(timeline, "members", start=600).beats if beat.kind == "conf.new"]
 
     assert changes == ["n1 now counts n4 as a voter.", "n1 removes n3 from its list of voters."]
 
@@ -152,7 +153,7 @@ def test_a_cluster_of_one_node_asks_nobody() -> None:
     lane = Lane.begin(open_scenario("healthy-cluster").with_nodes(1))
     lane.move_to(5_000_000)
 
-    told = [(beat.sentence, beat.reason) for beat in Show(lane.timeline, "first steps").beats[:-1]]
+    told = [(beat.sentence, beat.reason) for beat in tell(lane.timeline, "first steps").beats[:-1]]
 
     assert told == [("n1 becomes the leader of term 1.", "It is the only voter."), ("n1 commits `x=1`.", "")]
 
@@ -196,7 +197,7 @@ def test_a_partition_is_told_as_it_is_when_it_begins_and_ends(name: str, sentenc
 
 
 def test_a_moment_of_an_author_shows_the_votes_of_a_candidate() -> None:
-    story = Show(show("vote-arrives-twice").timeline, lines=(StoryLine(at_us=48_000, say="n1 has 2 votes."),))
+    story = Show(tell(show("vote-arrives-twice").timeline, lines=(StoryLine(at_us=48_000, say="n1 has 2 votes."),)))
     number = next(number for number, beat in enumerate(story.beats) if beat.kind == "own")
 
     assert [(bar.node, bar.counted) for bar in story.act(number).end.bars] == [("n1", ("n1", "n2"))]
@@ -205,7 +206,7 @@ def test_a_moment_of_an_author_shows_the_votes_of_a_candidate() -> None:
 def test_an_author_can_write_the_last_sentence() -> None:
     timeline = show("healthy-cluster").timeline
 
-    last = Show(timeline, "", "A leader leads. It commits.", (StoryLine(see="stays", say="All is safe."),)).beats[-1]
+    last = tell(timeline, "", "A leader leads. It commits.", (StoryLine(see="stays", say="All is safe."),)).beats[-1]
 
     assert (last.kind, last.sentence, last.reason) == ("stays", "All is safe.", "")
 
@@ -216,7 +217,7 @@ def test_a_recording_that_does_not_say_who_confirmed_an_entry_has_a_majority_for
     for event in source.events():
         timeline.append(replace(event, match_index=UNKNOWN) if isinstance(event, ProgressChanged) else event)
 
-    beat = next(beat for beat in Show(timeline).beats if beat.kind == "entry.can")
+    beat = next(beat for beat in tell(timeline).beats if beat.kind == "entry.can")
 
     assert beat.sentence == "n4 sends `x=3`. A majority confirms it."
     assert beat.reason == "3 of 5 nodes are enough to commit `x=3`."
@@ -226,9 +227,9 @@ def test_an_author_is_told_when_a_line_is_not_true() -> None:
     timeline = show("healthy-cluster").timeline
 
     with pytest.raises(ScenarioError, match=r"no beat 'log\.drop'"):
-        Show(timeline, lines=(StoryLine(see="log.drop"),))
+        Show(tell(timeline, lines=(StoryLine(see="log.drop"),)))
     with pytest.raises(ScenarioError, match=r"`commit == 99` isn't true at 1\.0"):
-        Show(timeline, lines=(StoryLine(at_us=1_000_000, say="x", check="commit == 99"),))
+        Show(tell(timeline, lines=(StoryLine(at_us=1_000_000, say="x", check="commit == 99"),)))
 
 
 @pytest.mark.parametrize(
@@ -243,7 +244,7 @@ def test_an_author_is_told_when_a_line_is_not_true() -> None:
     ],
 )
 def test_a_reason_fits_the_nodes_that_it_is_about(name: str, sentence: str, reason: str) -> None:
-    beat = next(beat for beat in Show(show(name).timeline).beats if beat.sentence == sentence)
+    beat = next(beat for beat in tell(show(name).timeline).beats if beat.sentence == sentence)
 
     assert beat.reason.startswith(reason)
 
@@ -256,7 +257,7 @@ def test_the_first_commit_is_told_in_three_beats_or_in_one() -> None:
 
 
 def test_a_rule_of_raft_is_given_as_a_reason_only_once() -> None:
-    reasons = [beat.reason for beat in Show(show("one-way-partition").timeline, "elections").beats]
+    reasons = [beat.reason for beat in tell(show("one-way-partition").timeline, "elections").beats]
     rule = "Each node waits a random time. The node with the shortest wait starts a new election."
 
     assert reasons.count(rule) == 1
@@ -319,7 +320,7 @@ script:
     lane = Lane.begin(read_scenario(text, "overlap", "overlap.yaml"))
     lane.move_to(3_000_000)
 
-    answer = next(beat for beat in Show(lane.timeline).beats if beat.kind == "read.answer")
+    answer = next(beat for beat in tell(lane.timeline).beats if beat.kind == "read.answer")
 
     assert answer.sentence == "n3 answers the client: `x=1`."
     assert answer.reason == "n3 has applied all entries that were committed when the client asked."
@@ -327,7 +328,7 @@ script:
 
 def test_an_author_can_show_one_message() -> None:
     timeline = show("append-after-snapshot").timeline
-    told = Show(timeline, lines=(StoryLine(at_us=1_499_000, message=("n1", "n3"), say="It is late."),))
+    told = Show(tell(timeline, lines=(StoryLine(at_us=1_499_000, message=("n1", "n3"), say="It is late."),)))
     number = next(number for number, beat in enumerate(told.beats) if beat.sentence == "It is late.")
 
     assert told.beats[number].at_us - timeline.time_of(0) == 1_500_000
@@ -335,15 +336,15 @@ def test_an_author_can_show_one_message() -> None:
         ("entry", "n1", "n3", "x=1")
     ]
     with pytest.raises(ScenarioError, match="no message from n3 reaches n2"):
-        Show(timeline, lines=(StoryLine(message=("n3", "n2"), say="Never."),))
+        Show(tell(timeline, lines=(StoryLine(message=("n3", "n2"), say="Never."),)))
 
 
 def test_an_author_can_leave_out_beats() -> None:
     timeline = show("healthy-cluster").timeline
 
-    assert "entry.commit" not in [beat.kind for beat in Show(timeline, lines=(StoryLine(skip="entry."),)).beats]
+    assert "entry.commit" not in [beat.kind for beat in tell(timeline, lines=(StoryLine(skip="entry."),)).beats]
     with pytest.raises(ScenarioError, match=r"no beat 'log\.drop', so raftlab can't skip it"):
-        Show(timeline, lines=(StoryLine(skip="log.drop"),))
+        Show(tell(timeline, lines=(StoryLine(skip="log.drop"),)))
 
 
 def test_the_picture_names_the_client_of_the_sentence() -> None:
@@ -524,7 +525,7 @@ script:
     lane = Lane.begin(read_scenario(text, "status", "status.yaml"))
     lane.move_to(at_ms * 1000)
 
-    assert Show(lane.timeline).beats[-1].sentence == sentence
+    assert tell(lane.timeline).beats[-1].sentence == sentence
 
 
 @pytest.mark.parametrize(
@@ -575,7 +576,7 @@ script:
     lane = Lane.begin(read_scenario(text, "leaving", "leaving.yaml"))
     lane.move_to(3_000_000)
 
-    assert {beat.node for beat in Show(lane.timeline, "").beats if "only voter" in beat.reason} == {"n2"}
+    assert {beat.node for beat in tell(lane.timeline, "").beats if "only voter" in beat.reason} == {"n2"}
 
 
 @pytest.mark.parametrize(
@@ -591,14 +592,14 @@ def test_a_story_says_that_a_node_is_back(steps: list[str], sentence: str) -> No
     lane = Lane.begin(read_scenario(f"nodes: 3\nscript: [{', '.join(script)}]", "back", "back.yaml"))
     lane.move_to(4_000_000)
 
-    assert sentence in [beat.sentence for beat in Show(lane.timeline, "").beats]
+    assert sentence in [beat.sentence for beat in tell(lane.timeline, "").beats]
 
 
 def told_with(parameters: str, *script: str) -> Show:
     lines = ", ".join(f"{{at: {line}}}" for line in ("0s, timer: {node: n1, after: 10ms}", *script))
     lane = Lane.begin(read_scenario(f"nodes: 3\nparameters: {{{parameters}}}\nscript: [{lines}]", "run", "run.yaml"))
     lane.move_to(2_000_000)
-    return Show(lane.timeline, "")
+    return Show(tell(lane.timeline, ""))
 
 
 def test_a_leader_counts_for_a_joint_list_only_after_its_disk_has_saved_it() -> None:
@@ -648,7 +649,7 @@ script:
     lane = Lane.begin(read_scenario(text, "removed", "removed.yaml"))
     lane.move_to(1_100_000)
 
-    assert "1 of 1 votes are a majority." not in [beat.reason for beat in Show(lane.timeline).beats]
+    assert "1 of 1 votes are a majority." not in [beat.reason for beat in tell(lane.timeline).beats]
 
 
 def test_a_recording_without_timers_says_that_a_voter_still_hears_its_leader() -> None:
@@ -657,7 +658,7 @@ def test_a_recording_without_timers_says_that_a_voter_still_hears_its_leader() -
     for event in source.events():
         timeline.append(replace(event, drawn=False) if isinstance(event, TimerSet) else event)
 
-    assert "n2 heard from the leader a short time ago." in [beat.reason for beat in Show(timeline).beats]
+    assert "n2 heard from the leader a short time ago." in [beat.reason for beat in tell(timeline).beats]
 
 
 def test_the_leader_refuses_a_forwarded_read_and_sends_its_entry_once() -> None:
@@ -687,7 +688,7 @@ def test_only_the_last_picture_of_a_scenario_is_marked_as_a_summary() -> None:
     *steps, last = (told.scene(number, 0).sentence for number in range(len(told.beats)))
 
     assert last == "Summary: The leader crashes, and the other nodes elect a new one."
-    assert not any("Summary" in it for it in (*steps, Show(told.timeline).beats[-1].caption))
+    assert not any("Summary" in it for it in (*steps, tell(told.timeline).beats[-1].caption))
 
 
 @pytest.mark.parametrize("pre_vote", [False, True])
@@ -700,7 +701,7 @@ def test_an_election_that_a_command_starts_is_not_blamed_on_the_timer(
     lane = Lane.begin(replace(scenario, script=script, parameters=replace(scenario.parameters, pre_vote=pre_vote)))
     lane.move_to(1_000_000)
 
-    start = next(beat for beat in Show(lane.timeline).beats if beat.kind == "elect.start")
+    start = next(beat for beat in tell(lane.timeline).beats if beat.kind == "elect.start")
 
     assert start.node == "n2"
     assert start.reason.startswith("We have forced this election.") == is_forced
@@ -722,7 +723,7 @@ def test_an_old_leader_that_crashes_is_not_called_the_leader() -> None:
 def test_a_story_does_not_explain_an_election_with_chance_if_a_clock_is_fast() -> None:
     lane = Lane.begin(replace(open_scenario("split-vote"), clocks={"n1": 1_000_100}))
     lane.move_to(2_000_000)
-    beats = Show(lane.timeline).beats
+    beats = tell(lane.timeline).beats
 
     assert "elect.split" in [beat.kind for beat in beats]
     assert [beat.reason for beat in beats if "random" in beat.reason] == []
@@ -732,7 +733,7 @@ def test_a_caption_names_a_second_candidate_before_the_lesson_about_elections() 
     text = "nodes: 5\nuntil: 2s\nscript: [{at: 0s, partition: [[n1, n2], [n3], [n4, n5]]}]"
     lane = Lane.begin(read_scenario(text, "cut", "cut.yaml"))
     lane.move_to(2_000_000)
-    show = Show(lane.timeline)
+    show = Show(tell(lane.timeline))
     show.hide_terms()
 
     assert any("for votes, too." in it.reason for it in show.beats)

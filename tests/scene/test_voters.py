@@ -9,7 +9,7 @@ from raftlab.core.events import CatchUpRound
 from raftlab.core.model import Config
 from raftlab.scene.colours import DARK
 from raftlab.scene.lecture_screens import LectureDrawing, LectureScreen
-from raftlab.scene.show import Show
+from raftlab.scene.story import tell
 from raftlab.session.lesson_show import LessonShow
 from raftlab.view.describe import describe
 from tests.scene.shows import show as story
@@ -94,7 +94,7 @@ def test_candidates_can_need_different_numbers_of_votes(monkeypatch: pytest.Monk
         lambda _, name: Config(voters=voters.get(name, voters["n1"][:4])),
     )
 
-    beat = next(it for it in Show(timeline).beats if it.kind == "elect.two")
+    beat = next(it for it in tell(timeline).beats if it.kind == "elect.two")
 
     assert beat.reason == "They are candidates in term 1, but they use different lists of voters."
 

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from raftlab.core.scenario import Scenario, StoryLine
 from raftlab.scene.show import Show
+from raftlab.scene.story import recite
 from raftlab.session.lane import Lane
 from raftlab.session.part import Part
 from raftlab.session.player import Player
@@ -20,7 +21,7 @@ def player() -> Player:
     """A run of three nodes in three beats. The second one is a question."""
     live = Lane.begin(Scenario(nodes=("n1", "n2", "n3")))
     live.move_to(2_000_000)
-    return Player(Lane(live.timeline), Show(live.timeline, lines=LINES, only_lines=True))
+    return Player(Lane(live.timeline), Show(recite(live.timeline, LINES)))
 
 
 def lecture() -> Presenter:

@@ -13,7 +13,7 @@ from raftlab.core.history import Result
 from raftlab.core.log import UNKNOWN
 from raftlab.core.settings import LinkModel
 from raftlab.scene.picture import snapshot_text
-from raftlab.scene.show import Show
+from raftlab.scene.story import tell
 from raftlab.session import Lane, open_scenario
 from raftlab.trace import Timeline, TraceLoader
 from raftlab.trace.codec import encode_block, encode_header
@@ -62,7 +62,7 @@ def test_a_failure_in_the_next_step_of_a_continued_trace_is_one_message(
 
 
 def test_a_trace_can_end_where_an_election_starts() -> None:
-    assert Show(RUN.fork(RUN.postings("BecameCandidate")[0])).beats
+    assert tell(RUN.fork(RUN.postings("BecameCandidate")[0])).beats
 
 
 def test_unknown_values_have_words() -> None:

@@ -34,7 +34,6 @@ from raftlab.scene.measure import width_of
 from raftlab.scene.places import WIDE, fitted
 from raftlab.scene.reach import sides
 from raftlab.scene.shapes import SOLID, Box, Circle, Text
-from raftlab.scene.show import Show
 from raftlab.scene.story import status, tell
 from raftlab.scene.tables import Table, _round_trips
 from raftlab.session.actions import next_value
@@ -1156,7 +1155,7 @@ def test_a_question_about_commit_indices_shows_them_only_after_the_answer() -> N
 def test_the_caption_names_every_follower_with_entries_that_the_leader_lacks() -> None:
     next(results(show := at("vote-rule", 6)))
 
-    assert Show(show.play.session.timeline).beats[-1].reason == "n1, n2 and n5 still have entries that n4 doesn't have."
+    assert tell(show.play.session.timeline).beats[-1].reason == "n1, n2 and n5 still have entries that n4 doesn't have."
 
 
 def test_the_caption_does_not_give_away_an_open_task() -> None:

@@ -22,6 +22,7 @@ from raftlab.scene.picture import YES
 from raftlab.scene.shapes import Box, Path, Text
 from raftlab.scene.show import Show
 from raftlab.scene.stage import Stage
+from raftlab.scene.story import recite, tell
 from raftlab.scene.story.walk import Commits
 from raftlab.session.opening import open_scenario
 from raftlab.session.part import Part
@@ -67,7 +68,7 @@ def with_retries() -> Presenter:
     scenario = open_scenario(str(data_path("lessons", "lecture", "scenarios", "crash-any-node.yaml")))
     load = Workload(1_000_000, "#{n}", 1_500_000, "client", retry_us=3_000_000)
     lane = recorded(replace(scenario, workloads=(load,)))
-    show = Show(lane.timeline, lines=(StoryLine(at_us=2_600_000, say="Act!"),), only_lines=True, is_lecture=True)
+    show = Show(recite(lane.timeline, (StoryLine(at_us=2_600_000, say="Act!"),)), is_lecture=True)
     return at_step(Part("retries", "Retries", lambda: Player(lane, show, is_live=True), is_live=True), 0)
 
 
@@ -1152,7 +1153,7 @@ def test_a_scenario_names_a_live_write_before_the_election_that_comes_first() ->
 
 def _after_the_new_leader_returns() -> Show:
     lane = recorded(open_scenario(BUSY_CRASH))
-    show = Show(lane.timeline)
+    show = Show(tell(lane.timeline))
     it = at_step(Part("busy", "Busy", lambda: Player(lane, show)), [it.kind for it in show.beats].index("entry.can"))
     for key in ("5", "/", "w", *["pagedown"] * 4, "x"):
         press(it, key)

@@ -10,6 +10,7 @@ from raftlab.core import events as e
 from raftlab.core.machine import Change, Result
 from raftlab.core.model import REMOVED, Cluster
 from raftlab.scene.show import Show
+from raftlab.scene.story import tell
 from raftlab.session import Lane, Session
 from raftlab.session.actions import present
 from raftlab.session.menus import node_options
@@ -163,7 +164,7 @@ class Case:
 def screen_of(name: str, recording: Timeline) -> DebugScreen | WatchScreen:
     title = "a recording with a long title"
     if name == "watch":
-        return WatchScreen(Player(Lane(recording), Show(recording)), title)
+        return WatchScreen(Player(Lane(recording), Show(tell(recording))), title)
     return DebugScreen(Session([Lane(recording)], speed=1.0), None, title)
 
 

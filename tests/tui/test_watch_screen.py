@@ -6,6 +6,7 @@ from raftlab.core.commands import Crash, Heal, Partition, Pause, Propose, Restar
 from raftlab.core.events import BecamePreCandidate, ClusterCreated
 from raftlab.core.model import CRASHED
 from raftlab.scene.show import Show
+from raftlab.scene.story import tell
 from raftlab.session import Lane, open_scenario
 from raftlab.session.menus import node_label
 from raftlab.session.player import Player
@@ -139,7 +140,7 @@ async def test_the_debugger_is_one_key_away_and_so_is_the_way_back() -> None:
 
 
 async def test_a_menu_opens_only_after_the_picture_shows_the_whole_step_of_a_node() -> None:
-    player = Player(Lane(recorded()), Show(recorded()))
+    player = Player(Lane(recorded()), Show(tell(recorded())))
     async with showing(lambda: WatchScreen(player)) as (_, pilot):
         inside = next(beat for beat in range(len(player.show.beats)) if player.show.is_inside_step(beat))
         player.go(inside)

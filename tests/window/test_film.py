@@ -14,6 +14,7 @@ from raftlab.core.errors import RaftlabError
 from raftlab.core.scenario import StoryLine
 from raftlab.scene.colours import DARK, rgb
 from raftlab.scene.show import Show
+from raftlab.scene.story import recite, tell
 from raftlab.window import film
 from raftlab.window.film import check_export, export, storyboard
 from raftlab.window.paint import _word
@@ -26,7 +27,7 @@ SIZE = (320, 180)
 def short() -> Show:
     """Two beats."""
     timeline = show("healthy-cluster").timeline
-    return Show(timeline, stop=timeline.postings("BecameLeader")[0] + 1)
+    return Show(tell(timeline, stop=timeline.postings("BecameLeader")[0] + 1))
 
 
 def test_a_picture_shows_the_end_of_the_story(short: Show, tmp_path: Path) -> None:
@@ -72,7 +73,7 @@ def test_a_handout_has_the_beats_of_all_scenes(short: Show, tmp_path: Path) -> N
 
 
 def test_a_handout_has_each_answer_and_ends_with_the_rules(short: Show, tmp_path: Path) -> None:
-    asking = Show(short.timeline, lines=[StoryLine(ask="Who?", options=("n1", "n2"), right=1)], only_lines=True)
+    asking = Show(recite(short.timeline, [StoryLine(ask="Who?", options=("n1", "n2"), right=1)]))
     storyboard([asking], tmp_path / "board.png", DARK, ["A rule."])
 
     with Image.open(tmp_path / "board.png") as board:

@@ -43,10 +43,11 @@ def measure() -> Iterator[Figure]:
 def seven_nodes() -> Show:
     """Return an animation of seven nodes that elect a leader and store entries."""
     from raftlab.scene.show import Show
+    from raftlab.scene.story import tell
     from raftlab.session import open_scenario
     from raftlab.session.parts import recorded
 
-    return Show(recorded(open_scenario("healthy-cluster").with_nodes(NODES)).timeline)
+    return Show(tell(recorded(open_scenario("healthy-cluster").with_nodes(NODES)).timeline))
 
 
 def frame_cpu_ms() -> float:

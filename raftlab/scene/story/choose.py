@@ -54,10 +54,17 @@ _ABOUT: Final = {  # not translated
 
 
 class Story(Struct, frozen=True):
-    """The beats of a run, and a record of when each entry was committed."""
+    """The beats of a run from the position `start` on, and a record of when each entry was committed."""
 
+    timeline: Timeline
     beats: list[Beat]
     commits: Commits
+    start: int = 0
+    lines: Sequence[StoryLine] = ()  # An author has written these captions.
+
+    def with_beats(self, beats: Sequence[Beat]) -> Story:
+        """Return the story with other beats of the same run."""
+        return Story(self.timeline, list(beats), self.commits, self.start, self.lines)
 
 
 def recite(timeline: Timeline, lines: Sequence[StoryLine]) -> Story:
@@ -68,7 +75,7 @@ def recite(timeline: Timeline, lines: Sequence[StoryLine]) -> Story:
     """
     found = find_beats(timeline, 0, len(timeline))
     last = Beat("stays", found.end, timeline.time_of(found.end), weight=ALWAYS, draft=Draft(status(found.cluster)))
-    return _story_of(follow([*found.beats, last], lines, timeline), found, timeline)
+    return _story_of(follow([*found.beats, last], lines, timeline), found, timeline, 0, lines)
 
 
 def tell(
@@ -94,7 +101,7 @@ def tell(
         start: The part begins with the event at this position.
         stop: The part ends before this position. With None, it goes to the end of the run.
         is_complete: If true, the story tells whole elections and every commit, even beyond `most`.
-        is_lecture: If true, and no majority runs at the end, one beat tells all repeated elections.
+        is_lecture: This implies `is_complete`. But if no majority runs at the end, repeated elections share one beat.
         has_short_commits: If true, one beat shows how a leader sends an entry, gets confirmations and commits it.
     """
     header, stop = timeline.header, len(timeline) if stop is None else min(stop, len(timeline))
@@ -103,7 +110,7 @@ def tell(
     found = find_beats(timeline, start, stop)
     tells_each_step = not start and not lines and is_from_search(timeline, found.end + 1)
     if tells_each_step and (steps := searched_beats(timeline, found.end + 1)):
-        return Story(steps, found.commits)
+        return Story(timeline, steps, found.commits)
 
     weigh(found.beats, _ABOUT.get(topic, ()), has_setup=not _begins_with_forced_election(timeline, start))
     lift_causes(found.beats)
@@ -114,14 +121,14 @@ def tell(
     beats = heaviest(possible, max(most + 1, sum(it.weight >= WRITTEN for it in possible)))
 
     if header.is_live_etcd:
-        story = _story_of(with_whole_elections(possible, beats), found, timeline)
+        story = _story_of(with_whole_elections(possible, beats), found, timeline, start, lines)
         explain_terms(timeline, story.beats)
         return story
-    if is_complete:
+    if is_complete or is_lecture:
         beats = with_whole_elections(possible, [it for it in possible if it in beats or it.is_about("entry.more")])
     if is_lecture and not has_majority(found.cluster):
         beats = without_repeated_elections(beats)
-    story = _story_of(beats, found, timeline)
+    story = _story_of(beats, found, timeline, start, lines)
     shows_one_variant = header.scenario == RANDOM_RUN and len(found.cluster.off) == 1 and not start
     if shows_one_variant and damage_in(timeline, found.end):
         add_timing_mistake(story.beats, *found.cluster.off)
@@ -138,14 +145,14 @@ def _up_to_broken_rule(timeline: Timeline, start: int, position: int, broken: e.
     """Return the story of a recording up to its first broken rule: the last few beats, and then the proofs."""
     found = find_beats(timeline, start, position)
     beats = [*way_to_proof(timeline, found.beats, broken), *proof_beats(timeline, position, broken)]
-    return _story_of(sorted(beats, key=lambda it: it.position), found, timeline)
+    return _story_of(sorted(beats, key=lambda it: it.position), found, timeline, start, ())
 
 
-def _story_of(beats: list[Beat], found: AllBeats, timeline: Timeline) -> Story:
+def _story_of(beats: list[Beat], found: AllBeats, timeline: Timeline, start: int, lines: Sequence[StoryLine]) -> Story:
     """Adapt the chosen beats to each other, write their captions, and return them as a story."""
     commits = [it for it in beats if isinstance(it, Commit)]
     confirmed = {it.index for it in commits if it.is_about("entry.yes")}
     for commit in commits:
         commit.has_shown_confirmations = commit.index in confirmed
     write_captions(beats, has_rule_off=bool(found.cluster.off), is_own_raft=timeline.header.is_own_raft)
-    return Story(beats, found.commits)
+    return Story(timeline, beats, found.commits, start, lines)

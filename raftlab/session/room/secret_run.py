@@ -14,7 +14,7 @@ from raftlab.core.scenario import Scenario
 from raftlab.core.settings import LinkModel, Parameters
 from raftlab.language import tr
 from raftlab.scene.show import Show
-from raftlab.scene.story import Beat
+from raftlab.scene.story import Beat, tell
 from raftlab.scene.story.beat_families import SearchedStep
 from raftlab.session.lane import Lane
 from raftlab.session.player import Player
@@ -122,7 +122,7 @@ class SecretRun:
             beats.insert(len(beats) - len(self.experiment.damage_notes), first)
         for beat in beats:  # The reason says what the receivers do, so it must not appear before the messages arrive.
             beat.wording.reason_waits = isinstance(beat, SearchedStep) and bool(beat.arrival_positions)
-        show = Show(timeline, beats=beats)
+        show = Show(tell(timeline).with_beats(beats))
         show.add_detail(with_game_look)
         if self.shows_damage:
             show.add_detail(partial(with_values, beats[-1]))

@@ -18,7 +18,7 @@ from raftlab.scene.acts.director import Act
 from raftlab.scene.details.commits import with_own_commits
 from raftlab.scene.picture import WRONG_COMMIT, Picture, Row
 from raftlab.scene.show import Show
-from raftlab.scene.story import Beat
+from raftlab.scene.story import Beat, tell
 from raftlab.session.lane import Lane
 from raftlab.session.player import Player
 from raftlab.session.room.content import content, harm_of
@@ -75,7 +75,7 @@ class Trial:
         assert self._search is not None
         self._broken = self.result.property or ""
         runs = two_runs(self._search, goes_on=bool(self._rule.goes_on))
-        bad, good = self._players = [Player(Lane(it), Show(it)) for it in runs]
+        bad, good = self._players = [Player(Lane(it), Show(tell(it))) for it in runs]
         for player in self._players:
             player.show.add_detail(_with_other_broken_links)
             player.show.add_detail(with_own_commits if needs_clocks(self._variant) else with_labels)

@@ -16,6 +16,7 @@ from raftlab.language import tr, tr_as
 from raftlab.scene.picture import Picture, Row
 from raftlab.scene.scene import Scene
 from raftlab.scene.show import AFTER_A_KEY_MS, Show
+from raftlab.scene.story import tell
 from raftlab.scene.story.after_action import waits_for_new_entry
 from raftlab.session.lane import Lane
 from raftlab.session.player import Player
@@ -41,7 +42,7 @@ def _new_player() -> Player:
     script = tuple(Scheduled(at_us, _command(number)) for number, at_us in enumerate(_FIRST_COMMANDS_US, 1))
     lane = Lane.begin(Scenario(seed=4, script=script))
     lane.move_to(_FIRST_COMMANDS_US[-1] + 100_000)
-    player = Player(lane, Show(lane.timeline, start=lane.timeline.index_at(_FIRST_COMMANDS_US[-1] - 1) + 1))
+    player = Player(lane, Show(tell(lane.timeline, start=lane.timeline.index_at(_FIRST_COMMANDS_US[-1] - 1) + 1)))
     player.show.hide_terms()
     player.at_ms = AFTER_A_KEY_MS
     return player
