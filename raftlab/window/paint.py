@@ -1,16 +1,16 @@
 """Paint the shapes of a frame on a pygame surface.
 
-To get smooth edges, we draw shapes and texts four times as large, scale them down, and cache them. We also cache the
+To get smooth edges, we draw areas and texts four times as large, scale them down, and cache them. We also cache the
 part of the frame that doesn't move. So most frames need only one large copy and a few small ones.
 """
 
 from __future__ import annotations
 
 import re
-from collections import OrderedDict
+from bisect import bisect_right
 from functools import partial
-from itertools import pairwise
-from math import ceil, hypot
+from itertools import accumulate, pairwise
+from math import ceil, dist, tau
 from typing import TYPE_CHECKING, Any, Final
 
 import pygame
@@ -64,7 +64,7 @@ class Painter:
         self.scale = min(size[0] / WIDTH, size[1] / HEIGHT)
         self.left = (size[0] - WIDTH * self.scale) / 2
         self.top = (size[1] - HEIGHT * self.scale) / 2
-        self._pieces: OrderedDict[tuple[Any, ...], pygame.Surface] = OrderedDict()
+        self._pieces: dict[tuple[Any, ...], pygame.Surface] = {}
         self._fonts: dict[tuple[str, int], pygame.font.Font] = {}
         self._in_background: list[Shape] | None = None  # `_background` has the image of these shapes.
         self._last_still: list[Shape] | None = None
@@ -100,7 +100,7 @@ class Painter:
         if found is None:
             found = self._pieces[key] = draw()
             if len(self._pieces) > _MOST_PIECES:
-                self._pieces.popitem(last=False)
+                del self._pieces[next(iter(self._pieces))]  # This is the oldest image.
         return found
 
     # -- boxes and circles ----------------------------------------------------------------------------------------
@@ -152,7 +152,7 @@ class Painter:
         if circle.style == SOLID:
             pygame.draw.circle(big, colour, (middle, middle), radius + line / 2, line)
             return
-        circumference = 6.2832 * radius
+        circumference = tau * radius
         dotted = circle.style == DOTTED
         count = max(4, round(circumference / (line * 2.1 if dotted else 19 * self.scale * FINE)))
         turn = pygame.Vector2(0, -radius)
@@ -184,17 +184,12 @@ class Painter:
                 pygame.draw.aaline(surface, colour, one, other, width)
             return
         dash, gap = (26 * self.scale, 18 * self.scale) if path.style == DASHED else (0.0, 14 * self.scale)
-        # This could be better: a dashed or dotted curve becomes a straight line between its ends.
-        (x1, y1), (x2, y2) = points[0], points[-1]
-        length = hypot(x2 - x1, y2 - y1)
+        distances = list(accumulate((dist(*it) for it in pairwise(points)), initial=0.0))
         at = 0.0
-        while at <= length:
-            start = (x1 + (x2 - x1) * at / length, y1 + (y2 - y1) * at / length) if length else (x1, y1)
-            if dash:
-                end = min(length, at + dash)
-                pygame.draw.line(
-                    surface, colour, start, (x1 + (x2 - x1) * end / length, y1 + (y2 - y1) * end / length), width
-                )
+        while at <= distances[-1]:
+            start = _point_at(points, distances, at)
+            if path.style == DASHED:
+                pygame.draw.line(surface, colour, start, _point_at(points, distances, at + dash), width)
             else:
                 pygame.draw.aacircle(surface, colour, start, max(1.0, width / 2))
             at += dash + gap
@@ -240,7 +235,7 @@ class Painter:
                 part_size = size if text.mono or not code else size * CODE_SIZE
                 font = self._font(_font_file(part, bold=text.bold, mono=code), part_size)
                 if _CHINESE.match(part) and font.metrics("\u9fff")[0] in font.metrics(part):
-                    # We use the regular font if the bold font lacks a character.
+                    # A character with the size of the missing U+9FFF is missing, too. The regular font has more.
                     font = self._font("NotoSansSC-Regular.otf", part_size)
                 key = ("text", part, text.bold, code, round(part_size * self.scale * FINE), text.colour)
                 pieces.append((self._cached(key, partial(_word, font, part, text.colour)), font))
@@ -250,6 +245,16 @@ class Painter:
             piece.set_alpha(round(255 * text.opacity))
             surface.blit(piece, (round(x), round(self.top + text.y * self.scale - font.get_ascent() / FINE)))
             x += piece.get_width()
+
+
+def _point_at(points: Sequence[tuple[float, float]], distances: Sequence[float], at: float) -> tuple[float, float]:
+    """Return the point after the distance `at` on a line through `points`. `distances` has the distance of each."""
+    after = bisect_right(distances, at)
+    if after == len(points):
+        return points[-1]
+    (x1, y1), (x2, y2) = points[after - 1], points[after]
+    gone, length = at - distances[after - 1], distances[after] - distances[after - 1]
+    return x1 + (x2 - x1) * gone / length, y1 + (y2 - y1) * gone / length
 
 
 def _font_file(text: str, *, bold: bool, mono: bool) -> str:

@@ -9,8 +9,11 @@ import pytest
 
 from raftlab.core.errors import RaftlabError
 from raftlab.scene.colours import DARK, rgb
+from raftlab.scene.drawing.frames import Frame
+from raftlab.scene.shapes import DASHED, DOTTED, Path
 from raftlab.session.parts import scenario_part
 from raftlab.session.presenter import Presenter
+from raftlab.window.paint import Painter
 from raftlab.window.window import Window, check_display
 
 
@@ -29,6 +32,17 @@ def sentence(window: Window) -> str:
     scene = window.presenter.view().scene
     assert scene is not None
     return scene.sentence
+
+
+@pytest.mark.parametrize("style", [DASHED, DOTTED])
+def test_a_broken_line_follows_its_curve(style: int) -> None:
+    surface = pygame.Surface((1920, 1080))
+    bent = Path("link", 1, (100, 100, 500, 100, 500, 500), "#FFFFFF", 6, style)
+
+    Painter((1920, 1080), "#000000").paint(Frame([], [bent]), surface)
+
+    assert any(surface.get_at((500, y)).r for y in range(200, 400))
+    assert not any(surface.get_at((at, at)).r for at in range(200, 400))
 
 
 def test_a_clicker_goes_on_and_back(window: Window) -> None:
