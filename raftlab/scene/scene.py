@@ -68,7 +68,7 @@ class Scene(Struct, frozen=True):
         return self.question is not None and self.lit is not None and not self.is_revealed
 
     @property
-    def marks(self) -> tuple[int, ...]:
-        """Return the term of each mark in the progress bar. A single mark would look like a full bar, so omit it."""
+    def progress_terms(self) -> tuple[int, ...]:
+        """Return the term of each mark in the progress bar. Omit a single mark, which would look like a full bar."""
         terms = (*self.earlier_terms[-_MOST_EARLIER:], *self.terms)
         return terms if len(terms) > 1 else ()

@@ -169,3 +169,11 @@ def test_a_long_term_stays_clear_of_the_label_beside_its_node(term: int) -> None
     assert isinstance(badge, Box)
     assert isinstance(label, Text)
     assert badge.x + badge.width < label.x
+
+
+def test_a_sentence_of_one_long_word_stays_one_line() -> None:
+    word = "https://example.org/" + "a" * 100
+
+    frame = Drawing(DARK).frame(Scene(word, "", Picture(), Picture(), 1, (), (), 0, 0))
+
+    assert [it.text for it in frame.moving if isinstance(it, Text) and it.key.startswith("sentence")] == [word]

@@ -102,7 +102,7 @@ class CellDrawing:
             reason = _fitting(scene.reason, width, 1)
         for y, line in enumerate(reason, 1):
             canvas.text(reason_x, y, line, self.palette.muted)
-        if roomy and scene.marks:
+        if roomy and scene.progress_terms:
             self._beats(canvas, scene)
 
     def _beats(self, canvas: Canvas, scene: Scene) -> None:

@@ -24,9 +24,9 @@ def draw_caption(scene: Scene, theme: Theme) -> list[Shape]:
     room = TEXT_WIDTH
     size = size_to_fit(scene.sentence, 60, room, bold=True)
     if size < _LEAST_SENTENCE and not (scene.reason or scene.question):
-        first, second = two_lines(scene.sentence)
-        size = min(size_to_fit(it, 54, room, bold=True) for it in (first, second))
-        lines = (("sentence", 108, first), ("sentence 2", 174, second))  # not translated
+        texts = two_lines(scene.sentence)  # A single long word stays one line.
+        size = min(size_to_fit(it, 54, room, bold=True) for it in texts)
+        lines = zip(("sentence", "sentence 2"), (108, 174), texts, strict=False)  # not translated
         return [Text(key, 1, MARGIN, y, text, size, theme.ink, bold=True) for key, y, text in lines]
     found: list[Shape] = [Text("sentence", 1, MARGIN, 114, scene.sentence, size, theme.ink, bold=True)]
     if scene.calls_for_hands:
@@ -45,9 +45,9 @@ def draw_caption(scene: Scene, theme: Theme) -> list[Shape]:
 
 def draw_progress(scene: Scene, theme: Theme) -> list[Shape]:
     """Draw the progress bar and the time. The bar has one mark for each beat, in the colour of its term."""
-    found, count = list[Shape](), len(scene.marks)
+    found, count = list[Shape](), len(scene.progress_terms)
     beat = count - len(scene.terms) + scene.beat  # The marks of the earlier beats come first.
-    for place, term in enumerate(scene.marks):
+    for place, term in enumerate(scene.progress_terms):
         width = (TEXT_WIDTH - _CLOCK_ROOM - 8 * (count - 1)) / count
         x = MARGIN + place * (width + 8)
         if place == beat:
@@ -57,9 +57,8 @@ def draw_progress(scene: Scene, theme: Theme) -> list[Shape]:
         else:
             found.append(Box(f"beat {place}", 1, x + 1, 1034, width - 2, 8, 4, "", theme.faint, 2))
     if scene.shows_time:
-        found.append(
-            Text("clock", 1, MARGIN + TEXT_WIDTH, 1051, f"{scene.at_us / 1e6:.3f} s", 36, theme.muted, "end", mono=True)
-        )
+        time = f"{scene.at_us / 1e6:.3f} s"
+        found.append(Text("clock", 1, MARGIN + TEXT_WIDTH, 1051, time, 36, theme.muted, "end", mono=True))
     return found
 
 

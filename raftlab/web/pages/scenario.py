@@ -182,7 +182,7 @@ class ScenarioPage(Page):
                 aria_label=tr("Step {number} of {count}", number=place + 1, count=len(scene.terms)),
                 aria_current=place == scene.beat and "step",
             )
-            for place, term in enumerate(scene.marks)
+            for place, term in enumerate(scene.progress_terms)
         )  # fmt: skip
         is_asked = scene.question and not scene.is_revealed
         label = tr("Show the answer") if is_asked else tr("Let time pass") if player.at_end else tr("Next →")
