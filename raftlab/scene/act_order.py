@@ -16,6 +16,7 @@ from raftlab.core.messages import RequestVote
 from raftlab.scene.acts.choosing import act_for
 from raftlab.scene.acts.director import Act, landed, with_old_logs
 from raftlab.scene.acts.messages import ROUND_TRIP_MS
+from raftlab.scene.kinds import KINDS
 from raftlab.scene.picture import ASK
 from raftlab.scene.reach import messages_on_their_way, runs
 from raftlab.scene.story.beat_families import Commit, WaitingEntries
@@ -33,11 +34,6 @@ if TYPE_CHECKING:
 
 ARRIVED_US: Final = 300_000
 """A beat waits at most this long for its messages."""
-_SENDING: Final = (
-    "elect.start", "elect.again", "elect.two", "pre.ask", "pre.again", "transfer", "entry.send", "entry.wait",
-    "read.log", "read.noop", "read.index", "read.proof", "snap.send", "conf.learn", "conf.joint",
-)  # fmt: skip
-"""These kinds of beats are about the moment at which a node sends messages. The messages arrive later."""
 
 
 class Stop(Struct, frozen=True):
@@ -61,11 +57,9 @@ class ActOrder:
     out the messages that arrived before the action.
     """
 
-    def __init__(self, director: Director, beats: Sequence[Beat], start: int, *, is_lecture: bool = False) -> None:
-        self._is_lecture = is_lecture
-        self._director, self._beats = director, beats
+    def __init__(self, director: Director, beats: Sequence[Beat], start: int, *, is_lecture: bool) -> None:
+        self._director, self._beats, self._start, self._is_lecture = director, beats, start, is_lecture
         self._stage, self._timeline = director.stage, director.stage.timeline
-        self._start = start
         self._stops: list[Stop] = []
 
     def stop(self, number: int) -> Stop:
@@ -91,7 +85,7 @@ class ActOrder:
         last = max(earlier.last, director.after(max(beat.position, beat.action_end)))
         if following and (stop := self._stop_inside_step(act, beat, following, earlier.shown, last)):
             return stop
-        if beat.is_about(*_SENDING):
+        if KINDS[beat.kind].sends:
             last = max(last, self._arrival(beat, following))
         elif beat.is_about("elect.no") and following is not None and following.position > last:
             # Other voters get the same request at the same time. They must not keep their old term in the picture.
@@ -101,7 +95,7 @@ class ActOrder:
         act = Act(end if is_still else act.start, end, act.flights)
         if isinstance(beat, WaitingEntries) and not self._have_entry(beat, end):
             act = self._without_confirmations(act, beat)
-        act = replace(act, flights=tuple(_checked(it, act.start, act.end) for it in act.flights))
+        act = replace(act, flights=tuple(_marked_if_late(it, act.start, act.end) for it in act.flights))
         return Stop(_with_slow_requests(act, self._timeline.state(last)), last, last)
 
     def _is_interrupted_commit(self, beat: Beat, number: int) -> bool:
@@ -119,7 +113,7 @@ class ActOrder:
             # One message makes the leader step down and delete entries. The next beat shows the deletion.
             rows = with_old_logs(self._moved(act.end, last).rows, act.start)
             return Stop(replace(act, end=replace(act.end, rows=rows)), last, max(shown, before_step))
-        if following.position > last or beat.is_about(*_SENDING):
+        if following.position > last or KINDS[beat.kind].sends:
             return None
         # Two beats share the step, such as the last vote and the win. This matters only if the rest changes a node.
         shown = max(shown, min(act.end.position, before_step))
@@ -148,9 +142,8 @@ class ActOrder:
         if following is not None:
             # A refused request changes no picture. So all requests of that moment can arrive before the refusal's beat.
             is_refusal = following.is_about("elect.no")
-            limit = min(
-                limit, timeline.index_at(following.at_us) if is_refusal else director.before(following.first_position)
-            )
+            end = timeline.index_at(following.at_us) if is_refusal else director.before(following.first_position)
+            limit = min(limit, end)
         flights = [it for it in act_for(director, beat).flights if not it.is_late]
         # We follow the real message for each flight, as a pair of sender and receiver. Answers must wait for a request.
         answers = {(it.source, it.target) for it in flights if it.after_ms}
@@ -177,7 +170,7 @@ class ActOrder:
         stage, cluster = self._stage, self._timeline.state(position)
         rows, drawn = (stage.rows_at(it, picture.columns) for it in (position, picture.position))
         roles = {row.name: row.role for row in drawn}
-        rows = tuple(_styled(row, picture.row(row.name), roles.get(row.name)) for row in rows)
+        rows = tuple(_drawn_like(row, picture.row(row.name), roles.get(row.name)) for row in rows)
         return replace(picture, rows=rows, cuts=stage.cuts(cluster), config=configuration(cluster), position=position)
 
 
@@ -224,11 +217,8 @@ def _with_slow_requests(act: Act, cluster: Cluster) -> Act:
     return Act(act.start, replace(act.end, bars=tuple(bars)), tuple(flights))
 
 
-def _styled(row: Row, drawn: Row | None, old_role: str | None) -> Row:
-    """Return `row`, dimmed and crossed out like `drawn`.
-
-    Also copy the role of `drawn`, unless the real role changed.
-    """
+def _drawn_like(row: Row, drawn: Row | None, old_role: str | None) -> Row:
+    """Return `row`, dimmed and crossed out like `drawn`. If its role is still `old_role`, use the role of `drawn`."""
     if drawn is None:
         return row
     lost = {(it.index, it.term) for it in drawn.log if it.state == "lost"}
@@ -238,7 +228,7 @@ def _styled(row: Row, drawn: Row | None, old_role: str | None) -> Row:
     return replace(row, is_dim=drawn.is_dim, log=log)
 
 
-def _checked(flight: Flight, start: Picture, end: Picture) -> Flight:
+def _marked_if_late(flight: Flight, start: Picture, end: Picture) -> Flight:
     """Return the flight. Mark it as late if its receiver still lacks the sent entries when the beat ends."""
     source, target = start.row(flight.source), end.row(flight.target)
     if flight.kind != "entry" or flight.replaces or source is None or target is None:

@@ -24,14 +24,14 @@ _WORD: Final = re.compile(r"""("[^"]*"|'[^']*'|[^\s,:=(){}\[\]]+)([:=]?)""")
 class Commands:
     """Returns the commands of a run's entries.
 
-    A recorded command can be a dict or a struct. Cutting off their ends would make them all look the same. So we
-    remove the field names, and the values that are the same in all of the run's first commands.
+    In a user's own Raft, a command can be a dict or a struct. Cutting off their ends would make them all look the
+    same. So we remove the field names, and the values that are the same in all of the run's first commands.
     """
 
     def __init__(self, timeline: Timeline) -> None:
-        self._is_recording = timeline.header.is_own_raft
+        self._is_own_raft = timeline.header.is_own_raft
         texts: set[str] = set()
-        for kind in ("EntryAppended", "EntriesAppended") if self._is_recording else ():
+        for kind in ("EntryAppended", "EntriesAppended") if self._is_own_raft else ():
             for event in map(timeline.event, timeline.postings(kind)[:_SAMPLES]):
                 texts.update(it.text for it in appended_by(event)[:_SAMPLES])
         samples = [set(enumerate(it)) for it in map(_values, texts) if it]
@@ -43,7 +43,7 @@ class Commands:
         "{'op': 'put', 'key': 'x', 'value': 7}" becomes "x 7" if all commands are puts. "12 bytes" becomes "12 B".
         """
         text = "" if entry.kind in ("config", "noop") else re.sub(r" bytes$", " B", entry.text)
-        values = _values(text) if self._is_recording else []
+        values = _values(text) if self._is_own_raft else []
         own = [it for place, it in enumerate(values) if (place, it) not in self._shared]
         return " ".join(own or values).strip() or text
 

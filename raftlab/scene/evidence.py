@@ -1,4 +1,4 @@
-"""Make the picture for a broken rule in a recording. It shows the nodes, and the votes or the entry as proof."""
+"""Make the picture for a broken rule in a user's own Raft. It shows the votes or the entry as proof."""
 
 from __future__ import annotations
 
@@ -108,10 +108,10 @@ def _vote_bars(timeline: Timeline, broken: e.InvariantBroken, position: int) -> 
     cluster, node = timeline.state(position), str(timeline.event(position).node)
     term, voters, bars = cluster.nodes[node].current_term, timeline.header.nodes, []
     votes = _votes(timeline, position, term)
-    mine = [candidate for candidate, yes in votes.items() if node in yes]
-    twice = node if len(mine) > 1 else ""
+    voted_for = [candidate for candidate, yes in votes.items() if node in yes]
+    twice = node if len(voted_for) > 1 else ""
     leaders = [it.name for it in cluster.leaders() if it.current_term == term and it.name in votes]
-    for name in mine if broken.invariant == "Vote Once" else dict.fromkeys((*leaders, *mine)):
+    for name in voted_for if broken.invariant == "Vote Once" else dict.fromkeys((*leaders, *voted_for)):
         yes = tuple(votes[name])
         label = _old_vote(timeline, broken, position) if name == broken.node else ""
         if broken.invariant == "Election Quorum" and name not in leaders and not label:
@@ -150,12 +150,12 @@ def double_vote_bars(timeline: Timeline, position: int, term: int) -> tuple[Bar,
     A bar ends at the majority, because later votes have decided nothing.
     """
     voters = timeline.header.nodes
-    votes = {candidate: [*yes][: majority(len(voters))] for candidate, yes in _votes(timeline, position, term).items()}
-    return tuple(
-        Bar(candidate, voters, tuple(yes), term, tr("{node} has voted twice", node=twice), twice=twice)
-        for candidate, yes in votes.items()
-        for twice in [it for it in yes if sum(it in others for others in votes.values()) > 1][:1]
-    )
+    votes = {name: tuple(yes)[: majority(len(voters))] for name, yes in _votes(timeline, position, term).items()}
+    bars = []
+    for name, yes in votes.items():
+        if twice := next((it for it in yes if sum(it in others for others in votes.values()) > 1), ""):
+            bars.append(Bar(name, voters, yes, term, tr("{node} has voted twice", node=twice), twice=twice))
+    return tuple(bars)
 
 
 def _old_vote(timeline: Timeline, broken: e.InvariantBroken, position: int) -> str:
@@ -176,9 +176,7 @@ def _end(node: Node) -> LogEnd | None:
         return None
     if log.last_index == 0:
         return EMPTY_LOG
-    if UNKNOWN in (log.last_index, log.last_term):
-        return UNTOLD
-    return LogEnd(log.last_index, log.last_term)
+    return UNTOLD if UNKNOWN in (log.last_index, log.last_term) else LogEnd(log.last_index, log.last_term)
 
 
 def _one_vote(timeline: Timeline, broken: e.InvariantBroken, position: int) -> tuple[Bar, ...]:
@@ -203,7 +201,7 @@ def _one_vote(timeline: Timeline, broken: e.InvariantBroken, position: int) -> t
 
 
 def given_votes(candidate: str, voters: tuple[str, ...], yes: tuple[str, ...], term: int) -> Bar:
-    """Return a bar that doesn't look like a win, because a recording doesn't show whether a vote arrives."""
+    """Return a bar that doesn't look like a win, because a user's trace doesn't show whether a vote arrives."""
     return Bar(candidate, voters, yes, term, share_of(len(yes), len(voters), "voted", node=candidate), is_open=True)
 
 

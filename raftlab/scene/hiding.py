@@ -21,25 +21,13 @@ def without(picture: Picture, hidden: Collection[str]) -> Picture:
         rows = tuple(replace(row, role="follower") for row in rows)
     if "members" in hidden:
         # We keep only the entries of clients, and number them again from 1.
-        own = {it.index for row in rows for it in row.log if not it.command}
-        numbers = {index: place for place, index in enumerate((it for it in columns if it not in own), 1)}
-        rows = tuple(
-            replace(
-                row,
-                log=tuple(replace(it, index=numbers[it.index]) for it in row.log if it.index in numbers),
-                is_learner=False,
-            )
-            for row in rows
-        )
+        of_raft = {it.index for row in rows for it in row.log if not it.command}
+        numbers = {index: place for place, index in enumerate((it for it in columns if it not in of_raft), 1)}
+        logs = (tuple(replace(it, index=numbers[it.index]) for it in row.log if it.index in numbers) for row in rows)
+        rows = tuple(replace(row, log=log, is_learner=False) for row, log in zip(rows, logs, strict=True))
         columns = tuple(numbers.values())
-    return replace(
-        picture,
-        rows=rows,
-        columns=columns,
-        bars=(),
-        without_terms="terms" in hidden,
-        without_roles="crowns" in hidden,
-    )
+    picture = replace(picture, rows=rows, columns=columns, bars=())
+    return replace(picture, without_terms="terms" in hidden, without_roles="crowns" in hidden)
 
 
 def without_terms(act: Act) -> Act:

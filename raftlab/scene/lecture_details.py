@@ -1,4 +1,4 @@
-"""Add the details that only a lecture's pictures have: timers, buyers, groups of voters, and the term of each sale."""
+"""Add the details that only a lecture's pictures have: timers, buyers, groups of voters, and a term on each entry."""
 
 from __future__ import annotations
 
@@ -8,12 +8,12 @@ from typing import TYPE_CHECKING, NamedTuple
 from msgspec.structs import replace
 
 from raftlab.core.commands import ChangeMembers
-from raftlab.core.events import CommandGiven, MessageSent, TimerFired
+from raftlab.core.events import CommandGiven, TimerFired
 from raftlab.core.messages import AppendEntries
 from raftlab.language import tr, tr_as
 from raftlab.scene.acts.messages import look_of
 from raftlab.scene.picture import Client
-from raftlab.scene.reach import reached, runs
+from raftlab.scene.reach import messages_on_their_way, reached, runs
 from raftlab.scene.words import is_person
 from raftlab.view.quorum import configuration, voters_of
 
@@ -36,20 +36,23 @@ def with_terms_and_timers(
 
     The timers of the nodes in `first` are bright.
     """
-    rows = tuple(
-        replace(row, timer=_time_left(cluster, row.name), runs_out_next=row.name in first) if row.name in timed else row
-        for row in map(_with_all_terms, picture.rows)
+
+    def with_timer(row: Row) -> Row:
+        return replace(row, timer=_time_left(cluster, row.name), runs_out_next=row.name in first)
+
+    picture = picture.with_each_row(_with_all_terms).with_each_row(
+        lambda it: with_timer(it) if it.name in timed else it
     )
-    if not any(row.log or row.last for row in rows):  # The room for the logs is free, so the times can go there.
-        rows = tuple(replace(it, time_left=_in_ms(cluster, it.name)) if it.timer else it for it in rows)
-    has_terms = any(row.term for row in rows)  # Before the first election, nobody has explained the number 0.
-    return replace(picture, rows=rows, without_terms=not has_terms)
+    if not any(row.log or row.last for row in picture.rows):  # The room for the logs is free.
+        picture = _with_times(picture, cluster)
+    has_terms = any(row.term for row in picture.rows)  # Before the first election, nobody has explained the number 0.
+    return replace(picture, without_terms=not has_terms)
 
 
 def of_real_cluster(picture: Picture) -> Picture:
     """Return a lecture's picture of a real cluster. It shows where the logs end only if it knows this for all nodes."""
     if not all(row.last for row in picture.rows):  # A blank row would look like an empty log.
-        picture = replace(picture, rows=tuple(replace(it, last=None) for it in picture.rows))
+        picture = picture.with_each_row(lambda it: replace(it, last=None))
     return picture.without_pale_nodes()
 
 
@@ -59,17 +62,15 @@ def with_timers(picture: Picture, timeline: Timeline) -> Picture:
     # The arrows of old votes would touch the clocks.
     picture = replace(picture, bars=tuple(replace(it, has_votes=False) for it in picture.bars))
     picture = with_terms_and_timers(picture, cluster, cluster.nodes, next_to_time_out(timeline, picture.position))
-    if any(len(row.log) > 1 or row.last for row in picture.rows):
-        return picture
-    rows = (replace(it, time_left=_in_ms(cluster, it.name)) if it.timer else it for it in picture.rows)
-    return replace(picture, rows=tuple(rows))
+    has_long_log = any(len(row.log) > 1 or row.last for row in picture.rows)
+    return picture if has_long_log else _with_times(picture, cluster)
 
 
 def after_timeout(picture: Picture, earlier: Picture) -> Picture:
     """Return the picture with the clocks of the `earlier` picture, at the moment when the first timer runs out."""
     passed = min((row.timer for row in earlier.rows if row.runs_out_next), default=0)
     left = {row.name: max(0.001, row.timer - passed) for row in earlier.rows if row.timer and passed}  # 0 has no clock.
-    return replace(picture, rows=tuple(replace(row, timer=left.get(row.name, 0)) for row in picture.rows))
+    return picture.with_each_row(lambda it: replace(it, timer=left.get(it.name, 0)))
 
 
 def next_to_time_out(timeline: Timeline, position: int) -> set[str]:
@@ -103,9 +104,13 @@ def _time_left(cluster: Cluster, name: str) -> float:
     return min(1, max(0, timer.due_us - cluster.now_us) / cluster.parameters.election_timeout_max_us)
 
 
-def _in_ms(cluster: Cluster, name: str) -> str:
-    """Return the time on a node's running election timer, such as "40 ms"."""
-    return f"{round((cluster.nodes[name].timers['election'].due_us - cluster.now_us) / 1000)} ms"
+def _with_times(picture: Picture, cluster: Cluster) -> Picture:
+    """Return the picture with a text such as "40 ms" for each node that has a clock."""
+
+    def in_ms(name: str) -> str:
+        return f"{round((cluster.nodes[name].timers['election'].due_us - cluster.now_us) / 1000)} ms"
+
+    return picture.with_each_row(lambda it: replace(it, time_left=in_ms(it.name)) if it.timer else it)
 
 
 def _with_all_terms(row: Row) -> Row:
@@ -114,10 +119,10 @@ def _with_all_terms(row: Row) -> Row:
 
 
 def entries_on_their_way(picture: Picture, cluster: Cluster) -> list[Flight]:
-    """Return a message for each node that lacks an entry in the picture, while a stopped node's copy is on its way."""
+    """Return the messages of crashed or paused senders that still bring new entries, at most one for each receiver."""
     found = {}
-    for it in cluster.flights.values():
-        if not (isinstance(it, MessageSent) and isinstance(it.message, AppendEntries) and it.fate == "deliver"):
+    for it in messages_on_their_way(cluster):
+        if not (isinstance(it.message, AppendEntries) and it.fate == "deliver"):
             continue
         sender, row = str(it.node), picture.row(it.to)
         is_new = row and {one.index for one in it.message.entries} - {cell.index for cell in row.log}
@@ -139,7 +144,7 @@ def voter_groups(timeline: Timeline) -> dict[str, str]:
 
 def with_groups(picture: Picture, groups: Mapping[str, str]) -> Picture:
     """Return the picture with the labels from `voter_groups`."""
-    return replace(picture, rows=tuple(replace(row, group=groups.get(row.name, "")) for row in picture.rows))
+    return picture.with_each_row(lambda it: replace(it, group=groups.get(it.name, "")))
 
 
 def without_covered_groups(act: Act) -> Act:
@@ -159,7 +164,7 @@ def with_buyers(picture: Picture, cluster: Cluster, sold: Sequence[Sale], untold
 
     A later picture shows the answers of the sales in `untold`. So their buyers still wait.
     """
-    own, others = picture.client, list[Client]()
+    main, others = picture.client, list[Client]()  # A bar moves away for the main client, but not for the others.
     for row in picture.rows:
         if not row.has_crown:
             continue
@@ -174,20 +179,20 @@ def with_buyers(picture: Picture, cluster: Cluster, sold: Sequence[Sale], untold
         if has_bar and buyer.is_waiting and not has_room:
             picture = replace(picture, bars=())  # The leader is alone, so its buyer matters more than its count.
         bar_makes_room = has_bar and has_room and is_counted and not picture.is_asked
-        if own is None and bar_makes_room:
-            own = buyer
-        elif own is None or own.node != row.name:
+        if main is None and bar_makes_room:
+            main = buyer
+        elif main is None or main.node != row.name:
             others.append(buyer)
-    if own and own.has_answer and sold and sold[-1].client == own.name:
-        own = Client(own.name, tr_as("client", "has a ticket"), own.node)
+    if main and main.has_answer and sold and sold[-1].client == main.name:
+        main = Client(main.name, tr_as("client", "has a ticket"), main.node)
     tickets = tuple(dict.fromkeys(it.command for it in sold))
-    return replace(picture, client=own, waiting=tuple(others), tickets=tickets)
+    return replace(picture, client=main, waiting=tuple(others), tickets=tickets)
 
 
 def with_named_nodes(picture: Picture, beat: Beat) -> Picture:
     """Return the picture in which no node that the beat's caption names is pale."""
     words = re.findall(r"\w+", f"{beat.sentence} {beat.reason}", re.ASCII)
-    return replace(picture, rows=tuple(replace(it, is_dim=False) if it.name in words else it for it in picture.rows))
+    return picture.with_each_row(lambda it: replace(it, is_dim=False) if it.name in words else it)
 
 
 def with_answer(picture: Picture, beat: Read) -> Picture:

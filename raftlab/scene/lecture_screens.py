@@ -20,7 +20,7 @@ from raftlab.view.quorum import is_quorum
 if TYPE_CHECKING:
     from raftlab.scene.colours import Theme
 
-PLACES: Final = 6
+ON_A_PAGE: Final = 6
 """One page of the list shows this many scenes."""
 _KEYS_IN_LINE: Final = 7
 """The last line of hints has at most this many keys. The other keys take the place of the sentence."""
@@ -39,10 +39,12 @@ class LectureScreen(Struct, frozen=True):
         is_modified: If true, a label says that a rule of Raft is off.
         titles: These scenes are on the current page of the list. `pictures` has their previews.
         first: This is the number of the first scene on the page, from 0.
+        total: The whole list has this many scenes. The one with the number `chosen` is highlighted.
+        typed: The teacher searches the list for this text.
         node: The row of this node is highlighted.
         cut: The teacher is about to cut the network above this row.
         keys: These hints appear at the bottom.
-        rules: The summary lists these sentences. Each sentence is the summary of a scene.
+        rules: The summary lists these sentences. Each one is the rule of a scene.
     """
 
     scene: Scene | None = None
@@ -192,18 +194,18 @@ class LectureDrawing:
         found: list[Shape] = [Text("sentence", 1, MARGIN, 114, title, 60, theme.ink, bold=True)]
         if not view.titles:
             found.append(Text("reason", 1, MARGIN, 172, tr("No scene matches this text."), 38, theme.muted))
-        if view.total > PLACES:
-            page = tr("page {number} of {count}", number=view.first // PLACES + 1, count=(view.total - 1) // PLACES + 1)
+        if view.total > ON_A_PAGE:
+            page = tr(
+                "page {number} of {count}", number=view.first // ON_A_PAGE + 1, count=(view.total - 1) // ON_A_PAGE + 1
+            )
             found.append(Text("page", 1, 1600, 114, page, 38, theme.muted))
         for place, (name, scene) in enumerate(zip(view.titles, view.pictures, strict=True)):
             x, y = scene_corner(place)
             lit = view.first + place == view.chosen
             rim = theme.ink if lit else theme.lane
             found.append(Box(f"scene {place}", 1, x, y, 568, 272, 24, theme.lane, rim, 6))
-            frame = self._drawing.frame(scene)
-            found += moved(  # not translated
-                [it for it in frame.still if not it.key.startswith("text")], x + 8, y - 52, 0.288, f"scene {place} "
-            )
+            shapes = [it for it in self._drawing.frame(scene).still if not it.key.startswith("text")]
+            found += moved(shapes, x + 8, y - 52, 0.288, f"scene {place} ")  # not translated
             number = str(view.first + place + 1)
             indent = 20 + 24 * len(number)
             size = size_to_fit(name, 40, 552 - indent, bold=True)
@@ -217,21 +219,18 @@ class LectureDrawing:
         return [*found, *self._keys(LectureScreen(keys=(*keys, ("esc", tr("back")))))]
 
     def _title_slide(self, title: str, above: str) -> list[Shape]:
-        theme = self.theme
+        size = size_to_fit(title, 128, TEXT_WIDTH, bold=True)
         return [
-            Text("reason", 1, MARGIN, 440, above, size_to_fit(above, 60, TEXT_WIDTH), theme.gold),
-            Text(
-                "sentence", 1, MARGIN, 590, title, size_to_fit(title, 128, TEXT_WIDTH, bold=True), theme.ink, bold=True
-            ),
+            Text("reason", 1, MARGIN, 440, above, size_to_fit(above, 60, TEXT_WIDTH), self.theme.gold),
+            Text("sentence", 1, MARGIN, 590, title, size, self.theme.ink, bold=True),
         ]
 
     def _rules(self, rules: tuple[str, ...]) -> list[Shape]:
         """Draw the summary at the end of a lecture: a numbered list of all its rules."""
         theme = self.theme
         step = min(96.0, 800 / len(rules))
-        found: list[Shape] = [
-            Text("sentence", 1, MARGIN, 114, tr("What to remember about Raft"), 60, theme.ink, bold=True)
-        ]
+        title = tr("What to remember about Raft")
+        found: list[Shape] = [Text("sentence", 1, MARGIN, 114, title, 60, theme.ink, bold=True)]
         for place, rule in enumerate(rules):
             y, size = 214 + place * step, min(44.0, step * 0.55)
             found.append(Text(f"rule {place} number", 1, MARGIN, y, str(place + 1), size, theme.gold, bold=True))

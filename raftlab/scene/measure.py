@@ -35,13 +35,12 @@ def width_of(text: str, size: float, *, bold: bool = False, mono: bool = False) 
     table = _BOLD if bold else _REGULAR
     total = 0.0
     for number, part in enumerate(text.split("`")):
-        wide = max(0, cells(part) - len(part))
+        chinese = max(0, cells(part) - len(part))  # In a terminal, only such characters take two cells.
         if mono or number % 2:
-            total += (len(part) * _MONO + wide * (_CHINESE - _MONO)) * (1 if mono else CODE_SIZE)
+            total += (len(part) * _MONO + chinese * (_CHINESE - _MONO)) * (1 if mono else CODE_SIZE)
         else:
-            total += sum(table[ord(it) - 32] if " " <= it <= "~" else _OTHER for it in part) + wide * (
-                _CHINESE - _OTHER
-            )
+            total += sum(table[ord(it) - 32] if " " <= it <= "~" else _OTHER for it in part)
+            total += chinese * (_CHINESE - _OTHER)
     return total * size / 1000
 
 

@@ -14,7 +14,7 @@ from raftlab.core import events as e
 from raftlab.core import messages as m
 from raftlab.core.events.replication import appended_by
 from raftlab.core.log import UNKNOWN
-from raftlab.core.model import CANDIDATE, CRASHED, LEADER, PRE_CANDIDATE, REMOVED, UP, original_name
+from raftlab.core.model import CANDIDATE, CRASHED, PRE_CANDIDATE, REMOVED, UP, original_name
 from raftlab.language import tr
 from raftlab.scene.acts.director import Flight
 from raftlab.scene.evidence import evidence, first_proven, given_votes
@@ -89,29 +89,30 @@ class Moments:
         self._commits.use(cluster)
         if broken := self._proven_by(position, event):
             return _still(sentence, reason, self._proof_picture(broken, cluster, position))
-        picture = self._picture(cluster, position, event)
+        if self._is_from_log_files:
+            picture = self._picture_from_log_files(cluster, position, event)
+        else:
+            picture = self._picture(cluster, event, self._rows(cluster, position, event))
+        about = {name for bar in picture.bars for name in (bar.node, *bar.counted)} | _parties(event)
+        if about and not self._stage.is_own_raft:
+            picture = picture.with_each_row(lambda row: replace(row, is_dim=row.name not in about))
         return _still(sentence, reason, picture, _flying(event, picture))
 
-    def _picture(self, cluster: Cluster, position: int, event: Event) -> Picture:
-        """Return the usual picture of an event. The nodes that take no part in it are pale, except in a recording."""
-        removed = _removed_to_draw(cluster, event) if self._is_from_log_files else []
-        for name in removed:
-            cluster = cluster.copy()  # A removed node normally has no row. We draw it like a crashed node.
-            cluster.nodes[name].status = UP
-            e.NodeCrashed(event.at_us, name, None, None).evolve(cluster)
-        votes = _votes(cluster, event, given=self._stage.is_own_raft)
-        bars = votes or _confirmations(cluster, event)
-        columns = self._columns(cluster, event)
-        rows = self._rows(cluster, position, event, columns)
-        if self._is_from_log_files:
-            if all(node.config is UNKNOWN or not node.config.voters for node in cluster.nodes.values()):
-                bars = ()  # The number of voters is unknown, because no log line has listed them yet.
-            rows = self._with_membership(rows, cluster, position, removed)
-        about = {name for bar in bars for name in (bar.node, *bar.counted)} | _parties(event)
-        if about and not self._stage.is_own_raft:
-            rows = tuple(replace(row, is_dim=row.name not in about) for row in rows)
-        rows, cuts = _with_all_candidates(rows, cluster, votes), self._stage.cuts(cluster)
-        return Picture(rows, bars, columns, _entry_of(event), cuts=cuts, is_from_log_files=self._is_from_log_files)
+    def _picture(self, cluster: Cluster, event: Event, rows: tuple[Row, ...]) -> Picture:
+        """Return the picture with these rows, and with the bars of the event."""
+        votes = _votes(cluster, event, counts_unarrived=self._stage.is_own_raft)
+        rows, bars = _with_all_candidates(rows, cluster, votes), votes or _confirmations(cluster, event)
+        return Picture(rows, bars, self._columns(cluster, event), _entry_of(event), cuts=self._stage.cuts(cluster))
+
+    def _picture_from_log_files(self, cluster: Cluster, position: int, event: Event) -> Picture:
+        """Return the picture of a real cluster. It shows only as much as the log files say."""
+        removed = _removed_to_draw(cluster, event)
+        cluster = _as_crashed(cluster, removed, event.at_us)  # A removed node would get no row.
+        make_rows = self._rows if "entries" in self.timeline.header.knows else self._rows_without_entries
+        rows = self._with_membership(make_rows(cluster, position, event), cluster, position, removed)
+        picture = replace(self._picture(cluster, event, rows), is_from_log_files=True)
+        knows_voters = any(it.config is not UNKNOWN and it.config.voters for it in cluster.nodes.values())
+        return picture if knows_voters else replace(picture, bars=())
 
     def _columns(self, cluster: Cluster, event: Event) -> tuple[int, ...]:
         """Return the last columns. If a narrow screen would hide an entry of the event, end at the event's entries."""
@@ -122,35 +123,34 @@ class Moments:
         start = max(1, last - len(columns) + 1)
         return tuple(range(start, start + len(columns)))
 
-    def _rows(self, cluster: Cluster, position: int, event: Event, columns: tuple[int, ...]) -> tuple[Row, ...]:
-        """Return the rows with as much of each log as the trace knows."""
+    def _rows(self, cluster: Cluster, position: int, event: Event) -> tuple[Row, ...]:
         unknown = {name for name, node in cluster.nodes.items() if node.log.last_index is UNKNOWN}
-        if self._is_from_log_files and "entries" not in self.timeline.header.knows:
-            # A snapshot alone would look like the whole log. So say only where each log ends.
-            unknown |= {name for name, node in cluster.nodes.items() if node.log.last_term is UNKNOWN}
-            if isinstance(event, e.SnapshotTaken):  # The log can go on after the snapshot.
-                unknown.add(str(event.node))
-            rows = self._stage.rows(cluster, position, ())
-            rows = tuple(replace(row, snapshot=0, last=None if row.name in unknown else row.last) for row in rows)
-        else:
-            rows = self._stage.rows(cluster, position, columns)
-        if Picture(rows).has_logs:  # Beside other logs, an unknown log without a label would look empty.
-            rows = tuple(replace(row, last=UNTOLD) if row.name in unknown and not row.snapshot else row for row in rows)
-        return rows
+        return _with_unknown_logs(self._stage.rows(cluster, position, self._columns(cluster, event)), unknown)
+
+    def _rows_without_entries(self, cluster: Cluster, position: int, event: Event) -> tuple[Row, ...]:
+        """Return rows that say only where each log ends. A snapshot alone would look like the whole log."""
+        unknown = {name for name, node in cluster.nodes.items() if UNKNOWN in (node.log.last_index, node.log.last_term)}
+        if isinstance(event, e.SnapshotTaken):  # The log can go on after the snapshot.
+            unknown.add(str(event.node))
+        rows = self._stage.rows(cluster, position, ())
+        rows = tuple(replace(row, snapshot=0, last=None if row.name in unknown else row.last) for row in rows)
+        return _with_unknown_logs(rows, unknown)
 
     def _proof_picture(self, broken: e.InvariantBroken, cluster: Cluster, position: int) -> Picture:
         """Return the picture for an event that reports a broken rule, or helps to prove it."""
         picture = evidence(self._stage, broken, position)
-        # `cluster` can have crashes that no event has reported yet. Show them unless the proof is about the node.
-        usual = self._stage.rows(cluster, position, picture.columns)
-        about = {self.timeline.event(at).node for at, _ in broken.proofs}
-        about |= {bar.node for bar in picture.bars}
-        down = {row.name: row for row in usual if row.status == "crashed" and row.name not in about}
-        rows = tuple(down.get(row.name, row) for row in picture.rows)
-        if not picture.columns:
-            pairs = zip(picture.rows, rows, strict=True)
-            rows = tuple(replace(new, last=old.last, snapshot=old.snapshot) for old, new in pairs)
-        return replace(picture, rows=rows)
+        about = {self.timeline.event(at).node for at, _ in broken.proofs} | {bar.node for bar in picture.bars}
+        usual = {row.name: row for row in self._stage.rows(cluster, position, picture.columns)}
+
+        def with_crash(row: Row) -> Row:
+            """Show a crash that `cluster` has, although no event has reported it yet."""
+            down = usual.get(row.name)
+            if down is None or down.status != "crashed" or row.name in about:
+                return row
+            # A picture without columns hides the logs, or shows only their ends. A crashed node must do the same.
+            return down if picture.columns else replace(down, last=row.last, snapshot=row.snapshot)
+
+        return picture.with_each_row(with_crash)
 
     def _with_membership(
         self, rows: tuple[Row, ...], cluster: Cluster, position: int, removed: list[str]
@@ -176,10 +176,7 @@ class Moments:
         return {it for it in down if it in removed and listed and it not in listed}
 
     def _proven_by(self, position: int, event: Event) -> e.InvariantBroken | None:
-        """If this recorded event reports a broken rule or helps to prove one, return the report.
-
-        Otherwise return None.
-        """
+        """Return the report of a broken rule, if the event is this report or one of its proofs."""
         if isinstance(event, e.InvariantBroken):
             return event if event.proofs else None
         if self._first_proven is None:
@@ -192,6 +189,22 @@ def _still(sentence: str, reason: str, picture: Picture, flying: tuple[Flying, .
     return Scene(sentence, reason, picture, picture, 1.0, flying, (), 0, 0)
 
 
+def _as_crashed(cluster: Cluster, names: Sequence[str], at_us: int) -> Cluster:
+    """Return the cluster as it would be if these nodes had crashed."""
+    for name in names:
+        cluster = cluster.copy()
+        cluster.nodes[name].status = UP
+        e.NodeCrashed(at_us, name, None, None).evolve(cluster)
+    return cluster
+
+
+def _with_unknown_logs(rows: tuple[Row, ...], unknown: Collection[str]) -> tuple[Row, ...]:
+    """Label the logs of the `unknown` nodes. Beside other logs, they would look empty."""
+    if not Picture(rows).has_logs:
+        return rows
+    return tuple(replace(row, last=UNTOLD) if row.name in unknown and not row.snapshot else row for row in rows)
+
+
 def _with_all_candidates(rows: tuple[Row, ...], cluster: Cluster, votes: Sequence[Bar]) -> tuple[Row, ...]:
     """Draw every candidate as a candidate, even one that can't win. A screen shows each role beside the picture."""
     asking = {it.name for it in cluster.nodes.values() if it.status is UP and it.role in (CANDIDATE, PRE_CANDIDATE)}
@@ -202,10 +215,10 @@ def _with_all_candidates(rows: tuple[Row, ...], cluster: Cluster, votes: Sequenc
     )
 
 
-def _votes(cluster: Cluster, event: Event, *, given: bool) -> tuple[Bar, ...]:
+def _votes(cluster: Cluster, event: Event, *, counts_unarrived: bool) -> tuple[Bar, ...]:
     """Return a bar of votes for a new leader, and for each candidate that can still win or takes part in the event.
 
-    If `given` is true, a bar also includes the votes that haven't reached the candidate yet.
+    With `counts_unarrived`, a bar also includes the votes that haven't reached the candidate yet.
     """
     won = event.node if isinstance(event, e.BecameLeader) else None
     top = max((node.current_term for node in cluster.leaders()), default=0)
@@ -216,14 +229,14 @@ def _votes(cluster: Cluster, event: Event, *, given: bool) -> tuple[Bar, ...]:
         if UNKNOWN not in (node.votes, node.current_term) and node.status is UP
         if node.name == won
         or (node.role in (CANDIDATE, PRE_CANDIDATE) and (node.current_term > top or node.name in parties))
-        for bar in _for_each_group(cluster, _vote_bar(cluster, node, given=given))
+        for bar in _for_each_group(cluster, _vote_bar(cluster, node, counts_unarrived=counts_unarrived))
     )
 
 
-def _vote_bar(cluster: Cluster, node: Node, *, given: bool) -> Bar:
+def _vote_bar(cluster: Cluster, node: Node, *, counts_unarrived: bool) -> Bar:
     voters = tuple(voters_of(config_of(cluster, node.name)))
     yes = tuple(name for name in counted_voters(node) if name in voters)
-    if given and node.role is CANDIDATE:
+    if counts_unarrived and node.role is CANDIDATE:
         vote = (node.current_term, node.name)
         nodes = sorted(cluster.nodes.values(), key=lambda it: it is not node)
         yes = tuple(it.name for it in nodes if (it.current_term, it.voted_for) == vote)
@@ -235,7 +248,7 @@ def _vote_bar(cluster: Cluster, node: Node, *, given: bool) -> Bar:
 def _confirmations(cluster: Cluster, event: Event) -> tuple[Bar, ...]:
     """Return the bars that show which nodes have confirmed an entry. A joint configuration has two bars."""
     leader = cluster.leader()
-    if leader is None or leader.role is not LEADER or not leader.progress or leader.log.last_index is UNKNOWN:
+    if leader is None or not leader.progress or leader.log.last_index is UNKNOWN:
         return ()
     done = isinstance(event, e.CommitAdvanced) and event.node == leader.name
     index = leader.commit_index if done else leader.commit_index + 1
@@ -288,20 +301,20 @@ def _entry_of(event: Event) -> int:
 
 def _flying(event: Event, picture: Picture) -> tuple[Flying, ...]:
     """Return the message that an event sends, placed halfway to its receiver. Other events give an empty tuple."""
-    if not isinstance(event, e.MessageSent):
+    if not (isinstance(event, e.MessageSent) and picture.row(str(event.node)) and picture.row(event.to)):
         return ()
-    there = {row.name for row in picture.rows}
-    if event.node not in there or event.to not in there:
-        return ()
-    kind, text = _look_of(event.message, str(event.node))
+    kind, text = _short_look(event.message, str(event.node))
     in_front = {row.name for row in picture.rows if row.role != "follower"}
     back = event.to in in_front and event.node not in in_front
     flight = Flight(kind, str(event.node), event.to, text, event.message.term or 1, back=back)
     return (Flying(flight, _HALFWAY),)
 
 
-def _look_of(message: m.Message, node: str) -> tuple[str, str]:
-    """Return the `kind` and the `text` of the `Flight` that shows a message."""
+def _short_look(message: m.Message, node: str) -> tuple[str, str]:
+    """Return the `kind` and the `text` of a message from `node`. They say less than those of `acts.messages.look_of`.
+
+    For example, a heartbeat and a snapshot get only a dot.
+    """
     if isinstance(message, m.RequestVote | m.PreVote):
         return "ask", ASK
     if isinstance(message, m.RequestVoteReply | m.PreVoteReply):

@@ -88,7 +88,8 @@ class Movement:
             since_ms = at_ms - _arrival_ms(flight)
             change = ease((since_ms - (CROSSED_OUT_MS if flight.replaces else 0)) / CHANGE_MS)
             # A message fades in the first half of the change. A request that gets a label fades in the second half.
-            opacity = min(1.0, (2 if (flight.source, flight.target) in labelled else 1) - 2 * change)
+            gone_at = 1.0 if (flight.source, flight.target) in labelled else 0.5
+            opacity = min(1.0, 2 * (gone_at - change))
             if since_ms >= 0 and opacity > 0 and not flight.stays:
                 found.append((flight, opacity))
         return tuple(found)

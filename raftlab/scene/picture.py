@@ -14,7 +14,7 @@ from raftlab.scene.reach import share_of
 from raftlab.view.quorum import majority
 
 if TYPE_CHECKING:
-    from collections.abc import Sequence
+    from collections.abc import Callable, Sequence
 
     from raftlab.core.model import Config
 
@@ -22,8 +22,6 @@ COLUMNS: Final = 5
 """A picture normally shows at most this many entries of each log."""
 LONGEST: Final = 8
 """A command with more characters than this is shortened."""
-
-
 MEMBERS: Final = tr_as("entry", "voters")
 LEARNER: Final = tr_as("entry", "learner")
 JOINT: Final = tr_as("entry", "old+new")
@@ -92,6 +90,7 @@ class Row(Struct, frozen=True):
     Attributes:
         snapshot: The node's snapshot replaces the entries up to this index.
         is_learner: If true, the node has no vote.
+        is_dim: If true, the node is pale, because the beat isn't about it.
         last: If no entry is visible, this says where the log ends.
         is_cut: If true, a link between this node and the leader or candidate is cut.
         lost_way: If only one direction of this link is cut, this is "in" (to this node) or "out". Otherwise it is "".
@@ -275,7 +274,7 @@ class Picture(Struct, frozen=True):
         cuts: A red partition line runs above each of these rows.
         without_terms: If true, the terms are hidden, because the lesson hasn't explained them yet.
         has_ballots: If true, the numbers are ballots of Paxos. So no entry shows the word "term".
-        is_asked: If true, the options of a question need room at the left.
+        is_asked: If true, the beat asks a question, whose options need room at the left.
         longest: This is the length of the longest command among the last entries of the run.
         only_ends: If true, a row shows no entries. It only says where the log ends.
         refused: These nodes have refused to vote for the candidate.
@@ -382,9 +381,13 @@ class Picture(Struct, frozen=True):
         }
         return list(found.values())
 
+    def with_each_row(self, change: Callable[[Row], Row]) -> Picture:
+        """Return the picture with `change(row)` in the place of each row."""
+        return replace(self, rows=tuple(map(change, self.rows)))
+
     def without_pale_nodes(self) -> Picture:
         """Return the picture with all nodes in their full colours."""
-        return replace(self, rows=tuple(replace(row, is_dim=False) for row in self.rows))
+        return self.with_each_row(lambda row: replace(row, is_dim=False))
 
 
 def shortened(text: str) -> str:

@@ -74,16 +74,8 @@ def wide(columns: int) -> Places:
     """Return the layout for a wide screen. The more entries it shows, the narrower they are."""
     if columns <= WIDE.columns:
         return replace(WIDE, columns=columns, column=min(212, WIDE.column * WIDE.columns / max(3, columns)))
-    left = 560
-    return replace(
-        WIDE,
-        bar_width=0,
-        leader_x=196,
-        follower_x=440,
-        log_x=left,
-        column=(WIDTH - MARGIN - left) / columns,
-        columns=columns,
-    )
+    without_bars = replace(WIDE, bar_width=0, leader_x=196, follower_x=440, log_x=560)
+    return replace(without_bars, columns=columns, column=(WIDE.right - without_bars.log_x) / columns)
 
 
 def narrow(columns: int) -> Places:

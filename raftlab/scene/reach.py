@@ -47,10 +47,7 @@ _PHRASES: Final = {
 
 
 def share_in_words(count: int, total: int, kind: str) -> str:
-    """Return a count such as "2 of 5 nodes" for use in a sentence.
-
-    In Chinese, it is longer than the label from `share_of`.
-    """
+    """Return a count such as "2 of 5 nodes" for a sentence. In Chinese, it is longer than the label of `share_of`."""
     return _PHRASES[kind].format(count=count, total=total)
 
 
@@ -169,13 +166,12 @@ def has_both_links(cluster: Cluster, one: str, other: str) -> bool:
 
 
 def reached(cluster: Cluster, name: str) -> list[str]:
-    """Return the running voters and learners that a node reaches in both directions. A node always reaches itself."""
-    return [
-        other
-        for other in config_of(cluster, name).members()
-        if other == name
-        or (runs(cluster, other) and not cluster.is_cut(name, other) and not cluster.is_cut(other, name))
-    ]
+    """Return the running members that a node reaches in both directions. If it is a member, it reaches itself."""
+
+    def is_reached(other: str) -> bool:
+        return runs(cluster, other) and not (cluster.is_cut(name, other) or cluster.is_cut(other, name))
+
+    return [it for it in config_of(cluster, name).members() if it == name or is_reached(it)]
 
 
 def longer_logs(cluster: Cluster) -> list[str]:

@@ -87,7 +87,7 @@ def between(before: Sequence[Shape], after: Sequence[Shape], part: float) -> lis
     leaving = max(0.0, 1 - 2 * part)
     coming = max(0.0, 2 * part - 1)
     # A shape that fades out keeps its place in the order of drawing. Otherwise its background would cover it.
-    above: dict[str | None, list[Shape]] = {}
+    above: dict[str | None, list[Shape]] = {}  # These shapes come just after the staying shape with this key.
     below = None
     for shape in before:
         if shape.key in new:
@@ -112,11 +112,8 @@ def _carried(shape: Shape, own: dict[str, Shape], other: dict[str, Shape], part:
     """Move a sign, such as a crown, with its node. The node has gone this `part` of the way from `own` to `other`."""
     node, _, sign = shape.key.partition(" ")
     start, end = own.get(f"{node} disc"), other.get(f"{node} disc")  # not translated
-    if (
-        sign.startswith(("badge", "ring", "crown", "dot", "term", "timer"))
-        and isinstance(start, Circle | Box)
-        and type(end) is type(start)
-    ):
+    is_sign = sign.startswith(("badge", "ring", "crown", "dot", "term", "timer"))
+    if is_sign and isinstance(start, Circle | Box) and type(end) is type(start):
         return moved([shape], (end.x - start.x) * part, (end.y - start.y) * part)[0]
     return shape
 

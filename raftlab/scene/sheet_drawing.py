@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING, Final
 from raftlab.core.widths import cut
 from raftlab.scene.colours import term_colour, term_line, text_on_term
 from raftlab.scene.measure import width_of
-from raftlab.scene.shapes import DASHED, Box, Shape, Text, moved
+from raftlab.scene.shapes import DASHED, SOLID, Box, Shape, Text, moved
 from raftlab.scene.sheet import SHAPE_LOOKS
 
 if TYPE_CHECKING:
@@ -20,6 +20,7 @@ ROW: Final = 52
 _SIZE: Final = 36
 _LEAST_BAR: Final = 500
 _LETTERS: Final = 80
+"""A longer text is cut. Otherwise the whole table would have to shrink too much."""
 
 
 def draw_table(sheet: Sheet, theme: Theme, width: float, height: float) -> list[Shape]:
@@ -30,16 +31,16 @@ def draw_table(sheet: Sheet, theme: Theme, width: float, height: float) -> list[
     if not any(rows):
         return []
     fields = [
-        (line, column, box, width_of(_short(box.text), _SIZE, mono=True) + 32)
+        (line, column, box, width_of(cut(box.text, _LETTERS), _SIZE, mono=True) + 32)
         for line, row in enumerate(rows)
         for column, box in enumerate(row)
     ]
     widths = [0.0] * max(map(len, rows))
     for line, column, box, length in fields:
-        if box.look in SHAPE_LOOKS or column + 1 < len(rows[line]):
+        if box.look in SHAPE_LOOKS or column + 1 < len(rows[line]):  # A row's last text can use several columns.
             widths[column] = max(widths[column], length)
     lefts = list(accumulate((it + 8 for it in widths), initial=0.0))
-    needed = max(lefts[column] + length + _LEAST_BAR * (box.look == "bar") for _, column, box, length in fields)
+    needed = max(lefts[at] + length + (_LEAST_BAR if box.look == "bar" else 0) for _, at, box, length in fields)
     scale = min(1.2, width / needed, height / ROW / len(rows))
     step = min(84.0, height / scale / len(rows))
     bar_end = width / scale - max((length for *_, box, length in fields if box.look == "bar"), default=0)
@@ -56,7 +57,7 @@ def draw_table(sheet: Sheet, theme: Theme, width: float, height: float) -> list[
             found.append(Box(key, 1, x + (widths[column] - wide) / 2, (line + 0.04) * step, wide, high, high / 2, fill))
             x += (widths[column] - length) / 2 + 16
         elif box.look in SHAPE_LOOKS:
-            look = (fill, fill, 3, 0) if box.look == "filled" else (theme.ground, rim, 4, DASHED)
+            look = (fill, fill, 3, SOLID) if box.look == "filled" else (theme.ground, rim, 4, DASHED)
             found.append(Box(key, 1, x, top, widths[column], step * 0.84, 11, *look))
             x += (widths[column] - length) / 2 + 16
         elif box.look == "bar" and box.part > 0:
@@ -67,10 +68,7 @@ def draw_table(sheet: Sheet, theme: Theme, width: float, height: float) -> list[
         ink = {"muted": theme.muted, "bad": theme.bad, "filled": on_fill, "node": on_fill}.get(box.look, theme.ink)
         if box.text:
             y, strong = (line + 0.5) * step + 13, box.look == "strong"
-            found.append(Text(f"{key} text", 1, x, y, _short(box.text), _SIZE, ink, bold=strong, mono=not strong))
+            found.append(
+                Text(f"{key} text", 1, x, y, cut(box.text, _LETTERS), _SIZE, ink, bold=strong, mono=not strong)
+            )
     return moved(found, 0, 0, scale)
-
-
-def _short(text: str) -> str:
-    """Shorten a long text. Otherwise the whole table would have to shrink too much."""
-    return cut(text, _LETTERS)

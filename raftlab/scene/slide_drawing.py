@@ -72,7 +72,7 @@ def _height(picture: Picture) -> float:
     if picture.check and picture.check.node != picture.rows[-1].name:
         row_height = _ROW_WITH_CHECK
     rows = max(row_height * len(picture.rows), _BAR * len(picture.bars))
-    return rows and _ABOVE + rows + GAP * len(picture.cuts) + _BELOW
+    return _ABOVE + rows + GAP * len(picture.cuts) + _BELOW if rows else 0
 
 
 def _has_options_beside(scene: SlideScene) -> bool:
@@ -84,8 +84,16 @@ def _has_options_beside(scene: SlideScene) -> bool:
     return bool(scene.question and scene.question.options and picture.rows and has_room)
 
 
-def _column(question: Question, top: float, bottom: float) -> tuple[list[Edges], list[list[str]], float]:
-    """Return the boxes, the lines and the font size of options that stand in a column from `top` to `bottom`."""
+class _Column(NamedTuple):
+    """The layout of options that stand in a column. `texts` has the lines of each option."""
+
+    boxes: list[Edges]
+    texts: list[list[str]]
+    size: float
+    width: float
+
+
+def _column(question: Question, top: float, bottom: float) -> _Column:
     for width, size in _OPTION_COLUMNS:
         texts = [wrapped(it, size * _BOLD_WIDTH, width - 120) for it in question.options]
         heights = [max(84, len(it) * size * 1.16 + 32) for it in texts]
@@ -93,7 +101,7 @@ def _column(question: Question, top: float, bottom: float) -> tuple[list[Edges],
         if spare >= 0 and max(map(len, texts)) <= 3:
             break
     ys = accumulate((it + 16 for it in heights), initial=top + max(0, spare) / 2)
-    return [(MARGIN, y, width, height) for y, height in zip(ys, heights, strict=False)], texts, size
+    return _Column([(MARGIN, y, width, height) for y, height in zip(ys, heights, strict=False)], texts, size, width)
 
 
 class SlideDrawing(Drawing):
@@ -103,7 +111,7 @@ class SlideDrawing(Drawing):
         super().__init__(theme)
         self._nodes: Drawing | None = None
         self._area = _Area(0, 0, 1, 0, 0)
-        self._still: tuple[object, list[Shape]] = (None, [])
+        self._still: tuple[object, list[Shape]] = (None, [])  # These are the last still shapes, after their cache key.
 
     def frame(self, scene: Scene) -> Frame:
         if not isinstance(scene, SlideScene):
@@ -111,33 +119,35 @@ class SlideDrawing(Drawing):
             return super().frame(scene)
         slide, question = scene.slide, scene.question
         pictures = [picture for _, picture in slide.clusters] or [scene.after]
-        nodes = max(map(_height, pictures))
-        table = ROW * len(slide.sheet.rows[: None if slide.sheet.cursor is None else 6])
+        nodes_height = max(map(_height, pictures))
+        table_rows = slide.sheet.rows if slide.sheet.cursor is None else slide.sheet.rows[:6]  # A cursor can scroll.
+        table_height = ROW * len(table_rows)
         is_beside = _has_options_beside(scene)
         bottom = options_top(question) - 12 if question and not is_beside else 990.0
         still, top = self._words(slide, slide.text)
-        if question and bottom - top < _READABLE * (nodes + table):
+        if question and bottom - top < _READABLE * (nodes_height + table_height):
             still, top = self._words(slide, [it for it in slide.text if it.startswith(" ")])
-        scale = min(1.0, (bottom - top) / max(1, nodes + table))
-        middle = bottom - table * scale if nodes else top + 12
-        column = _column(question, top + 28, middle - 12) if question and is_beside else None
-        width = column[0][0][2] if column else 0
-        frame = self._nodes_in(top, middle, scale, width, has_values=slide.values is not None).nodes(scene)
+        scale = min(1.0, (bottom - top) / max(1, nodes_height + table_height))
+        table_top = bottom - table_height * scale if nodes_height else top + 12
+        column = _column(question, top + 28, table_top - 12) if question and is_beside else None
+        width = column.width if column else 0
+        frame = self._nodes_in(top, table_top, scale, width, has_values=slide.values is not None).nodes(scene)
         left = WIDTH * (1 - scale) / 2
         if self._still[0] != (slide, frame.still):
             still += moved([*frame.still, *self._values(scene)], left, 0, scale) + self._clusters(slide)
-            still += moved(draw_table(slide.sheet, self.theme, TEXT_WIDTH, bottom - middle), MARGIN, middle)
+            still += moved(draw_table(slide.sheet, self.theme, TEXT_WIDTH, bottom - table_top), MARGIN, table_top)
             self._still = (slide, frame.still), still
         words = self._caption(scene)
         if question and column:
-            cover = Box("options", 1, 0, top + 28, 76 + width, middle - top - 40, 0, self.theme.ground)
-            words += [cover, *draw_options(scene, question, self.theme, *column)]  # The cover hides a partition line.
+            # The cover hides a partition line.
+            cover = Box("options", 1, 0, top + 28, 76 + width, table_top - top - 40, 0, self.theme.ground)
+            words += [cover, *draw_options(scene, question, self.theme, column.boxes, column.texts, column.size)]
         elif question and question.options:
             words += draw_options_below(scene, question, self.theme)
         return Frame(self._still[1], words + moved(frame.moving, left, 0, scale))
 
     def _caption(self, scene: SlideScene) -> list[Shape]:
-        """Draw the header and the progress bar. A call for hands replaces the bar, so that the situation stays."""
+        """Draw the caption and the progress bar. A call for hands replaces the bar, so that the reason stays."""
         if scene.calls_for_hands:
             call = Text("reason hands", 1, MARGIN, 1054, scene.reason, 54, self.theme.gold, bold=True)
             return [*draw_caption(replace(scene, lit=None, reason=scene.slide.sheet.reason), self.theme), call]
@@ -199,9 +209,8 @@ class SlideDrawing(Drawing):
         """Return the shapes of a slide's text and titles, and the y at which they end."""
         found, y = list[Shape](), 144.0 if text and not slide.question else 188.0
         is_alone = not (slide.sheet.act or slide.sheet.rows or slide.clusters or slide.question)
-        most, gap = (
-            (44, 30) if is_alone and sum(len(wrapped(it, 44, TEXT_WIDTH)) + 0.6 for it in text) < 15 else (38, 10)
-        )
+        is_large = is_alone and sum(len(wrapped(it, 44, TEXT_WIDTH)) + 0.6 for it in text) < 15  # 15 large lines fit.
+        most, gap = (44, 30) if is_large else (38, 10)
         for paragraph in (*text, *slide.items):
             is_code = paragraph.startswith(" ")
             indent = most if paragraph.startswith("- ") else 0
@@ -210,12 +219,11 @@ class SlideDrawing(Drawing):
             for line in [paragraph] if is_code else wrapped(paragraph.removeprefix("- "), most, TEXT_WIDTH - indent):
                 y += most + (4 if is_code else 10)
                 size = size_to_fit(line, most, TEXT_WIDTH - indent, mono=is_code)
-                found.append(
-                    Text(f"text {len(found)}", 1, MARGIN + indent, y, line, size, self.theme.ink, mono=is_code)
-                )
+                key = f"text {len(found)}"  # not translated
+                found.append(Text(key, 1, MARGIN + indent, y, line, size, self.theme.ink, mono=is_code))
             y += 0 if is_code else gap
         titles = [title for title, _ in slide.clusters] or [slide.title]
-        y += 52 * any(titles)
+        y += 52 if any(titles) else 0
         for place, title in enumerate(titles):
             room = TEXT_WIDTH / len(titles)
             size = size_to_fit(title, 36, room - 32, bold=True)

@@ -86,9 +86,8 @@ class SlideShow(SheetShow):
         return super().shown_before(number) if self._goes_on(number) else self.act(number).start
 
     def duration_ms(self, number: int, *, by_key: bool = False, with_reason: bool = False) -> int:
-        return super().duration_ms(number, by_key=by_key, with_reason=with_reason) + 2 * WORD_MS * words_to_read(
-            " ".join(self.slides[number].text)
-        )
+        paragraphs_ms = 2 * WORD_MS * words_to_read(" ".join(self.slides[number].text))
+        return super().duration_ms(number, by_key=by_key, with_reason=with_reason) + paragraphs_ms
 
     def scene(self, number: int, at_ms: float, *, by_key: bool = False, **answer: Any) -> SlideScene:
         slide = self.slides[number]

@@ -56,8 +56,7 @@ class Stage:
         self.timeline = timeline
         self._is_steady = is_steady
         self.commits = commits
-        # People compare the picture with the lines of the recording.
-        # So we dim no node, and use each node's own commit index.
+        # People compare the picture with the lines that their Raft wrote. So each node shows its own commit index.
         self.is_own_raft = timeline.header.is_own_raft
         self._end = timeline.state(len(timeline) - 1)
         partitions = partitions_in(timeline, forgets_repaired=rows_return)
@@ -82,7 +81,7 @@ class Stage:
         has_no_commands = {it.text for node in start.nodes.values() for it in node.log.between(1, COLUMNS)} == {""}
         if (FEWEST_COLUMNS if has_no_commands else COLUMNS) < _last_index(start) <= _MOST_COLUMNS:
             return min(_MOST_COLUMNS, max(COLUMNS + 1, last))  # The run begins with long logs, as in Figure 7.
-        fitting = COLUMNS if self.longest < 6 else 4 if self.longest == 6 else 3  # Long commands need wide cells.
+        fitting = COLUMNS if self.longest < 6 else 4 if self.longest == 6 else 3  # Long commands need wide entries.
         return min(fitting, max(FEWEST_COLUMNS, last or COLUMNS))
 
     def columns(self, cluster: Cluster, lit: int = 0) -> tuple[int, ...]:
@@ -94,7 +93,7 @@ class Stage:
         return tuple(range(max(1, last - self.width + 1), last + 1))
 
     def near_snapshot(self, index: int) -> int:
-        """Return the index for `columns` that shows the end of a snapshot, and also the entries after it.
+        """Return the `lit` for the method `columns` that shows a snapshot's end, and also the entries after it.
 
         Otherwise these entries would look deleted. With more than 3 nodes, a small screen shows only 3 columns.
         """
@@ -226,9 +225,7 @@ def is_beyond_commit(node: Node, index: int) -> bool:
 
 
 def _last_index(cluster: Cluster) -> int:
-    return max(
-        (node.log.last_index for node in cluster.nodes.values() if node.log.last_index is not UNKNOWN), default=0
-    )
+    return max((it.log.last_index for it in cluster.nodes.values() if it.log.last_index is not UNKNOWN), default=0)
 
 
 def _last_deleted(timeline: Timeline) -> int:

@@ -12,6 +12,7 @@ from typing import TYPE_CHECKING, Final
 from msgspec import Struct
 
 from raftlab.core import events as e
+from raftlab.core.machine import Machine
 from raftlab.core.model import CRASHED, PAUSED, REMOVED
 from raftlab.core.widths import cells
 from raftlab.language import listed, tr, tr_as
@@ -22,7 +23,6 @@ from raftlab.view.quorum import lease_age_us
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterator
 
-    from raftlab.core.machine import Machine
     from raftlab.core.model import Cluster, Node
     from raftlab.trace import Timeline
 
@@ -46,8 +46,10 @@ class Table(Struct, frozen=True):
     def rows(self, timeline: Timeline, position: int, *, heading: bool = False) -> Rows:
         """Return the rows of the table after the event at `position`."""
         title, make = KINDS[self.kind]
-        names = [tr(it) if self.kind == "round-trips" else tr("you") if it == "you" else it for it in self.names]
-        if self.kind == "sessions":  # The table of the clients has a row with the same name.
+        names = [tr("you") if it == "you" else it for it in self.names]
+        if self.kind == "round-trips":  # A name such as "n1 in Paris" has a translation.
+            names = [tr(it) for it in self.names]
+        elif self.kind == "sessions":  # The table of the clients has a row with the same name.
             names = [tr("last number ({client})", client=it) for it in names]
         rows = [(Box(name), *row) for name, row in zip(names, make(self, timeline, position), strict=True)]
         if self.kind in _IN_ONE_ROW and not heading:
@@ -58,7 +60,7 @@ class Table(Struct, frozen=True):
 
 def _values(table: Table, timeline: Timeline, position: int) -> Iterator[tuple[Box, ...]]:
     for key in table.names:
-        yield _on_each_node(timeline.state(position), key, lambda machine, key: machine.value(key))
+        yield _on_each_node(timeline.state(position), key, Machine.value)
 
 
 def _sessions(table: Table, timeline: Timeline, position: int) -> Iterator[tuple[Box, ...]]:
@@ -71,7 +73,7 @@ def _sessions(table: Table, timeline: Timeline, position: int) -> Iterator[tuple
 
 
 def of_each_node(
-    cluster: Cluster, name: str, read: Callable[[Machine, str], str | None] = lambda machine, key: machine.value(key)
+    cluster: Cluster, name: str, read: Callable[[Machine, str], str | None] = Machine.value
 ) -> dict[str, str]:
     """Return what `read` finds for `name` on each node. By default, this is the value of the key `name`."""
     nodes = (node for node in cluster.nodes.values() if node.status is not REMOVED)
@@ -254,36 +256,35 @@ def _answer(event: e.ClientAnswered | e.ReadAnswered) -> Box:
 
 
 def _clients(table: Table, timeline: Timeline, position: int) -> Iterator[tuple[Box, ...]]:
+    """Yield each client's last request. A client that the table lists twice gets its last two requests."""
     requests = _requests(timeline, position)
-    newest = {
-        name: [it for it in requests if it.first.client == name][-table.names.count(name) :] for name in table.names
-    }
     for row, name in enumerate(table.names):
-        if not newest[name]:
-            empty = tr("no second request yet") if name in table.names[:row] else tr("no request yet")
-            yield (Box(empty if table.names.count(name) == 2 else tr("no request yet"), "muted"),)
+        row_count, rows_above = table.names.count(name), table.names[:row].count(name)
+        shown = [it for it in requests if it.first.client == name][-row_count:]
+        if rows_above >= len(shown):
+            is_second = rows_above == 1 and row_count == 2
+            yield (Box(tr("no second request yet") if is_second else tr("no request yet"), "muted"),)
             continue
-        request = newest[name].pop(0)
-        first, last, answer = request.first, request.last, request.answer
-        took_us = (request.answered_us if answer else timeline.time_of(position)) - first.at_us
-        if table.timeout_us is not None and took_us >= table.timeout_us:
-            answer, took_us = Box(tr("timeout"), "bad"), table.timeout_us
-        if answer is None:
-            answer = Box(
-                tr("has waited {time} ms", time=took_us // 1000) if took_us >= 1000 else tr_as("request", "waits")
-            )
-        else:
-            result = answer.text
-            text = (
-                tr("{result} ({time} ms)", result=result, time=took_us // 1000)
-                if took_us >= 1000
-                else tr("{result} (at once)", result=result)
-            )
-            answer = Box(text, answer.look)
-        command = tr("read {key}", key=last.text) if last.reads else last.text
-        if last.at_us > first.at_us:
+        request = shown[rows_above]
+        command = tr("read {key}", key=request.last.text) if request.last.reads else request.last.text
+        if request.last.at_us > request.first.at_us:
             command = tr("{command} again", command=command)
-        yield Box(f"{command} → {last.node or tr('no node')}"), answer
+        result = _result(request, timeline.time_of(position), table.timeout_us)
+        yield Box(f"{command} → {request.last.node or tr('no node')}"), result
+
+
+def _result(request: _Request, now_us: int, timeout_us: int | None) -> Box:
+    """Return what the client knows about a request, and how long it has waited for this."""
+    answer = request.answer
+    took_us = (request.answered_us if answer else now_us) - request.first.at_us
+    if timeout_us is not None and took_us >= timeout_us:
+        answer, took_us = Box(tr("timeout"), "bad"), timeout_us
+    took_ms = took_us // 1000
+    if answer is None:
+        return Box(tr("has waited {time} ms", time=took_ms) if took_ms > 0 else tr_as("request", "waits"))
+    if took_ms > 0:
+        return Box(tr("{result} ({time} ms)", result=answer.text, time=took_ms), answer.look)
+    return Box(tr("{result} (at once)", result=answer.text), answer.look)
 
 
 _IN_ONE_ROW: Final = {

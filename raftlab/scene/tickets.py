@@ -72,7 +72,7 @@ def uncollected(timeline: Timeline, position: int, sales: list[Sale]) -> dict[st
     """
     events = ((at, timeline.event(at)) for at in timeline.postings("CommitAdvanced") if at <= position)
     commits = [(it.index, at, str(it.node)) for at, it in events if isinstance(it, CommitAdvanced)]
-    highest = {node: (index, at) for index, at, node in sorted(commits)}  # Without a rule, the nodes can disagree.
+    highest = {node: (index, at) for index, at, node in sorted(commits)}  # If a rule is off, nodes can disagree.
     entries = (
         it for node, (index, at) in highest.items() for it in timeline.state(at).nodes[node].log if it.index <= index
     )
@@ -96,7 +96,7 @@ def _late_sales(timeline: Timeline) -> list[Sale]:
 
 
 def ticket_labels(picture: Picture) -> dict[str, str]:
-    """Return a label for the command of each sold ticket, in the order of the log. Include the untold buyers."""
+    """Return a label for the command of each sold ticket, in the order of the log. Include `uncollected`."""
     labels = {it: tr("{ticket} (not told)", ticket=_label(it)) for it in picture.uncollected}
     labels |= {it: _label(it) for it in picture.tickets}
     return {it: labels[it] for it in (*picture.ticket_order, *labels) if it in labels}

@@ -36,7 +36,7 @@ if TYPE_CHECKING:
 
 ENDINGS: Final = (".png", ".gif", ".mp4")
 STORYBOARDS: Final = (".png", ".pdf")
-_ON_A_PAGE: Final = 8
+_PDF_ROWS: Final = 4
 _MARK: Final = "Drawn by raftlab show"  # not translated
 """Each file has this text as a comment. raftlab replaces only files that have it."""
 
@@ -49,14 +49,9 @@ def check_export(path: Path, endings: tuple[str, ...]) -> None:
             ffmpeg is missing for an .mp4 file.
     """
     if path.suffix.lower() not in endings:
-        raise RaftlabError(
-            tr(
-                "{name}: the file name must end in {others} or {last}",
-                name=path.name,
-                others=", ".join(endings[:-1]),
-                last=endings[-1],
-            )
-        )
+        others, last = ", ".join(endings[:-1]), endings[-1]
+        text = tr("{name}: the file name must end in {others} or {last}", name=path.name, others=others, last=last)
+        raise RaftlabError(text)
     if not path.parent.is_dir():
         raise RaftlabError(tr("{path}: there is no folder {parent}. Create it first", path=path, parent=path.parent))
     refuse_unmarked(path, _MARK)
@@ -216,25 +211,21 @@ def storyboard(shows: Sequence[Show], path: Path, theme: Theme, rules: Sequence[
         for is_revealed in ((False, True) if beat.question and beat.question.options else (None,))
     ]
     views += [LectureScreen(rules=tuple(rules))] if rules else []
-    drawing, painter, surface = (
-        LectureDrawing(theme),
-        Painter((width, height), theme.ground),
-        pygame.Surface((width, height)),
-    )
-    pages, count = [], len(views)
-    on_a_page = _ON_A_PAGE if path.suffix.lower() == ".pdf" else count + count % 2
-    for first in range(0, count, on_a_page):
-        rows = (min(on_a_page, count - first) + 1) // 2 if path.suffix.lower() == ".png" else _ON_A_PAGE // 2
+    drawing, painter = LectureDrawing(theme), Painter((width, height), theme.ground)
+    surface, pages = pygame.Surface((width, height)), []
+    is_pdf = path.suffix.lower() == ".pdf"
+    rows = _PDF_ROWS if is_pdf else (len(views) + 1) // 2  # A PNG file has only one page.
+    for first in range(0, len(views), 2 * rows):
         page = Image.new("RGB", (2 * width + 3 * gap, rows * (height + gap) + gap), "white")
-        for place, view in enumerate(views[first : first + on_a_page]):
+        for place, view in enumerate(views[first : first + 2 * rows]):
             painter.paint(drawing.frame(view), surface)
             page.paste(_image(surface), (gap + place % 2 * (width + gap), gap + place // 2 * (height + gap)))
         pages.append(page)
     with _new_file(path) as file:
-        if path.suffix.lower() == ".png":
-            _write_png(pages[0], file)
-        else:
+        if is_pdf:
             pages[0].save(file, "PDF", save_all=True, append_images=pages[1:], resolution=200, creator=_MARK.encode())
+        else:
+            _write_png(pages[0], file)
 
 
 def _image(surface: pygame.Surface) -> Image.Image:

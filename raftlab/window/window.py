@@ -26,7 +26,7 @@ if TYPE_CHECKING:
 
 FRAMES_PER_S: Final = 60
 NAP_S: Final = 0.025
-"""While nothing moves, the window sleeps this long between two checks for keys. So it uses only 0.4% of a core."""
+"""While nothing moves, the window sleeps this long between two checks for keys."""
 _DISPLAYS: Final = ("DISPLAY", "WAYLAND_DISPLAY", "SDL_VIDEODRIVER", "SDL_VIDEO_DRIVER")
 _NAMES: Final = {  # not translated
     "page down": "pagedown", "page up": "pageup", "return": "enter", "[enter]": "enter", "[.]": ".",

@@ -16,9 +16,9 @@ from raftlab.view.quorum import majority
 
 if TYPE_CHECKING:
     from raftlab.scene.cells.canvas import Canvas
+    from raftlab.scene.cells.painting import Painting
     from raftlab.scene.cells.palette import Palette
-    from raftlab.scene.cells.places import Places
-    from raftlab.scene.picture import Bar, Picture
+    from raftlab.scene.picture import Bar
 
 _SHARED_LABELS: Final = {
     "votes": (tr("{count} of {total} votes each"), tr("{node}: {count} of {total} votes")),
@@ -28,88 +28,74 @@ _SHARED_LABELS: Final = {
 """Neighbouring bars share one label. The first text is for equal counts, and the second is for different counts."""
 
 
-class Bars:
-    """Paints the majority bars of one picture."""
+def paint_bars(painting: Painting) -> None:
+    """Draw all majority bars. Bars in neighbouring rows share one title and one label."""
+    bars = sorted(painting.picture.bars, key=lambda it: _wanted_y(painting, it))
+    room = 5 if painting.places.high else 3  # A bar needs these lines, with its title and its label.
+    ys = [_wanted_y(painting, it) for it in bars]
+    for at in range(1, len(bars)):  # The two bars of one node need a label each. Other bars can touch.
+        ys[at] = max(ys[at], ys[at - 1] + (room if bars[at].node == bars[at - 1].node else room - 2))
+    too_low = max([0, *(y - painting.places.bottom for y in ys)])
+    ys = [y - too_low for y in ys]
+    starts = [at for at in range(len(bars)) if at == 0 or ys[at] - ys[at - 1] >= room - 1]
+    for start, end in pairwise([*starts, len(bars)]):
+        has_title = start == 0 or ys[start] - ys[start - 1] >= room
+        _paint_neighbours(painting, bars[start:end], ys[start:end], has_title=has_title)
 
-    def __init__(self, canvas: Canvas, places: Places, picture: Picture, palette: Palette) -> None:
-        self.canvas, self.places, self.picture, self.palette = canvas, places, picture, palette
-        self.y = {row.name: y for row, y in zip(picture.rows, places.ys, strict=True)}
 
-    def paint(self) -> None:
-        """Draw all majority bars. Bars in neighbouring rows share one title and one label."""
-        high = self.places.high
-        room = 5 if high else 3
-        found = sorted(((self._bar_y(bar), place, bar) for place, bar in enumerate(self.picture.bars)))
-        ys = [y for y, _, _ in found]
-        for place in range(1, len(ys)):
-            is_same = found[place][2].node == found[place - 1][2].node
-            ys[place] = max(ys[place], ys[place - 1] + (room if is_same else room - 2))
-        if ys and ys[-1] > self.places.bottom:
-            ys = [y - (ys[-1] - self.places.bottom) for y in ys]
-        start = 0
-        for place, y in enumerate(ys):
-            if place + 1 < len(ys) and ys[place + 1] - y < room - 1:
-                continue
-            is_titled = start == 0 or ys[start] - ys[start - 1] >= room
-            bars = [bar for _, _, bar in found[start : place + 1]]
-            self._together(bars, ys[start : place + 1], room // 2, is_titled=is_titled)
-            start = place + 1
+def _paint_neighbours(painting: Painting, bars: list[Bar], ys: list[int], *, has_title: bool) -> None:
+    """Draw bars with one title above and one label below. Without room below, the label replaces the title."""
+    above, below = ys[0] - 1 - painting.places.edge, ys[-1] + 1 + painting.places.edge
+    fits = below <= painting.places.bottom
+    for bar, y in zip(bars, ys, strict=True):
+        _paint_bar(painting, bar, y, bar.title if has_title and fits and y == ys[0] else "")
+    if label := _label(bars, -1 if fits else 0, painting.places.bar):
+        painting.canvas.text(MARGIN, below if fits else above, f"{label} ", painting.palette.ink, style=BOLD)
 
-    def _together(self, bars: list[Bar], ys: list[int], away: int, *, is_titled: bool) -> None:
-        """Draw neighbouring bars with one title above and one label below. Without room below, the label goes above."""
-        fits = ys[-1] + away <= self.places.bottom
-        for bar, y in zip(bars, ys, strict=True):
-            self._bar(bar, y, bar.title if is_titled and fits and y == ys[0] else "")
-        label = _label(bars, -1 if fits else 0, self.places.bar)
-        y = ys[-1] + away if fits else ys[0] - away
-        self.canvas.text(MARGIN, y, f"{label} " if label else "", self.palette.ink, style=BOLD)
 
-    def _bar_y(self, bar: Bar) -> int:
-        """Return a bar's y, normally that of its node. If the node has two bars, use the average y of the bar's voters.
+def _wanted_y(painting: Painting, bar: Bar) -> int:
+    """Return a bar's y, normally that of its node. If the node has two bars, use the average y of the bar's voters.
 
-        During a partition, both bars stay on the same side of the partition line as their node, if they fit there.
-        """
-        if sum(other.node == bar.node for other in self.picture.bars) > 1:
-            places, y = self.places, self.y.get(bar.node, 0)
-            if places.cuts:
-                side = [it for it in places.ys if all((it < cut) == (y < cut) for cut in places.cuts)]
-                top = min(5, side[0]) if side[0] == places.ys[0] else side[0]
-                return max(top, min(y, side[-1] - (5 if places.high else 3)))
-            ys = [self.y[name] for name in bar.voters if name in self.y]
-            if ys:
-                return sum(ys) // len(ys)
-        return self.y.get(bar.node, self.places.ys[0])
+    During a partition, both bars stay on the same side of the partition line as their node, if they fit there.
+    """
+    places = painting.places
+    if sum(other.node == bar.node for other in painting.picture.bars) > 1:
+        if places.cuts:
+            y = painting.y.get(bar.node, 0)
+            side = [it for it in places.ys if all((it < cut) == (y < cut) for cut in places.cuts)]
+            top = min(5, side[0]) if side[0] == places.ys[0] else side[0]
+            return max(top, min(y, side[-1] - (5 if places.high else 3)))
+        if ys := [painting.y[name] for name in bar.voters if name in painting.y]:
+            return sum(ys) // len(ys)
+    return painting.y.get(bar.node, places.ys[0])
 
-    def _bar(self, bar: Bar, y: int, title: str) -> None:
-        canvas, high, count, term = self.canvas, self.places.high, len(bar.voters), hue(bar.term)
-        palette, blocked = self.palette, bar.shows_block
-        room = self.places.bar - 1
-        need, step = majority(count), room / count if count > 5 else room // max(2, count)
-        edges = [MARGIN + round(place * step) + (2 if place >= need else 0) for place in range(count + 1)]
-        for place, (x, end) in enumerate(pairwise(edges)):
-            width = end - x - 1 - (2 if place == need - 1 else 0)
-            name = short_name(bar.counted[place]) if place < len(bar.counted) else ""
-            if name and bar.counted[place] == bar.twice:
-                canvas.frame(x, y, width, palette.bad, high=high)
-                canvas.text(x + (width - len(name)) // 2, y, name, palette.bad, style=BOLD)
-                continue
-            if name and not bar.blocked:
-                ballot(canvas, x, y, width, name, term, palette, high=high)
-                continue
-            coming = place < len(bar.counted) + bar.coming
-            ink = palette.lines[term] if coming else palette.slot
-            canvas.frame(x, y, width, ink, high=high, dashed=bool(name))
+
+def _paint_bar(painting: Painting, bar: Bar, y: int, title: str) -> None:
+    """Draw one slot for each voter. The line that marks the majority has a gap of 2 more columns."""
+    canvas, palette, places = painting.canvas, painting.palette, painting.places
+    count, term, need = len(bar.voters), hue(bar.term), majority(len(bar.voters))
+    step = (places.bar - 1) / count if count > 5 else (places.bar - 1) // max(2, count)
+    edges = [MARGIN + round(slot * step) for slot in range(count + 1)]
+    for slot, (left, right) in enumerate(pairwise(edges)):
+        x, width = left if slot < need else left + 2, right - left - 1
+        name = short_name(bar.counted[slot]) if slot < len(bar.counted) else ""
+        if name and bar.counted[slot] == bar.twice:
+            canvas.frame(x, y, width, palette.bad, high=places.high)
+            canvas.text(x + (width - len(name)) // 2, y, name, palette.bad, style=BOLD)
+        elif name and not bar.blocked:
+            ballot(canvas, x, y, width, name, term, palette, high=places.high)
+        else:
+            ink = palette.lines[term] if slot < len(bar.counted) + bar.coming else palette.slot
+            canvas.frame(x, y, width, ink, high=places.high, dashed=bool(name))
             canvas.text(x + (width - len(name)) // 2, y, name, palette.ink, style=BOLD)
-        full = bar.shows_success
-        colour = palette.gold if full else palette.lines[hue(bar.blocked)] if blocked else palette.ink
-        x = edges[need] - 2
-        for line in (y - 1, y, y + 1) if high else (y,):
-            canvas.text(x, line, "┃", colour, style=BOLD)
-        if title:
-            title = f" {tr('majority') if bar.is_open else title} "
-            title_x = max(MARGIN - 1, min(x - cells(title) // 2, MARGIN + self.places.bar - cells(title)))
-            ink, style = (colour, BOLD) if full or blocked else (palette.muted, 0)
-            canvas.text(title_x, y - (2 if high else 1), title, ink, style=style)
+    colour = palette.gold if bar.shows_success else palette.lines[hue(bar.blocked)] if bar.shows_block else palette.ink
+    for line in range(y - places.edge, y + places.edge + 1):
+        canvas.text(edges[need], line, "┃", colour, style=BOLD)
+    if title:
+        title = f" {tr('majority') if bar.is_open else title} "
+        x = max(MARGIN - 1, min(edges[need] - cells(title) // 2, MARGIN + places.bar - cells(title)))
+        ink, style = (colour, BOLD) if bar.shows_success or bar.shows_block else (palette.muted, 0)
+        canvas.text(x, y - 1 - places.edge, title, ink, style=style)
 
 
 def ballot(canvas: Canvas, x: int, y: int, width: int, name: str, term: int, palette: Palette, *, high: bool) -> None:
@@ -132,8 +118,7 @@ def _label(bars: list[Bar], nearest: int, width: int) -> str:
     count, total = len(bar.counted), len(bar.voters)
     for kind, (each, named) in _SHARED_LABELS.items():
         if label == share_of(count, total, kind):
-            shared = (each if len(set(labels)) == 1 else named).format(
-                node=short_name(bar.node), count=count, total=total
-            )
+            text = each if len(set(labels)) == 1 else named
+            shared = text.format(node=short_name(bar.node), count=count, total=total)
             return shared if cells(shared) <= width else label
     return label

@@ -17,7 +17,10 @@ if TYPE_CHECKING:
 
 BOLD, UNDERLINE = 1, 2
 Cell = tuple[str, str, str, int]
-"""A cell has a character, a text colour, a background colour and a style: 0, BOLD, UNDERLINE or both."""
+"""A cell has a character, a text colour, a background colour and a style: 0, BOLD, UNDERLINE or both.
+
+A wide character, such as a Chinese one, takes two cells. The second cell has the character "".
+"""
 
 CROWN: Final = "▐▄█▄▌"
 ASCII: Final = str.maketrans(
@@ -55,19 +58,19 @@ class Canvas:
         for letter in screen_text(text):
             if letter >= "\u0300" and combining(letter):
                 continue  # A combining character has no cell of its own.
-            wide = letter >= "\u1100" and east_asian_width(letter) in "WF"
-            if 0 <= x < self.width - wide:
+            size = 2 if letter >= "\u1100" and east_asian_width(letter) in "WF" else 1
+            if 0 <= x <= self.width - size:
                 if not row[x][0]:  # We overwrite half of a wide character, so we must erase its other half, too.
                     row[x - 1] = (" ", *row[x - 1][1:])
-                if (after := x + 1 + wide) < self.width and not row[after][0]:
+                if (after := x + size) < self.width and not row[after][0]:
                     row[after] = (" ", *row[after][1:])
                 row[x] = (letter if letter.isprintable() else "·", ink, ground or row[x][2], style)
-                if wide:
+                if size == 2:
                     row[x + 1] = ("", ink, ground or row[x + 1][2], style)
-            x += 1 + wide
+            x += size
 
     def is_free(self, x: int, y: int, width: int) -> bool:
-        """Return whether the `width` cells that begin at (x, y) are all empty. Below the canvas, they are."""
+        """Return whether the `width` cells that begin at (x, y) are all empty. A line below the canvas is empty."""
         return y >= self.height or all(cell[0] == " " for cell in self.rows[y][x : x + width])
 
     def has_word_at(self, x: int, y: int) -> bool:

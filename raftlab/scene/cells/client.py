@@ -19,10 +19,7 @@ _LEAST_WAY: Final = 10
 
 
 def client_with_room(painting: Painting) -> Client | None:
-    """Return the client, and shorten its text to fit at the left of its node.
-
-    Return None if no client can be shown.
-    """
+    """Return the client, with a text that is short enough for the left of its node. Without room, return None."""
     client = painting.picture.client
     if client is None or client.node not in painting.rows or painting.picture.bars:
         return None
@@ -31,9 +28,7 @@ def client_with_room(painting: Painting) -> Client | None:
     room = painting.x(painting.rows[client.node]) - 1 - (MARGIN + 1) - way
     if room <= name + 1:
         return None
-    room -= 0 if painting.places.high else name + 1
-    words = cut(client.words, room)
-    return replace(client, words=words)
+    return replace(client, words=cut(client.words, room if painting.places.high else room - name - 1))
 
 
 def paint_client(painting: Painting, client: Client) -> None:
@@ -41,9 +36,8 @@ def paint_client(painting: Painting, client: Client) -> None:
     canvas, palette, y = painting.canvas, painting.palette, painting.y[client.node]
     canvas.text(MARGIN, y, client.name, palette.ink, style=BOLD)
     words_x, words_y = (MARGIN, y + 1) if painting.places.high else (MARGIN + cells(client.name) + 1, y)
-    canvas.text(
-        words_x, words_y, client.words, palette.bad if client.name in painting.picture.marked.clients else palette.muted
-    )
+    ink = palette.bad if client.name in painting.picture.marked.clients else palette.muted
+    canvas.text(words_x, words_y, client.words, ink)
     start = client_end(client, high=painting.places.high)
     canvas.text(start, y, "┈" * (painting.x(painting.rows[client.node]) - 1 - start), palette.muted)
 

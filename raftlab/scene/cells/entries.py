@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import re
 from functools import lru_cache
-from typing import TYPE_CHECKING, Final
+from typing import TYPE_CHECKING, Final, NamedTuple
 
 from raftlab.core.widths import cells, cut, wrap
 from raftlab.language import tr, tr_as
@@ -27,42 +27,57 @@ _SHORTER: Final = {
 _MOST_LINES: Final = 4
 
 
+class _Labels(NamedTuple):
+    """The texts of an entry. Its term is in the `heading` above the `lines`, or in the `tag` at their left."""
+
+    heading: str
+    tag: str
+    lines: list[str]
+    indent: int  # The lines begin at least this far from the entry's left edge.
+    needs_gap: bool  # If true, the text is so long that the frame must reach into the gap after the entry.
+
+
 def paint_entry(painting: Painting, cell: Cell, x: int, y: int, palette: Palette) -> None:
     """Draw an entry: filled if it is committed, dashed if it isn't, and with a cross if it will be deleted."""
     canvas, term, high, width = painting.canvas, hue(cell.term), painting.places.high, painting.places.column - 1
-    is_filled, is_lost = cell.state == "committed", cell.state == "lost"
+    heading, tag, lines, indent, needs_gap = _labels(painting, cell, width)
+    if cell.state == "committed":
+        ink, term_ink = palette.on_fills[term], palette.on_ends[term]
+        canvas.block(x, y, width, palette.fills[term], high=high, lines=len(lines))
+        canvas.block(x, y, len(tag), palette.ends[term], high=high, lines=len(lines))
+        if heading:
+            canvas.fill(x, y - 1, width, 1, palette.ends[term])
+    else:
+        ink, term_ink = palette.muted if cell.state == "lost" else palette.ink, palette.lines[term]
+        canvas.frame(x, y, width + 1 if needs_gap else width, term_ink, high=high, dashed=True, lines=len(lines))
+        if needs_gap and cells(heading) == width:  # The frame's corner would join this heading to the next one.
+            heading += " "
+    canvas.text(x, y, tag, term_ink, style=BOLD)
+    canvas.text(x + max(0, width - cells(heading)) // 2, y - 1, heading, term_ink)
+    for down, line in enumerate(lines):
+        canvas.text(x + max(indent, (width - max(map(cells, lines)) + 1) // 2), y + down, line, ink)
+    if cell.state == "lost" and high:  # The cross is on the frame's top line.
+        canvas.text(x + width - 2, y - 1, "×", palette.bad, style=BOLD)
+    elif cell.state == "lost":  # The cross takes the entry's last cell. If the text is there, it takes the gap.
+        is_full = indent + cells(lines[0]) >= width
+        canvas.text(x + width if is_full else x + width - 1, y, "×", palette.bad, style=BOLD)
+
+
+def _labels(painting: Painting, cell: Cell, width: int) -> _Labels:
+    """Return the texts that fit into an entry of this width."""
     text = str(cell.term) if painting.shows_only_terms else cell.command or cell.text
     heading = _heading(painting, cell, width)
     tag = "" if heading else _tag(painting, cell, text, width)
-    start = len(tag) + 1 if tag else int(not is_filled)  # The text begins after the tag, or after the frame.
-    if cells(text) > width - start and not cell.command:
+    indent = len(tag) + 1 if tag else 0 if cell.state == "committed" else 1  # Other entries begin with their frame.
+    room = width - indent
+    if cells(text) > room and not cell.command:
         text = _SHORTER.get(text, text)
     most = min(_lines_at(painting.places, it) for it in painting.places.ys)  # Equal entries must look equal.
-    lines = _wrapped(text, width - start, most)
+    lines = _wrapped(text, room, most)
     if lines[-1].endswith("…") and not cell.text.endswith("…"):  # A short label is better than half a command.
-        lines = _wrapped(cell.text, width - start, most)
-    rim = palette.lines[term]
-    if is_filled:
-        canvas.block(x, y, width, palette.fills[term], high=high, lines=len(lines))
-        canvas.block(x, y, len(tag), palette.ends[term], high=high, lines=len(lines))
-    else:
-        # If the text fills the entry, its frame extends into the gap after the entry.
-        needs_gap = (not high or cell.text in _SHORTER or not text.isascii()) and cells(text) == width - start
-        canvas.frame(x, y, width + needs_gap, rim, high=high, dashed=True, lines=len(lines))
-        if needs_gap and cells(heading) == width:  # The frame's corner would join this heading to the next one.
-            heading += " "
-    canvas.text(x, y, tag, palette.on_ends[term] if is_filled else rim, style=BOLD)
-    if heading and is_filled:
-        canvas.fill(x, y - 1, width, 1, palette.ends[term])
-    heading_x = x + max(0, width - cells(heading)) // 2
-    canvas.text(heading_x, y - 1, heading, palette.on_ends[term] if is_filled else rim)
-    ink = palette.on_fills[term] if is_filled else palette.muted if is_lost else palette.ink
-    for down, line in enumerate(lines):
-        canvas.text(x + max(start, (width - max(map(cells, lines)) + 1) // 2), y + down, line, ink)
-    if is_lost:
-        # If the text fills the entry, the cross goes into the gap after the entry.
-        is_full = cells(lines[0]) >= width - max(start, 1)
-        canvas.text(x + width - (2 if high else int(not is_full)), y - int(high), "×", palette.bad, style=BOLD)
+        lines = _wrapped(cell.text, room, most)
+    needs_gap = cells(text) == room and (not painting.places.high or cell.text in _SHORTER or not text.isascii())
+    return _Labels(heading, tag, lines, indent, needs_gap)
 
 
 def _heading(painting: Painting, cell: Cell, width: int) -> str:

@@ -24,7 +24,7 @@ def paint_columns(painting: Painting) -> None:
     picture, places, palette = painting.picture, painting.places, painting.palette
     if picture.columns == (1,) or not any(row.log or row.snapshot for row in picture.rows):
         return
-    top, bottom = places.ys[0] - (2 if places.high else 1), places.ys[-1] + int(places.high)
+    top, bottom = places.ys[0] - 1 - places.edge, places.ys[-1] + places.edge
     width = places.column - 1
     for place, index in enumerate(painting.columns):
         x, lit = places.log_x + place * places.column, index in (picture.lit, *picture.also_lit)
@@ -75,7 +75,7 @@ def _after_log(painting: Painting, row: Row, label: str, palette: Palette) -> No
         lines = [label] if cells(label) <= places.width - x else []
     is_free_below = all(not 0 < it - y < 5 for it in places.ys)
     if not lines and row.snapshot and is_free_below:
-        painting.canvas.text(places.log_x, y + 1 + places.high, label, palette.ink)
+        painting.canvas.text(places.log_x, y + 1 + places.edge, label, palette.ink)
     for down, line in enumerate(lines, -1 if len(lines) == 3 else 0):
         painting.canvas.text(x, y + down, line, palette.bad if label == row.fault else palette.ink)
 
@@ -88,15 +88,11 @@ def _group_after_log(painting: Painting, row: Row) -> str:
 
 def paint_groups(painting: Painting) -> None:
     """If a node's group has no room after its log, write it beside the node, where messages fly at other times."""
-    for row in () if painting.picture.arrows() else painting.picture.rows:
-        x, y = painting.places.follower_x - 1 - cells(row.group), painting.y[row.name]
-        if row.group and not _group_after_log(painting, row):
-            painting.canvas.text(
-                x if row.role == "follower" else painting.places.message_columns[0] + 1,
-                y,
-                row.group,
-                painting.palette.muted,
-            )
+    places = painting.places
+    for row in painting.picture.rows:
+        if row.group and not (_group_after_log(painting, row) or painting.picture.arrows()):
+            x = places.follower_x - 1 - cells(row.group) if row.role == "follower" else places.message_columns[0] + 1
+            painting.canvas.text(x, painting.y[row.name], row.group, painting.palette.muted)
 
 
 def paint_check(painting: Painting, check: Check) -> None:
@@ -104,9 +100,9 @@ def paint_check(painting: Painting, check: Check) -> None:
     places, y = painting.places, painting.y[check.node]
     x = painting.entry_x(check.index) + (places.column - 1) // 2
     ink = painting.palette.bad if check.matches is False else painting.palette.ink
-    line, arrow = y - 1 - places.high, "↓"
+    line, arrow = y - 1 - places.edge, "↓"
     if places.has_row_at(line) or y == places.ys[0]:
-        line, arrow = y + 1 + places.high, "↑"
+        line, arrow = y + 1 + places.edge, "↑"
     if not places.has_row_at(line):
         fits = line < y and x + 2 + cells(check.words) <= places.width  # Deleted entries are below, at the right.
         painting.canvas.text(x, line, arrow, ink, style=BOLD)
@@ -115,22 +111,21 @@ def paint_check(painting: Painting, check: Check) -> None:
 
 def _deleted(painting: Painting, row: Row, palette: Palette) -> None:
     """Write each deleted entry below its old place. Without a free line there, use the place if it is empty."""
-    places = painting.places
-    y = painting.y[row.name] + 1 + places.high
-    if y > places.bottom or y in places.cuts or places.has_row_at(y):
-        y = painting.y[row.name]
-    for name, cell in painting.picture.deleted:
-        if name == row.name and cell.index in painting.columns:
-            x = painting.entry_x(cell.index)
-            if y == painting.y[name] and not painting.canvas.is_free(x, y, places.column - 1):
-                continue
-            left = x - 1 - cells(tr("deleted"))  # Below a node, the word would seem to be about this node.
-            has_room = painting.picture.check is None and painting.canvas.is_free(left, y, x - left)
-            if left >= places.log_x and y != painting.y[name] and has_room:
-                painting.canvas.text(left, y, tr("deleted"), palette.bad)
-            text = str(cell.term) if painting.shows_only_terms else cell.text
-            painting.canvas.text(x, y, "×", palette.bad, style=BOLD)
-            painting.canvas.text(x + 1, y, cut(" " + text, places.column - 2), palette.lines[hue(cell.term)])
+    canvas, places, word = painting.canvas, painting.places, tr("deleted")
+    below = painting.y[row.name] + 1 + places.edge
+    is_below = below <= places.bottom and below not in places.cuts and not places.has_row_at(below)
+    y = below if is_below else painting.y[row.name]
+    for cell in (it for name, it in painting.picture.deleted if name == row.name and it.index in painting.columns):
+        x = painting.entry_x(cell.index)
+        if not (is_below or canvas.is_free(x, y, places.column - 1)):
+            continue
+        left = x - 1 - cells(word)
+        is_below_log = is_below and left >= places.log_x  # Below a node, the word would seem to be about this node.
+        if is_below_log and painting.picture.check is None and canvas.is_free(left, y, x - left):
+            canvas.text(left, y, word, palette.bad)
+        text = str(cell.term) if painting.shows_only_terms else cell.text
+        canvas.text(x, y, "×", palette.bad, style=BOLD)
+        canvas.text(x + 1, y, cut(" " + text, places.column - 2), palette.lines[hue(cell.term)])
 
 
 def _last_entry(painting: Painting, end: LogEnd, y: int, palette: Palette) -> None:

@@ -33,9 +33,9 @@ def paint_node(painting: Painting, row: Row, x: int) -> None:
     name_x = x + (width - len(number) - len(name) + 1) // 2
     if row.status == "crashed" or row.is_learner:
         line = palette.muted if row.status == "crashed" else palette.lines[term]
+        ink = palette.muted if row.status == "crashed" else palette.ink
         if high:
             canvas.frame(x, y, width, line, dashed=row.is_learner)
-        ink = palette.muted if row.status == "crashed" else palette.ink
         name_x = max(name_x, x + 1) if high else x + width - 6
         canvas.text(name_x, y, name, ink, style=BOLD)
         canvas.text(x + width - 1 - len(number.strip()), y, number.strip(), line, style=BOLD)
@@ -54,35 +54,35 @@ def paint_node(painting: Painting, row: Row, x: int) -> None:
         canvas.text(x - 6, y, _CUT_LINKS[row.lost_way], palette.bad)
     if row.status == "crashed" and not row.never_ran:
         # The cross must not touch the term: "×2" would look like a product.
-        canvas.text(x + width - 2 if high else name_x + len(name), y - int(high), "×", palette.bad, style=BOLD)
+        canvas.text(x + width - 2 if high else name_x + len(name), y - places.edge, "×", palette.bad, style=BOLD)
     elif row.status == "paused":
-        canvas.text(x + width - 2 + int(not high), y - int(high), "║", palette.ground, palette.ink)
+        canvas.text(x + width - (2 if high else 1), y - places.edge, "║", palette.ground, palette.ink)
 
 
 def _ring(painting: Painting, row: Row, x: int, y: int, palette: Palette) -> None:
     """Draw the outline of a candidate or a leader. A pre-candidate's outline is dashed. Leaders get a crown."""
-    canvas, width = painting.canvas, painting.places.leader_width
+    canvas, width, high = painting.canvas, painting.places.leader_width, painting.places.high
     colour = {"leader": palette.gold, "old": palette.muted}.get(row.role, palette.ink)
     # `near` has the distances to the other outlined nodes, in lines. Without room, the outline moves inwards.
     near = {painting.y[other.name] - y for other in painting.picture.rows if other.role != "follower"}
     is_tight_above = -3 in near or y - 2 in painting.places.cuts
     is_tight_below = 4 in near or y + 2 in painting.places.cuts or y + 2 >= painting.canvas.height
     upper, lower, side = "╌╌┆" if row.is_pre_candidate else "▔▁▎"
-    if painting.places.high:
+    if high:
         canvas.text(x, y - 1 if is_tight_above else y - 2, (upper if is_tight_above else lower) * width, colour)
         canvas.text(x, y + 1 if is_tight_below else y + 2, (lower if is_tight_below else upper) * width, colour)
-    for line in (y - 1, y, y + 1) if painting.places.high else (y,):
+    for line in (y - 1, y, y + 1) if high else (y,):
         canvas.text(x, line, side, colour)
         canvas.text(x + width, line, side, colour)
-    if painting.places.high and 3 in near:  # Without a gap, the next node or its crown would touch this one.
+    if high and 3 in near:  # Without a gap, the next node or its crown would touch this one.
         canvas.fill(x, y + 1, width + 1, 2, palette.ground)
         canvas.text(x, y + 1, upper * width, colour)
-    if row.role != "candidate" and (painting.places.high or -1 not in near):
+    if row.role != "candidate" and (high or -1 not in near):
         crown = palette.crown if row.role == "leader" else palette.slot
-        is_tight = painting.places.high and is_tight_above
+        is_tight = high and is_tight_above
         if is_tight:  # The crown replaces this node's top line, so that it doesn't cover the node above.
             canvas.fill(x, y - 1, width + 1, 1, palette.ground)
-        canvas.text(x + width // 2 - 2, y - (2 if painting.places.high and not is_tight else 1), CROWN, crown)
+        canvas.text(x + width // 2 - 2, y - (2 if high and not is_tight else 1), CROWN, crown)
 
 
 def paint_candidate_labels(painting: Painting, without: Collection[str]) -> None:

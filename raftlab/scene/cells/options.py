@@ -31,9 +31,8 @@ def paint_options(painting: Painting, question: Question, lit: int | None, *, is
         palette = painting.palette.dim(DIM) if is_revealed and not right else painting.palette
         ink, ground = (palette.ground, palette.ink) if right else (palette.ink, palette.lit if chosen else "")
         text = f"{'▎' if chosen else ' '}{LETTERS[place]}  {option}"
-        painting.canvas.text(
-            MARGIN, y, padded(cut(text, width, ""), width), ink, ground, BOLD if right or chosen else 0
-        )
+        style = BOLD if right or chosen else 0
+        painting.canvas.text(MARGIN, y, padded(cut(text, width, ""), width), ink, ground, style)
         y += step
 
 

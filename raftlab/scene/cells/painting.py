@@ -6,7 +6,7 @@ from typing import TYPE_CHECKING
 
 from raftlab.core.widths import cells
 from raftlab.language import tr
-from raftlab.scene.cells.bars import Bars
+from raftlab.scene.cells.bars import paint_bars
 from raftlab.scene.cells.client import client_with_room, paint_client
 from raftlab.scene.cells.logs import paint_check, paint_columns, paint_log
 from raftlab.scene.cells.nodes import paint_candidate_labels, paint_node
@@ -24,7 +24,7 @@ if TYPE_CHECKING:
 
 
 class Painting:
-    """Paints one picture on a canvas. If `places.high` is true, a node is three lines high, and otherwise one line."""
+    """Paints one picture on a canvas."""
 
     def __init__(self, canvas: Canvas, places: Places, picture: Picture, palette: Palette) -> None:
         self.canvas, self.places, self.picture, self.palette = canvas, places, picture, palette
@@ -38,7 +38,7 @@ class Painting:
         """Paint the picture, except the nodes in `without`. The caller paints those nodes while they move."""
         paint_columns(self)
         if not self.shows_only_terms:
-            Bars(self.canvas, self.places, self.picture, self.palette).paint()
+            paint_bars(self)
         self._cuts()
         for row in self.picture.rows:
             paint_log(self, row)
@@ -76,9 +76,9 @@ class Painting:
 def _shown(picture: Picture, count: int) -> tuple[int, ...]:
     """Return the indices of the last `count` entries. If these lack the highlighted entry, use earlier entries."""
     columns = picture.columns
-    last = max((cell.index for row in picture.rows for cell in row.log), default=0)
-    last = max([last, *(row.snapshot for row in picture.rows)])
-    end = max(count, sum(index <= max(last, picture.lit) for index in columns))
+    entries = (cell.index for row in picture.rows for cell in row.log)
+    last = max([picture.lit, *entries, *(row.snapshot for row in picture.rows)])
+    end = max(count, sum(index <= last for index in columns))
     if picture.lit in columns:
         end = min(end, columns.index(picture.lit) + count)
     return columns[end - count : end]

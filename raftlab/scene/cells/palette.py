@@ -1,8 +1,7 @@
 """Define the colours for terminals with 16 million, 256, 16 or no colours.
 
-Each kind of terminal has its own table.
-We can't simply choose the nearest colour that the terminal has: orange would become red, and dark
-blue would become grey.
+Each kind of terminal has its own table. We can't simply choose the nearest colour that the terminal has: orange would
+become red, and dark blue would become grey.
 
 A colour is a string such as "#0072B2", or the number of a terminal colour such as "25". It can also be "ground" or
 "ink", for the terminal's default background and text colour. "dim" is the default text colour, but paler.
@@ -50,7 +49,7 @@ class Palette(Struct, frozen=True):
     ends: tuple[str, ...]
     on_ends: tuple[str, ...]
     lines: tuple[str, ...]
-    dimmed: Palette | None = None
+    dimmed: Palette | None = None  # Colours that can't be mixed have this fixed pale palette.
 
     @property
     def mixes(self) -> bool:
@@ -63,10 +62,7 @@ class Palette(Struct, frozen=True):
 
 
 def hue(term: int | None) -> int:
-    """Return the number of a term's colour, from 1 to 12.
-
-    Term 13 gets colour 1 again. For term 0 or an unknown term, return 0.
-    """
+    """Return the number of a term's colour, from 1 to 12. Term 13 gets 1 again. Term 0 and an unknown term get 0."""
     return (term - 1) % len(TERMS) + 1 if term else 0
 
 

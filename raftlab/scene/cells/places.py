@@ -21,17 +21,17 @@ ROOMY: Final = 18
 """With this many lines, a picture has room for a progress bar and a second line of the reason."""
 LEAST_MESSAGE_ROOM: Final = 11
 MOST_MESSAGE_ROOM: Final = 26
-"""`LEAST_MESSAGE_ROOM` and `MOST_MESSAGE_ROOM` limit the width of the space in which messages fly."""
+"""These two limit the width of the space in which messages fly."""
 
 
 class Places(Struct, frozen=True):
-    """The layout for one size of terminal, one number of nodes and one number of entries.
+    """The layout of one picture for one size of terminal.
 
     Attributes:
         bottom: This is the last line that a picture can use.
         bar: A majority bar has this width.
         column: An entry has this width, including the gap after it.
-        high: If true, shapes are 2 lines high. Otherwise they are 1 line high.
+        high: If true, a shape also uses the lines above and below its text. Otherwise it is one line high.
         ys: This has the middle line of each row.
         cuts: The partitions are drawn on these lines.
     """
@@ -55,9 +55,14 @@ class Places(Struct, frozen=True):
         """Return the first and the last column of the space between a leader or candidate and the followers."""
         return self.leader_x + self.leader_width + 1, self.follower_x - 2
 
+    @property
+    def edge(self) -> int:
+        """Return how many lines a shape uses above its text, and how many below."""
+        return 1 if self.high else 0
+
     def has_row_at(self, y: int) -> bool:
         """Return whether the shapes of a row use the line `y`."""
-        return any(abs(y - it) <= self.high for it in self.ys)
+        return any(abs(y - it) <= self.edge for it in self.ys)
 
 
 class _Columns(NamedTuple):
@@ -128,10 +133,13 @@ def _lines(picture: Picture, height: int, *, flat: bool) -> tuple[bool, tuple[in
     """Return the values of `Places.high`, `Places.ys` and `Places.cuts`."""
     count = max(1, len(picture.rows))
     first, last = (6, height - 5) if height >= ROOMY else (4, height - 3)  # The middles of the rows are in this range.
-    last += height < 13 and not (picture.bars or picture.cuts)  # Only these need the line below the last row.
+    if height < 13 and not (picture.bars or picture.cuts):  # Only these need the line below the last row.
+        last += 1
     free, steps = last - first, max(1, count - 1)
     # `pitch` is the distance between two rows, and `cut_room` is what a partition adds to it.
-    pitch = (free - 2) // steps if (free - 2) // steps >= 3 else free // steps
+    pitch = (free - 2) // steps  # We keep 2 lines for a partition, if the rows can then still be high.
+    if pitch < 3:
+        pitch = free // steps
     pitch = min(pitch, 7 if count < 4 else 5)
     high = pitch >= 3 and not flat and free + 1 >= 3 * steps + len(picture.cuts)  # Each partition needs its own line.
     if not high:
@@ -139,11 +147,11 @@ def _lines(picture: Picture, height: int, *, flat: bool) -> tuple[bool, tuple[in
         free = last + 1 - first
         pitch = max(1, min(3, free // steps))
     spare = free - pitch * steps
-    cut_room = min(max(0, 6 - pitch), spare + 1) if high else int(pitch < 3)
-    y = first + max(0, spare - cut_room) // 2
-    cut_room = min(cut_room, max(int(pitch == 1), (spare + 1) // max(1, len(picture.cuts))))
-    ys: list[int] = []
-    cuts: list[int] = []
+    wanted_room = min(max(0, 6 - pitch), spare + 1) if high else 1 if pitch < 3 else 0
+    least_room = 1 if pitch == 1 else 0  # Rows that touch leave no line for a partition.
+    cut_room = min(wanted_room, max(least_room, (spare + 1) // max(1, len(picture.cuts))))
+    y = first + max(0, spare - wanted_room) // 2
+    ys, cuts = list[int](), list[int]()
     for place in range(len(picture.rows)):
         if place in picture.cuts:
             y += cut_room

@@ -78,7 +78,7 @@ class _Table:
         elif box.look == "node":
             inside = "─" * (width - 2)
             edges = (f"╭{inside}╮", f"│{' ' * len(inside)}│", f"╰{inside}╯") if high else (f"({' ' * len(inside)})",)
-            for line, edge in enumerate(edges, y - high):
+            for line, edge in enumerate(edges, y - len(edges) // 2):
                 canvas.text(x, line, edge, palette.lines[colour])
         elif box.look == "bar" and box.part > 0:
             length = max(1, round(min(1.0, box.part) * (room - self.bar_words - 2)))

@@ -36,7 +36,7 @@ def way(painting: Painting, flight: Flight) -> list[Point]:
     places, picture = painting.places, painting.picture
     source, target = painting.y[flight.source], painting.y[flight.target]
     first, last = places.message_columns
-    if flight.source == flight.target:
+    if flight.source == flight.target:  # The message goes between this node and its client.
         row = painting.rows[flight.source]
         assert painting.client is not None
         points = [(x, source) for x in range(client_end(painting.client, high=places.high), painting.x(row) - 1)]
@@ -82,7 +82,6 @@ def paint_flights(painting: Painting, flying: Sequence[Flying]) -> None:
     lines: dict[Point, int] = {}
     inks: dict[Point, str] = {}
     heads: list[tuple[Flight, Point, int, int]] = []  # A message, its cell, and its first and last allowed column.
-    palette = painting.palette
     for it in flying:
         flight = it.flight
         if not {flight.source, flight.target} <= painting.y.keys():
@@ -91,9 +90,8 @@ def paint_flights(painting: Painting, flying: Sequence[Flying]) -> None:
             continue
         points = way(painting, flight)
         place = place_on(points, it.progress)
-        ink = palette.muted if flight.kind in ("no", "value") else palette.lines[hue(flight.term)]
         _add_trail(lines, points[: place + 1])
-        inks |= dict.fromkeys(points[: place + 1], ink)
+        inks |= dict.fromkeys(points[: place + 1], _ink(painting, flight))
         xs = [x for x, _ in points] if flight.source == flight.target else painting.places.message_columns
         heads.append((flight, points[place], min(xs), max(xs)))
     for (x, y), sides in lines.items():
@@ -101,6 +99,7 @@ def paint_flights(painting: Painting, flying: Sequence[Flying]) -> None:
             painting.canvas.text(x, y, _CORNERS[sides], inks[x, y])
     taken: list[Point] = []
     apart = 3 if painting.places.high else 1
+    # The message that is farthest from its sender's row gets its place first.
     for flight, (x, y), first, last in sorted(heads, key=lambda it: -abs(it[1][1] - painting.y[it[0].source])):
         width = _width(flight)
         left = max(first, min(x - width // 2, last - width + 1))
@@ -174,6 +173,10 @@ def _sides(one: Point, other: Point) -> tuple[int, int]:
     return (DOWN, UP) if other[1] > one[1] else (UP, DOWN)
 
 
+def _ink(painting: Painting, flight: Flight) -> str:
+    return painting.palette.muted if flight.kind in ("no", "value") else painting.palette.lines[hue(flight.term)]
+
+
 def _width(flight: Flight) -> int:
     """Return the width of a flying message, in columns."""
     if flight.kind == "vote":
@@ -189,7 +192,6 @@ def _paint(painting: Painting, flight: Flight, x: int, y: int, width: int) -> No
     elif flight.kind == "snapshot":
         paint_snapshot(painting, x, y, width, flight.text, term, palette)
     else:
-        ink = palette.muted if flight.kind in ("no", "value") else palette.lines[term]
         canvas.fill(x, y, width, 1, palette.ground)
-        canvas.frame(x, y, width, ink, high=high)
+        canvas.frame(x, y, width, _ink(painting, flight), high=high)
         canvas.text(x + (width - cells(flight.text)) // 2, y, flight.text, palette.ink, style=BOLD)

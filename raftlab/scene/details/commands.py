@@ -11,12 +11,11 @@ from raftlab.core.events import EntryApplied
 from raftlab.core.widths import cut
 from raftlab.language import tr
 from raftlab.scene.acts.director import Act
-from raftlab.scene.picture import Picture
 
 if TYPE_CHECKING:
     from collections.abc import Callable
 
-    from raftlab.scene.picture import Cell
+    from raftlab.scene.picture import Cell, Row
     from raftlab.scene.story import Beat
     from raftlab.trace import Timeline
 
@@ -59,10 +58,7 @@ def with_short_commands(act: Act, beat: Beat, timeline: Timeline) -> Act:
 def _with_labels(act: Act, labelled: Callable[[Cell], Cell]) -> Act:
     """Return the animation with new labels for the entries of clients, and with wide boxes."""
 
-    def marked(picture: Picture) -> Picture:
-        rows = tuple(
-            replace(row, log=tuple(labelled(it) if it.command else it for it in row.log)) for row in picture.rows
-        )
-        return replace(picture, rows=rows, longest=_LONGEST_LABEL)
+    def relabelled(row: Row) -> Row:
+        return replace(row, log=tuple(labelled(it) if it.command else it for it in row.log))
 
-    return act.changed(marked)
+    return act.changed(lambda it: replace(it.with_each_row(relabelled), longest=_LONGEST_LABEL))

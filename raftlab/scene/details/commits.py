@@ -24,9 +24,7 @@ def with_commit_indices(act: Act, beat: Beat, timeline: Timeline) -> Act:
 
     def marked(picture: Picture) -> Picture:
         nodes = timeline.state(picture.position).nodes
-        return replace(
-            picture, rows=tuple(replace(it, commit_index=nodes[it.name].commit_index) for it in picture.rows)
-        )
+        return picture.with_each_row(lambda it: replace(it, commit_index=nodes[it.name].commit_index))
 
     return act.changed(marked)
 
@@ -70,6 +68,7 @@ def with_commit_news(act: Act, beat: Beat, timeline: Timeline) -> Act:
 
 
 def _as_each_node_knows(picture: Picture, timeline: Timeline) -> Picture:
+    """Return the picture in which an entry is "committed" only if its own node knows this."""
     nodes = timeline.state(picture.position).nodes
     # `commits` has the position of each node's last commit. Its log at that time has the entries that it committed.
     commits = {timeline.event(at).node: at for at in timeline.postings("CommitAdvanced") if at <= picture.position}

@@ -34,8 +34,9 @@ def with_removed_nodes(act: Act, beat: Beat, timeline: Timeline) -> Act:
         nodes = timeline.state(picture.position).nodes.values()
         with_committed_list = [it for it in nodes if 0 < it.config_index <= it.commit_index]
         removed = {node.name for node in nodes if any(_is_removed_by(node, it) for it in with_committed_list)}
-        rows = (replace(it, group=tr("removed")) if it.name in removed and it.log else it for it in picture.rows)
-        return replace(picture, rows=tuple(rows))
+        return picture.with_each_row(
+            lambda it: replace(it, group=tr("removed")) if it.name in removed and it.log else it
+        )
 
     return act.changed(labelled)
 
@@ -58,9 +59,7 @@ def with_voter_roles(act: Act, beat: Beat, timeline: Timeline) -> Act:
         return _JOINT_LABELS.get((row.name in config.outgoing, row.name in config.voters), "")
 
     def labelled(picture: Picture) -> Picture:
-        return replace(
-            picture, rows=tuple(replace(it, group=it.group or label(it, picture.config)) for it in picture.rows)
-        )
+        return picture.with_each_row(lambda it: replace(it, group=it.group or label(it, picture.config)))
 
     return act.changed(labelled)
 
@@ -76,8 +75,8 @@ def with_leases(act: Act, beat: Beat, timeline: Timeline) -> Act:
     def remark(node: Node, cluster: Cluster) -> str:
         parameters = cluster.parameters
         oldest = min(cluster.leaders(), key=lambda it: it.current_term, default=None)
-        is_whole = "lease-without-drift" in cluster.off
-        lease_us = parameters.election_timeout_min_us if is_whole else parameters.read_lease_us
+        ignores_drift = "lease-without-drift" in cluster.off
+        lease_us = parameters.election_timeout_min_us if ignores_drift else parameters.read_lease_us
         left_us = lease_us - lease_age_us(node, cluster)
         return tr("lease: {time} ms left", time=round(left_us / 1000)) if node is oldest and left_us > 0 else ""
 
@@ -89,13 +88,10 @@ def with_snapshot_terms(act: Act, beat: Beat, timeline: Timeline) -> Act:
 
     def labelled(picture: Picture) -> Picture:
         entries = {(it.index, it.term) for row in picture.rows for it in row.log}
-        rows = (
-            replace(row, shows_snapshot_term=True)
-            if any(index == row.snapshot and term != row.snapshot_term for index, term in entries)
-            else row
-            for row in picture.rows
-        )
-        return replace(picture, rows=tuple(rows))
+        differing = [
+            it for it in picture.rows if any(at == it.snapshot and term != it.snapshot_term for at, term in entries)
+        ]
+        return picture.with_each_row(lambda it: replace(it, shows_snapshot_term=True) if it in differing else it)
 
     return act.changed(labelled)
 
@@ -119,9 +115,8 @@ def with_snapshot_ends(act: Act, beat: Beat, timeline: Timeline) -> Act:
 def _with_remarks(act: Act, timeline: Timeline, remark: Callable[[Node, Cluster], str]) -> Act:
     def labelled(picture: Picture) -> Picture:
         cluster = timeline.state(picture.position)
-        return replace(
-            picture,
-            rows=tuple(replace(it, remark=it.remark or remark(cluster.nodes[it.name], cluster)) for it in picture.rows),
+        return picture.with_each_row(
+            lambda it: replace(it, remark=it.remark or remark(cluster.nodes[it.name], cluster))
         )
 
     return act.changed(labelled)

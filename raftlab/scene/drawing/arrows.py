@@ -24,7 +24,7 @@ def draw_link_head(layout: Layout, source: str, target: str) -> Path:
     points = link_points(layout, source, target)
     if (points[1] < points[-1]) != (layout.y[source] < layout.y[target]):  # A straight link always begins at the top.
         points = (*points[2:], *points[:2])
-    tip = complex(*points[-2:])
+    tip = complex(*points[-2:])  # As complex numbers, points can be turned by a multiplication.
     back = complex(*points[-4:-2]) - tip
     left, right = (tip + back / abs(back) * complex(16, it) for it in (-14, 14))
     head = left.real, left.imag, tip.real, tip.imag, right.real, right.imag
@@ -32,21 +32,20 @@ def draw_link_head(layout: Layout, source: str, target: str) -> Path:
 
 
 def link_points(layout: Layout, one: str, other: str) -> tuple[float, ...]:
-    """Return the points of a curve between two nodes. The farther apart they are, the wider it bends."""
-    (x1, out1), (x2, out2) = layout.message_end(layout.rows[one]), layout.message_end(layout.rows[other])
+    """Return the points of a link between two nodes. It is a curve, unless a straight line has room."""
+    (x1, side1), (x2, side2) = layout.message_end(layout.rows[one]), layout.message_end(layout.rows[other])
     y1, y2 = layout.y[one], layout.y[other]
     top, bottom = sorted((y1, y2))
-    column = [
-        it for it in layout.picture.rows if top <= layout.y[it.name] <= bottom and layout.message_end(it)[1] == out1
-    ]
-    if out1 == out2 and len(column) == 2 and bottom - top > 300 and not layout.picture.working:
-        x, crown = layout.x(column[0]), 60 * (out1 > 0)  # No node is in the way, so the line can be straight.
+    between = [it for it in layout.picture.rows if top <= layout.y[it.name] <= bottom]
+    column = [it for it in between if layout.message_end(it)[1] == side1]
+    if side1 == side2 and len(column) == 2 and bottom - top > 300 and not layout.picture.working:
+        x, crown = layout.x(column[0]), 60 if side1 > 0 else 0  # No node is in the way, so the line can be straight.
         return x, top + layout.half_width(column[0]) + 16, x, bottom - layout.half_width(column[1]) - 16 - crown
-    bend = abs(x2 - x1) / 2 if out1 != out2 else min(abs(y2 - y1) * 0.6, x1 if out1 < 0 else 160)
+    bend = abs(x2 - x1) / 2 if side1 != side2 else min(abs(y2 - y1) * 0.6, x1 if side1 < 0 else 160)
     for row in layout.picture.rows:  # A curve that touches a leader would look like the leader's own link.
-        if out1 == out2 < 0 and row.role != "follower" and min(y1, y2) < layout.y[row.name] < max(y1, y2):
+        if side1 == side2 < 0 and row.role != "follower" and top < layout.y[row.name] < bottom:
             bend = min(bend, (x1 - layout.message_end(row)[0]) / 2)
-    return points_of((x1, y1, x1 + out1 * bend, y1, x2 + out2 * bend, y2, x2, y2))
+    return points_of((x1, y1, x1 + side1 * bend, y1, x2 + side2 * bend, y2, x2, y2))
 
 
 def draw_arrows(layout: Layout) -> list[Shape]:
@@ -71,12 +70,8 @@ def draw_arrows(layout: Layout) -> list[Shape]:
             lines += _arrow(layout, arrow, left, right, colour)
     for name in layout.picture.late_voters if labels and layout.row_height >= 100 else ():
         text, key = tr("yes (late)"), f"{name} late vote"  # not translated
-        x = (
-            layout.places.follower_x
-            - layout.half_width(layout.rows[name])
-            - 20
-            - max(map(tag_width, two_lines(text))) / 2
-        )
+        right = layout.places.follower_x - layout.half_width(layout.rows[name]) - 20
+        x = right - max(map(tag_width, two_lines(text))) / 2
         labels[name] = draw_tall_tag(key, theme, x, layout.y[name], text, theme.faint)
     return lines + [shape for label in labels.values() for shape in label]
 
@@ -84,10 +79,10 @@ def draw_arrows(layout: Layout) -> list[Shape]:
 def _arrow(layout: Layout, arrow: Arrow, left: float, right: float, colour: str) -> list[Shape]:
     """Draw a curve between a candidate and a voter. Its head points to the receiver of the message."""
     one, other = layout.y[arrow.candidate], layout.y[arrow.voter]
-    x, y, back = (right - 4, other, -20) if arrow.text == ASK else (left, one, 20)
-    left, right = (left, x + back) if arrow.text == ASK else (x + back, right)
     key = f"arrow {arrow.candidate} {arrow.voter} {arrow.text}"  # not translated
-    return arrow_shapes(key, curve(left, one, right, other), (x, y), back, colour)
+    if arrow.text == ASK:
+        return arrow_shapes(key, curve(left, one, right - 24, other), (right - 4, other), -20, colour)
+    return arrow_shapes(key, curve(left + 20, one, right, other), (left, one), 20, colour)
 
 
 def draw_dots_to_log(layout: Layout, row: Row, y: float) -> Shape:
@@ -115,7 +110,7 @@ def _rival_arrow(layout: Layout, sender: str, name: str, colour: str) -> list[Sh
     key = f"rival {sender} {name}"  # not translated
     x, one, other = layout.places.leader_x, layout.y[sender], layout.y[name]
     reach, down = max(layout.half_width(layout.rows[it]) for it in (sender, name)) + 18, 1 if one < other else -1
-    hits_crown = one < other and layout.rows[name].role in ("leader", "old")
+    hits_crown = one < other and layout.rows[name].has_crown
     if hits_crown or _has_node_between(layout, one, other) or abs(other - one) < 2 * reach + 56:
         x, start, end = x + reach, one + 28 * down, other - 28 * down
         return arrow_shapes(key, (x + 20, start, x + 64, start, x + 64, end, x + 20, end), (x, end), 20, colour)

@@ -97,19 +97,16 @@ def _bar(layout: Layout, bar: Bar, number: int, y: float, height: float, title: 
                 found.append(Box(f"{key} gap", 1, *inner_edges(x, top, width, height, 4), 9, "", theme.lane, 7))
                 found.append(Box(f"{key} ring", 1, *inner_edges(x, top, width, height, -1), 13, "", theme.bad, 7))
         elif place < len(bar.counted) + len(coming):
-            # A vote that arrives later starts as an invisible shape beside the node.
-            # From there, it slides into its slot.
+            # A later vote starts as an invisible shape beside the node. From there, it slides into its slot.
             name = coming[place - len(bar.counted)]
             start = _counted_answer(layout, f"{key} {name}", x, top, width, height, bar, name)
             found += [faded(shape, 0) for shape in moved(start, places.leader_x - 110 - x - width / 2, 0)]
     line_x = places.margin + need * width + (need - 1) * gap + line_gap / 2
-    full = bar.shows_success
-    blocked = bar.shows_block
-    colour = theme.gold if full else theme.bad if blocked else theme.ink
+    colour = theme.gold if bar.shows_success else theme.bad if bar.shows_block else theme.ink
     over = height * 0.2
     found.append(Path(f"{key} line", 1, (line_x, top - over, line_x, top + height + over / 2), colour, 7))
     if title:
-        bold = full or blocked
+        bold = bar.shows_success or bar.shows_block
         half = width_of(title, 36, bold=bold) / 2
         x = min(max(places.margin + half, line_x), places.margin + places.bar_width - half)
         ink = colour if bold else theme.muted

@@ -40,8 +40,8 @@ def _bubble(layout: Layout, check: Check, colour: str) -> list[Shape]:
     x, top, width = layout.entry_x(check.index), layout.y[row.name] - layout.cell_height / 2, layout.entry_width
     height, middle = min(58.0, max(44, layout.gap - 20)), x + width / 2
     size = size_to_fit(check.words, min(36, height - 8), places.right - places.log_x - 28, bold=True)
-    wide = width_of(check.words, size, bold=True) + 28
-    left = max(places.log_x, min(middle - wide / 2, places.right - wide))
+    box_width = width_of(check.words, size, bold=True) + 28
+    left = max(places.log_x, min(middle - box_width / 2, places.right - box_width))
     bottom = top - min(22.0, layout.gap - height - 3)
     tip = (middle - 14, bottom - 2, middle, top - 4, middle + 14, bottom - 2)
     end, y = layout.x(row) - layout.half_width(row) - 26, layout.y[row.name]
@@ -51,13 +51,15 @@ def _bubble(layout: Layout, check: Check, colour: str) -> list[Shape]:
     would_cover_indices = row is layout.picture.rows[0] and is_free_below
     would_cover_entries = row is layout.picture.rows[-1] and layout.are_rows_close
     if would_cover_indices or would_cover_entries:  # So the question goes below the entry.
-        edge, left = top + layout.cell_height, min(left, x + width - wide - 28) if has_deleted else left
+        edge = top + layout.cell_height
+        left = min(left, x + width - box_width - 28) if has_deleted else left
         bottom, tip = edge + 20 + height, (middle - 14, edge + 22, middle, edge + 4, middle + 14, edge + 22)
-    elif check.matches is not None and layout.are_rows_close and is_left_free and end - wide >= places.margin:
+    elif check.matches is not None and layout.are_rows_close and is_left_free and end - box_width >= places.margin:
         # Between two close rows, the result would seem to belong to both. So it moves to where the message was.
-        left, bottom, tip = end - wide, y + height / 2, (end - 2, y - 12, end + 16, y, end - 2, y + 12)
+        left, bottom, tip = end - box_width, y + height / 2, (end - 2, y - 12, end + 16, y, end - 2, y + 12)
+    text_y = baseline(bottom - height / 2, size)
     return [
         Path("check tip", 1, tip, colour, 2, fill=colour),
-        Box("check", 1, left, bottom - height, wide, height, 12, colour),
-        draw_label("check text", left + wide / 2, bottom - height / 2 + size * 0.35, check.words, size, theme.ground),
+        Box("check", 1, left, bottom - height, box_width, height, 12, colour),
+        draw_label("check text", left + box_width / 2, text_y, check.words, size, theme.ground),
     ]

@@ -8,7 +8,7 @@ from msgspec.structs import replace
 
 from raftlab.language import tr
 from raftlab.scene.drawing.entries import draw_crossed_out
-from raftlab.scene.drawing.layout import SMALLEST, WITH_BAND, Layout
+from raftlab.scene.drawing.layout import SMALLEST, WITH_STRIPE, Layout
 from raftlab.scene.measure import width_of
 from raftlab.scene.shapes import Box, Shape, Text
 
@@ -25,16 +25,17 @@ def draw_deleted(layout: Layout, row: Row, y: float) -> list[Shape]:
     cells = [cell for cell in every if cell.index in layout.columns]
     if not cells:
         return []
-    # Between two rows, whose entry would it be? If one row has this problem, all rows use the same place.
-    is_tight = layout.are_rows_close or any(name != layout.picture.rows[-1].name for name, _ in layout.picture.deleted)
-    has_check = layout.picture.check is not None and row is layout.picture.rows[-1]  # The columns matter.
+    lowest = layout.picture.rows[-1]
+    # An entry between two rows could belong to either row. So we prefer the place beside the node.
+    is_between_rows = layout.are_rows_close or any(name != lowest.name for name, _ in layout.picture.deleted)
+    has_check = layout.picture.check is not None and row is lowest  # A check needs the columns.
     beside = _deleted_beside(layout, row, every, y) or _deleted_beside(layout, row, cells, y)
-    if is_tight and not has_check and beside:
+    if is_between_rows and not has_check and beside:
         return beside
     if layout.gap < 40:
         return []
-    is_lowest = row is layout.picture.rows[-1] and layout.cell_height >= WITH_BAND  # No other row needs the room.
-    height = WITH_BAND if is_lowest else min(50.0, layout.gap - 8)
+    is_lowest = row is lowest and layout.cell_height >= WITH_STRIPE  # No other row needs the room.
+    height = WITH_STRIPE if is_lowest else min(50.0, layout.gap - 8)
     y += layout.cell_height / 2 + 4 + height / 2
     found: list[Shape] = []
     for cell in cells:
@@ -72,7 +73,7 @@ def _deleted_beside(layout: Layout, row: Row, cells: list[Cell], y: float) -> li
         return []
     label = Text(f"{row.name} deleted", 1, start, y + 13, word, SMALLEST, layout.theme.bad)
     found: list[Shape] = [label] if start >= free else []
-    if found and len(cells) == 1 and layout.cell_height >= WITH_BAND:  # The entry is far from its column.
+    if found and len(cells) == 1 and layout.cell_height >= WITH_STRIPE:  # The entry is far from its column.
         words = tr("entry {index}", index=cells[0].index)
         index = Text(f"{row.name} deleted index", 1, left - 12, y + 32, words, SMALLEST, layout.theme.bad, "end")
         found = [replace(label, y=y - 6), index]

@@ -8,7 +8,7 @@ from msgspec.structs import replace
 
 from raftlab.language import tr
 from raftlab.scene.colours import contrast, mix, term_colour, term_line, text_on_term
-from raftlab.scene.drawing.layout import ENTRY_GAP, WITH_BAND, Layout
+from raftlab.scene.drawing.layout import ENTRY_GAP, WITH_STRIPE, Layout
 from raftlab.scene.drawing.parts import draw_label, draw_snapshot_lines, inner_edges
 from raftlab.scene.measure import baseline, size_to_fit, width_of
 from raftlab.scene.picture import JOINT, snapshot_text
@@ -17,7 +17,7 @@ from raftlab.scene.shapes import DASHED, SOLID, Box, Path, Shape, Text
 if TYPE_CHECKING:
     from raftlab.scene.picture import Cell, Row
 
-_BAND: Final = 36
+_STRIPE: Final = 36
 """The stripe that names an entry's term has this height."""
 _TEXT_SIZE: Final = 36
 
@@ -44,10 +44,10 @@ def draw_cell(layout: Layout, row: Row, cell: Cell, y: float) -> list[Shape]:
         return [box, draw_label(f"{key} text", x + width / 2, y + 12, str(term), 34, ink)]
     found: list[Shape] = [box]
     notch, inset = 0.0, 0 if cell.state == "committed" else 4
-    has_room = height >= WITH_BAND and (cell.text != JOINT or size_to_fit(JOINT, 36, width - 26, mono=True) >= 30)
+    has_room = height >= WITH_STRIPE and (cell.text != JOINT or size_to_fit(JOINT, 36, width - 26, mono=True) >= 30)
     if has_room and layout.picture.names_terms:
-        found += _draw_band(layout, key, term, x, top, inset, ink)
-        return [*found, *_cell_text(layout, key, cell, x, y + _BAND / 2 - 2, width, ink)]
+        found += _draw_stripe(layout, key, term, x, top, inset, ink)
+        return [*found, *_cell_text(layout, key, cell, x, y + _STRIPE / 2 - 2, width, ink)]
     is_checked = layout.picture.check is not None and layout.picture.check.index == cell.index
     is_first = cell.starts_term or cell.index == layout.columns[0]
     is_short = layout.places.bars_on_top and 0 < len(cell.command) <= 3  # A phone has room for this entry's term.
@@ -60,17 +60,17 @@ def draw_cell(layout: Layout, row: Row, cell: Cell, y: float) -> list[Shape]:
 
 
 def draw_crossed_out(layout: Layout, key: str, cell: Cell, x: float, y: float, height: float) -> list[Shape]:
-    """Draw an entry that is crossed out. It stays filled or dashed, and its text stays readable."""
+    """Draw an entry that is crossed out. It is filled if it was committed. Its text stays readable."""
     theme, width = layout.theme, layout.entry_width
     fill, line = mix(theme.ground, term_colour(cell.term), 0.2), term_line(cell.term, theme)
     style, ink = DASHED, theme.ink
     if cell.was_committed:
         fill, line, style, ink = term_colour(cell.term), theme.bad, SOLID, text_on_term(cell.term)
     box = Box(key, 1, *inner_edges(x, y - height / 2, width, height, 2), 11, fill, line, 4, style)
-    band = list[Shape]()
-    if layout.picture.names_terms and height >= WITH_BAND and not layout.shows_only_terms:
-        band = _draw_band(layout, key, cell.term, x, y - height / 2, 4, ink)
-        y, height = y + _BAND / 2 - 2, height - _BAND + 4
+    stripe = list[Shape]()
+    if layout.picture.names_terms and height >= WITH_STRIPE and not layout.shows_only_terms:
+        stripe = _draw_stripe(layout, key, cell.term, x, y - height / 2, 4, ink)
+        y, height = y + _STRIPE / 2 - 2, height - _STRIPE + 4
     slope = height / 2 - 6
     strike = [Path(f"{key} strike", 1, (x + 6, y + slope, x + width - 6, y - slope), theme.bad, 5)]
     if cell.was_committed:  # On a term's full colour, a red line needs an edge and more width.
@@ -80,16 +80,16 @@ def draw_crossed_out(layout: Layout, key: str, cell: Cell, x: float, y: float, h
     size = min(_TEXT_SIZE, height * 0.8)
     hole = min(width - 28, width_of(shown.text, size, mono=True) + 8)  # The line stops at the text.
     gap = Box(f"{key} gap", 1, x + (width - hole) / 2, y - slope, hole, 2 * slope, 0, fill)
-    return [box, *band, *strike, gap, *_cell_text(layout, key, shown, x, y, width, ink, size)]
+    return [box, *stripe, *strike, gap, *_cell_text(layout, key, shown, x, y, width, ink, size)]
 
 
-def _draw_band(layout: Layout, key: str, term: int, x: float, top: float, inset: float, ink: str) -> list[Shape]:
+def _draw_stripe(layout: Layout, key: str, term: int, x: float, top: float, inset: float, ink: str) -> list[Shape]:
     """Draw the stripe that names an entry's term. People take a number without the word "term" for the index."""
     words, width = tr("term {term}", term=term), layout.entry_width
     size = size_to_fit(words, 32, width - 22, bold=True)
     shade = "#000000" if contrast(ink, "#000000") > 7 else "#FFFFFF"
     return [
-        Box(f"{key} notch", 0.25, x + inset, top + inset, width - 2 * inset, _BAND - inset, 9, shade),
+        Box(f"{key} notch", 0.25, x + inset, top + inset, width - 2 * inset, _STRIPE - inset, 9, shade),
         Text(f"{key} term", 1, x + width / 2, top + 32, words, size, ink, "middle", bold=True),
     ]
 

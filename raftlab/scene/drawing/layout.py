@@ -23,7 +23,7 @@ CLIENT_ROOM: Final = 170
 ENTRY_GAP: Final = 8
 SMALLEST: Final = 36
 """Labels normally have at least this font size. The terms of entries and column numbers can be smaller."""
-WITH_BAND: Final = 78
+WITH_STRIPE: Final = 78
 """An entry needs this height for the stripe and the command."""
 
 
@@ -63,9 +63,8 @@ class Layout:
         self.shows_only_terms = places.columns > COLUMNS  # So many entries have no room for their commands.
         has_terms = not (picture.without_terms or self.shows_only_terms)
         self.cell_height = min(90.0 if has_terms else 80.0, self.row_height * 0.66)
-        if has_terms and not self.has_pills:
-            # A partition must not change the entries' look.
-            self.cell_height = max(self.cell_height, WITH_BAND)
+        if has_terms and not self.has_pills:  # A partition makes the rows lower, but the entries keep their stripes.
+            self.cell_height = max(self.cell_height, WITH_STRIPE)
         self.gap = self.row_height - self.cell_height  # This much room is free between two logs.
         self.are_rows_close = self.gap < 58  # A label doesn't fit between two close rows.
 
@@ -77,7 +76,7 @@ class Layout:
         """
         below = 130 if self.picture.bars else 84
         nodes = [self.y[row.name] for row in self.picture.rows if row.role != "follower"]
-        if beside_nodes:
+        if beside_nodes:  # The word "candidate" is at the left of its node.
             nodes = [self.y[row.name] for row in self.picture.rows if row.role == "candidate"]
             nodes += (self.y[it.node] for it in self.picture.clients if it.node in self.y)
             nodes += map(self.bar_y, self.picture.bars)
@@ -88,7 +87,8 @@ class Layout:
         gaps = [(bottom - top, top) for top, bottom in zip(tops, bottoms, strict=True)]
         room, top = max(gaps)
         if room < needed:
-            room, top = max((room, top), (gaps[0][0] + 80, gaps[0][1] - 80), (gaps[-1][0] + 112, gaps[-1][1]))
+            (first_room, first_top), (last_room, last_top) = gaps[0], gaps[-1]
+            room, top = max((room, top), (first_room + 80, first_top - 80), (last_room + 112, last_top))
         return top, room
 
     def x(self, row: Row) -> float:
@@ -102,7 +102,7 @@ class Layout:
         return self._neighbour_radius() if self._has_neighbour(row) else self.radius * 1.22
 
     def _neighbour_radius(self) -> float:
-        """Return the radius of two neighbours that lead. They shrink a little, if a crown then fits between them."""
+        """Return the radius of neighbours that aren't followers. They shrink if a crown then fits between them."""
         fitting = (self.row_height - 48) / 2
         is_tight = any(
             one.role != "follower" and other.has_crown and place not in self.picture.cuts
@@ -112,11 +112,11 @@ class Layout:
 
     def _has_neighbour(self, row: Row, *, above: bool = False) -> bool:
         """Return whether another leader or candidate is close to this node. With `above`, look only upwards."""
-        # A partition makes two rows no less close, because its line needs the room between them.
+        # The gap of a partition doesn't count as distance, because the partition line is in this gap.
         rows, cuts = self.picture.rows, self.picture.cuts
         y = {it.name: self.y[it.name] - GAP * sum(cut <= place for cut in cuts) for place, it in enumerate(rows)}
         away = [y[row.name] - y[it.name] for it in rows if it.role != "follower"]
-        return any(0 < it < CROWN_ROOM or (not above and -CROWN_ROOM < it < 0) for it in away)
+        return any(0 < (it if above else abs(it)) < CROWN_ROOM for it in away)
 
     def half_width(self, row: Row) -> float:
         """Return half the width of a node."""
@@ -170,13 +170,13 @@ class Layout:
         if source == target:
             client, node = self._client_ends(one)
             return Curve(*node, *node, *client, *client) if back else Curve(*client, *client, *node, *node)
-        x1, out1 = self.message_end(one)
-        x2, out2 = self.message_end(other)
+        x1, side1 = self.message_end(one)
+        x2, side2 = self.message_end(other)
         y1, y2, room = self.y[source], self.y[target], abs(x2 - x1) or 360
         early, late = 0.28, 0.95
-        if out1 != out2 and any(bar.has_votes and bar.node == target for bar in self.picture.bars):
+        if side1 != side2 and any(bar.has_votes and bar.node == target for bar in self.picture.bars):
             early, late = 0.95, 0.4  # An answer to a candidate bends later, or it would cover the labels of the votes.
-        return Curve(x1, y1, x1 + out1 * room * early, y1, x2 + out2 * room * late, y2, x2, y2)
+        return Curve(x1, y1, x1 + side1 * room * early, y1, x2 + side2 * room * late, y2, x2, y2)
 
     def _client_ends(self, row: Row) -> tuple[tuple[float, float], tuple[float, float]]:
         """Return the point at which a client's request begins, and the point at which it reaches the node."""

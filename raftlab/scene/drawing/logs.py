@@ -123,7 +123,7 @@ def draw_last_terms(layout: Layout) -> list[Shape]:
 
 
 def draw_commit_index(layout: Layout, row: Row, y: float) -> list[Shape]:
-    """Underline the entries of which a node knows that they are committed."""
+    """Underline a node's entries up to its commit index, and label the line if there is room."""
     if not layout.columns or row.commit_index < layout.columns[0] or has_deleted_below(layout, row):
         return []
     end = layout.entry_x(min(row.commit_index, layout.columns[-1]) + 1) - ENTRY_GAP

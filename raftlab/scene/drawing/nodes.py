@@ -6,6 +6,8 @@ from itertools import pairwise
 from math import cos, radians, sin
 from typing import TYPE_CHECKING, Final
 
+from msgspec.structs import replace
+
 from raftlab.language import tr
 from raftlab.scene.colours import term_colour, term_line, text_on_term
 from raftlab.scene.drawing.layout import CLIENT_ROOM, Layout
@@ -67,7 +69,7 @@ def draw_time_left(layout: Layout, row: Row, y: float) -> list[Shape]:
 
 
 def draw_beside(layout: Layout, row: Row, key: str, text: str, colour: str) -> list[Shape]:
-    """Write a text beside a node. The lowest row has it below the dots, to avoid arrows."""
+    """Write a text at a follower's left, or at another node's right. In the lowest row, it avoids the arrows."""
     if not text:
         return []
     if row.role == "follower":  # A follower's log is directly at its right.
@@ -79,8 +81,9 @@ def draw_beside(layout: Layout, row: Row, key: str, text: str, colour: str) -> l
     return [Text(f"{row.name} {key}", 1, x, y, text, size, colour, bold=colour == layout.theme.bad)]
 
 
-def draw_node(layout: Layout, row: Row, x: float, y: float, radius: float) -> list[Shape]:
-    """Draw a node with its middle at (x, y). Its term is on a small dot at the lower right."""
+def draw_node(layout: Layout, row: Row) -> list[Shape]:
+    """Draw a node. Its term is on a small dot at the lower right."""
+    x, y, radius = layout.x(row), layout.y[row.name], layout.size(row)
     if layout.has_pills:
         return _draw_pill(layout, row, x, y)
     theme, key, crashed = layout.theme, row.name, row.status == "crashed"
@@ -101,9 +104,8 @@ def draw_node(layout: Layout, row: Row, x: float, y: float, radius: float) -> li
         dot_x += width / 2 - dot
     else:
         found.append(Circle(f"{key} dot", 1, dot_x, dot_y, dot, theme.ground, rim, 3))
-    found.append(
-        draw_label(f"{key} term", dot_x, dot_y + 13, term_text(row.term), 38, theme.muted if crashed else theme.ink)
-    )
+    term_ink = theme.muted if crashed else theme.ink
+    found.append(draw_label(f"{key} term", dot_x, dot_y + 13, term_text(row.term), 38, term_ink))
     return found + _badge(layout, row, x + radius * 0.74, y - radius * 0.7, radius * 0.35)
 
 
@@ -112,9 +114,8 @@ def _ring(layout: Layout, row: Row, x: float, y: float, radius: float) -> list[S
     theme, key = layout.theme, f"{row.name} ring"  # not translated
     if row.shown_role == "candidate":
         later = layout.later.row(row.name)
-        ring: list[Shape] = [
-            Circle(key, 1, x, y, radius + 9, "", theme.ink, 5, DASHED if row.is_pre_candidate else SOLID)
-        ]
+        style = DASHED if row.is_pre_candidate else SOLID
+        ring: list[Shape] = [Circle(key, 1, x, y, radius + 9, "", theme.ink, 5, style)]
         if later is not None and later.role == "leader":
             # When the node becomes the leader, its crown moves down from here. It must not cross the caption.
             gap = max(16, min(100, y - radius - layout.places.top + 20))
@@ -167,9 +168,8 @@ def _badge(layout: Layout, row: Row, x: float, y: float, radius: float) -> list[
         return []
     arm = radius * 0.42
     if row.is_stopped:
-        return [
-            Box(f"{key} square", 1, x - 2 * arm, y - 2 * arm, 4 * arm, 4 * arm, arm / 2, theme.muted, theme.ground, 4)
-        ]
+        side = 4 * arm
+        return [Box(f"{key} square", 1, x - side / 2, y - side / 2, side, side, arm / 2, theme.muted, theme.ground, 4)]
     crashed = row.status == "crashed"
     ground = Circle(key, 1, x, y, radius, theme.bad if crashed else theme.ink, theme.ground, 4)
     cross = ((-arm, -arm, arm, arm), (-arm, arm, arm, -arm))
@@ -180,30 +180,24 @@ def _badge(layout: Layout, row: Row, x: float, y: float, radius: float) -> list[
 
 
 def _draw_pill(layout: Layout, row: Row, x: float, y: float) -> list[Shape]:
-    """Draw a node in a row that is too low for a circle.
-
-    The node gets round ends, so it doesn't look like an entry.
-    """
-    theme, key, (width, height) = layout.theme, row.name, PILL
-    crashed = row.status == "crashed"
-    left, top = x - width / 2, y - height / 2
-    colour, ink = term_colour(row.term or 0), theme.muted if crashed else text_on_term(row.term or 0)
-    rims = {"leader": theme.ring, "candidate": theme.ink, "old": theme.muted}
-    found: list[Shape] = []
-    if row.shown_role in rims:
+    """Draw a node in a row that is too low for a circle. It gets round ends, so it doesn't look like an entry."""
+    theme, key, (width, height), term = layout.theme, row.name, PILL, row.term or 0
+    left, top, found = x - width / 2, y - height / 2, list[Shape]()
+    if ring := {"leader": theme.ring, "candidate": theme.ink, "old": theme.muted}.get(row.shown_role):
         style = DASHED if row.is_pre_candidate else SOLID
-        rim = rims[row.shown_role]
-        found.append(Box(f"{key} ring", 1, left - 9, top - 9, width + 18, height + 18, 38, "", rim, 6, style))
-    fill, line = (theme.ground, theme.muted) if crashed else (colour, term_line(row.term or 0, theme))
-    style = DASHED if row.is_learner and not crashed else SOLID
-    if style == DASHED:
-        fill, ink = theme.ground, theme.ink
-    found.append(Box(f"{key} disc", 1, left, top, width, height, 29, fill, line, 3, style))
-    if fill == colour:
-        found.append(Box(f"{key} dot", 0.28, left + 60, top + 5, 48, 48, 24, "#000000"))
-    found.append(draw_label(f"{key} name", left + 35, y + 13, short_name(row.name), 36, ink))
-    number = theme.muted if crashed else ink if row.is_learner else "#FFFFFF"
-    found.append(draw_label(f"{key} term", left + 84, y + 12, term_text(row.term), 34, number))
+        found.append(Box(f"{key} ring", 1, left - 9, top - 9, width + 18, height + 18, 38, "", ring, 6, style))
+    disc = Box(f"{key} disc", 1, left, top, width, height, 29, term_colour(term), term_line(term, theme), 3)
+    if row.status == "crashed":
+        name_ink = term_ink = theme.muted
+        found.append(replace(disc, fill=theme.ground, line=theme.muted))
+    elif row.is_learner:
+        name_ink = term_ink = theme.ink
+        found.append(replace(disc, fill=theme.ground, style=DASHED))
+    else:
+        name_ink, term_ink = text_on_term(term), "#FFFFFF"
+        found += [disc, Box(f"{key} dot", 0.28, left + 60, top + 5, 48, 48, 24, "#000000")]
+    found.append(draw_label(f"{key} name", left + 35, y + 13, short_name(row.name), 36, name_ink))
+    found.append(draw_label(f"{key} term", left + 84, y + 12, term_text(row.term), 34, term_ink))
     if row.has_crown:
         # If a leader or candidate is directly above one crown, we draw all crowns at the side.
         ys = [(layout.y[it.name], it.role) for it in layout.picture.rows if it.role != "follower"]

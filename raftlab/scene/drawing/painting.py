@@ -5,6 +5,8 @@ from __future__ import annotations
 from itertools import cycle
 from typing import TYPE_CHECKING, Final
 
+from msgspec.structs import replace
+
 from raftlab.language import tr
 from raftlab.scene.drawing.arrows import (
     curve,
@@ -30,7 +32,7 @@ from raftlab.scene.drawing.nodes import (
     has_times_at_nodes,
     term_text,
 )
-from raftlab.scene.drawing.parts import paler, points_of
+from raftlab.scene.drawing.parts import points_of
 from raftlab.scene.measure import size_to_fit, width_of
 from raftlab.scene.picture import UNTOLD
 from raftlab.scene.shapes import DASHED, Box, Path, Shape, Text, faded
@@ -41,7 +43,7 @@ if TYPE_CHECKING:
 DIM: Final = 0.55
 """A pale node, and a wrong option of a question, have this opacity."""
 _DIM_ENTRY: Final = 0.85
-"""A pale node's entries keep this opacity, so that the last row of a hall can read them."""
+"""A pale node's entries keep this opacity, so that people at the back of a hall can read them."""
 _DIGIT_WIDTH: Final = 23
 
 
@@ -131,15 +133,11 @@ def _row(layout: Layout, row: Row) -> list[Shape]:
     y = layout.y[row.name]
     found = _instead_of_log(layout, row, y)
     found += _cut_and_refusal(layout, row, y)
-    found += (
-        draw_deleted(layout, row, y)
-        + draw_commit_index(layout, row, y)
-        + draw_group(layout, row, y)
-        + draw_role(layout, row, y)
-    )
-    found += draw_remark(layout, row, y) + draw_beside(layout, row, "fault", row.fault, layout.theme.bad)
-    found += draw_node(layout, row, layout.x(row), y, layout.size(row))
-    found = paler(layout, found, DIM) if row.is_dim else found
+    found += draw_deleted(layout, row, y) + draw_commit_index(layout, row, y)
+    found += draw_group(layout, row, y) + draw_role(layout, row, y) + draw_remark(layout, row, y)
+    found += draw_beside(layout, row, "fault", row.fault, layout.theme.bad) + draw_node(layout, row)
+    if row.is_dim:  # Pale texts get the main text colour, so that they stay readable.
+        found = [faded(replace(it, colour=layout.theme.ink) if isinstance(it, Text) else it, DIM) for it in found]
     return _log(layout, row, y) + found + draw_time_left(layout, row, y)
 
 
@@ -167,7 +165,7 @@ def _instead_of_log(layout: Layout, row: Row, y: float) -> list[Shape]:
     marked = layout.picture.marked
     if row.name in marked.compared:
         found += draw_compared(layout, row, y)
-    # Far from its node, this label and its dotted line would look like a link to a missing node.
+    # Far from a leader, "last entry not known" and its dots would look like a link to a missing node.
     is_blank = row.last == UNTOLD and row.role != "follower" and not (row.time_left or row.label)
     digits = 0 if layout.has_pills else max(len(term_text(it.term)) for it in layout.picture.rows)
     x = layout.places.log_x + _DIGIT_WIDTH * max(0, digits - 2)  # A long term reaches into these labels' place.
@@ -192,22 +190,20 @@ def _instead_of_log(layout: Layout, row: Row, y: float) -> list[Shape]:
 
 
 def _cut_and_refusal(layout: Layout, row: Row, y: float) -> list[Shape]:
-    """Draw the node's broken link and its refusal to vote, unless a vote request needs the room."""
+    """Draw the node's broken link and its refusal to vote, unless an arrow of an election needs the room."""
     found: list[Shape] = []
-    is_asked = any(it.voter == row.name for it in layout.picture.arrows())
+    has_arrow = any(it.voter == row.name for it in layout.picture.arrows())
     # Dashes across a request would say that it is lost.
-    if layout.picture.is_cut(row) and not (is_asked or layout.picture.working):
+    if layout.picture.is_cut(row) and not (has_arrow or layout.picture.working):
         other = next(it for it in layout.picture.rows if it.role != "follower")
-        left, right = (
-            layout.places.leader_x + layout.half_width(other) + 20,
-            layout.places.follower_x - layout.radius - 20,
-        )
+        left = layout.places.leader_x + layout.half_width(other) + 20
+        right = layout.places.follower_x - layout.radius - 20
         points = points_of(curve(left, layout.y[other.name], right, y))
         found.append(Path(f"{row.name} cut", 1, points, layout.theme.bad, 5, DASHED))
         if row.lost_way:
             tip, level, back = (right, y, -16) if row.lost_way == "in" else (left, layout.y[other.name], 16)
             head = (tip + back, level - 14, tip, level, tip + back, level + 14)
             found.append(Path(f"{row.name} cut head", 1, head, layout.theme.bad, 5))
-    if row.name in layout.picture.refused and not is_asked:
+    if row.name in layout.picture.refused and not has_arrow:
         found += draw_refusal(layout, row, y)
     return found

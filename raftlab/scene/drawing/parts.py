@@ -4,12 +4,9 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from msgspec.structs import replace
-
 from raftlab.scene.colours import term_colour, term_line, text_on_term
-from raftlab.scene.drawing.layout import Layout
 from raftlab.scene.measure import size_to_fit, two_lines, width_of
-from raftlab.scene.shapes import Box, Path, Shape, Text, faded
+from raftlab.scene.shapes import Box, Path, Shape, Text
 from raftlab.scene.short_names import short_name
 
 if TYPE_CHECKING:
@@ -17,11 +14,6 @@ if TYPE_CHECKING:
 
 Edges = tuple[float, float, float, float]
 """The x, the y, the width and the height of a box."""
-
-
-def paler(layout: Layout, shapes: list[Shape], part: float) -> list[Shape]:
-    """Return the shapes with less opacity. Texts get the main text colour, so that they stay readable."""
-    return [faded(replace(it, colour=layout.theme.ink) if isinstance(it, Text) else it, part) for it in shapes]
 
 
 def draw_label(key: str, x: float, y: float, text: str, size: float, colour: str) -> Text:
@@ -59,10 +51,8 @@ def draw_tall_tag(key: str, theme: Theme, x: float, y: float, text: str, colour:
     lines = two_lines(text)
     width = max(map(tag_width, lines))
     box = Box(key, 1, x - width / 2, y - 46, width, 92, 11, theme.ground, colour, 4)
-    return [
-        box,
-        *(draw_label(f"{key} text {at}", x, y - 7 + 38 * at, it, 36, theme.ink) for at, it in enumerate(lines)),
-    ]
+    labels = (draw_label(f"{key} text {at}", x, y - 7 + 38 * at, it, 36, theme.ink) for at, it in enumerate(lines))
+    return [box, *labels]
 
 
 def inner_edges(x: float, y: float, width: float, height: float, edge: float) -> Edges:

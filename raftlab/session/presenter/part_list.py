@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from raftlab.language import tr
-from raftlab.scene.lecture_screens import PLACES, LectureScreen
+from raftlab.scene.lecture_screens import ON_A_PAGE, LectureScreen
 from raftlab.session.presenter.keys import BLACK
 from raftlab.session.presenter.layer import Layer
 
@@ -79,14 +79,14 @@ class PartList(Layer):
 
     def turn_page(self, pages: int) -> None:
         """Turn the list forward by `pages`, or back if `pages` is negative."""
-        first = (self._marked // PLACES + pages) * PLACES
+        first = (self._marked // ON_A_PAGE + pages) * ON_A_PAGE
         if 0 <= first < len(self._matching):
             self._marked = first
 
     def view(self) -> LectureScreen:
         """Return the page that has the marked part."""
-        matching, first = self._matching, self._marked // PLACES * PLACES
-        shown = matching[first : first + PLACES]
+        matching, first = self._matching, self._marked // ON_A_PAGE * ON_A_PAGE
+        shown = matching[first : first + ON_A_PAGE]
         pictures = tuple(part.begin().show.best_scene() for part in shown)
         titles = tuple(tr("Extra: {title}", title=it.title) if it.is_extra else it.title for it in shown)
         return LectureScreen(
