@@ -55,7 +55,8 @@ LOGS: tuple[Rule, ...] = (
         "5.3",
         tr(
             "Each AppendEntries has the index and the term of the entry before the new ones. If a follower lacks this "
-            "entry, it refuses the message. The follower also does this check if the message brings no entries."
+            "entry, it refuses the message. The follower also does this check if the message brings no entries. "
+            "An entry in the follower's snapshot counts as a match."
         ),
         "Log Matching",
         (

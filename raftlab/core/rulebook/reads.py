@@ -11,9 +11,10 @@ READING: tuple[Rule, ...] = (
         "dissertation 6.4",
         tr(
             "A linearizable read waits until the leader has committed an entry of its own term. Then the leader "
-            "remembers its commit index. Next, a majority must confirm that this node is still the leader. The leader "
-            "applies all entries up to the remembered index. Then it answers the read. If the leader steps down "
+            "remembers its commit index. The leader also needs a new confirmation from a majority that it still leads. "
+            "It applies all entries up to the remembered index. Then it answers the read. If the leader steps down "
             "before a majority has answered, it refuses the read.\n"
+            "In raftlab, a new leader asks the majority while it waits for its first commit. etcd asks afterwards.\n"
             "With a valid read lease, the leader doesn't have to ask the other nodes. With `read-mode: log`, the "
             "leader skips these steps and adds the read to its log."
         ),
