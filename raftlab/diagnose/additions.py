@@ -24,6 +24,8 @@ _OTHERS_DOWN: Final = (
 )
 _CLEANUP_FLAGS: Final = ("snapshot-count", "auto-compaction-retention", "auto-compaction-mode")
 """A valid value of such a flag can fill the memory or the disk, but it explains no other fatal error."""
+_NAME: Final = re.compile(r"(?a)[\w.+-]*[\w+]")
+"""Matches each word that can be the name of a node, without the full stop after it."""
 _COMMAND_SIGNS: Final = ("voters", "removed", "address-updated")
 
 
@@ -54,10 +56,9 @@ def with_changes(known: Evidence, finding: Finding, last: Case) -> Finding:
     events = {it.event for it in finding.steps}
     shown_us = [it.at_us for name in _COMMAND_SIGNS for it in known.history.all(name) if it.position in events]
     new = [it for it in steps if all(abs(it.at_us - at_us) > MOMENT for at_us in shown_us)]
-    kept = [*new[:1], *finding.steps, *new[1:]]
-    kept = sorted(kept, key=lambda it: it.event in known.repeats)[:MOST_STEPS]
-    kept = [it for it in kept if it.event == finding.main or not _repeats_start(it, changes, new[:1])]
-    return replace(finding, steps=tuple(sorted(kept, key=lambda it: (it.at_us, it.event))))
+    # The first change is more important than the finding's own steps. A repeated error is the least important step.
+    kept = sorted([*new[:1], *finding.steps, *new[1:]], key=lambda it: it.event in known.repeats)[:MOST_STEPS]
+    return finding.with_steps(it for it in kept if it.event == finding.main or not _repeats_start(it, changes, new[:1]))
 
 
 def _that_can_matter(known: Evidence, changes: list[Change], finding: Finding, last: Case) -> list[Change]:
@@ -95,7 +96,7 @@ def _change_step(known: Evidence, change: Change, finding: Finding) -> ProofStep
 
 def _is_about_another_node(known: Evidence, change: Change, finding: Finding) -> bool:
     """Return whether the change is about a node with a log file that neither the finding nor its headline names."""
-    named = {*finding.nodes, *re.findall(r"(?a)[\w.+-]*[\w+]", finding.headline)}
+    named = {*finding.nodes, *_NAME.findall(finding.headline)}
     named |= {it for it in known.history.files if it.endswith("+") and node_words(it) in finding.headline}
     # A node without a log file can be the node with the trouble, under a new ID.
     return bool(finding.nodes) and change.node in {*known.history.files} - named
@@ -107,9 +108,8 @@ def _is_foreign(known: Evidence, change: Change, finding: Finding) -> bool:
     A restart that is over doesn't count, because each new setting needs one.
     """
     cases = (it for it in known.outcomes if change.node in it.nodes and it.end_us >= change.sign.at_us)
-    return _is_about_another_node(known, change, finding) and any(
-        it.first.name != "down" or not it.is_back for it in cases
-    )
+    has_own_trouble = any(it.first.name != "down" or not it.is_back for it in cases)
+    return has_own_trouble and _is_about_another_node(known, change, finding)
 
 
 def with_lost_majority(known: Evidence, finding: Finding) -> Finding:
@@ -118,15 +118,14 @@ def with_lost_majority(known: Evidence, finding: Finding) -> Finding:
         return finding
     words = kinds()["new-voter-missing"].steps  # That kind has sentences for the same three events.
     steps = [it for it in finding.steps if it.event == finding.main]
-    steps.append(known.step(fill(words["gave_up"], {"node": sign.node}), sign, sign.at_us))
+    steps.append(known.step(fill(words["lost_majority"], {"node": sign.node}), sign, sign.at_us))
     for down in reversed(known.history.all("down", end_us=sign.at_us)):
         if (back := down.marks.get("back")) and finding.from_us - REPORT_DELAY <= back.at_us <= finding.to_us:
             steps.append(known.step(fill(words["restarted"], {"restarted": back.node}), back, back.at_us))
         elif down.is_signal and down.end_us >= sign.at_us:
             steps.append(known.step(fill(words["stopped"], {"stopped": down.node}), down, down.at_us))
     steps += (it for it in finding.steps if all(it.event != new.event for new in steps))
-    kept = sorted(steps[:MOST_STEPS], key=lambda it: (it.at_us, it.event))
-    return replace(finding, steps=tuple(kept))
+    return finding.with_steps(steps[:MOST_STEPS])
 
 
 def with_other_stop(known: Evidence, main: Finding) -> Finding:
@@ -139,9 +138,7 @@ def with_other_stop(known: Evidence, main: Finding) -> Finding:
         return main
     values = {"stop": stop.node, **{f"stop.{key}": value for key, value in stop.placeholders().items()}}
     step = known.step(fill(kinds()["majority-lost"].steps["stop"], values), stop, stop.at_us)
-    if any(it.event == step.event for it in main.steps):
-        return main
-    return replace(main, steps=tuple(sorted((*kept, step), key=lambda it: (it.at_us, it.event))))
+    return main if any(it.event == step.event for it in main.steps) else main.with_steps([*kept, step])
 
 
 def with_other_failed_starts(known: Evidence, main: Finding) -> Finding:
@@ -163,7 +160,7 @@ def with_nodes_to_start(known: Evidence, main: Finding) -> Finding:
     """If the first action starts a node that the headline doesn't name, add that this node is down."""
     if not (known.shows_majority() or known.ending.too_many_down):
         return main
-    in_headline = {*re.findall(r"(?a)[\w.+-]*[\w+]", main.headline)}
+    in_headline = {*_NAME.findall(main.headline)}
     named = {*main.nodes, *in_headline}
     down = [node for it in main.do_first[:1] for node in it.starts + it.repair_first if node in known.ending.down]
     values = {"down": sorted({*down} - named), "has_node": bool(in_headline & known.voters)}

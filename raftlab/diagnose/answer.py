@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+from collections.abc import Sequence
 from typing import TYPE_CHECKING
 
 from msgspec.structs import replace
@@ -50,13 +51,11 @@ from raftlab.diagnose.remarks import (
 )
 from raftlab.diagnose.signs import read_signs
 from raftlab.language import sentences, tr
+from raftlab.trace import Timeline
 from raftlab.view.new_ids import plain_name
 
 if TYPE_CHECKING:
-    from collections.abc import Sequence
-
     from raftlab.core.invariants import Broken
-    from raftlab.trace import Timeline
 
 
 def id_warning(findings: Sequence[Finding]) -> str:

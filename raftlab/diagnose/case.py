@@ -4,19 +4,17 @@ from __future__ import annotations
 
 import re
 from math import inf
-from typing import TYPE_CHECKING, Any, Final
+from typing import Any, Final
 
 from msgspec.structs import asdict, replace
 
 from raftlab.diagnose.details import Details
+from raftlab.diagnose.history import ANY_NODE, ClusterHistory
+from raftlab.diagnose.names import Mark
 from raftlab.diagnose.playbook import Kind, kinds
+from raftlab.diagnose.signs import Sign
 from raftlab.diagnose.windows import ELECTION_TIME, ELECTION_TIMEOUT, EVER, JUST_BEFORE, MOMENT, SLACK
 from raftlab.view.quorum import majority
-
-if TYPE_CHECKING:
-    from raftlab.diagnose.history import ClusterHistory
-    from raftlab.diagnose.names import Mark
-    from raftlab.diagnose.signs import Sign
 
 _FAILED_AT_A_PLACE: Final = re.compile(r"(fail|cannot|could not|unable).*([\s\"]/\w|\w:\d{2,5}\b)")
 _LONGEST_WARNING: Final = 500
@@ -47,10 +45,10 @@ class Case:
         self.later_error: Case | None = None
         self.voters = history.voters(node, self.first.at_us)
         self.others = sorted({name for it in signs for name in (it.node, it.peer)} - {"", node})
-        worst = max(signs, key=lambda it: it.at_us - it.start_us)
+        worst = max(signs, key=lambda it: it.took_us)
         self.marks: dict[Mark, Sign] = {"first": self.first, "worst": worst, **self.first.marks}
         self.logged = self.first.logged
-        self.details = Details(took_us=worst.at_us - worst.start_us, tries=self.first.tries, unseen=self.first.unseen)
+        self.details = Details(took_us=worst.took_us, tries=self.first.tries, can_be_earlier=self.first.unseen)
         self.mark("ends", next((it for it in signs if it.logged.fatal), None))
         if len(signs) > 1:
             self.marks["last"] = self.last
@@ -106,7 +104,7 @@ class Case:
         The trouble began `early_us` before the start of the case.
         """
         history, start_us, end_us = self.history, self.start_us - early_us, self.end_us + ELECTION_TIME
-        leaders = history.all("new-leader", "", start_us - MOMENT, end_us)
+        leaders = history.all("new-leader", ANY_NODE, start_us - MOMENT, end_us)
         new = next((it for it in leaders if it.peer == old and not is_handover(history, it)), None)
         # Slow writes can go on for hours. A slow write explains an election only if both happen at the same time.
         slow = [it for it in self.signs if it.logged.took]
@@ -130,9 +128,8 @@ class Case:
         # If the node has started after a warning, this warning didn't stop it.
         start = self.history.last("started", node, at_us - SLACK, at_us)
         signs = self.history.all("error", node, start.at_us if start else at_us - SLACK, at_us)
-        return next(
-            (it for it in reversed(signs) if _FAILED_AT_A_PLACE.search(it.logged.text[:_LONGEST_WARNING])), None
-        )
+        warnings = [it for it in signs if _FAILED_AT_A_PLACE.search(it.logged.text[:_LONGEST_WARNING])]
+        return warnings[-1] if warnings else None
 
     def _mark_retry(self) -> None:
         """If the node stops at the first sign and again at the last one, mark its start in between as "retry"."""

@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any, Final, cast
+from collections.abc import Collection
+from typing import Any, Final, cast
 
 from msgspec.structs import replace
 
@@ -12,18 +13,14 @@ from raftlab.diagnose.case import Case
 from raftlab.diagnose.evidence import Evidence
 from raftlab.diagnose.filling import fill, shown_keys
 from raftlab.diagnose.finding import Finding, ProofStep
+from raftlab.diagnose.history import ANY_NODE
 from raftlab.diagnose.names import Mark
 from raftlab.diagnose.outcome_words import how_all_ended, how_it_ended
-from raftlab.diagnose.playbook import Advice, kinds, kinds_with
+from raftlab.diagnose.playbook import Advice, Sentences, kinds, kinds_with
 from raftlab.diagnose.signs import Sign
 from raftlab.diagnose.values import values_of
 from raftlab.diagnose.windows import SLACK
 from raftlab.language import sentences, tr
-
-if TYPE_CHECKING:
-    from collections.abc import Collection
-
-    from raftlab.diagnose.playbook import Sentences
 
 MOST_STEPS: Final = 4
 """A finding shows at most this many steps, so that a reader can take it in at once."""
@@ -58,7 +55,10 @@ def _named_in_effect(case: Case, values: dict[str, Any]) -> tuple[tuple[str, ...
 
 
 def _earlier_restarts(cases: list[Case]) -> str:
-    """Return a sentence that names the nodes which restart just before their trouble. A failed start doesn't count."""
+    """Return a sentence that names the nodes which restart just before their trouble.
+
+    A start that fails counts only if the kind has a step for this start.
+    """
     ran = (it for it in cases if not it.has("ends") or "start" in kinds()[it.kind].steps)
     nodes = sorted(it.node for it in ran if it.has("start"))
     return fill(tr("On {nodes}, the files show the trouble soon after a restart."), {"nodes": nodes})
@@ -83,7 +83,7 @@ def joined_finding(known: Evidence, groups: list[list[Case]]) -> Finding:
     if effect and first.kind == "not-listening":  # Its headline names two things, so "this trouble" is unclear.
         effect = tr("Several connections fail, for example at {time}.", time=steps[0].when)
     lasts = [cases[-1] for cases in groups]
-    if all(it.details.opens for it in lasts):
+    if all(it.details.connects_itself for it in lasts):
         effect = sentences(effect, tr("These nodes opened connections themselves, so some messages could pass."))
     effect = sentences(effect, _earlier_restarts(lasts), _writes_stop(known, lasts), how_all_ended(known, lasts))
     return replace(
@@ -116,7 +116,7 @@ def _finding_for(known: Evidence, cases: list[Case], together: Collection[str]) 
     return Finding(
         case.kind, _headline(kind.headline, values), effect, tuple(case.nodes), case.start_us, case.end_us,
         tuple(steps), next((it.event for it in steps), case.first.position),
-        actions, can_be_earlier=case.details.unseen or case.kind == "paused-voter",
+        actions, can_be_earlier=case.details.can_be_earlier or case.kind == "paused-voter",
         named_times=named_times, leaderless_us=leaderless_us, last_when=_last_when(known, case, values, steps),
         cases_us=tuple((it.start_us, it.end_us) for it in cases),
     )  # fmt: skip
@@ -160,17 +160,15 @@ def _how_often(known: Evidence, cases: list[Case], named_times: tuple[str, ...])
         return ""
     is_late = kinds()[cases[0].kind].sign in ("higher-term", "new-leader")
     time = known.time(min(it.first.at_us if is_late else it.start_us for it in cases))
-    first = tr("The first time was at {time}.")
+    first = tr("The first time was at {time}.", time=time)
     if cases[0].kind == "leader-lost":  # The trouble began at an unknown time before the election.
-        first = "" if time in named_times else tr("The first such election was at {time}.")
-    return sentences(
-        tr("This kind of trouble happened at least {count:,} times.", count=len(cases)), first.format(time=time)
-    )
+        first = "" if time in named_times else tr("The first such election was at {time}.", time=time)
+    return sentences(tr("This kind of trouble happened at least {count:,} times.", count=len(cases)), first)
 
 
 def _last_when(known: Evidence, case: Case, values: dict[str, Any], steps: list[ProofStep]) -> str:
     """Return when the last node of the headline gets the trouble, if this is after the main step. Or return ""."""
-    if shown_keys(kinds()[case.kind].headline, values).isdisjoint(("nodes", "how_many", "size")):
+    if shown_keys(kinds()[case.kind].headline, values).isdisjoint(("nodes", "size")):
         return ""
     signs = *case.signs, case.marks.get("last_node", case.first)
     firsts_us = {it.node: it.at_us for it in reversed(signs) if it.node in case.nodes}
@@ -182,18 +180,17 @@ def _when_shown(known: Evidence, times_us: list[int], *, repeats: bool) -> str:
     """Return a sentence with the earliest time. With `repeats`, the files also show the trouble later."""
     if known.timeline.header.unit == "step":
         return ""
-    often, once = (
-        tr("The files show this trouble several times, for example at {time}."),
-        tr("The files show this trouble at {time}."),
-    )
-    return fill(often if repeats else once, {"time": known.time(min(times_us))})
+    time = known.time(min(times_us))
+    if repeats:
+        return fill(tr("The files show this trouble several times, for example at {time}."), {"time": time})
+    return fill(tr("The files show this trouble at {time}."), {"time": time})
 
 
 def loss_of_majority(known: Evidence, kind: str, from_us: int, to_us: int) -> Sign | None:
     """Return the event in which the leader loses its majority during trouble with certificates, or None."""
-    searches = known.history.all("search", "", from_us, to_us) if kind in kinds_with("refused-node") else ()
-    losses = (it for it in searches if it.has("gave_up") and known.history.too_few_follow(it))
-    return next((it.marks["gave_up"] for it in losses), None)
+    searches = known.history.all("search", ANY_NODE, from_us, to_us) if kind in kinds_with("refused-node") else ()
+    losses = (it for it in searches if it.has("lost_majority") and known.history.too_few_follow(it))
+    return next((it.marks["lost_majority"] for it in losses), None)
 
 
 def _writes_stop(known: Evidence, cases: list[Case]) -> str:

@@ -3,19 +3,16 @@
 from __future__ import annotations
 
 from collections import defaultdict
+from collections.abc import Iterator
 from itertools import pairwise
-from typing import TYPE_CHECKING, Any, Final, NamedTuple
+from typing import Any, Final, NamedTuple
 
 from raftlab.core.etcd_flags import SHARED
 from raftlab.diagnose.history import ClusterHistory
+from raftlab.diagnose.playbook import Sentences
 from raftlab.diagnose.signs import Sign
 from raftlab.diagnose.windows import RECENT_CHANGE, SECOND, SLACK, START_TIME
 from raftlab.language import tr
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-
-    from raftlab.diagnose.playbook import Sentences
 
 _SAME_START: Final = SECOND // 10
 """etcd logs all settings of one start within this time."""
@@ -133,10 +130,9 @@ def never_answered(history: ClusterHistory, node: str) -> bool:
 def has_returned(history: ClusterHistory, node: str) -> bool:
     """Return whether a removed node was added again. When such a node joins, it logs its old removal."""
     start = history.last("started", node)
-    logs_old_removal = (
-        start and start.has_no_data and history.first("removed", node, start.at_us, start.at_us + START_TIME)
-    )
-    has_joined = start and logs_old_removal and history.first("follows", node, start.at_us)
+    is_empty = start and start.has_no_data
+    logs_old_removal = start and history.first("removed", node, start.at_us, start.at_us + START_TIME)
+    has_joined = start and is_empty and logs_old_removal and history.first("follows", node, start.at_us)
     return bool(has_joined) or is_added_again(history, node, 0, history.end_us)
 
 
@@ -180,9 +176,8 @@ def _of_settings(history: ClusterHistory, since_us: int, end_us: int) -> Iterato
         changed, odd = ("new-version", "odd-version") if flag == "etcd-version" else ("new-flag", "odd-flag")
         for node, starts in nodes.items():
             last, others = starts[-1], {name: it[-1].value for name, it in nodes.items() if name != node}
-            recent = [
-                (old, new) for old, new in pairwise(starts) if old.value != new.value and new.sign.at_us >= since_us
-            ]
+            changes = [(old, new) for old, new in pairwise(starts) if old.value != new.value]
+            recent = [(old, new) for old, new in changes if new.sign.at_us >= since_us]
             usual = set(others.values())
             others_agree = len(others) > 1 and len(usual) == 1
             if recent:

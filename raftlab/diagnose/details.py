@@ -2,12 +2,9 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
-
 from msgspec import Struct
 
-if TYPE_CHECKING:
-    from raftlab.diagnose.signs import Sign
+from raftlab.diagnose.signs import Sign
 
 
 class Details(Struct):
@@ -17,15 +14,15 @@ class Details(Struct):
     """
 
     # Several subjects
-    unsure: bool = False  # The evidence is weak, so the headline must be careful.
-    unseen: bool = False  # The trouble began at an unknown time before its first sign.
-    absent: bool = False  # A log file that could confirm this case is missing.
+    weak_evidence: bool = False  # The evidence is weak, so the headline must be careful.
+    can_be_earlier: bool = False  # The trouble began at an unknown time before its first sign.
+    log_is_missing: bool = False  # A log file that could confirm this case is missing.
     are_needed: bool = False  # Without the nodes that have the trouble, there is no majority.
-    rest: list[str] = []  # The voters that don't have the trouble.
+    other_voters: list[str] = []  # The voters that don't have the trouble.
     observer: str = ""  # A third node that reaches both ends of a broken link.
 
     # Lost data and restores
-    seen: list[str] = []  # The nodes whose log files show a start without data.
+    empty_nodes: list[str] = []  # The nodes whose log files show a start without data.
     without_file: list[str] = []  # The nodes without log files that have probably lost their data, too.
     has_new_directory: bool = False  # All empty nodes have started with a changed `--data-dir`.
     directory_flag: str = ""  # The changed flag that explains the missing data: "data-dir" or "wal-dir".
@@ -39,7 +36,7 @@ class Details(Struct):
     file: str = ""  # The log file of the second process.
     other_file: str = ""  # The log file of the first process.
     stops_at: str = ""  # The process at this node's address stops.
-    single: bool = False  # There is only one log file.
+    has_one_file: bool = False  # There is only one log file.
     owner: str = ""  # With only one log file, this is the owner's ID.
     loaded_id: bool = False  # The copy has read the wrong ID from its data directory.
     can_be_swapped: bool = False  # The owner's log file is missing, so the owner can have the node's data.
@@ -57,7 +54,7 @@ class Details(Struct):
     new_cluster: str = ""  # The node's cluster ID after it has started alone.
     is_second_cause: bool = False  # The node has started alone only after the IDs differed for another reason.
     only_one: bool = False  # Only one node was started with `--force-new-cluster`.
-    gone: list[str] = []  # The nodes that stop because of the forced start.
+    forced_out: list[str] = []  # The nodes that stop because of the forced start.
     all_gone: bool = False  # All other voters stop right after the forced start.
     also_expelled: list[str] = []  # The nodes that stop right after the forced start, without the first one.
     old_nodes: list[str] = []  # The other nodes of the old cluster, as far as the files show them.
@@ -66,13 +63,13 @@ class Details(Struct):
 
     # Membership changes
     unused_id: str = ""  # The cluster has added the node with this ID, but the node never logs it.
-    new: list[str] = []  # The added voter that doesn't answer. The list has at most one node.
+    new_voter: list[str] = []  # The added voter that doesn't answer. The list has at most one node.
     new_id: str | None = None  # The ID of this voter. With "", a command gets the placeholder NEW_ID.
-    also: list[str] = []  # The older voters that don't answer either, if the new voter is the main cause.
-    old: list[str] = []  # The older voters that don't answer either, if they are the main cause.
-    all_signalled: bool = False  # A signal has stopped each node in `also`.
-    only_stopped: bool = False  # A signal has stopped each node in `also`, and none has started again.
-    stopped_first: bool = False  # Each node in `also` was already down when the new voter was added.
+    also_silent: list[str] = []  # In "new-voter-missing", these older voters don't answer either.
+    silent_old_voters: list[str] = []  # In "no-majority", these voters are silent besides `new_voter`.
+    all_signalled: bool = False  # A signal has stopped each node in `also_silent`.
+    only_stopped: bool = False  # A signal has stopped each node in `also_silent`, and none has started again.
+    stopped_first: bool = False  # Each node in `also_silent` was already down when the new voter was added.
 
     # Addresses and connections
     url: str | None = None  # The peer URL that a repair should store. With "", a command gets the placeholder URL.
@@ -83,16 +80,16 @@ class Details(Struct):
     first_url: str = ""  # The node's first known peer URL, if there is no `own_url`.
     no_other_url: bool = False  # There is neither an `own_url` nor a `first_url`.
     address: str = ""  # The IP address and the port in the node's flags.
-    tried: str = ""  # The other nodes try this IP address and port instead.
+    tried_address: str = ""  # The other nodes try this IP address and port instead.
     new_address: str = ""  # The node listens at this address, or the cluster expects the new voter there.
     old_address: str = ""  # The other nodes look for the node at this address.
     other_port: bool = False  # The node listens at the right IP address, but has never used the right port.
-    opens: bool = False  # The node opens connections itself, although the others can't connect to it.
+    connects_itself: bool = False  # The node opens connections itself, although the others can't connect to it.
     refused: bool = False  # The address refuses connections.
     was_open: bool = False  # The connection was open, but brought no data.
     no_answer: bool = False  # The connection was open and brought no data, or the line names no error.
     tls: bool = False  # The error comes from TLS.
-    kept: str = ""  # This node leads from before the trouble until the end of the files.
+    steady_leader: str = ""  # This node leads from before the trouble until the end of the files.
     host: str = ""  # The first name that DNS doesn't find.
     hosts: list[str] = []  # All names that DNS doesn't find.
     interval_us: int = 0  # The average time between two breaks of a connection.
@@ -101,14 +98,14 @@ class Details(Struct):
     links: str = ""  # The cut links, if they don't form two sides.
 
     # Stops and failed starts
-    earlier: list[str] = []  # These voters were already down when the others ended together.
+    down_earlier: list[str] = []  # These voters were already down when the others ended together.
     down: list[str] = []  # These voters were down when somebody removed the node.
     commanded: list[str] = []  # A command in raftlab has stopped these voters.
     signalled: list[str] = []  # A signal from somebody else has stopped these voters.
-    failed: list[str] = []  # These voters have logged a fatal error, and stay down.
-    ended: list[str] = []  # These voters have stopped for an unknown reason.
+    ended_with_error: list[str] = []  # These voters have logged a fatal error, and stay down.
+    ended_without_reason: list[str] = []  # The files don't show why these voters have stopped.
     to_restart: list[str] = []  # These voters stay down, and still belong to the cluster.
-    still_down: list[str] = []  # The nodes of `to_restart` that haven't `failed`.
+    still_down: list[str] = []  # The nodes of `to_restart` that aren't in `ended_with_error`.
     learners: list[str] = []  # The learners at the time when the majority was lost.
     begins_later: bool = False  # The node's log file begins after its crash.
     starts: int = 0  # The number of failed starts, if there are several.
@@ -125,15 +122,15 @@ class Details(Struct):
     request_us: int = 0  # The duration of a slow request just before the node's election.
     reads_wait: bool = False  # Several reads wait until a majority confirms the leader.
     blames_disk: bool = False  # etcd's warning about the late heartbeat blames the disk.
-    quiet: list[str] = []  # These followers log nothing during the leader's pause.
-    all_paused: list[str] = []  # The leader and the `quiet` followers, if there are any.
-    wakes_reads: bool = False  # The first paused node reads old vote requests when it continues.
-    also_wakes_reads: bool = False  # The second paused node does this, too.
+    quiet_followers: list[str] = []  # These followers log nothing during the leader's pause.
+    all_paused: list[str] = []  # The leader and the `quiet_followers`, if there are such followers.
+    reads_old_requests: bool = False  # The first paused node reads old vote requests when it continues.
+    also_reads_old_requests: bool = False  # The second paused node does this, too.
     alone_for_us: int = 0  # Another node has found no majority for this long, because of the pause or the slow disk.
     alone_led: bool = False  # That node was the leader.
 
     # Elections
-    tries: int = 0  # The number of the node's elections.
+    tries: int = 0  # The number of the node's elections. If too few voters answer, only the failed ones count.
     silent: list[str] = []  # These voters don't answer the node.
     silent_node: str = ""  # The advice tests the connection to this silent voter.
     reached: int = 0  # The number of voters that aren't silent, with the node itself.
@@ -143,8 +140,8 @@ class Details(Struct):
     leaderless_us: int = 0  # The node or the cluster has had no leader for this long.
     nobody_leads_us: int = 0  # The time from the last leader's step-down to the end of the case.
     until_leader_us: int = 0  # The time from a simulated cut to the next leader.
-    away: bool = False  # The node has raised its term while it was cut off.
-    moved: list[str] = []  # These nodes have moved to the node's higher term.
+    was_cut_off: bool = False  # The node has raised its term while it was cut off.
+    raised_nodes: list[str] = []  # These nodes have moved to the node's higher term.
     unreached: list[str] = []  # Connections to these nodes fail during an election without a winner.
     callers: list[str] = []  # These nodes report the failed connections.
     all_reached: bool = False  # The election has no winner, although no node is `unreached`.

@@ -2,23 +2,12 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any, Final
+from collections.abc import Sequence
+from typing import Any, Final
 
 from raftlab.core.model import original_name
 from raftlab.diagnose.advice.commands import RUNNING_NODE
-from raftlab.diagnose.ending.sentences import (
-    ALL_RESTORED,
-    COPY_COUNTS,
-    DOUBTFUL,
-    ENDS_EARLY,
-    LAST_LEADER,
-    LEADS,
-    NO_PROOF,
-    OUTSIDE,
-    SENTENCES,
-    SPLIT,
-    UNREACHED,
-)
+from raftlab.diagnose.ending import sentences as texts
 from raftlab.diagnose.ending.splits import down_when_forced_out, stopped_by_removal
 from raftlab.diagnose.ending.state import leader_changes_in_shutdown
 from raftlab.diagnose.evidence import Evidence
@@ -27,10 +16,6 @@ from raftlab.diagnose.finding import Finding
 from raftlab.diagnose.playbook import kinds_with
 from raftlab.diagnose.windows import SECOND
 from raftlab.language import sentences, tr
-
-if TYPE_CHECKING:
-    from collections.abc import Sequence
-
 
 WRITES_UNKNOWN: Final = tr("raftlab can't tell whether writes succeed.")
 _STUCK: Final = tr(
@@ -63,16 +48,11 @@ def _left_behind(known: Evidence) -> list[str]:
     return sorted({*expelled, *down_when_forced_out(history)}) if expelled else []
 
 
-def _seems_over(known: Evidence) -> bool:
-    """Return whether all voters follow one leader at the end, and the files show the end of each trouble."""
-    return known.ending.all_follow and known.has_all_ended()
-
-
 def is_over(known: Evidence) -> bool:
     """Return whether each trouble has ended, a majority follows a leader, and no node is known to fail."""
     ending = known.ending
     fails = ending.down or ending.searching or ending.unreached or _reserve_warning(known)
-    return bool(ending.support.has_majority or ending.support.just_cut) and not fails and known.has_all_ended()
+    return known.shows_majority() and not fails and known.each_case_has_ended()
 
 
 def write_test_words(known: Evidence, main: Finding) -> str:
@@ -83,36 +63,40 @@ def write_test_words(known: Evidence, main: Finding) -> str:
 
 def last_state(known: Evidence, findings: Sequence[Finding]) -> tuple[str, str]:
     """Return two texts about the end of the files: which nodes lead or are down, and whether writes work."""
-    if not known.has_ending(findings[0]):
+    if not known.describes_the_end(findings[0]):
         return "", ""
     ending, writes = known.ending, _writes(known, findings)
     values = ending.values() | {"down": _nodes_down(known, findings), "region": known.region}
+    later_win = _later_win(known, findings[0])
     if known.shows_majority():
-        values["time"] = known.time(known.history.end_us)
-        leads, *rest = (fill(it, values) for it in (LEADS, *OUTSIDE, COPY_COUNTS, ALL_RESTORED))
-        rest += fill(UNREACHED, {"unreached": known.unreached()}), _reserve_warning(known)
-        rest.append(fill(_STUCK, {"stuck": _stuck(known)}) or _quiet_majority(known))
-        leader = "" if known.has_alarm() else sentences(leads, _later_win(known, findings[0]))
-        return sentences(leader, *rest), writes
+        leads = fill(texts.LEADS, values | {"time": known.time(known.history.end_us)})
+        return sentences(
+            "" if known.has_alarm() else sentences(leads, later_win),
+            *(fill(it, values) for it in (*texts.OUTSIDE, texts.COPY_COUNTS, texts.ALL_RESTORED)),
+            fill(texts.UNREACHED, {"unreached": known.unreached_old_voters()}),
+            _reserve_warning(known),
+            fill(_STUCK, {"stuck": _stuck(known)}) or _quiet_majority(known),
+        ), writes
     # Always mention separate clusters, even if the first sentence is about something else.
-    doubtful = DOUBTFUL if ending.enough and not (ending.is_split or ending.shutdown) else ""
-    state = sentences(*dict.fromkeys(fill(it, values) for it in (SENTENCES, SPLIT, doubtful)))
-    changes = leader_changes_in_shutdown(known.history)
+    doubtful = texts.DOUBTFUL if ending.enough and not (ending.is_split or ending.shutdown) else ""
+    state = sentences(*dict.fromkeys(fill(it, values) for it in (texts.SENTENCES, texts.SPLIT, doubtful)))
     if alone := _restored_alone(known):
-        last_us, away = known.history.last_us, {*known.ending.down, *known.history.gone()}
+        last_us, away = known.history.last_us, {*ending.down, *known.history.gone()}
         early = [it for it in known.history.files if it not in away and last_us[it] < last_us[ending.leader]]
-        return sentences(state, alone, _later_win(known, findings[0]), _ends_early(known, early)), writes
-    leader = fill(LAST_LEADER, values | {"is_first": not state, "changes": changes})
+        return sentences(state, alone, later_win, _ends_early(known, early)), writes
+    changes = leader_changes_in_shutdown(known.history)
+    leader = fill(texts.LAST_LEADER, values | {"is_first": not state, "changes": changes})
     doubt = _doubt_about_majority(known, values) if writes == WRITES_UNKNOWN else ""
-    return sentences(state, leader, leader and _later_win(known, findings[0]), doubt), writes
+    return sentences(state, leader, later_win if leader else "", doubt), writes
 
 
 def _doubt_about_majority(known: Evidence, values: dict[str, Any]) -> str:
     """Say that nothing proves the last leader's majority. Return "" if there is no leader, or no reason to doubt."""
     support = known.ending.support
-    if support.has_majority or len(known.voters) == 1 or not (doubt := fill(NO_PROOF, values)):
+    if support.has_majority or len(known.voters) == 1 or not (doubt := fill(texts.NO_PROOF, values)):
         return ""
-    return sentences(doubt, _reserve_warning(known) if support.half_cut else "", _ends_early(known, support.early))
+    warning = _reserve_warning(known) if support.half_cut else ""
+    return sentences(doubt, warning, _ends_early(known, support.early))
 
 
 def _writes(known: Evidence, findings: Sequence[Finding]) -> str:
@@ -124,9 +108,10 @@ def _writes(known: Evidence, findings: Sequence[Finding]) -> str:
         return tr("The cluster still seems to lack its old data.")
     if gone := _left_behind(known):
         return fill(_WRITES_ALONE, {"leader": ending.leader, "gone": gone})
-    if ending.support.has_majority and _seems_over(known) and not may_be_planned(findings):
+    seems_over = ending.all_follow and known.each_case_has_ended()
+    if ending.support.has_majority and seems_over and not may_be_planned(findings):
         return SEEMS_OVER
-    if ending.shutdown and ending.leader and _seems_over(known):
+    if ending.shutdown and ending.leader and seems_over:
         return tr("The trouble seems to have ended before the shutdown.")
     if ending.cannot_commit or ending.shutdown or ending.unreplaced:
         return ""
@@ -173,7 +158,7 @@ def can_test_writes(known: Evidence) -> bool:
 def _ends_early(known: Evidence, nodes: list[str]) -> str:
     """Return a sentence that says when the log files of these nodes end, or "" if there are no nodes."""
     last_us = max((known.history.last_us[it] for it in nodes), default=0)
-    return fill(ENDS_EARLY, {"early": nodes, "time": known.time(last_us)})
+    return fill(texts.ENDS_EARLY, {"early": nodes, "time": known.time(last_us)})
 
 
 def _reserve_warning(known: Evidence) -> str:

@@ -3,10 +3,10 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterable
+from collections.abc import Iterable, Sequence
 from datetime import UTC, datetime, timedelta
 from pathlib import PurePath
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 from raftlab.core.model import is_etcd_id
 from raftlab.core.times import format_us
@@ -21,12 +21,8 @@ from raftlab.diagnose.playbook import System, kinds, kinds_with
 from raftlab.diagnose.signs import Sign
 from raftlab.diagnose.windows import MINUTE, SECOND
 from raftlab.language import tr
+from raftlab.trace import Timeline
 from raftlab.view.clock_words import span
-
-if TYPE_CHECKING:
-    from collections.abc import Sequence
-
-    from raftlab.trace import Timeline
 
 _OLD_ETCD: Final = tr("This etcd is older than 3.4, so run `export ETCDCTL_API=3` before you use `etcdctl`.")
 UNTIMED: Final = re.compile("for flag -|flag provided")
@@ -49,6 +45,7 @@ class Evidence:
         outcomes: This has all cases, the most important one first, and says how each of them has ended.
         voters: The last leader knows these voters. The set is empty for a simulation.
         missing: These voters seem to have no log lines. `surely_missing` leaves out the doubtful ones.
+        ending: This is the cluster's state at the end of the files.
         region: In TiKV, the trace shows this Raft group.
         old_etcd: This is a note for the users of an old `etcdctl`, or "".
     """
@@ -71,10 +68,56 @@ class Evidence:
         # The steps at these positions only say that a fatal error was logged again.
         self.repeats = {it.last.position for it in outcomes if it.last is not it.first and it.last.logged.fatal}
 
+    def _is_before_3_4(self) -> bool:
+        """Return whether the files come from an etcd before 3.4. Without a logged version, the time stamps decide."""
+        history = self.history
+        if versions := [it.logged.value for it in history.settings("etcd-version")]:
+            return bool(re.match(r"3\.[0-3]\.", versions[-1]))
+        sign = history.last("follower") or history.last("election") or history.last("follows")
+        origin = self.timeline.origin(sign.position) if sign and history.is_etcd else None
+        return bool(origin and _OLD_RAFT_STAMP.fullmatch(origin.stamp))
+
+    # Voters without log lines
+
+    def surely_missing(self) -> tuple[str, ...]:
+        """Return the voters in `missing`, unless one of the files can belong to them."""
+        # If a file's node has no name, or only an address, it may be a voter that seems to be missing.
+        if any(it.startswith(UNNAMED) or (":" in it and it not in self.history.voters()) for it in self.history.files):
+            return ()
+        # If raftlab knows only the ID of a voter, the file of any unknown node can belong to this voter.
+        if not self.voters.issuperset(self.history.files):
+            return tuple(it for it in self.missing if not re.fullmatch(ONLY_AN_ID, it))
+        return tuple(self.missing)
+
+    def unused_voters(self) -> dict[str, str]:
+        """Return each added voter that has never answered, with its first URL or ""."""
+        missing = (it for it in self.surely_missing() if it in self.ending.unreached and is_etcd_id(it))
+        return {it: self.timeline.header.peer_urls.get(it, "") for it in missing if never_answered(self.history, it)}
+
+    def unreached_old_voters(self) -> list[str]:
+        """Return the voters without log lines to which connections fail. Leave out those of `unused_voters`."""
+        unused = self.unused_voters()
+        return [it for it in self.surely_missing() if it in self.ending.unreached and it not in unused]
+
+    # Voters at the end of the files
+
     def members(self) -> set[str]:
         """Return the nodes that belong to the cluster at the end. The set is empty if the voters are unknown."""
         nodes = self.voters | ({*self.history.files} - self.history.gone()) if self.voters else set()
         return nodes - self.unused_voters().keys()
+
+    def has_learners(self) -> bool:
+        """Return whether the last list of members has a learner."""
+        return any(it.learners for it in self.history.all("voters")[-1:])
+
+    def working_voters(self) -> set[str]:
+        """Return the voters that show no failure at the end."""
+        return self.voters.difference(self.ending.down, self.ending.searching, self.ending.unreached)
+
+    def down_without_trouble(self, findings: Iterable[Finding | Case]) -> list[str]:
+        """Return the voters that are down, and that can start with their old data."""
+        troubled = {node for it in findings if it.kind not in kinds_with("needs-only-a-start") for node in it.nodes}
+        return [it for it in sorted(self.voters - troubled) if self.history.final_stop(it)]
 
     def nodes_to_ask(self, main: Finding) -> list[str]:
         """Return the nodes that probably answer a command at the end, the best one first."""
@@ -85,40 +128,21 @@ class Evidence:
             return ending.searching if main.kind == "new-voter-missing" else []
         return [it for it in self.history.files if it in self.voters.difference(ending.down, ending.searching)]
 
-    def unused_voters(self) -> dict[str, str]:
-        """Return each added voter that has never answered, with its first URL or ""."""
-        missing = (it for it in self.surely_missing() if it in self.ending.unreached and is_etcd_id(it))
-        return {it: self.timeline.header.peer_urls.get(it, "") for it in missing if never_answered(self.history, it)}
+    # The majority at the end of the files
 
-    def unreached(self) -> list[str]:
-        """Return the voters without log lines to which connections fail. Leave out those of `unused_voters`."""
-        unused = self.unused_voters()
-        return [it for it in self.surely_missing() if it in self.ending.unreached and it not in unused]
+    def describes_the_end(self, main: Finding) -> bool:
+        """Return whether the diagnosis describes the end of the files. Many Raft groups have no single leader."""
+        return not self.history.simulated and main.kind != "many-groups"
 
-    def _is_before_3_4(self) -> bool:
-        """Return whether the files come from an etcd before 3.4. Without a logged version, the time stamps decide."""
-        history = self.history
-        if versions := [it.logged.value for it in history.settings("etcd-version")]:
-            return bool(re.match(r"3\.[0-3]\.", versions[-1]))
-        sign = history.last("follower") or history.last("election") or history.last("follows")
-        origin = self.timeline.origin(sign.position) if sign and history.is_etcd else None
-        return bool(origin and _OLD_RAFT_STAMP.fullmatch(origin.stamp))
+    def shows_majority(self) -> bool:
+        """Return whether the ending says that a leader seems to lead a majority."""
+        return bool(self.ending.support.has_majority or self.ending.support.just_cut) and not self.ending.replaced
 
     def lacks_leader(self) -> bool:
         """Return whether nodes find no leader at the end, while the files show no leader or only a silent one."""
         is_lost = self.ending.searching or self.ending.all_lost
-        return bool(is_lost and (self.ending.no_leader or self.ending.support.early)) and not self.history.shutdown
-
-    def has_alarm(self) -> bool:
-        """Return whether an alarm of etcd stops all writes at the end of the files."""
-        lasts = {it.kind: it for it in self.outcomes if it.kind in kinds_with("alarm")}
-        return any(not it.is_back and not self.outcomes[it].works_again for it in lasts.values())
-
-    def lacks_old_data(self) -> bool:
-        """Return whether a majority formed an empty cluster, and the files show no attempt to repair this."""
-        cases = (it for it in self.outcomes if it.kind == "empty-majority")
-        last = max(cases, key=lambda it: it.start_us, default=None)
-        return last is not None and self.outcomes[last].state is State.NO_SIGN_OF_AN_END
+        has_no_leader = self.ending.no_leader or self.ending.support.early
+        return bool(is_lost and has_no_leader) and not self.history.shutdown
 
     def lacks_old_majority(self, findings: Sequence[Finding]) -> bool:
         """Return whether a majority of the old voters was forced out of the cluster, and is still down."""
@@ -127,41 +151,18 @@ class Evidence:
         old = (self.history.voters(node, at_us - 1) for node in stopped for at_us in starts_us)
         return any(is_majority(stopped, voters) for voters in old)
 
-    def has_all_ended(self) -> bool:
-        """Return whether the files show the end of each trouble. If a trouble repeats, only its last case counts."""
-        lasts = {(it.kind, *it.nodes): it for it in self.outcomes}.values()
-        # The cluster can have a leader again and still have such trouble.
-        can_last = any(
-            kinds()[it.kind].until == "unknown" or it.kind in ("many-elections", "late-answers") for it in lasts
-        )
-        # A node that returns disturbs the cluster only until the next election.
-        rest = (it for it in lasts if not (it.details.away and it.has("new_leader")))
-        return not can_last and all(map(self.has_ended, rest))
+    def has_reserve(self, nodes: set[str]) -> bool:
+        """Return whether these voters are still a majority if one of them fails."""
+        return is_majority(sorted(nodes)[1:], self.voters)
 
-    def has_ended(self, case: Case) -> bool:
-        """Return whether the files show that the trouble of this case is over."""
-        if case.kind == "restored" and self.ending.all_restored and self.ending.all_follow:
-            # This restore is the repair of an earlier, incomplete restore.
-            return any(it.kind == "restore-mistake" and it.has("restored_too") for it in self.outcomes)
-        series_us, quiet_us = case.last.at_us - case.first.at_us, self.history.end_us - case.last.at_us
-        if case.kind in kinds_with("series") and quiet_us < series_us:
-            return False  # The files end too soon to show that the series has stopped.
-        if case.kind == "unreachable" and case.node in self.history.gone():
-            return True
-        continues = case.kind == "paused" or (case.kind == "paused-follower" and case.has("wakes"))
-        return continues or case.is_back or self.outcomes[case].works_again
+    def needed_voters(self) -> set[str] | None:
+        """Return the voters that still work, if the cluster needs each of them and has no learner and no alarm."""
+        up = self.voters.difference(self.ending.down, (it.node for it in self.outcomes if self.is_shut_out(it)))
+        return None if self.has_reserve(up) or self.has_learners() or self.has_alarm() else up
 
-    def has_ending(self, main: Finding) -> bool:
-        """Return whether the diagnosis describes the end of the files. Many Raft groups have no single leader."""
-        return not self.history.simulated and main.kind != "many-groups"
-
-    def shows_majority(self) -> bool:
-        """Return whether the ending says that a leader seems to lead a majority."""
-        return bool(self.ending.support.has_majority or self.ending.support.just_cut) and not self.ending.replaced
-
-    def working_voters(self) -> set[str]:
-        """Return the voters that show no failure at the end."""
-        return self.voters.difference(self.ending.down, self.ending.searching, self.ending.unreached)
+    def two_remain(self) -> bool:
+        """Return whether removals have left only 2 voters, and both work."""
+        return len(self.voters) == 2 and self.needed_voters() == self.voters and bool(self.history.gone())
 
     def voters_for_repair(self, case: Case) -> list[str]:
         """Return the voters that a working leader knows, or else those that the node of the case knows.
@@ -176,14 +177,28 @@ class Evidence:
         too_few_run = bool(voters) and not is_majority(self.history.not_down_at_the_end(voters), voters)
         return self.ending.cannot_commit or too_few_run
 
-    def has_reserve(self, nodes: set[str]) -> bool:
-        """Return whether these voters are still a majority if one of them fails."""
-        return is_majority(sorted(nodes)[1:], self.voters)
+    # Trouble that has ended, or that goes on
 
-    def down_without_trouble(self, findings: Iterable[Finding | Case]) -> list[str]:
-        """Return the voters that are down, and that can start with their old data."""
-        troubled = {node for it in findings if it.kind not in kinds_with("needs-only-a-start") for node in it.nodes}
-        return [it for it in sorted(self.voters - troubled) if self.history.final_stop(it)]
+    def has_ended(self, case: Case) -> bool:
+        """Return whether the files show that the trouble of this case is over."""
+        if case.kind == "restored" and self.ending.all_restored and self.ending.all_follow:
+            # This restore is the repair of an earlier, incomplete restore.
+            return any(it.kind == "restore-mistake" and it.has("restored_too") for it in self.outcomes)
+        series_us, quiet_us = case.last.at_us - case.first.at_us, self.history.end_us - case.last.at_us
+        if case.kind in kinds_with("series") and quiet_us < series_us:
+            return False  # The files end too soon to show that the series has stopped.
+        if case.kind == "unreachable" and case.node in self.history.gone():
+            return True
+        continues = case.kind == "paused" or (case.kind == "paused-follower" and case.has("wakes"))
+        return continues or case.is_back or self.outcomes[case].works_again
+
+    def each_case_has_ended(self) -> bool:
+        """Return whether the files show the end of each trouble. If a trouble repeats, only its last case counts."""
+        lasts = {(it.kind, *it.nodes): it for it in self.outcomes}.values()
+        can_last = any(kinds()[it.kind].until == "unknown" or it.kind in kinds_with("can-return") for it in lasts)
+        # A node that returns disturbs the cluster only until the next election.
+        rest = (it for it in lasts if not (it.details.was_cut_off and it.has("new_leader")))
+        return not can_last and all(map(self.has_ended, rest))
 
     def still_troubled(self, finding: Finding) -> set[str]:
         """Return the voters of a finding whose trouble needs a repair, if the files show no such repair."""
@@ -195,34 +210,24 @@ class Evidence:
                 nodes.update([case.node] if case.node else case.nodes)
         return nodes.intersection(finding.nodes, self.voters)
 
-    def needed_voters(self) -> set[str] | None:
-        """Return the voters that still work, if the cluster needs each of them. Otherwise return None."""
-        up = self.voters.difference(self.ending.down, (it.node for it in self.outcomes if self.is_shut_out(it)))
-        return None if self.has_reserve(up) or self.has_learners() or self.has_alarm() else up
-
-    def two_remain(self) -> bool:
-        """Return whether removals have left only 2 voters, and both work."""
-        return len(self.voters) == 2 and self.needed_voters() == self.voters and bool(self.history.gone())
-
     def is_shut_out(self, case: Case) -> bool:
         """Return whether the node still has no leader, and no other voter accepts its connections."""
-        by_all = case.kind in ("plain-http", "certificate-expired") or self.voters <= {case.node, *case.others}
+        by_all = case.kind in kinds_with("refused-by-all") or self.voters <= {case.node, *case.others}
         goes_on = self.outcomes[case].state is State.NO_SIGN_OF_AN_END
         return by_all and goes_on and case.node in self.ending.searching
 
-    def surely_missing(self) -> tuple[str, ...]:
-        """Return the voters that have no lines in the files."""
-        # If a file's node has no name, or only an address, it may be a voter that seems to be missing.
-        if any(it.startswith(UNNAMED) or (":" in it and it not in self.history.voters()) for it in self.history.files):
-            return ()
-        # If raftlab knows only the ID of a voter, the file of any unknown node can belong to this voter.
-        if not self.voters.issuperset(self.history.files):
-            return tuple(it for it in self.missing if not re.fullmatch(ONLY_AN_ID, it))
-        return tuple(self.missing)
+    def has_alarm(self) -> bool:
+        """Return whether an alarm of etcd stops all writes at the end of the files."""
+        lasts = {it.kind: it for it in self.outcomes if it.kind in kinds_with("alarm")}
+        return any(not it.is_back and not self.outcomes[it].works_again for it in lasts.values())
 
-    def has_learners(self) -> bool:
-        """Return whether the last list of members has a learner."""
-        return any(it.learners for it in self.history.all("voters")[-1:])
+    def lacks_old_data(self) -> bool:
+        """Return whether a majority formed an empty cluster, and the files show no attempt to repair this."""
+        cases = (it for it in self.outcomes if it.kind == "empty-majority")
+        last = max(cases, key=lambda it: it.start_us, default=None)
+        return last is not None and self.outcomes[last].state is State.NO_SIGN_OF_AN_END
+
+    # Steps and times as text
 
     def step(self, text: str, sign: Sign, at_us: int) -> ProofStep:
         """Return a step with this text, and with the file and line that prove the event `sign`."""

@@ -3,17 +3,14 @@
 from __future__ import annotations
 
 import re
+from collections.abc import Iterable
 from contextvars import ContextVar
-from typing import TYPE_CHECKING, Any, Final
+from typing import Any, Final
 
 from raftlab.diagnose.history import UNNAMED, UUID
+from raftlab.diagnose.playbook import Sentences
 from raftlab.language import listed, shown, tr, tr_as
 from raftlab.view.new_ids import plain_name
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable
-
-    from raftlab.diagnose.playbook import Sentences
 
 PICTURE_NAMES: Final = ContextVar[dict[str, str]]("picture_names")
 """While `diagnose` writes an answer for a picture, this maps "the node in a.log" to a name such as "unnamed-1".
@@ -45,11 +42,13 @@ def fill(choices: Sentences, values: dict[str, Any]) -> str:
     """
 
     def choose(found: re.Match[str]) -> str:
-        return found[2 if len(values[found[1]]) == 1 else 3]
+        key, singular, plural = found.groups()
+        return singular if len(values[key]) == 1 else plural
 
     def insert(found: re.Match[str]) -> str:
-        text = "" if found[1] else _words(values[found[2]])
-        if found[2] in quoted:
+        is_hidden, key = found.groups()
+        text = "" if is_hidden else _words(values[key])
+        if key in quoted:
             return _only_logged_words(text, values.get("renamed", ()))
         is_code = found.string.count("`", 0, found.start()) % 2
         return text.replace("\n", " ").replace("`", "'" if is_code else "`")  # A backtick would end the code.
@@ -72,6 +71,7 @@ def shown_values(choices: Sentences, values: dict[str, Any]) -> frozenset[str]:
 
 
 def _first_known(choices: Sentences, values: dict[str, Any]) -> str:
+    """Return the first sentence in which each `{name}` and `{?name}` is set, and no `{?!name}` is. Or return ""."""
     texts = (choices,) if isinstance(choices, str) else choices
     fits = (it for it in texts if all(bool(values.get(key)) != (how == "?!") for how, key in _VALUE.findall(it)))
     return next(fits, "")
@@ -106,7 +106,8 @@ def _only_logged_words(text: str, renamed: Iterable[str]) -> str:
 def _quoted(piece: str) -> str:
     """Return the piece in backticks. The bracket that closes a list of fields stays outside."""
     words = re.sub(r"\)\.?$", "", piece) if piece.count(")") > piece.count("(") else piece
-    return f"`{words}`{')' * (words != piece)}" if re.search(r"\w", words) else piece
+    bracket = "" if words == piece else ")"
+    return f"`{words}`{bracket}" if re.search(r"\w", words) else piece
 
 
 def node_words(name: str) -> str:

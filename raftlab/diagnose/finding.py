@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterable
+
 from msgspec import Struct
 from msgspec.structs import replace
 
@@ -45,6 +47,10 @@ class Finding(Struct, frozen=True):
     def with_action(self, place: int, action: Action) -> Finding:
         """Return the finding with one more action, at this place in `do_first`."""
         return replace(self, do_first=(*self.do_first[:place], action, *self.do_first[place:]))
+
+    def with_steps(self, steps: Iterable[ProofStep]) -> Finding:
+        """Return the finding with these steps instead of its own, in the order of time."""
+        return replace(self, steps=tuple(sorted(steps, key=lambda it: (it.at_us, it.event))))
 
     def has_command(self, command: str) -> bool:
         """Return whether some action already runs this command."""

@@ -31,32 +31,32 @@ def time_without_leader(known: Evidence, findings: Sequence[Finding]) -> str:
     # The forced node's cluster can have a leader while the old cluster is down. So the gaps hide the real outage.
     if any(it.kind == "forced-new-cluster" for it in findings):
         return ""
-    times = periods(known.history, findings, known.timeline.end_us)
-    if not (gaps := _gaps_to_report(known.history, main, times)):
+    all_periods = periods(known.history, findings, known.timeline.end_us)
+    if not (gaps := _gaps_to_report(known.history, main, all_periods)):
         return ""
     length = known.span(sum(it.to_us - it.from_us for it in gaps))
     if (len(gaps) == 1 and _is_in_a_finding(known, findings, gaps[0])) or length in map(known.span, main.leaderless_us):
         return ""
     time, last, end = map(known.time, (gaps[0].from_us, gaps[-1].from_us, gaps[-1].to_us))
-    text = _for_several_gaps(gaps) if len(gaps) > 1 else _for_one_gap(known.history, main, times, gaps[0])
+    text = _for_several_gaps(gaps) if len(gaps) > 1 else _for_one_gap(known.history, main, all_periods, gaps[0])
     values = {"count": len(gaps), "length": length, "time": time, "last": last, "end": end}
     return sentences(fill(text, values), _other_stop(known, main, gaps))
 
 
-def _gaps_to_report(history: ClusterHistory, main: Finding, times: list[Period]) -> list[Period]:
+def _gaps_to_report(history: ClusterHistory, main: Finding, all_periods: list[Period]) -> list[Period]:
     """Return the long times without a leader. In a series, short ones count too, unless they are transfers."""
-    gaps = [it for it in times if it.kind == "gap" and it.to_us - it.from_us >= _LONG_GAP]
+    gaps = [it for it in all_periods if it.kind == "gap" and it.to_us - it.from_us >= _LONG_GAP]
     is_series = len(gaps) > 1 or main.kind in kinds_with("series")
     if is_series and not any(it.is_stall for it in gaps):
         planned_us = {it.at_us for it in history.all("new-leader") if is_handover(history, it)}
-        gaps = [it for it in times if it.kind == "gap" and (it in gaps or it.to_us not in planned_us)]
+        gaps = [it for it in all_periods if it.kind == "gap" and (it in gaps or it.to_us not in planned_us)]
     # A gap lies between two leaders. An older leader can still run, such as the leader of a separate cluster.
-    leads = [it for it in times if it.kind == "leads"]
-    return [
-        gap
-        for gap in gaps
-        if gap.is_stall or not any(it.from_us < gap.to_us and gap.from_us < it.to_us for it in leads)
-    ]
+    leads = [it for it in all_periods if it.kind == "leads"]
+
+    def has_leader(gap: Period) -> bool:
+        return any(it.from_us < gap.to_us and gap.from_us < it.to_us for it in leads)
+
+    return [it for it in gaps if it.is_stall or not has_leader(it)]
 
 
 def _is_in_a_finding(known: Evidence, findings: Sequence[Finding], gap: Period) -> bool:
@@ -72,15 +72,15 @@ def _is_in_a_finding(known: Evidence, findings: Sequence[Finding], gap: Period) 
     return any(it.from_us <= gap.from_us and gap.to_us <= it.to_us + SLACK for it in losses)
 
 
-def _for_one_gap(history: ClusterHistory, main: Finding, times: list[Period], gap: Period) -> str:
+def _for_one_gap(history: ClusterHistory, main: Finding, all_periods: list[Period], gap: Period) -> str:
     """Return the sentence for a single time without a leader, still without its values."""
-    last_leader = [it for it in times if it.kind == "leads"][-1:]
+    last_leader = [it for it in all_periods if it.kind == "leads"][-1:]
     is_over = any((it.to_us if gap.is_stall else it.from_us) >= gap.to_us for it in last_leader)
     if gap.to_us >= history.end_us and not is_over:
         return tr("From {time} on, the files show no leader for about {length}.")
     if gap.is_stall:
         return tr("Nobody could write for about {length}, from {time} to {end}.")
-    if not has_known_start(history, times, gap):
+    if not has_known_start(history, all_periods, gap):
         return tr("The files show no leader for at least {length}, from {time} or earlier to {end}.")
     if gap.to_us + SLACK < main.from_us:
         return tr("Earlier, the cluster seems to have had no leader for about {length}, until {end}.")

@@ -4,20 +4,16 @@ from __future__ import annotations
 
 from bisect import bisect_left, bisect_right
 from collections import defaultdict
-from collections.abc import Callable
+from collections.abc import Callable, Collection, Iterable
 from operator import attrgetter
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 from raftlab.core.model import original_name
+from raftlab.diagnose.names import SignName
 from raftlab.diagnose.signs import Sign
 from raftlab.diagnose.windows import EVER
 from raftlab.language import stored
-
-if TYPE_CHECKING:
-    from collections.abc import Collection, Iterable
-
-    from raftlab.diagnose.names import SignName
-    from raftlab.trace import Timeline
+from raftlab.trace import Timeline
 
 UNNAMED: Final = stored("the node in {file}", file="")
 """A node without a name is called "the node in FILE". This prefix stays English until `shown` translates it."""
@@ -25,8 +21,8 @@ ONLY_AN_ID: Final = r"[0-9a-f]{8,}"
 """If the files don't show a node's name, the node is called by its ID, which has this form."""
 UUID: Final = r"[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}"
 """Consul, Nomad and Vault use node IDs of this form."""
-
-
+ANY_NODE: Final = ""
+"""With this node, a lookup finds the signs of all nodes."""
 _TIME: Final = attrgetter("at_us")
 _SETTINGS: Final = ("setting", "place", "short-timeout", "rare-heartbeats")
 NO_PROOF_OF_LIFE: Final = ("ended", "removed", "cut", "healed", "broken-rule", "poll", *_SETTINGS)
@@ -72,30 +68,30 @@ class ClusterHistory:
     def add(self, signs: list[Sign]) -> None:
         """Let the lookups find these signs. The history must have no signs with the same names yet."""
         for sign in sorted(signs, key=_TIME):
-            for node in {"", sign.node}:
+            for node in {ANY_NODE, sign.node}:
                 self._lists[sign.name, node].append(sign)
         self._by_peer.clear()
 
     def hide(self, name: SignName, is_hidden: Callable[[Sign], bool]) -> None:
         """Hide some signs from each lookup that names no node. A lookup for their own node still finds them."""
-        self._lists[name, ""] = [it for it in self.all(name) if not is_hidden(it)]
+        self._lists[name, ANY_NODE] = [it for it in self.all(name) if not is_hidden(it)]
         self._by_peer.clear()
 
     def before_the_shutdown(self) -> list[Sign]:
         """Return the part of `signs` that the lookups can find."""
         return [it for it in self.signs if not self.shutdown or it.position < self.shutdown.position]
 
-    def all(self, name: SignName, node: str = "", start_us: int = -EVER, end_us: int = EVER) -> list[Sign]:
-        """Return the events with this name from `start_us` to `end_us`. Without `node`, include all nodes."""
+    def all(self, name: SignName, node: str = ANY_NODE, start_us: int = -EVER, end_us: int = EVER) -> list[Sign]:
+        """Return the events with this name from `start_us` to `end_us`."""
         return _between(self._lists[name, node], start_us, end_us)
 
-    def first(self, name: SignName, node: str = "", start_us: int = -EVER, end_us: int = EVER) -> Sign | None:
+    def first(self, name: SignName, node: str = ANY_NODE, start_us: int = -EVER, end_us: int = EVER) -> Sign | None:
         """Return the first event that `all` would return, or None."""
         signs = self._lists[name, node]
         place = bisect_left(signs, start_us, key=_TIME)
         return signs[place] if place < len(signs) and signs[place].at_us <= end_us else None
 
-    def last(self, name: SignName, node: str = "", start_us: int = -EVER, end_us: int = EVER) -> Sign | None:
+    def last(self, name: SignName, node: str = ANY_NODE, start_us: int = -EVER, end_us: int = EVER) -> Sign | None:
         """Return the last event that `all` would return, or None."""
         signs = self._lists[name, node]
         place = bisect_right(signs, end_us, key=_TIME)
@@ -113,7 +109,7 @@ class ClusterHistory:
         """Return the first event that `about` would return, or None."""
         return next(iter(self.about(name, peer, start_us, end_us, by)), None)
 
-    def settings(self, flag: str, node: str = "", end_us: int = EVER) -> list[Sign]:
+    def settings(self, flag: str, node: str = ANY_NODE, end_us: int = EVER) -> list[Sign]:
         """Return the events that show a value of this flag, up to `end_us`."""
         return [it for it in self.all("setting", node, end_us=end_us) if it.logged.flag == flag]
 
@@ -164,7 +160,7 @@ class ClusterHistory:
 
     def leaders_around(self, sign: Sign) -> tuple[Sign | None, Sign | None]:
         """Return the last "new-leader" event before `sign`, and the next such event. Each of them can be None."""
-        leaders = self._lists["new-leader", ""]
+        leaders = self._lists["new-leader", ANY_NODE]
         place = bisect_left(leaders, sign.position, key=attrgetter("position"))
         return leaders[place - 1] if place else None, leaders[place] if place < len(leaders) else None
 
@@ -174,12 +170,12 @@ class ClusterHistory:
         signs = (self.last(it, node, end_us=at_us - 1) for it in ("lost-majority", "follower", "follows", "election"))
         return any(it and it.peer != node and (not won or it.position > won.position) for it in signs)
 
-    def voters(self, node: str = "", at_us: int = EVER) -> list[str]:
+    def voters(self, node: str = ANY_NODE, at_us: int = EVER) -> list[str]:
         """Return the voters at this time, as the node knows them, or else as any node knows them.
 
         If no line lists the voters, use the nodes that a candidate asks. Without that, the list is empty.
         """
-        for name in (node, ""):
+        for name in (node, ANY_NODE):
             found = self.last("voters", name, end_us=at_us)
             if found and found.voters:
                 return sorted(found.voters)

@@ -10,7 +10,7 @@ SignName = Literal[
     "yes",
     # `signs` finds these signs in the importers' own notes.
     "late-answer", "place", "poll", "second-process", "second-process-stops",
-    # `inference` adds these signs.
+    # `inference` adds these signs. With "line", `history` finds all signs in a node's own log lines.
     "down", "line", "new-leader", "search", "wiped",
     # The patterns in `playbook` find these signs in log lines. They also find signs that only kinds.yaml uses.
     "address-updated", "alarm-removed", "already-bootstrapped", "already-running", "auth-enabled", "client-expired",
@@ -29,7 +29,7 @@ Mark = Literal[
     # These marks show how another node replaces the leader.
     "election", "new_leader", "step_down",
     # `inference` gives these marks to the periods "search" and "down".
-    "first_try", "gave_up", "last_try", "work",
+    "first_try", "lost_majority", "last_try", "work",
     # `cases` adds these marks when it compares cases, and `values` adds the last two.
     "alone", "also_wakes", "before_also_wakes", "earlier", "other_error", "other_refusal",
     "later_restore", "works_again",

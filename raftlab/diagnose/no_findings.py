@@ -34,20 +34,19 @@ def without_findings(known: Evidence) -> Diagnosis:
     """Return the diagnosis if no trouble was found. It says "healthy" only if the files show a leader at the end."""
     history, transfers = known.history, transfer_remark(known)
     leader = _lasting_leader(known)
-    verdict = _doubt(known, leader) if leader else _no_leader(known)
-    healthy = None
-    if leader and not verdict:
-        lacks_nodes = known.missing or (len(history.files) == 1 and not history.voters())
-        healthy = None if lacks_nodes else True
-        sure = tr("Nothing went wrong.") if history.simulated else _NO_TROUBLE
-        sure = tr("Apart from that, raftlab found no trouble in these files.") if transfers else sure
+    doubt = _doubt(known, leader) if leader else _no_leader(known)
+    facts = sentences(_other_events(known), last_stop(known) or _last_line(known), file_remarks(known))
+    if doubt or not leader:
+        return Diagnosis(None, sentences(doubt, transfers, facts), missing=known.surely_missing())
+    leads = _who_leads(history, leader)
+    if known.missing or (len(history.files) == 1 and not history.voters()):
         unsure = tr("raftlab found no trouble, but it doesn't know the state of every node.")
-        verdict = sentences(sure if healthy else unsure, _who_leads(history, leader))
-    parts = [transfers, verdict] if healthy else [verdict, transfers]
-    parts += [_other_events(known), last_stop(known) or _last_line(known), file_remarks(known)]
-    if healthy and not history.simulated:
-        parts += [_UNSEEN_TROUBLE, known.old_etcd, _TEST_REQUEST if history.is_etcd else ""]
-    return Diagnosis(healthy, sentences(*parts), missing=known.surely_missing())
+        return Diagnosis(None, sentences(unsure, leads, transfers, facts), missing=known.surely_missing())
+    if history.simulated:
+        return Diagnosis(True, sentences(tr("Nothing went wrong."), leads, facts))
+    verdict = tr("Apart from that, raftlab found no trouble in these files.") if transfers else _NO_TROUBLE
+    test = sentences(_UNSEEN_TROUBLE, known.old_etcd, _TEST_REQUEST if history.is_etcd else "")
+    return Diagnosis(True, sentences(transfers, verdict, leads, facts, test))
 
 
 def _lasting_leader(known: Evidence) -> Sign | None:
@@ -103,13 +102,9 @@ def _other_events(known: Evidence) -> str:
     ]
     if broke := history.last("connection-broke"):
         loss, lost_us = lost_connections(known, broke)
-
-        def is_heard_again(peer: str) -> bool:
-            return bool(
-                history.first("line", peer, lost_us[peer] + MOMENT) or history.about("connected", peer, lost_us[peer])
-            )
-
-        gone = [it for it in sorted(lost_us) if not (history.shutdown or it in removed or is_heard_again(it))]
+        heard = {it for it, at_us in lost_us.items() if history.first("line", it, at_us + MOMENT)}
+        heard |= {it for it, at_us in lost_us.items() if history.about("connected", it, at_us)}
+        gone = [] if history.shutdown else sorted(set(lost_us).difference(removed, heard))
         check = tr("If you didn't stop {nodes}, check whether <nodes:it still runs|they still run>.")
         parts += [loss, fill(check, {"nodes": gone})]
     return sentences(*parts)

@@ -23,11 +23,7 @@ DATA_IS_DAMAGED: Final = ("damaged-files", "inconsistent-data", "memory-fault", 
 
 
 class State(Enum):
-    """A case has exactly one state: the first one that fits.
-
-    The mark "back" is a separate fact, which a step of the finding reports. A case with this mark has one of the first
-    three states.
-    """
+    """A case has exactly one state. The mark "back" is a separate fact, which a step of the finding reports."""
 
     WORKS_AGAIN = auto()
     """The nodes of the case work with other nodes again."""
@@ -66,14 +62,15 @@ def outcome_of(case: Case, system: System) -> CaseOutcome:
         return repair
     if case.has("other_refusal"):
         return CaseOutcome(State.NOTHING_TO_SAY)
-    is_back = case.is_back
-    starts = _later_starts(case) or _start_before_other_trouble(case) if until and not is_back else []
+    starts = []
+    if until and not case.is_back:
+        starts = _later_starts(case) or _start_before_other_trouble(case)
     if not starts and (restore := later_restore(case)):
         starts = [restore]
     start, nodes = starts[-1] if starts else None, tuple(sorted({it.node for it in starts}))
     if _is_removed_later(case):
         return CaseOutcome(State.REMOVED, start, nodes)
-    if is_back or start:
+    if case.is_back or start:
         return CaseOutcome(State.PERHAPS_REPAIRED, start, nodes)
     if not until or case.has("corrected"):
         return CaseOutcome(State.NOTHING_TO_SAY)
@@ -92,7 +89,7 @@ def later_start(case: Case, outcome: CaseOutcome) -> Sign | None:
 
 def later_restore(case: Case) -> Sign | None:
     """Return the last start from a restored snapshot after a majority has formed an empty cluster, or None."""
-    starts = case.history.all("started", "", case.start_us) if case.kind == "empty-majority" else []
+    starts = case.history.all("started", start_us=case.start_us) if case.kind == "empty-majority" else []
     return next((it for it in reversed(starts) if it.restored), None)
 
 
@@ -117,12 +114,12 @@ def _repair(case: Case) -> CaseOutcome | None:
 def _last_trouble_us(case: Case) -> int:
     """Return the last time at which the trouble was surely still there."""
     files_go_on = case.history.end_us > case.last.at_us + REPORT_DELAY
-    times_us = []
-    for sign in case.signs:
-        # The other nodes can repeat an old error for a few seconds after the repair.
-        can_be_old = files_go_on and REPEATS_OLD_ERRORS.match(sign.logged.text)
-        times_us.append(sign.at_us - REPORT_DELAY if can_be_old else sign.at_us)
-    return max(times_us)
+    return max(_surely_wrong_us(it) if files_go_on else it.at_us for it in case.signs)
+
+
+def _surely_wrong_us(sign: Sign) -> int:
+    """Return when the error of this sign was surely real. Nodes can repeat an old error for a while after a repair."""
+    return sign.at_us - REPORT_DELAY if REPEATS_OLD_ERRORS.match(sign.logged.text) else sign.at_us
 
 
 def _is_removed_later(case: Case) -> bool:
@@ -147,7 +144,7 @@ def _later_starts(case: Case) -> list[Sign]:
     others = () if case.kind == "file-limit" else (*case.voters, *case.others)  # Each process has its own limit.
     names = {original_name(it) for it in (*case.nodes, *others)}
     after_us = max(_shown_us(case), _last_trouble_us(case) - REPORT_DELAY)
-    lasts = {it.node: it for it in history.all("started", "", after_us + 1) if it not in case.signs}
+    lasts = {it.node: it for it in history.all("started", start_us=after_us + 1) if it not in case.signs}
     starts = sorted((it for it in lasts.values() if original_name(it.node) in names), key=lambda it: it.position)
     return [it for it in starts if comeback(history, it.node, it.at_us - 1)]
 
@@ -157,7 +154,7 @@ def _start_before_other_trouble(case: Case) -> list[Sign]:
     history, node = case.history, case.node
     # If other nodes complain about the node, then the node's own complaints are about other trouble.
     signs = [it for it in case.signs if it.peer == node or case.first.peer != node]
-    last_us = max(it.at_us - REPORT_DELAY * bool(REPEATS_OLD_ERRORS.match(it.logged.text)) for it in signs)
+    last_us = max(map(_surely_wrong_us, signs))
     starts = history.all("started", node, max(case.first.at_us, last_us) + 1) if node else []
     follows = history.all("follows", node, starts[0].at_us, starts[-1].at_us) if len(starts) > 1 else []
     return starts[:1] if any(it.peer != node for it in follows) else []
@@ -166,7 +163,7 @@ def _start_before_other_trouble(case: Case) -> list[Sign]:
 def comeback(history: ClusterHistory, node: str, after_us: int) -> Sign | None:
     """Return the event in which a node works with other nodes again, if its last start is later and succeeds."""
     start = history.last("started", node, after_us + 1) if node else None
-    if not start or any(history.first(it, "", start.at_us) for it in ("other-cluster", "stranger", "wrong-id")):
+    if not start or any(history.first(it, start_us=start.at_us) for it in ("other-cluster", "stranger", "wrong-id")):
         return None
     lines = history.all("line", node, start.at_us)
     if any(it.logged.fatal or it.name in ("removed-still-running", "entries-missing") for it in lines):
@@ -187,7 +184,8 @@ def _replacement(case: Case) -> Sign | None:
     """Return the event in which a node that forced a new cluster follows an old voter, with a new ID."""
     history, after_us = case.history, case.last.at_us
     new_name = history.newest_name(case.node)
-    if new_name == case.node or new_name in history.gone() or history.first("forced-new-cluster", "", after_us + 1):
+    is_forced_again = history.first("forced-new-cluster", start_us=after_us + 1)
+    if is_forced_again or new_name == case.node or new_name in history.gone():
         return None
     if not case.details.only_one or not comeback(history, new_name, after_us):
         return None

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Collection
-from typing import Final
 
 from raftlab.diagnose.case import Case
 from raftlab.diagnose.evidence import Evidence
@@ -11,9 +10,6 @@ from raftlab.diagnose.filling import fill
 from raftlab.diagnose.outcome import State, later_start
 from raftlab.diagnose.signs import Sign
 from raftlab.language import sentences, tr
-
-_NO_END: Final = tr("raftlab found no sign that this trouble has ended.")
-_END_UNKNOWN: Final = tr("raftlab can't tell whether that ended the trouble.")
 
 
 def how_it_ended(known: Evidence, case: Case) -> str:
@@ -40,7 +36,8 @@ def how_all_ended(known: Evidence, cases: list[Case]) -> str:
     later = _later_starts(known, last, nodes) if last else ""
     if outcomes[-1].works_again:
         return sentences(later, _proven_end(known, cases))
-    return sentences(later, _removal(known, cases[-1], starts[-1]), "" if known.has_all_ended() else _END_UNKNOWN)
+    doubt = "" if known.each_case_has_ended() else tr("raftlab can't tell whether that ended the trouble.")
+    return sentences(later, _removal(known, cases[-1], starts[-1]), doubt)
 
 
 def _no_end(known: Evidence, cases: list[Case]) -> str:
@@ -48,7 +45,7 @@ def _no_end(known: Evidence, cases: list[Case]) -> str:
     nodes = sorted({node for it in cases for node in it.nodes})
     if nodes and set(nodes) <= set(known.ending.down):
         return fill(tr("raftlab found no sign that {nodes} <nodes:works|work> again."), {"nodes": nodes})
-    return _NO_END
+    return tr("raftlab found no sign that this trouble has ended.")
 
 
 def _proven_end(known: Evidence, cases: list[Case]) -> str:

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
+from collections.abc import Sequence
 
 from raftlab.core.events import InvariantBroken, NodeObserved
 from raftlab.core.model import UNKNOWN
@@ -13,11 +13,7 @@ from raftlab.language import sentences, shown, tr
 from raftlab.own_raft import timers
 from raftlab.own_raft.facts import facts
 from raftlab.own_raft.rules import RULES
-
-if TYPE_CHECKING:
-    from collections.abc import Sequence
-
-    from raftlab.trace import Timeline
+from raftlab.trace import Timeline
 
 
 def diagnose_recording(timeline: Timeline, name: str) -> Diagnosis:
@@ -34,9 +30,8 @@ def diagnose_recording(timeline: Timeline, name: str) -> Diagnosis:
     for position in timeline.postings("InvariantBroken"):
         event = timeline.event(position)
         if isinstance(event, InvariantBroken) and event.proofs and (rule := RULES.get(event.invariant)):
-            effect = tr(
-                "The rule {invariant} says: {sentence}", invariant=shown(event.invariant), sentence=rule.sentence
-            )
+            name_of_rule = shown(event.invariant)
+            effect = tr("The rule {invariant} says: {sentence}", invariant=name_of_rule, sentence=rule.sentence)
             action = Action(rule.look_at, reason=rule.advice)
             return found("broken-rule", _sentence(event.text), effect, event.proofs, position, action)
     for position in timeline.postings("InvariantBroken"):
@@ -45,9 +40,8 @@ def diagnose_recording(timeline: Timeline, name: str) -> Diagnosis:
             reason = tr("A node must apply the entry before it answers. It must apply a repeated request only once.")
             action = Action(tr("Look at the code that answers clients."), reason=reason)
             proofs = [(position, _sentence(event.text))]
-            return found(
-                "broken-rule", tr("The answers to the clients contradict each other."), effect, proofs, position, action
-            )
+            headline = tr("The answers to the clients contradict each other.")
+            return found("broken-rule", headline, effect, proofs, position, action)
     if not timeline.header.nodes:
         return Diagnosis(None, tr("To see the states of the nodes, also give raftlab the recording of the same run."))
     if timeline.header.has_real_times and (unrest := timers.find_unrest(timeline.events(0, len(timeline)))):
@@ -57,10 +51,9 @@ def diagnose_recording(timeline: Timeline, name: str) -> Diagnosis:
     for position in timeline.postings("NodeObserved"):
         # The reader reports a vote without a term only if the node has kept it from an older term.
         if isinstance(it := timeline.event(position), NodeObserved) and it.term is UNKNOWN and isinstance(it.vote, str):
-            text = tr("{node} moves to term {term}, but keeps its old vote for {vote}.")
-            text = text.format(
-                node=it.node, vote=it.vote, term=timeline.state(position).nodes[str(it.node)].current_term
-            )
+            term = timeline.state(position).nodes[str(it.node)].current_term
+            values = {"node": it.node, "term": term, "vote": it.vote}
+            text = tr("{node} moves to term {term}, but keeps its old vote for {vote}.").format(**values)
             action = Action(tr("Check that a node resets its vote when it sees a higher term."))
             return found("vote-not-reset", text, "", [(position, text)], position, action)
     if not timeline.postings("BecameLeader"):

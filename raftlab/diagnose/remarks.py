@@ -3,8 +3,9 @@
 from __future__ import annotations
 
 import re
+from collections.abc import Sequence
 from pathlib import PurePath
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 from msgspec.structs import asdict
 
@@ -23,10 +24,6 @@ from raftlab.diagnose.windows import JUST_BEFORE, LAST_MOMENT, SLACK
 from raftlab.language import sentences, tr
 from raftlab.view.clock_words import clock_sentences
 
-if TYPE_CHECKING:
-    from collections.abc import Sequence
-
-
 _TIME_ZONE: Final = re.compile(r"[+-](?!00:?00)\d\d:?\d\d$")
 
 
@@ -34,7 +31,10 @@ def unused_voter_warning(known: Evidence) -> str:
     """Return a warning if an added voter has never answered, and so the cluster needs every other node."""
     ending, unused = known.ending, list(known.unused_voters())
     others_run = ending.leader and ending.enough and not (ending.down or ending.shutdown)
-    if not (others_run and len(unused) == 1 and ending.unreached == unused and _needs_the_rest(known, unused[0])):
+    if not (others_run and len(unused) == 1 and ending.unreached == unused):
+        return ""
+    rest = known.voters.difference(unused)
+    if not is_majority(rest, known.voters) or known.has_reserve(rest) or known.has_learners() or known.has_alarm():
         return ""
     text = tr("{node} is still a voter, but no connection to it works. If one more node fails, nobody can write.")
     return fill(text, {"node": unused[0]})
@@ -68,7 +68,7 @@ def lost_connections(known: Evidence, last: Sign) -> tuple[str, dict[str, int]]:
 def transfer_remark(known: Evidence, trouble_us: int = 0) -> str:
     """Return the number of leadership transfers and their times. Leave out a transfer during a shutdown.
 
-    The main trouble begins at `trouble_us`.
+    The main trouble begins at `trouble_us`. A single transfer long before this time isn't worth a remark.
     """
     history = known.history
     changes = (it for it in history.all("new-leader") if it.peer not in ("", it.node))
@@ -134,11 +134,3 @@ def zone_remark(known: Evidence, positions: Sequence[int]) -> str:
     origins = map(known.timeline.origin, positions)
     zone = next((found[0] for it in origins if it and (found := _TIME_ZONE.search(it.stamp))), "")
     return fill(tr("These times are in UTC. The log file uses the time zone {zone}."), {"zone": zone})
-
-
-def _needs_the_rest(known: Evidence, failed: str) -> bool:
-    """Return whether, without this voter, writes are possible only if every other node works."""
-    has_no_reserve = is_majority(known.voters - {failed}, known.voters) and not known.has_reserve(
-        known.voters - {failed}
-    )
-    return failed in known.voters and has_no_reserve and not (known.has_learners() or known.has_alarm())

@@ -4,23 +4,20 @@ from __future__ import annotations
 
 import re
 from collections import Counter
+from collections.abc import Sequence
 from pathlib import PurePath
 from string import ascii_lowercase
 from textwrap import indent
-from typing import TYPE_CHECKING, Final, TypeVar
+from typing import Final, TypeVar
 
 from msgspec import Struct
 from msgspec.structs import replace
 
 from raftlab.core.widths import cells, wrap
 from raftlab.diagnose.ending_words import SEEMS_OVER
+from raftlab.diagnose.finding import Diagnosis, Finding
+from raftlab.diagnose.playbook import Action
 from raftlab.language import sentences, tr
-
-if TYPE_CHECKING:
-    from collections.abc import Sequence
-
-    from raftlab.diagnose.finding import Diagnosis, Finding
-    from raftlab.diagnose.playbook import Action
 
 AFTER_MAIN: Final = tr("First follow the advice for the main finding.")
 """The advice for another finding begins with these words, because it can do harm while the main trouble goes on."""
@@ -63,8 +60,8 @@ def as_text(diagnosis: Diagnosis, width: int = 100) -> str:
         for count, (step, place) in enumerate(zip(finding.steps, _places(finding), strict=True), 1):
             add(f"{step.text}  ({place})", f"  {count}  {step.when}".rstrip() + "  ")
         lines.append("")
-        order, actions = _advice(finding, diagnosis.findings[0])
-        add(next_step(diagnosis) if diagnosis.is_over and actions and not number else order, "  ")
+        order, actions = _advice(diagnosis, finding)
+        add(order, "  ")
         for count, (action, mark) in enumerate(numbered(actions)):
             head = f"  {mark}"
             below = " " * max(4, len(head))
@@ -88,8 +85,8 @@ def as_markdown(diagnosis: Diagnosis) -> str:
         places = [it.replace("`", "'") for it in _places(finding)]
         steps = enumerate(zip(finding.steps, places, strict=True), 1)
         parts.append("\n".join(f"{count}. {it.when} {_escaped(it.text)} (`{place}`)" for count, (it, place) in steps))
-        order, actions = _advice(finding, diagnosis.findings[0])
-        parts.append(next_step(diagnosis) if diagnosis.is_over and actions and not number else order)
+        order, actions = _advice(diagnosis, finding)
+        parts.append(order)
         for count, (action, head) in enumerate(numbered(actions)):
             words = (head + _label(action, count, is_main=not number, is_over=diagnosis.is_over)).rstrip()
             parts.append((f"**{words}** " if words else "") + _escaped(action.text))
@@ -123,13 +120,15 @@ def _with_short_ids(diagnosis: Diagnosis) -> Diagnosis:
 
 def next_step(diagnosis: Diagnosis) -> str:
     """Return the words before the first action if the trouble is over. They don't repeat the ending."""
-    return (
-        sentences("" if SEEMS_OVER in diagnosis.ending else SEEMS_OVER, tr("Next step:")) if diagnosis.is_over else ""
-    )
+    verdict = "" if SEEMS_OVER in diagnosis.ending else SEEMS_OVER
+    return sentences(verdict, tr("Next step:")) if diagnosis.is_over else ""
 
 
-def _advice(finding: Finding, main: Finding) -> tuple[str, Sequence[Action]]:
+def _advice(diagnosis: Diagnosis, finding: Finding) -> tuple[str, Sequence[Action]]:
     """Return the words that say which advice comes first, and the actions to show below these words."""
+    main = diagnosis.findings[0]
+    if finding is main:
+        return next_step(diagnosis) if main.do_first else "", main.do_first
     if finding.repeats_advice(main):
         return tr("Follow the advice for the main finding."), ()
     return sentences(AFTER_MAIN, THEN) if finding.do_first and finding.waits_for(main) else "", finding.do_first
@@ -174,8 +173,9 @@ def _once(note: str, noted: set[str]) -> str:
 
 def _places(finding: Finding) -> list[str]:
     """Return "file:line" for each step. Include the folder only if two files have the same name."""
-    names = Counter(PurePath(file).name for file in {it.file for it in finding.steps})
-    return [f"{name if names[name := PurePath(it.file).name] == 1 else it.file}:{it.line}" for it in finding.steps]
+    names = {it.file: PurePath(it.file).name for it in finding.steps}
+    counts = Counter(names.values())
+    return [f"{names[it.file] if counts[names[it.file]] == 1 else it.file}:{it.line}" for it in finding.steps]
 
 
 def _escaped(text: str) -> str:

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+from collections.abc import Callable, Sequence
 from functools import cache, lru_cache
 from typing import TYPE_CHECKING, Any, Final, Literal, TypeVar, cast
 
@@ -18,12 +19,10 @@ from raftlab.diagnose.logged import NOTHING_LOGGED, Logged
 from raftlab.diagnose.names import Mark, SignName
 from raftlab.diagnose.playbook import System, pattern_of
 from raftlab.language import shown, tr
+from raftlab.trace import Timeline
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Sequence
-
     from raftlab.core.invariants import Broken
-    from raftlab.trace import Timeline
 
 _LONGEST_NOTE: Final = 1500
 """The patterns see only this many characters of a line, because they are slow on very long lines."""
@@ -65,9 +64,7 @@ class Sign(Struct, eq=False):
     real: bool = False  # "election": false for a PreVote round.
     planned: bool = False  # "election": the leader has asked for it, to transfer its leadership.
     asked: Sequence[str] = ()  # "election": these nodes get a vote request.
-    answer: bool | None = (
-        None  # "higher-term": the term comes in an answer to a leader. None if the message is unknown.
-    )
+    answer: bool | None = None  # "higher-term": the term comes in an answer to a leader. None if this is unknown.
     voters: Sequence[str] = ()  # "voters"
     learners: Sequence[str] = ()  # "voters"
     source: str = ""  # "cut" and "healed": the link goes from this node to `peer`.
@@ -81,6 +78,11 @@ class Sign(Struct, eq=False):
     def is_back(self) -> bool:
         """Return whether the files show the end of this period: the node runs again, or has a leader again."""
         return "back" in self.marks
+
+    @property
+    def took_us(self) -> int:
+        """Return the duration of a slow operation, such as a write. It is 0 for all other signs."""
+        return self.at_us - self.start_us
 
     @property
     def has_no_data(self) -> bool:

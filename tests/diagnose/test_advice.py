@@ -312,7 +312,7 @@ def test_the_advice_does_not_repeat_an_address_update_that_worked() -> None:
     ("kind", "words"),
     [
         ("cut-off", "This command tests the connection to {node}."),
-        ("new-voter-missing", "If there is still no leader and {new}"),
+        ("new-voter-missing", "If there is still no leader and {new_voter}"),
     ],
 )
 def test_an_action_names_its_purpose_or_its_condition(kind: str, words: str) -> None:
@@ -561,7 +561,7 @@ def test_a_node_moves_to_a_wrong_address_only_if_nothing_else_gives_a_majority()
         "cannot_commit": True,
         "can_be_down": True,
         "node": "b",
-        "tried": "x:1",
+        "tried_address": "x:1",
         "address": "y:1",
     }
 

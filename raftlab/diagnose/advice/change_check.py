@@ -28,25 +28,21 @@ def with_change_check(known: Evidence, finding: Finding, changes: list[Change], 
     if not (suspects := _suspects(known.history, finding, changes, main_us)):
         return finding
     first, *rest = suspects
-    text = tr(
-        "Ask your team whether this change at {time} was a mistake: “{change}”",
-        time=known.time(first.sign.at_us),
-        change=fill(first.text, first.values),
-    )
+    time, change = known.time(first.sign.at_us), fill(first.text, first.values)
     if first.others:  # This node hasn't changed. Perhaps the others have.
-        text = sentences(tr("Check which of these values is right."), fill(first.text, first.values))
-    place = 0
+        check = sentences(tr("Check which of these values is right."), change)
+    else:
+        check = tr("Ask your team whether this change at {time} was a mistake: “{change}”", time=time, change=change)
     stops = (first.node,) if _TLS_FLAG.search(first.flag) else ()
-    if stops:
-        place = finding.first_place_for_a_restart()
-        text = sentences(text, _how_to_undo(first.node, changes))
-    if finding.kind == "certificate-early":  # A wrong clock can make a good new certificate fail.
-        place = 1
+    text = sentences(check, _how_to_undo(first.node, changes) if stops else "")
     more = (tr("Also ask about this change: {change}", change=fill(it.text, it.values)) for it in rest)
     reason = sentences(*more, tr("The files don't prove that a change caused the trouble."))
-    # Without a majority, nobody can undo a membership change. So the start of the missing nodes comes first.
-    if finding.kind == "no-majority" and first.is_membership:
+    if finding.kind == "no-majority" and first.is_membership:  # Without a majority, nobody can undo this change.
         place = len(finding.do_first)
+    elif finding.kind == "certificate-early":  # A wrong clock can make a good new certificate fail.
+        place = 1
+    else:
+        place = finding.first_place_for_a_restart() if stops else 0
     mentions = shown_values(first.text, first.values)
     return finding.with_action(place, Action(text, reason=reason, stops=stops, mentions=mentions))
 

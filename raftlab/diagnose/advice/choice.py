@@ -59,12 +59,8 @@ def for_all_nodes(first: Finding, nodes: list[str], node: str) -> tuple[Action, 
     values = {"node": node, "rest": [it for it in nodes if it not in first.nodes]}
     if once:  # These steps affect all nodes. So the steps before them must be done for each node first.
         too = fill(tr("Do this step for {rest}, too."), values)
-        return tuple(
-            replace(it, text=sentences(it.text, too), mentions=it.mentions.union(nodes))
-            if it in own and it not in once
-            else it
-            for it in first.do_first
-        )
+        new = {it: replace(it, text=sentences(it.text, too), mentions=it.mentions.union(nodes)) for it in own}
+        return tuple(it if it in once else new.get(it, it) for it in first.do_first)
     note = tr("Use each node's own ID, addresses and paths.") if any(it.command for it in own) else ""
     repeat = filled(Advice(tr("The steps above are for {node}. Repeat them for {rest}."), reason=note), values)
     return (*first.do_first, repeat) if own else first.do_first

@@ -44,7 +44,7 @@ def _with_leader_check(known: Evidence, main: Finding) -> Finding:
     ending = known.ending
     is_unknown = ending.no_leader and not (ending.down or ending.searching)
     is_doubtful = main.kind == "swapped" and ending.doubtful_leader
-    if not (is_unknown or is_doubtful) or not known.has_ending(main):
+    if not (is_unknown or is_doubtful) or not known.describes_the_end(main):
         return main
     (advice,) = with_own_commands(known, known.system.advice["leader-unknown"])
     check = filled(advice, {"group": known.timeline.header.group})

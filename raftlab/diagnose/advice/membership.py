@@ -15,7 +15,7 @@ from raftlab.language import sentences, tr
 
 def with_third_voter(known: Evidence, main: Finding) -> Finding:
     """If the ending warns that only 2 voters remain, advise to add a voter, unless the finding already does."""
-    if not (known.has_ending(main) and known.shows_majority() and known.two_remain()) or _adds_a_node(main):
+    if not (known.describes_the_end(main) and known.shows_majority() and known.two_remain()) or _adds_a_node(main):
         return main
     new = [filled(it, {}) for it in known.system.advice.get("two-voters", ())]
     # The majority is back, so the advice for its loss only looks for the cause. Other advice can be a repair.
@@ -26,8 +26,8 @@ def with_removals(known: Evidence, main: Finding) -> Finding:
     """If an added voter has never answered, add the advice to remove it. Without this, the repair is incomplete."""
     if main.kind == "new-voter-missing" and known.ending.no_leader:
         return main  # While there is no leader, this kind has its own advice about the voter.
-    advice = known.system.advice.get("unused-voter", ())
-    removals = (filled(it, {"new": node, "url": url}) for node, url in known.unused_voters().items() for it in advice)
+    unused = ({"new_voter": node, "new_id": node, "url": url} for node, url in known.unused_voters().items())
+    removals = (filled(it, values) for values in unused for it in known.system.advice.get("unused-voter", ()))
     new = [it for it in removals if it.text and not main.has_command(it.command)]
     return replace(main, do_first=(*main.do_first, *new))
 
@@ -56,7 +56,7 @@ def with_other_voters_first(known: Evidence, finding: Finding, findings: tuple[F
     working = known.working_voters().difference(remove, finding.nodes)
     remove = remove.intersection(known.ending.down) if is_majority(working, known.voters) else set()
     why = tr("By default, etcd refuses to add a voter while it can't reach another voter.")
-    unseen = sorted(set(known.unreached()).difference(finding.nodes, repair, remove))
+    unseen = sorted(set(known.unreached_old_voters()).difference(finding.nodes, repair, remove))
     if unseen and known.ending.support.has_majority:
         text = tr("Before you add a node, {nodes} must be running and reachable. Check this.")
         finding = finding.with_action(place, filled(Advice(text, reason=why), {"nodes": unseen}))

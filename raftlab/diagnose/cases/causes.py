@@ -38,14 +38,15 @@ def _explains(cause: Case, kind: Kind, node: str, sign: Sign) -> bool:
     """Return whether `cause` explains a sign which would otherwise show that `node` has trouble of this kind."""
     effect = effects().get(sign.name, _USUAL)
     if effect.is_failed_connection and node and node == cause.details.unused_id and not cause.is_back:
-        return True
-    is_named, is_about = cause.kind in kind.unless, _is_about(cause, node, sign, effect)
+        return True  # Nobody can reach the ID of a new node that has failed to start.
+    is_named = cause.kind in kind.unless
+    is_about = _is_about(cause, node, sign, effect)
     if not (is_named or is_about or "any" in kind.unless):
         return False
     if cause.is_minor and not (is_about or kind.minor):
         return False
     if effect.is_stop and not (is_named or "stop" in kinds()[cause.kind].steps):
-        return False
+        return False  # The finding of the cause wouldn't mention this stop.
     is_its_election = sign is cause.marks.get("new_leader") and cause.kind in kinds_with("explains-earlier-election")
     if is_its_election or sign is cause.marks.get("stop"):
         return True
@@ -58,13 +59,12 @@ def _is_about(cause: Case, node: str, sign: Sign, effect: Effect) -> bool:
     if node in cause.nodes:
         return True
     if effect.is_failed_connection:
-        return node in cause.details.quiet or (sign.node in cause.nodes and not _can_connect(cause, sign))
+        return node in cause.details.quiet_followers or (sign.node in cause.nodes and not _can_connect(cause, sign))
     return effect.can_be_old_request and sign.node in cause.nodes and cause.kind in kinds_with("reads-old-requests")
 
 
 def _can_connect(cause: Case, sign: Sign) -> bool:
     """Return whether the node that logs this sign can open connections, in spite of its trouble in `cause`."""
-    is_over = cause.kind in kinds_with("restart") and cause.history.first(
-        "follows", sign.node, cause.end_us, sign.at_us
-    )
-    return bool(is_over) or cause.kind in kinds_with("still-connects")
+    if cause.kind in kinds_with("restart") and cause.history.first("follows", sign.node, cause.end_us, sign.at_us):
+        return True  # The restart is over.
+    return cause.kind in kinds_with("still-connects")

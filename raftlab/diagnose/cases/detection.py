@@ -3,22 +3,18 @@
 from __future__ import annotations
 
 from collections import defaultdict
-from typing import TYPE_CHECKING, cast
+from collections.abc import Iterable
+from typing import cast
 
 from raftlab.diagnose.case import Case, separating_value
 from raftlab.diagnose.cases.causes import unexplained
 from raftlab.diagnose.conditions import CONDITIONS
 from raftlab.diagnose.counts import is_most_of_cluster
-from raftlab.diagnose.history import UNNAMED
+from raftlab.diagnose.history import UNNAMED, ClusterHistory
 from raftlab.diagnose.names import SignName
 from raftlab.diagnose.playbook import Kind, kinds
 from raftlab.diagnose.signs import Sign
 from raftlab.diagnose.windows import SAME_TROUBLE
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable
-
-    from raftlab.diagnose.history import ClusterHistory
 
 
 def detected(history: ClusterHistory) -> list[Case]:

@@ -6,7 +6,7 @@ import re
 from typing import Final
 
 from raftlab.diagnose.case import Case
-from raftlab.diagnose.history import ONLY_AN_ID
+from raftlab.diagnose.history import ANY_NODE, ONLY_AN_ID
 from raftlab.diagnose.playbook import kinds_with
 from raftlab.diagnose.windows import EVER, REPORT_DELAY, SAME_TROUBLE, SECOND, SLACK
 
@@ -19,43 +19,44 @@ _RECOVERY_TIME: Final = 5 * SECOND
 
 
 def without_effects(found: list[Case]) -> list[Case]:
-    """Drop each case that another case explains. A dropped case can't explain a case in a later filter.
-
-    The filter for stalls comes last, because a dropped case must not add its effect to a stall.
-    """
-    unused = {it.details.unused_id: it.end_us + SAME_TROUBLE for it in found if it.details.unused_id}
+    """Drop each case that another case explains. A dropped case can't explain a case in a later filter."""
+    # If a new node fails before it uses its ID, it is no news that nobody reaches this ID.
+    unused_until_us = {it.details.unused_id: it.end_us + SAME_TROUBLE for it in found if it.details.unused_id}
     silent = ("unreachable", "learner-missing")
-    found = [it for it in found if it.kind not in silent or it.start_us > unused.get(it.node, -EVER)]
+    found = [it for it in found if it.kind not in silent or it.start_us > unused_until_us.get(it.node, -EVER)]
+    # The case about `--force-new-cluster` already names the nodes that the cluster refuses afterwards.
     refusals = {sign for it in found for sign in it.details.refusals}
     found = [it for it in found if it.last not in refusals]
     searches = [it for it in found if it.kind == "no-majority"]
-    found = [it for it in found if not _is_a_silent_voter(it, searches)]
+    found = [it for it in found if not (_is_only_silent(it) and _is_a_missing_voter(it, searches))]
     answers = [it for it in found if it.kind in kinds_with("still-answers")]
-    found = [it for it in found if not _answers_soon(it, answers) and not _ends_for_a_restore(it)]
+    found = [it for it in found if not (_is_only_silent(it) and _answers_soon(it, answers))]
+    found = [it for it in found if not _ends_for_a_restore(it)]
+    # This filter comes last, because a dropped case must not add its effect to a pause or a slow disk.
     stalls = [it for it in found if it.kind in (*kinds_with("pause"), "slow-disk")]
     kept = []
     for case in found:
-        if causes := _stalls_behind(case, stalls):
-            _add_lost_majority(causes, case)
-        else:
+        causes = _stalls_behind(case, stalls)
+        for cause in causes:
+            _add_lost_majority(cause, case)
+        if not causes:
             kept.append(case)
     return kept
 
 
-def _is_a_silent_voter(case: Case, searches: list[Case]) -> bool:
-    """Return whether the case only says that a node doesn't answer, and a "no-majority" case says this too."""
-    if case.kind not in kinds_with("no-answer") or case.has("new_leader"):
-        return False
-    near = (
-        it for it in searches if 0 <= it.start_us - case.start_us < _ELECTION_AFTER_ERROR and case.end_us <= it.end_us
-    )
-    return any(case.node in it.details.silent for it in near)
+def _is_only_silent(case: Case) -> bool:
+    """Return whether the case only says that a node doesn't answer."""
+    return case.kind in kinds_with("no-answer") and not case.has("new_leader")
+
+
+def _is_a_missing_voter(case: Case, searches: list[Case]) -> bool:
+    """Return whether a "no-majority" case soon says that the same node doesn't answer."""
+    near = (it for it in searches if 0 <= it.start_us - case.start_us < _ELECTION_AFTER_ERROR)
+    return any(case.node in it.details.silent and case.end_us <= it.end_us for it in near)
 
 
 def _answers_soon(case: Case, answers: list[Case]) -> bool:
-    """Return whether the case only says that a node doesn't answer, and a case in `answers` soon shows the reason."""
-    if case.kind not in kinds_with("no-answer") or case.has("new_leader"):
-        return False
+    """Return whether a case in `answers` soon shows why the same node seemed to be silent."""
     near = (it for it in answers if it.node == case.node and 0 <= it.first.at_us - case.start_us < _REASON_COMES)
     return any(case.end_us <= it.end_us + REPORT_DELAY for it in near)
 
@@ -67,7 +68,7 @@ def _ends_for_a_restore(case: Case) -> bool:
     nodes = case.nodes if case.kind == "all-ended" else [case.node]
     # A restore can change the ID. If the node has no name, its next start seems to belong to another node.
     if re.fullmatch(ONLY_AN_ID, case.node) and not case.is_back:
-        nodes = [""]
+        nodes = [ANY_NODE]
     starts = (case.history.first("started", it, case.start_us, case.start_us + SAME_TROUBLE) for it in nodes)
     return all(it and it.restored for it in starts)
 
@@ -77,20 +78,18 @@ def _stalls_behind(search: Case, stalls: list[Case]) -> list[Case]:
     if search.kind not in ("cut-off", "no-majority") or not search.voters:
         return []
     causes = [it for it in stalls if it.node != search.node and _covers(it, search)]
-    stalled = {node for it in causes for node in (it.node, *it.details.quiet)}
+    stalled = {node for it in causes for node in (it.node, *it.details.quiet_followers)}
     return causes if len(set(search.voters) - stalled) < search.majority else []
 
 
-def _add_lost_majority(causes: list[Case], search: Case) -> None:
-    """Add to these pauses and slow disks that another node has found no majority because of them."""
-    for cause in causes:
-        if cause.kind == "paused" and search.marks.get("first_try") is cause.marks.get("election"):
+def _add_lost_majority(cause: Case, search: Case) -> None:
+    """Add to a pause or a slow disk that another node has found no majority because of it."""
+    if cause.kind == "paused":  # For a paused leader, `periods` measures the time in which nobody could write.
+        if search.marks.get("first_try") is cause.marks.get("election"):
             cause.details.tries, cause.details.silent = search.details.tries, search.details.silent
-    # For a paused leader, `periods` measures the whole time in which nobody could write.
-    for cause in (it for it in causes if it.kind != "paused"):
-        if search.end_us - search.start_us >= cause.details.alone_for_us:
-            cause.marks["alone"], cause.details.alone_for_us = search.first, search.end_us - search.start_us
-            cause.details.alone_led = search.has("gave_up")
+    elif search.end_us - search.start_us >= cause.details.alone_for_us:
+        cause.marks["alone"], cause.details.alone_for_us = search.first, search.end_us - search.start_us
+        cause.details.alone_led = search.has("lost_majority")
 
 
 def _covers(stall: Case, search: Case) -> bool:

@@ -99,7 +99,7 @@ def find_other_address_in_flags(case: Case) -> bool:
     tried = re.search(r"dial tcp ([\d.]+:\d+)", case.logged.error)
     if not (own and tried) or own[1] == tried[1]:
         return False
-    case.details.url, case.details.address, case.details.tried = own[0], own[1], tried[1]
+    case.details.url, case.details.address, case.details.tried_address = own[0], own[1], tried[1]
     case.mark("corrected", _address_correction(case, own[0]))
     # If the node never had the address from `member update`, this command is the cause, and not the node's start.
     update = None if case.has("corrected") else _failing_update(case)
@@ -154,7 +154,7 @@ def add_listen_address(case: Case) -> None:
         details.old_address = (scheme[0] if scheme else "") + tried["address"]
         details.url = _as_peer_url(case, addresses[-1])
         case.mark("listens", settings[-1] if len({*addresses}) == 1 else None)  # A change has its own step.
-    details.opens = case.has("connected") or _connects_from_new_address(case)
+    details.connects_itself = case.has("connected") or _connects_from_new_address(case)
 
 
 def _as_peer_url(case: Case, address: str) -> str:

@@ -10,6 +10,7 @@ from msgspec.structs import replace
 from raftlab.diagnose.case import Case
 from raftlab.diagnose.counts import OFTEN
 from raftlab.diagnose.ending import state_at_the_end
+from raftlab.diagnose.history import ANY_NODE
 from raftlab.diagnose.names import SignName
 from raftlab.diagnose.windows import EVER, REPORT_DELAY, SLACK
 
@@ -31,7 +32,7 @@ def add_rejected_connections(case: Case) -> None:
     start_us = max(case.start_us - REPORT_DELAY, case.marks["start"].at_us if case.has("start") else -EVER)
     rejected = [
         replace(it, name=first.name, peer=first.peer, logged=replace(first.logged, text=it.logged.text))
-        for it in history.all(name, "", start_us, case.end_us)
+        for it in history.all(name, ANY_NODE, start_us, case.end_us)
         if it.node != case.node and date in it.logged.text and is_from_the_node(it.logged.address)
     ]
     if rejected:
@@ -59,7 +60,7 @@ def add_time_since_restart(case: Case) -> None:
 
 def is_rejected_often(case: Case) -> bool:
     """Check that some node often rejects this connection. For a certificate error, count the lines of all nodes."""
-    near = case.history.all(case.first.name, "", case.start_us - REPORT_DELAY, case.end_us + REPORT_DELAY)
+    near = case.history.all(case.first.name, ANY_NODE, case.start_us - REPORT_DELAY, case.end_us + REPORT_DELAY)
     same = [it for it in near if (it.logged.address, it.logged.error) == (case.logged.address, case.logged.error)]
     # Clients and port scans both try one node after the other. But only a client causes certificate errors.
     is_repeated = any(sum(it.node == node for it in same) >= OFTEN for node in case.history.files)
@@ -79,7 +80,7 @@ def add_refusing_client(case: Case) -> None:
 
 def gives_a_new_reason(case: Case) -> bool:
     """Check that the error says more than "bad certificate", or that no other line reports this refusal."""
-    named = case.history.first("own-certificate", "", case.start_us - REPORT_DELAY, case.start_us + REPORT_DELAY)
+    named = case.history.first("own-certificate", ANY_NODE, case.start_us - REPORT_DELAY, case.start_us + REPORT_DELAY)
     return not named or "bad certificate" not in case.logged.error  # not translated
 
 
@@ -90,7 +91,7 @@ def find_plain_http(case: Case) -> bool:
     history = case.history
     leader = history.last("new-leader")
     if leader and leader.at_us < case.start_us and leader.node == state_at_the_end(history).leader in history.files:
-        case.details.kept = leader.node
+        case.details.steady_leader = leader.node
     return _find_refusals_of_plain_http(case) or _find_https_address(case)
 
 
@@ -112,9 +113,8 @@ def _find_refusals_of_plain_http(case: Case) -> bool:
     flags = history.last("flags", case.node, end_us=at_us)
     if flags and flags.logged.url.startswith("http:"):
         return False
-    rejected = history.all(
-        "connection-rejected", case.node, flags.at_us if flags else -EVER, case.end_us + REPORT_DELAY
-    )
+    since_us = flags.at_us if flags else -EVER
+    rejected = history.all("connection-rejected", case.node, since_us, case.end_us + REPORT_DELAY)
     plain = [it for it in rejected if "not look like a TLS" in it.logged.error]  # not translated
     if sum(abs(it.at_us - at_us) < SLACK for it in plain) < OFTEN:
         return False

@@ -9,7 +9,7 @@ from msgspec.structs import replace
 
 from raftlab.diagnose.case import Case
 from raftlab.diagnose.counts import OFTEN
-from raftlab.diagnose.history import ClusterHistory
+from raftlab.diagnose.history import ANY_NODE, ClusterHistory
 from raftlab.diagnose.signs import Sign
 from raftlab.diagnose.windows import (
     CLUSTER_START,
@@ -131,7 +131,7 @@ def find_single_broken_link(case: Case) -> bool:
     """Find two nodes that can't reach each other, while a third node reaches both."""
     history, first = case.history, case.marks["first"]
     case.nodes = sorted({case.node, first.node})
-    near = history.all("unreachable", "", first.at_us - REPORT_DELAY, first.at_us + REPORT_DELAY)
+    near = history.all("unreachable", ANY_NODE, first.at_us - REPORT_DELAY, first.at_us + REPORT_DELAY)
     if {(it.node, it.peer) for it in near} != {(first.node, case.node), (case.node, first.node)}:
         return False
     if case.marks.get("broke", first).node not in case.nodes:
@@ -156,7 +156,7 @@ def _reaches_both(case: Case, at_us: int) -> str:
     # A follower that ignores a vote request hears both the candidate and the leader.
     # If the leader also gets this request, the link still works in one direction.
     asks = case.marks.get("asks")
-    ignored = history.all("refused-lease", "", asks.at_us, at_us + REPORT_DELAY) if asks else []
+    ignored = history.all("refused-lease", ANY_NODE, asks.at_us, at_us + REPORT_DELAY) if asks else []
     hearing = {it.node for it in ignored if it.peer in case.nodes}
     return min(hearing, default="") if hearing.isdisjoint(case.nodes) else ""
 
@@ -188,7 +188,7 @@ class _Break(NamedTuple):
 def add_end_of_cut(case: Case) -> None:
     """Add the simulated cut's links, and extend the case until all of them work again, or to the end of the run."""
     history, details = case.history, case.details
-    ends = {(it.source, it.peer): it for it in reversed(history.all("healed", "", case.end_us + 1))}
+    ends = {(it.source, it.peer): it for it in reversed(history.all("healed", start_us=case.end_us + 1))}
     links = {(it.source, it.peer) for it in case.signs}
     back = max((ends[link] for link in links), key=lambda it: it.position) if links <= ends.keys() else None
     details.near, details.far = _two_sides(links)

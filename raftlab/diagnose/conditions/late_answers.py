@@ -8,7 +8,7 @@ from msgspec.structs import replace
 
 from raftlab.diagnose.case import Case
 from raftlab.diagnose.counts import OFTEN, count_moments
-from raftlab.diagnose.history import ClusterHistory
+from raftlab.diagnose.history import ANY_NODE, ClusterHistory
 from raftlab.diagnose.signs import Sign
 from raftlab.diagnose.windows import ELECTION_TIME, SECOND, SLACK
 
@@ -25,17 +25,15 @@ def find_late_answers(case: Case) -> bool:
     brief = _brief_leaders(case)
     if brief:
         _add_brief_leaders(case, brief)
-    answers = (it for name in ("yes", "no") for it in history.all(name, "", case.start_us, case.end_us))
-    late = [it for it in answers if history.is_etcd and _least_wait_us(case, it)]
-    late = sorted(late + history.all("late-answer", "", case.start_us, case.end_us), key=lambda it: it.at_us)
-    own = [it for it in late if it.node == case.node]
-    if brief:  # The nodes take turns, so the first candidate needn't get the most answers.
-        own = max(([it for it in late if it.node == node] for node in history.files), key=len)
+    late = _late_answers(case)
+    # With brief leaders, the nodes take turns. So the first candidate needn't get the most answers.
+    candidates = history.files if brief else [case.node]
+    own = max(([it for it in late if it.node == node] for node in candidates), key=len)
     if count_moments(own) < OFTEN:
         return False
-    searching = {it.node for it in history.all("search", "", case.start_us, case.end_us)}
+    searching = {it.node for it in history.all("search", ANY_NODE, case.start_us, case.end_us)}
     is_common = len(searching) >= case.majority or searching.issuperset(history.files)
-    leaders = history.all("new-leader", "", case.start_us + SLACK, min(own[-1].at_us, case.end_us - 1))
+    leaders = history.all("new-leader", ANY_NODE, case.start_us + SLACK, min(own[-1].at_us, case.end_us - 1))
     # The candidate doesn't log whether a late answer was a yes. So the headline can't say why an election failed.
     details.late_nodes = sorted({it.node for it in late})
     slowest = max(own, key=lambda it: _least_wait_us(case, it))
@@ -43,10 +41,18 @@ def find_late_answers(case: Case) -> bool:
     return is_common and {*leaders} <= {*brief} and case.mark("late", slowest)
 
 
+def _late_answers(case: Case) -> list[Sign]:
+    """Return the answers of all nodes that take too long, or that come when the candidate is in a higher term."""
+    period = case.start_us, case.end_us
+    answers = (it for name in ("yes", "no") for it in case.history.all(name, ANY_NODE, *period))
+    slow = [it for it in answers if case.history.is_etcd and _least_wait_us(case, it)]
+    return sorted(slow + case.history.all("late-answer", ANY_NODE, *period), key=lambda it: it.at_us)
+
+
 def _brief_leaders(case: Case) -> list[Sign]:
     """Return the wins in a row, from the end of the node's search on, after which the leader soon steps down."""
     history, brief = case.history, []
-    leader = history.first("new-leader", "", case.start_us + 1, case.end_us)
+    leader = history.first("new-leader", ANY_NODE, case.start_us + 1, case.end_us)
     while leader and history.has_stepped_down(leader.node, leader.at_us + ELECTION_TIME):
         if not history.first("leads", leader.node, leader.at_us, leader.at_us):  # Its file doesn't cover this time.
             break
@@ -62,7 +68,7 @@ def _next_win(history: ClusterHistory, win: Sign) -> Sign | None:
 def _add_brief_leaders(case: Case, brief: list[Sign]) -> None:
     """Extend the case over these wins, up to the first leader that lasts."""
     history = case.history
-    case.marks = {name: it for name, it in case.marks.items() if name in ("first", "gave_up")}
+    case.marks = {name: it for name, it in case.marks.items() if name in ("first", "lost_majority")}
     losses = (history.first("lost-majority", it.node, it.at_us, it.at_us + ELECTION_TIME) for it in brief)
     case.mark("brief", next(filter(None, losses), None))
     case.details.brief_leaders = True

@@ -6,6 +6,7 @@ from typing import Final
 
 from raftlab.diagnose.case import Case, election_before, is_handover
 from raftlab.diagnose.counts import OFTEN
+from raftlab.diagnose.history import ANY_NODE
 from raftlab.diagnose.signs import Sign
 from raftlab.diagnose.windows import (
     ELECTION_TIME,
@@ -66,14 +67,13 @@ def add_lost_elections(case: Case) -> None:
     case.marks = {"first": sign}
     if search and case.mark("asks", search.marks.get("first_try")):
         case.start_us = search.at_us
-        case.mark("gave_up", search.marks.get("gave_up"))
+        case.mark("lost_majority", search.marks.get("lost_majority"))
         case.mark("heard", history.first_about("refused-lease", case.node, search.at_us, sign.at_us - SLACK))
         has_led_for_a_while = leader and leader.at_us < sign.at_us - ELECTION_TIMEOUT
-        can_be_cut = (history.is_etcd and has_led_for_a_while) or history.first(
-            "healed", "", search.at_us + 1, sign.at_us
-        )
+        has_healed = history.first("healed", ANY_NODE, search.at_us + 1, sign.at_us)
+        can_be_cut = has_healed or (history.is_etcd and has_led_for_a_while)  # etcd's files don't show a cut.
         had_contact = case.has("heard") or _has_just_reconnected(case, search)
-        case.details.away = bool(can_be_cut) and not had_contact and _terms_ahead(case) > 1
+        case.details.was_cut_off = bool(can_be_cut) and not had_contact and _terms_ahead(case) > 1
     if new:
         case.marks["new_leader"], case.end_us = new, new.at_us
         if len(history.files) >= case.majority:
@@ -98,7 +98,7 @@ def add_earlier_trouble(case: Case) -> None:
         slow = history.all("slow-requests", case.node, asks.at_us - SLACK, sign.at_us)
         case.mark("slow", next((it for it in slow if it.start_us < min(asks.at_us, it.at_us - SLACK)), None))
     if request := case.marks.get("slow"):
-        case.details.request_us = request.at_us - request.start_us
+        case.details.request_us = request.took_us
 
 
 def find_unplanned_change(case: Case) -> bool:
@@ -115,11 +115,11 @@ def find_unplanned_change(case: Case) -> bool:
     if down and down.how != "unknown":
         return False
     case.mark("election", election_before(history, new))
-    case.details.absent = case.node not in history.files
-    if case.mark("gave_up", history.first("lost-majority", case.node, won.at_us if won else -EVER, new.at_us)):
-        case.start_us = case.marks["gave_up"].at_us
+    case.details.log_is_missing = case.node not in history.files
+    if case.mark("lost_majority", history.first("lost-majority", case.node, won.at_us if won else -EVER, new.at_us)):
+        case.start_us = case.marks["lost_majority"].at_us
     else:
-        case.details.unseen = True  # The node lost its role at an unknown time before the election ended.
+        case.details.can_be_earlier = True  # The node lost its role at an unknown time before the election ended.
     return True
 
 
@@ -158,7 +158,7 @@ def find_many_groups(case: Case) -> bool:
     if own:
         case.marks["own"], details.own_vote = own[-1], own[-1].name == "voted"
         case.start_us, case.end_us = min(case.start_us, own[0].at_us), max(case.end_us, own[-1].at_us)
-    details.groups = len(groups) + bool(own)
+    details.groups = len(groups) + 1 if own else len(groups)
     voted_in = {it.logged.group for it in case.signs if it.logged.voted_for}
     candidates = {it.logged.voted_for for it in case.signs} | {it.peer for it in own}
     details.only_candidate = candidates.pop() if len(candidates) == 1 else ""

@@ -20,8 +20,8 @@ def find_empty_majority(case: Case) -> bool:
     if not (new := history.first("new-leader", start_us=case.start_us)):
         return False
     case.voters = history.voters(at_us=case.start_us - 1) or history.voters()
-    details.seen, details.without_file = sorted({it.node for it in case.signs}), _empty_without_a_file(case, new)
-    case.nodes = sorted(details.seen + details.without_file)
+    details.empty_nodes, details.without_file = sorted({it.node for it in case.signs}), _empty_without_a_file(case, new)
+    case.nodes = sorted(details.empty_nodes + details.without_file)
     return new.node in case.nodes and len(case.nodes) >= case.majority and case.mark("new_leader", new)
 
 
@@ -39,13 +39,13 @@ def add_the_old_cluster(case: Case) -> None:
     """Add the old leader, and the voters that can still have the old data. The case lasts until the files end."""
     history, details = case.history, case.details
     details.is_etcd = history.is_etcd
-    details.rest = [name for name in case.voters if name not in case.nodes]
+    details.other_voters = [name for name in case.voters if name not in case.nodes]
     changes = changes_before(history, case.start_us, case.end_us)
     details.has_new_directory = {it.node for it in changes if it.flag == "data-dir"}.issuperset(case.nodes)
     case.mark("before", history.last("new-leader", end_us=case.start_us))
     first_starts = {it.node: it for it in reversed(case.signs)}
     case.mark("last_start", max(first_starts.values(), key=lambda it: it.at_us))
-    for name in details.rest:
+    for name in details.other_voters:
         case.mark("joins", history.first("follows", name, case.marks["new_leader"].at_us))
     case.end_us = history.end_us
 

@@ -8,7 +8,7 @@ from typing import Final
 from raftlab.core.model import is_etcd_id
 from raftlab.diagnose.case import Case
 from raftlab.diagnose.changes import changes_before
-from raftlab.diagnose.history import is_majority
+from raftlab.diagnose.history import ANY_NODE, is_majority
 from raftlab.diagnose.windows import MOMENT, RECENT_CHANGE, REPORT_DELAY, SECOND, SLACK, START_TIME
 from raftlab.view.quorum import majority
 
@@ -26,10 +26,12 @@ def add_unused_id(case: Case) -> None:
     history = case.history
     changes = changes_before(history, case.start_us, case.end_us)
     just_added = {it.node for it in changes if it.is_membership}.difference(history.files, history.gone())
+    # The node can also be an old voter that somebody has removed, and has added again with a new ID.
     voters = set(history.voters(at_us=case.first.at_us))
     lists = (it.voters for it in reversed(history.all("voters", end_us=case.first.at_us)))
     added_since_removal = voters.difference(next((it for it in lists if case.node in it), voters))
-    if len(just_added) == 1 and case.node not in set(case.voters) - just_added:
+    is_old_voter = case.node in case.voters and case.node not in just_added
+    if len(just_added) == 1 and not is_old_voter:
         case.details.unused_id = just_added.pop()
     elif len(added_since_removal) == 1 and added_since_removal.isdisjoint(history.have_run()):
         case.details.unused_id = added_since_removal.pop()
@@ -50,7 +52,7 @@ def find_empty_start_after_add(case: Case) -> bool:
         if new and not any(it.peer in new for it in history.all("connected", leader, added.at_us, start.at_us)):
             case.marks |= {"start": start, "added": added}
             case.details.unused_id = min(new) if len(new) == 1 else ""
-            if case.mark("gave_up", history.first("lost-majority", leader, added.at_us, case.end_us)):
+            if case.mark("lost_majority", history.first("lost-majority", leader, added.at_us, case.end_us)):
                 case.nodes += [leader]
             return True
     return False
@@ -58,7 +60,7 @@ def find_empty_start_after_add(case: Case) -> bool:
 
 def add_refused_member(case: Case) -> None:
     """Add the last `member add` that etcd has refused shortly before the trouble."""
-    for sign in case.history.all("member-change-refused", "", case.start_us - RECENT_CHANGE, case.start_us):
+    for sign in case.history.all("member-change-refused", ANY_NODE, case.start_us - RECENT_CHANGE, case.start_us):
         if sign.logged.add:
             case.mark("refusal", sign)
 
@@ -67,11 +69,13 @@ def find_silent_new_voter(case: Case) -> bool:
     """Find a new voter that doesn't answer, if the leader steps down only because the majority now needs this voter."""
     history, details = case.history, case.details
     added = history.last("voters", case.node, case.start_us - _CHANGE_TO_STEP_DOWN, case.start_us)
-    if not (added and case.has("gave_up") and history.first("leads", case.node, end_us=added.at_us)):
+    if not (added and case.has("lost_majority") and history.first("leads", case.node, end_us=added.at_us)):
         return False
-    silent, old = details.silent or _out_of_reach(case), set(history.voters(case.node, added.at_us - 1))
-    details.new, details.also = [it for it in silent if it not in old], [it for it in silent if it in old]
-    if len(details.new) != 1 or history.about("connected", details.new[0], added.at_us, case.start_us):
+    silent = details.silent or _out_of_reach(case)
+    old = set(history.voters(case.node, added.at_us - 1))
+    details.new_voter = [it for it in silent if it not in old]
+    details.also_silent = [it for it in silent if it in old]
+    if len(details.new_voter) != 1 or history.about("connected", details.new_voter[0], added.at_us, case.start_us):
         return False
     details.reached, details.needed = len(set(case.voters).difference(silent)), majority(len(case.voters))
     return is_majority(old.difference(silent), old) and case.mark("added", added)
@@ -87,7 +91,7 @@ def _out_of_reach(case: Case) -> list[str]:
 
 def add_address_of_new_voter(case: Case) -> None:
     """Add the new voter's ID, and an error that shows its address. This address can have a typing mistake."""
-    (new,) = case.details.new
+    (new,) = case.details.new_voter
     case.details.new_id = new if is_etcd_id(new) else ""
     errors = case.history.about("unreachable", new, case.marks["added"].at_us, case.end_us, by=case.node)
     case.mark("failed", next((it for it in errors if it.logged.error), None))
@@ -98,7 +102,7 @@ def add_address_of_new_voter(case: Case) -> None:
 def add_stops_of_old_voters(case: Case) -> None:
     """Add why the older voters that don't answer are down."""
     details = case.details
-    downs = [case.history.period("down", name, case.start_us) for name in details.also]
+    downs = [case.history.period("down", name, case.start_us) for name in details.also_silent]
     details.all_signalled = all(it and it.is_signal for it in downs)
     details.stopped_first = all(it and it.at_us < case.marks["added"].at_us for it in downs)
     details.only_stopped = all(it and it.is_signal and not it.is_back for it in downs)
@@ -120,10 +124,10 @@ def add_voter_that_never_ran(case: Case) -> None:
     if not old or len(new) != 1:
         return
     case.marks["added"] = added
-    details.new, details.old = new, [it for it in silent if it not in new]
+    details.new_voter, details.silent_old_voters = new, [it for it in silent if it not in new]
     leader = history.last("new-leader", end_us=case.start_us)
     # Without the new voter, the other nodes could have replaced this leader.
-    if leader and details.old == [leader.node] and is_majority(set(old).difference(silent), set(old)):
+    if leader and details.silent_old_voters == [leader.node] and is_majority(set(old).difference(silent), old):
         down = history.period("down", leader.node, case.start_us)
         if down and down.at_us > added.at_us and case.mark("ended", down):
             details.reached = len(set(case.voters).difference(silent))
@@ -137,7 +141,7 @@ def learner_never_connects(case: Case) -> bool:
 
 def add_promotion(case: Case) -> None:
     """Add the event in which the learner later becomes a voter."""
-    later = case.history.all("voters", "", case.end_us) if case.marks["first"].peer else []
+    later = case.history.all("voters", start_us=case.end_us) if case.marks["first"].peer else []
     case.mark("promoted", next((it for it in later if case.node in it.voters), None))
 
 
@@ -204,13 +208,13 @@ def find_step_down_after_removal(case: Case) -> bool:
     """Find a leader that steps down because too few voters run after somebody has removed the node."""
     history, rest = case.history, [name for name in case.voters if name != case.node]
     downs = history.down_at(rest, case.start_us)
-    gave_up = history.first("lost-majority", "", case.start_us - SLACK, case.start_us + _CHANGE_TO_STEP_DOWN)
+    step_down = history.first("lost-majority", ANY_NODE, case.start_us - SLACK, case.start_us + _CHANGE_TO_STEP_DOWN)
     is_half_down = 2 * len(downs) == len(rest)  # With the removed node, a majority would still run.
-    if not (downs and gave_up and is_half_down) or history.period("down", case.node, case.start_us):
+    if not (downs and step_down and is_half_down) or history.period("down", case.node, case.start_us):
         return False
     needed = min(downs, key=lambda it: it.end_us)
-    case.marks = {"first": case.first, "stop": needed, "gave_up": gave_up}
+    case.marks = {"first": case.first, "stop": needed, "lost_majority": step_down}
     case.mark("back", needed.marks.get("back"))
     case.details.down = [it.node for it in downs]
     case.nodes, case.end_us = [name for name in rest if name not in case.details.down], needed.end_us
-    return gave_up.at_us <= needed.end_us
+    return step_down.at_us <= needed.end_us

@@ -6,6 +6,7 @@ from typing import Final
 
 from raftlab.diagnose.case import Case
 from raftlab.diagnose.counts import OFTEN
+from raftlab.diagnose.history import ANY_NODE
 from raftlab.diagnose.signs import Sign
 from raftlab.diagnose.windows import CLUSTER_START, ELECTION_TIME, ELECTION_TIMEOUT, EVER, REPORT_DELAY, SLACK
 
@@ -13,15 +14,16 @@ from raftlab.diagnose.windows import CLUSTER_START, ELECTION_TIME, ELECTION_TIME
 def is_after_the_first_start(case: Case) -> bool:
     """Check that the case isn't about the first elections of a new cluster. Those often fail without any fault."""
     history = case.history
-    # A refusal to vote can come after the election is over.
+    # The win that ends the case can be a little earlier than its last sign. A refusal to vote can come even later.
     late_us = 0 if case.first.name == "search" else ELECTION_TIMEOUT
-    first_win = history.first("new-leader")
     win = history.first("new-leader", start_us=max(case.start_us, case.end_us - SLACK) - late_us)
-    if not (first_win and win) or max(abs(it - first_win.at_us) for it in (case.start_us, win.at_us)) > ELECTION_TIME:
+    first_win = history.first("new-leader")
+    if not (win and first_win):
         return True
-    starts = history.all("started", "", win.at_us - CLUSTER_START, win.at_us)
-    is_new_cluster = bool(starts) and all(it.has_no_data for it in starts)
-    return not is_new_cluster
+    is_near_first_win = all(abs(at_us - first_win.at_us) <= ELECTION_TIME for at_us in (case.start_us, win.at_us))
+    starts = history.all("started", ANY_NODE, win.at_us - CLUSTER_START, win.at_us)
+    is_new_cluster = starts and all(it.has_no_data for it in starts)
+    return not (is_near_first_win and is_new_cluster)
 
 
 def keeps_asking(case: Case) -> bool:
@@ -34,35 +36,51 @@ def keeps_asking(case: Case) -> bool:
     if not had_leader and case.is_back and (history.simulated or history.first("started", case.node)):
         return case.end_us - case.start_us > CLUSTER_START
     has_won = case.is_back and case.marks["back"].name == "leads"
-    lost = case.details.tries - 1 if has_won else case.details.tries
+    lost = case.first.tries - 1 if has_won else case.first.tries
     # After a leader has failed, one lost election is normal. The first election of a cluster can need one more try.
-    return case.has("gave_up") or lost >= (OFTEN - 1 if had_leader else OFTEN)
+    return case.has("lost_majority") or lost >= (OFTEN - 1 if had_leader else OFTEN)
 
 
 def find_too_few_answers(case: Case) -> bool:
     """Find out which voters answer the node's vote requests. The case fits if they are too few for a majority."""
-    history, details, end_us = case.history, case.details, _end_of_silence(case)
+    history, end_us = case.history, _end_of_silence(case)
     answered = {it.peer for it in _answers(case, end_us)}
-    elections = history.all("election", case.node, case.start_us, end_us)
-    if any(it.at_us > end_us for it in _answers(case, case.end_us)):  # The last election is no try without an answer.
-        details.tries = min(max(details.tries - 1, 0), len(elections))
-    failed = history.all("unreachable", case.node, case.start_us - REPORT_DELAY, end_us)
-    case.mark("failed", _clearest_error(failed))
-    gave_up = case.marks.get("gave_up")
-    if history.is_etcd:  # Only etcd logs each answer to a vote request.
-        # With more than 3 voters, a leader can step down although some nodes answer.
-        # Only the answers in an election show which nodes are silent.
-        if len(case.voters) <= 3 or elections:
-            details.silent = [name for name in case.voters if name not in {case.node, *answered}]
-    elif not gave_up and not failed:
+    errors = history.all("unreachable", case.node, case.start_us - REPORT_DELAY, end_us)
+    # Only etcd logs each answer. If the voters are unknown, any answer can have completed a majority.
+    shows_silence = (history.is_etcd or errors) and (case.voters or not answered)
+    if len(answered) + 1 >= case.majority or not (shows_silence or case.has("lost_majority")):
         return False
-    elif gave_up and not case.has("failed"):
-        late = [it for it in failed if 0 <= gave_up.at_us - it.at_us <= SLACK]
-        details.late_nodes = sorted({it.peer for it in late})
+    case.details.tries = _failed_tries(case, end_us)
+    case.mark("failed", _clearest_error(errors))
+    if history.is_etcd:
+        case.details.silent = _silent_voters(case, answered, end_us)
+    elif not case.has("failed"):
+        _add_late_followers(case, errors)
+    return True
+
+
+def _failed_tries(case: Case, end_us: int) -> int:
+    """Return the number of the node's elections. Leave out those that get answers after the silence ends."""
+    if all(it.at_us <= end_us for it in _answers(case, case.end_us)):
+        return case.first.tries
+    elections = case.history.all("election", case.node, case.start_us, end_us)
+    return min(max(case.first.tries - 1, 0), len(elections))
+
+
+def _silent_voters(case: Case, answered: set[str], end_us: int) -> list[str]:
+    """Return the other voters that haven't answered, or nothing if the files can't show them."""
+    # With more than 3 voters, a leader can step down although some nodes answer. Only an election shows which do.
+    if len(case.voters) > 3 and not case.history.first("election", case.node, case.start_us, end_us):
+        return []
+    return [it for it in case.voters if it != case.node and it not in answered]
+
+
+def _add_late_followers(case: Case, errors: list[Sign]) -> None:
+    """If the node steps down as the leader, add the followers that it has failed to reach just before."""
+    if step_down := case.marks.get("lost_majority"):
+        late = [it for it in errors if 0 <= step_down.at_us - it.at_us <= SLACK]
+        case.details.late_nodes = sorted({it.peer for it in late})
         case.mark("late", next(iter(late), None))
-    if answered and not case.voters and not gave_up:
-        return False  # The voters are unknown, so the nodes that answered can be a majority.
-    return len(answered) + 1 < case.majority
 
 
 def _answers(case: Case, end_us: int) -> list[Sign]:
@@ -80,7 +98,7 @@ def _end_of_silence(case: Case) -> int:
     if not case.is_back:
         return case.end_us + SLACK
     end_us = case.marks.get("last_try", case.first).at_us - 1
-    if not case.has("gave_up"):
+    if not case.has("lost_majority"):
         return end_us
     first_answer_us = min((it.at_us for it in _answers(case, end_us)), default=-EVER)
     elections = case.history.all("election", case.node, case.start_us, first_answer_us)
@@ -100,7 +118,7 @@ def some_hear_nothing(case: Case) -> bool:
     """
     start_us, end_us = case.start_us + ELECTION_TIMEOUT, (case.start_us + case.end_us) // 2
     names: Final = "voted", "higher-term", "refused-voted", "refused-term", "refused-log"
-    hearing = {it.node for name in names for it in case.history.all(name, "", start_us, end_us)}
+    hearing = {it.node for name in names for it in case.history.all(name, ANY_NODE, start_us, end_us)}
     return not (case.voters and hearing.issuperset(case.voters))
 
 
@@ -109,7 +127,7 @@ def all_are_alone(case: Case) -> bool:
     history, period = case.history, (case.start_us + SLACK, case.end_us - ELECTION_TIMEOUT)
     if not history.is_etcd or len(case.voters) < 2:  # Only etcd logs each answer to a vote request.
         return False
-    if any(history.first(name, "", *period) for name in ("yes", "no", "higher-term", "down", "started")):
+    if any(history.first(name, ANY_NODE, *period) for name in ("yes", "no", "higher-term", "down", "started")):
         return False
     return all(len(history.all("election", it, *period)) >= OFTEN for it in case.voters)
 
@@ -122,8 +140,8 @@ def find_leader_of_the_others(case: Case) -> bool:
     if leader is None or leader == case.node or not _keeps_leading(case, leader, win, last):
         return False
     # If a node's log file is missing, that node can have received the requests.
-    needed = {leader} if case.has("gave_up") else {leader, *case.voters}
-    case.details.leader, case.details.absent = leader, not needed.issubset(history.files)
+    needed = {leader} if case.has("lost_majority") else {leader, *case.voters}
+    case.details.leader, case.details.log_is_missing = leader, not needed.issubset(history.files)
     if win and win.peer == case.node and win.at_us > case.start_us - ELECTION_TIME:
         case.marks["new_leader"] = win
     if back and back.peer == leader and back.term == (win or last).term:
@@ -131,7 +149,7 @@ def find_leader_of_the_others(case: Case) -> bool:
     # If no other node logs anything until the trouble ends, nothing shows that these nodes worked.
     lines = (history.first("line", it, case.start_us - REPORT_DELAY) for it in history.files if it != case.node)
     if back and all(not it or it.at_us > back.at_us - SLACK for it in lines):
-        case.details.absent = True
+        case.details.log_is_missing = True
     return history.last_us.get(leader, -EVER) >= last.at_us - SLACK and not _was_paused_or_down(case, leader, last)
 
 
@@ -166,7 +184,7 @@ def _was_paused_or_down(case: Case, leader: str, last_try: Sign) -> bool:
 
 def add_other_candidates(case: Case) -> None:
     """Add all nodes that begin to look for a leader during the case."""
-    case.nodes = sorted({it.node for it in case.history.all("search", "", case.start_us, case.end_us)})
+    case.nodes = sorted({it.node for it in case.history.all("search", ANY_NODE, case.start_us, case.end_us)})
 
 
 def add_time_without_any_leader(case: Case) -> None:
@@ -187,7 +205,7 @@ def add_silent_voter(case: Case) -> None:
     """Add a silent voter for the advice, a log file that stops before the case, and whether the others can lead."""
     history, details = case.history, case.details
     details.others_can_lead = not history.too_few_follow(case.first)
-    details.silent_node = next(iter(details.old or details.silent), "")
+    details.silent_node = next(iter(details.silent_old_voters or details.silent), "")
     running = (it for it in details.silent if not history.period("down", it, history.end_us))
     quiet = [line for it in running if (line := history.last("line", it)) and line.at_us < case.start_us]
     if len(quiet) == 1 and not case.is_back:  # If several files stop, they were probably copied earlier.

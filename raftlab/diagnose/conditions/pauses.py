@@ -7,7 +7,7 @@ from typing import Final
 
 from raftlab.diagnose.case import Case
 from raftlab.diagnose.counts import OFTEN
-from raftlab.diagnose.history import ClusterHistory
+from raftlab.diagnose.history import ANY_NODE, ClusterHistory
 from raftlab.diagnose.windows import ELECTION_TIME, EVER, LOCK_WARNING, MOMENT, REPORT_DELAY, SECOND, SLACK
 
 _SHORTEST_PAUSE: Final = SECOND
@@ -29,7 +29,7 @@ def logs_nothing_while_late(case: Case) -> bool:
 
 def add_proof_of_the_pause(case: Case) -> None:
     """Add whether the node's log file covers the time of the pause, and whether etcd's warning blames the disk."""
-    case.details.unsure = not case.history.first("line", case.node, end_us=case.start_us + MOMENT)
+    case.details.weak_evidence = not case.history.first("line", case.node, end_us=case.start_us + MOMENT)
     # The importer gives the old and the new warning the same words. Only the new one has this field and names the disk.
     case.details.blames_disk = "expected-duration" in case.logged.text
 
@@ -42,7 +42,7 @@ def add_quiet_followers(case: Case) -> None:
         followers = {it for it in case.voters if it in history.files and it != case.node}
         silent = (it for it in followers if not history.first("line", it, *period))
         quiet = sorted(it for it in silent if not history.period("down", it, case.end_us))
-        case.details.quiet, case.details.all_paused = quiet, sorted([case.node, *quiet]) if quiet else []
+        case.details.quiet_followers, case.details.all_paused = quiet, sorted([case.node, *quiet]) if quiet else []
 
 
 def _continues(history: ClusterHistory, node: str, at_us: int) -> bool:
@@ -66,9 +66,8 @@ def find_late_step_down(case: Case) -> bool:
         return False
     case.end_us = wakes.at_us
     led_before = history.first("line", node, end_us=case.start_us) and not history.has_stepped_down(node, case.start_us)
-    if not (led_before and _continues(history, node, wakes.at_us)) or history.period(
-        "search", node, wakes.at_us, SLACK
-    ):
+    was_cut_off = history.period("search", node, wakes.at_us, SLACK)
+    if was_cut_off or not (led_before and _continues(history, node, wakes.at_us)):
         return False
     return case.mark("step_down", history.first("higher-term", node, wakes.at_us, wakes.at_us + SLACK))
 
@@ -125,7 +124,7 @@ def _all_its_connections_time_out(case: Case, wakes_us: int) -> bool:
     history = case.history
     if wakes_us <= case.start_us + REPORT_DELAY or _asks_for_votes(history, case.node, wakes_us):
         return False
-    if history.first("heartbeat-late", "", wakes_us - SLACK, wakes_us + SLACK):
+    if history.first("heartbeat-late", ANY_NODE, wakes_us - SLACK, wakes_us + SLACK):
         return False  # The leader was paused, too.
     return len({it.peer for it in history.all("unreachable", case.node, wakes_us, wakes_us + MOMENT)}) > 1
 

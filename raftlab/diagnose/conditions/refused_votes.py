@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from raftlab.diagnose.case import Case
 from raftlab.diagnose.counts import OFTEN, count_moments
+from raftlab.diagnose.history import ANY_NODE
 from raftlab.diagnose.windows import JUST_BEFORE, MOMENT, SLACK
 
 
@@ -54,7 +55,7 @@ def add_result_of_the_election(case: Case) -> None:
     details = case.details
     if case.mark("new_leader", case.history.first("new-leader", start_us=case.start_us)):
         return
-    failures = case.history.all("unreachable", "", case.start_us - JUST_BEFORE, case.end_us)
+    failures = case.history.all("unreachable", ANY_NODE, case.start_us - JUST_BEFORE, case.end_us)
     failures = [it for it in failures if it.peer not in ("", case.node, *case.others)]
     details.unreached, details.callers = sorted({it.peer for it in failures}), sorted({it.node for it in failures})
     details.all_reached = not failures
@@ -68,8 +69,8 @@ def add_raised_terms(case: Case) -> None:
     signs = case.history.about("higher-term", case.node, case.start_us - MOMENT, case.end_us)
     signs = [it for it in signs if it.term == term]
     if signs and not (new and new.term == term):
-        case.marks["raised"], case.details.moved = signs[0], sorted({it.node for it in signs})
-        if new and len(case.details.moved) + 1 >= case.majority and new.term == (term or 0) + 1:
+        case.marks["raised"], case.details.raised_nodes = signs[0], sorted({it.node for it in signs})
+        if new and len(case.details.raised_nodes) + 1 >= case.majority and new.term == (term or 0) + 1:
             case.details.leaderless_us = new.at_us - signs[-1].at_us
 
 

@@ -6,7 +6,7 @@ from typing import Final
 
 from raftlab.diagnose.case import Case
 from raftlab.diagnose.counts import OFTEN
-from raftlab.diagnose.history import ClusterHistory
+from raftlab.diagnose.history import ANY_NODE, ClusterHistory
 from raftlab.diagnose.signs import Sign
 from raftlab.diagnose.windows import EVER, MINUTE, SLACK
 
@@ -21,7 +21,7 @@ _OLD_NODE_RETURNS: Final = 60 * MINUTE
 def find_restored_start(case: Case) -> bool:
     """Find the node's last start, if this start was from a restored snapshot."""
     start = case.history.last("started", case.node, end_us=case.first.at_us + SLACK)
-    case.details.unsure = set(case.others).isdisjoint(case.history.files)
+    case.details.weak_evidence = set(case.others).isdisjoint(case.history.files)
     return bool(start and start.restored) and case.mark("start", start)
 
 
@@ -33,7 +33,7 @@ def add_later_repair(case: Case) -> None:
         signs = (it for it in history.all("follows", start_us=start.at_us) if it.node != it.peer)
         case.mark("back", next((it for it in signs if case.node in (it.node, it.peer)), None))
     if back := case.marks.get("back"):
-        starts = history.all("started", "", case.first.at_us, back.at_us + SLACK)
+        starts = history.all("started", ANY_NODE, case.first.at_us, back.at_us + SLACK)
         restored = {it.node for it in starts if it.restored} - {case.node}
         case.details.also_restored = sorted(restored) if restored & {back.node, back.peer} else []
         case.details.partner = back.peer if back.node == case.node else back.node
@@ -64,7 +64,7 @@ def _starts_of_the_last_attempt(case: Case) -> list[Sign]:
     """
     history = case.history
     old_leader = history.last("new-leader", end_us=case.start_us - _ONE_RESTORE)
-    starts = history.all("started", "", old_leader.at_us if old_leader else -EVER, case.end_us + SLACK)
+    starts = history.all("started", ANY_NODE, old_leader.at_us if old_leader else -EVER, case.end_us + SLACK)
     followed = (history.last("follows", it.node, end_us=min(it.at_us, case.start_us)) for it in starts if it.restored)
     since_us = max((it.at_us for it in followed if it), default=-EVER)
     return [it for it in starts if it.at_us > since_us]
@@ -89,17 +89,16 @@ def find_restored_nodes(case: Case) -> bool:
 def find_too_few_restored(case: Case) -> bool:
     """Find elections that fail again and again, because the restored nodes are too few for a majority."""
     case.voters = case.history.voters(case.nodes[0])
-    case.details.rest = [name for name in case.voters if name not in case.nodes]
+    case.details.other_voters = [name for name in case.voters if name not in case.nodes]
     elections = case.history.all("election", case.nodes[0], case.start_us)
-    return len(case.details.rest) >= len(case.nodes) and len(elections) >= OFTEN and case.mark("asks", elections[-1])
+    are_too_few = len(case.nodes) <= len(case.details.other_voters)
+    return are_too_few and len(elections) >= OFTEN and case.mark("asks", elections[-1])
 
 
 def find_different_revisions(case: Case) -> bool:
     """Find two restored nodes whose databases have different revisions."""
-    starts_us = {it.node: it.at_us for it in case.signs}
-    opened = (
-        case.history.first("database-opened", it, at_us, at_us + _DATABASE_OPENS) for it, at_us in starts_us.items()
-    )
+    history, starts_us = case.history, {it.node: it.at_us for it in case.signs}
+    opened = (history.first("database-opened", it, at_us, at_us + _DATABASE_OPENS) for it, at_us in starts_us.items())
     found = {int(it.logged.revision): it for it in opened if it}
     return len(found) > 1 and case.mark("older", found[min(found)]) and case.mark("newer", found[max(found)])
 
@@ -110,7 +109,7 @@ def find_node_with_old_data(case: Case) -> bool:
     before = history.last_with_leader(case.marks["first"].node, case.start_us - 1)
     if not (before and len(case.nodes) >= case.majority):
         return False
-    for sign in history.all("follows", "", case.start_us, case.end_us + _OLD_NODE_RETURNS):
+    for sign in history.all("follows", ANY_NODE, case.start_us, case.end_us + _OLD_NODE_RETURNS):
         # The restored node can be the follower or the leader.
         new, old = (sign.node, sign.peer) if sign.node in case.nodes else (sign.peer, sign.node)
         start = history.last("started", new, case.start_us, sign.at_us)

@@ -5,6 +5,7 @@ from __future__ import annotations
 from raftlab.diagnose.case import Case
 from raftlab.diagnose.counts import is_most_of_cluster
 from raftlab.diagnose.ending.splits import old_side_leader, rival_of
+from raftlab.diagnose.history import ANY_NODE
 from raftlab.diagnose.signs import Sign
 from raftlab.diagnose.windows import EVER, REPORT_DELAY, START_TIME
 
@@ -29,9 +30,9 @@ def is_the_first_report(case: Case) -> bool:
 
 def add_other_cluster(case: Case) -> None:
     """Add the nodes of the other cluster. Unless they are a majority, it is unsure whose cluster ID is wrong."""
-    case.details.unsure = not is_most_of_cluster(len(case.others), case.voters)
+    case.details.weak_evidence = not is_most_of_cluster(len(case.others), case.voters)
     # Each cluster has its own IDs for the same nodes. So a name without a file can mean one of the nodes with a file.
-    if case.node in case.history.files and not case.details.unsure:
+    if case.node in case.history.files and not case.details.weak_evidence:
         case.details.strangers = [it for it in case.others if it in case.history.files]
 
 
@@ -45,7 +46,7 @@ def add_start_with_defaults(case: Case) -> None:
     history = case.history
     if down := history.period("down", case.node, case.first.at_us):
         alone = {it.node for it in history.lone_leaders() if history.first("stranger", it.node)}
-        starts = history.all("default-directory", "", down.at_us, case.first.at_us)
+        starts = history.all("default-directory", ANY_NODE, down.at_us, case.first.at_us)
         case.mark("defaults", next((it for it in starts if it.node in alone), None))
 
 
@@ -95,16 +96,16 @@ def add_nodes_forced_out(case: Case) -> None:
     stopped = {it.node for it in expelled}
     old_voters = set(case.history.voters(min(stopped), case.start_us - 1) if stopped else ()) - {case.node}
     details.refusals = _stops_after_a_restart(case)
-    details.gone = sorted(stopped.union(it.node for it in details.refusals))
+    details.forced_out = sorted(stopped.union(it.node for it in details.refusals))
     details.all_gone = bool(stopped) and stopped == old_voters
-    details.old_nodes = sorted({*details.gone, *old_voters} - {case.node})
+    details.old_nodes = sorted({*details.forced_out, *old_voters} - {case.node})
     details.also_expelled = sorted(stopped - {it.node for it in expelled[:1]})
     case.mark("expelled", next(iter(expelled + details.refusals), None))
 
 
 def _stops_at_once(case: Case) -> list[Sign]:
     """Return the events in which a node stops right after the forced start, because it hears that it was removed."""
-    return case.history.all("removed-still-running", "", case.start_us, case.end_us + START_TIME)
+    return case.history.all("removed-still-running", ANY_NODE, case.start_us, case.end_us + START_TIME)
 
 
 def _stops_after_a_restart(case: Case) -> list[Sign]:
@@ -113,7 +114,7 @@ def _stops_after_a_restart(case: Case) -> list[Sign]:
     old = set(history.voters(case.node, case.start_us - 1)) - {case.node}
     return [
         it
-        for it in history.all("removed-still-running", "", case.start_us)
+        for it in history.all("removed-still-running", start_us=case.start_us)
         if it.node in old
         and history.first("started", it.node, case.start_us, it.at_us)
         and not history.first("removed", it.node, case.end_us + START_TIME, it.at_us - START_TIME)

@@ -6,7 +6,7 @@ from typing import Final
 
 from raftlab.core.model import original_name
 from raftlab.diagnose.case import Case, is_handover
-from raftlab.diagnose.history import ClusterHistory
+from raftlab.diagnose.history import ANY_NODE, ClusterHistory
 from raftlab.diagnose.signs import Sign
 from raftlab.diagnose.windows import MOMENT, RECENT_CHANGE, REPORT_DELAY, SECOND, SLACK, START_TIME
 from raftlab.view.quorum import majority
@@ -34,7 +34,7 @@ def add_transfer(case: Case) -> None:
     """Add that a leader tries to transfer its leadership when it shuts down, and add a success."""
     history = case.history
     if case.mark("handover", history.first("handover", case.node, case.start_us, case.start_us + SLACK)):
-        new = history.first("new-leader", "", case.start_us, case.end_us)
+        new = history.first("new-leader", ANY_NODE, case.start_us, case.end_us)
         case.mark("next_leader", new if new and is_handover(history, new) else None)
 
 
@@ -53,8 +53,8 @@ def find_crash_of_all(case: Case) -> bool:
     if history.simulated or not back:
         return False
     stops = history.down_at(case.voters, case.start_us - SLACK)
-    case.details.earlier = [it.node for it in stops if it.at_us < case.start_us - REPORT_DELAY]
-    case.nodes = [it for it in case.voters if it not in case.details.earlier]
+    case.details.down_earlier = [it.node for it in stops if it.at_us < case.start_us - REPORT_DELAY]
+    case.nodes = [it for it in case.voters if it not in case.details.down_earlier]
 
     def ends_now(down: Sign) -> bool:
         logs_later = history.first("line", down.node, case.start_us + MOMENT, down.at_us - MOMENT)
@@ -90,7 +90,7 @@ def find_time_without_majority(case: Case) -> bool:
 
 def _stops_of_voters(case: Case) -> list[Sign]:
     """Return the "down" periods of the voters that include the start of the case, or that begin during the case."""
-    later = [it for it in case.history.all("down", "", case.start_us, case.end_us) if it.node in case.voters]
+    later = [it for it in case.history.all("down", ANY_NODE, case.start_us, case.end_us) if it.node in case.voters]
     return case.history.down_at(case.voters, case.start_us) + later
 
 
@@ -117,7 +117,7 @@ def _until_a_majority_runs(case: Case) -> Sign:
 def _start_with_other_voters(case: Case, end_us: int) -> Sign | None:
     """Return a start after which a voter leads without the old majority, as after a restore or a forced start."""
     history, names = case.history, {original_name(it) for it in case.voters}
-    for leads in history.all("leads", "", case.start_us, end_us):
+    for leads in history.all("leads", ANY_NODE, case.start_us, end_us):
         if original_name(leads.node) in names and history.voters(leads.node, leads.at_us) != case.voters:
             return history.last("started", leads.node, case.start_us, leads.at_us)
     return None
@@ -128,13 +128,14 @@ def add_reasons_of_the_stops(case: Case) -> None:
     history, details, stops = case.history, case.details, _stops_of_voters(case)
     errors = [it for name in case.voters if (it := _last_fatal_error(history, name))]
     case.mark("fatal", errors[0] if errors else None)
-    details.failed = [it.node for it in errors]
+    details.ended_with_error = [it.node for it in errors]
     details.commanded = sorted({it.node for it in stops if it.position in history.commanded})
     others = [it for it in stops if it.position not in history.commanded]
     details.signalled = sorted({it.node for it in others if it.is_signal})
-    details.ended = sorted({it.node for it in others if it.how in ("sudden", "unknown")}.difference(details.failed))
+    silent = {it.node for it in others if it.how in ("sudden", "unknown")}
+    details.ended_without_reason = sorted(silent.difference(details.ended_with_error))
     details.to_restart = sorted({it.node for it in stops if not it.is_back}.difference(history.gone()))
-    details.still_down = [it for it in details.to_restart if it not in details.failed]
+    details.still_down = [it for it in details.to_restart if it not in details.ended_with_error]
 
 
 def _last_fatal_error(history: ClusterHistory, node: str) -> Sign | None:
@@ -150,7 +151,7 @@ def add_the_remaining_nodes(case: Case) -> None:
     config = history.last("voters", case.node, end_us=case.start_us)
     case.details.needed, case.details.learners = majority(len(case.voters)), list(config.learners) if config else []
     case.mark("removed", _recent_removal(case))
-    searches = history.all("search", "", case.start_us, case.end_us)
+    searches = history.all("search", ANY_NODE, case.start_us, case.end_us)
     if case.first.unseen:  # The node can have ended long before, so an earlier search counts too.
         searches = [it for name in case.voters if (it := history.period("search", name, case.start_us))] + searches
     # A leader can still vote while it shuts down. So we ignore an election that succeeds in this time.
@@ -163,8 +164,8 @@ def _recent_removal(case: Case) -> Sign | None:
     Ignore removals by `--force-new-cluster`. Also ignore old removals that a new node logs again.
     """
     history = case.history
-    sign = history.last("removed", "", case.start_us - RECENT_CHANGE, case.start_us)
-    if not sign or history.first("forced-new-cluster", "", sign.at_us - START_TIME, case.start_us):
+    sign = history.last("removed", ANY_NODE, case.start_us - RECENT_CHANGE, case.start_us)
+    if not sign or history.first("forced-new-cluster", ANY_NODE, sign.at_us - START_TIME, case.start_us):
         return None
     leader, _ = history.leaders_around(sign)
     before = history.last("voters", leader.node, end_us=sign.at_us - START_TIME) if leader else None

@@ -10,7 +10,7 @@ from raftlab.core.times import logged_duration
 from raftlab.diagnose.case import Case
 from raftlab.diagnose.counts import OFTEN
 from raftlab.diagnose.ending.state import unreplaced_leader
-from raftlab.diagnose.history import ClusterHistory, is_majority
+from raftlab.diagnose.history import ANY_NODE, ClusterHistory, is_majority
 from raftlab.diagnose.names import SignName
 from raftlab.diagnose.signs import Sign
 from raftlab.diagnose.windows import ELECTION_TIME, EVER, MOMENT, REPORT_DELAY, SECOND, SLACK
@@ -46,7 +46,7 @@ def _risky_setting_us(case: Case) -> int:
 def find_needless_elections(case: Case) -> bool:
     """Find elections that the node starts again and again, while other nodes still hear a leader."""
     history = case.history
-    ignored = [it for it in _in_this_run(case, "refused-lease", "") if it.peer == case.node]
+    ignored = [it for it in _in_this_run(case, "refused-lease", ANY_NODE) if it.peer == case.node]
     searches = _in_this_run(case, "search", case.node)
     tries = sum(it.tries for it in searches)
     if len(ignored) < OFTEN or tries < OFTEN:
@@ -64,9 +64,8 @@ def find_needless_elections(case: Case) -> bool:
 
 def find_elections_between_heartbeats(case: Case) -> bool:
     """Find the elections that followers start while the node leads, because its heartbeats are too rare."""
-    rounds = [
-        (leads, asks) for leads in _in_this_run(case, "leads", case.node) for asks in _early_searches(case, leads)
-    ]
+    wins = _in_this_run(case, "leads", case.node)
+    rounds = [(leads, asks) for leads in wins for asks in _early_searches(case, leads)]
     if not rounds:
         return False
     case.marks["leads"], case.marks["asks"] = rounds[0]
@@ -82,7 +81,7 @@ def _early_searches(case: Case, leads: Sign) -> list[Sign]:
     history = case.history
     new = history.first("new-leader", start_us=leads.at_us + MOMENT)
     period = leads.at_us + MOMENT, new.at_us if new else EVER
-    searches = history.all("search", "", *period)
+    searches = history.all("search", ANY_NODE, *period)
     # If a follower's log file is missing, the leader's file still shows this follower's request.
     ignored = history.all("refused-lease", case.node, *period)
     searches += [replace(it, node=it.peer) for it in ignored if it.peer not in history.files]
@@ -160,9 +159,9 @@ def find_stuck_followers(case: Case) -> bool:
         has_followed = follows and follows.peer == case.node and follows.at_us < first.at_us
         if has_followed and lasts[node].at_us - first.at_us > limit_us:
             stuck.append(node)
-    case.mark("gave_up", history.last("lost-majority", case.node, case.start_us - REPORT_DELAY, case.first.at_us))
+    case.mark("lost_majority", history.last("lost-majority", case.node, case.start_us - REPORT_DELAY, case.first.at_us))
     case.mark("back", history.first("new-leader", start_us=case.last.at_us))
     case.details.stuck, case.nodes = stuck, [*stuck, case.node]
-    case.start_us = case.marks.get("gave_up", case.first).at_us
+    case.start_us = case.marks.get("lost_majority", case.first).at_us
     case.details.are_needed = bool(case.voters) and not is_majority({*case.voters} - {*stuck}, case.voters)
     return bool(stuck)

@@ -9,7 +9,7 @@ from pathlib import PurePath
 
 from raftlab.diagnose.case import Case
 from raftlab.diagnose.ending import state_at_the_end
-from raftlab.diagnose.history import ClusterHistory, is_majority
+from raftlab.diagnose.history import ANY_NODE, ClusterHistory, is_majority
 from raftlab.diagnose.signs import Sign
 from raftlab.diagnose.windows import REPORT_DELAY, SLACK, START_TIME
 
@@ -39,7 +39,7 @@ def add_damage_of_the_swap(case: Case) -> None:
     """Add whether the majority needs the swapped nodes, and the first panic of one of their processes."""
     voters = case.history.voters()
     case.details.are_needed = bool(voters) and not is_majority({*voters} - {*case.nodes}, voters)
-    panics = case.history.all("entries-missing", "", case.start_us - SLACK, case.end_us + REPORT_DELAY)
+    panics = case.history.all("entries-missing", ANY_NODE, case.start_us - SLACK, case.end_us + REPORT_DELAY)
     addresses = {it.node: it.peer for it in case.signs}
     if case.mark("panic", next((it for it in panics if it.node in addresses), None)):
         case.details.stops_at = addresses[case.marks["panic"].node]
@@ -86,7 +86,7 @@ def add_damage_of_the_copy(case: Case) -> None:
         case.mark("copy_leads", leads if leads and history.id_owner(writer, leads.at_us) == owner else None)
         details.owner_can_be_down = owner not in history.files or bool(history.final_stop(owner))
     if not case.has("owner_panic"):  # A finding has room for only a few steps.
-        case.mark("gave_up", history.first("lost-majority", "", case.first.at_us, case.end_us))
+        case.mark("lost_majority", history.first("lost-majority", ANY_NODE, case.first.at_us, case.end_us))
 
 
 def _owner_still_logs(history: ClusterHistory, panic: Sign) -> bool:
@@ -134,4 +134,4 @@ def add_id_from_a_single_file(case: Case) -> None:
     """
     start = case.history.last("started", end_us=case.start_us)
     if start and case.history.files == [case.logged.owner]:
-        case.details.single, case.details.owner = True, start.id or start.node
+        case.details.has_one_file, case.details.owner = True, start.id or start.node

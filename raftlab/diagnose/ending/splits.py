@@ -10,8 +10,11 @@ from raftlab.diagnose.history import ClusterHistory
 from raftlab.diagnose.signs import Sign
 from raftlab.diagnose.windows import ELECTION_TIMEOUT
 
-NO_LONGER_LEADS: Final = ("down", "search", "follower", "removed", "removed-still-running")
-"""After each of these signs, a node is not the leader."""
+
+def no_longer_leads(history: ClusterHistory, win: Sign) -> bool:
+    """Return whether the winner later stops, looks for a leader, knows no leader, or is removed."""
+    names: Final = ("down", "search", "follower", "removed", "removed-still-running")
+    return any(history.first(it, win.node, win.at_us + 1) for it in names)
 
 
 class SharedTerm(Struct, frozen=True):
@@ -43,7 +46,7 @@ def shared_term(history: ClusterHistory) -> SharedTerm | None:
 def rival_of(history: ClusterHistory, node: str, forced_us: int) -> Sign | None:
     """Return the old leader's last log line, if it still leads a while after `node` has forced a new cluster."""
     won = history.last("new-leader", end_us=forced_us)
-    if not won or won.node == node or any(history.first(name, won.node, won.at_us + 1) for name in NO_LONGER_LEADS):
+    if not won or won.node == node or no_longer_leads(history, won):
         return None
     return history.last("line", won.node, forced_us + ELECTION_TIMEOUT)
 
@@ -54,7 +57,7 @@ def old_side_leader(history: ClusterHistory, node: str) -> Sign | None:
     if not forced:
         return None
     removed = set(history.voters(node, forced.at_us - 1)).difference(history.voters(node))
-    wins = (it for it in reversed(history.all("leads", "", forced.at_us)) if it.node in removed)
+    wins = (it for it in reversed(history.all("leads", start_us=forced.at_us)) if it.node in removed)
     return next((it for it in wins if node in history.voters(it.node, it.at_us)), None)
 
 
@@ -75,12 +78,8 @@ def has_rival(history: ClusterHistory, leader: str) -> bool:
     if not voters:
         return False
     leads = (history.last("leads", node) for node in history.files if node not in (leader, *voters))
-    return any(
-        it
-        and history.last("other-cluster", it.node, it.at_us)
-        and not any(history.first(name, it.node, it.at_us + 1) for name in NO_LONGER_LEADS)
-        for it in leads
-    )
+    foreign = (it for it in leads if it and history.last("other-cluster", it.node, it.at_us))
+    return any(not no_longer_leads(history, it) for it in foreign)
 
 
 def stopped_by_removal(history: ClusterHistory) -> list[str]:

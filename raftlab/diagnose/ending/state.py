@@ -8,7 +8,7 @@ from msgspec import Struct
 from msgspec.structs import asdict
 
 from raftlab.diagnose.counts import OFTEN
-from raftlab.diagnose.ending.splits import NO_LONGER_LEADS, has_rival
+from raftlab.diagnose.ending.splits import has_rival, no_longer_leads
 from raftlab.diagnose.ending.support import Support, support_of, unreached_voters
 from raftlab.diagnose.history import ClusterHistory, is_majority
 from raftlab.diagnose.signs import Sign
@@ -24,7 +24,7 @@ class Ending(Struct, frozen=True, kw_only=True):
     """The state of the cluster at the end of the files.
 
     Attributes:
-        leader: This is the last known leader. It is "" if there is none, or if there are separate clusters.
+        leader: This node still leads. It is "" with `no_leader`, and also with `is_split`.
         no_leader: The files show no node that still leads.
         doubtful_leader: This node seems to lead, but two processes can have logged its lines.
         unreplaced: This leader is down, and no node starts an election.
@@ -80,31 +80,33 @@ class Ending(Struct, frozen=True, kw_only=True):
 
 def state_at_the_end(history: ClusterHistory) -> Ending:
     """Return the state of the cluster at the end of the files."""
-    leader = history.last("new-leader")
-    voters = set(history.voters(leader.node if leader else ""))
+    win = history.last("new-leader")
+    voters = set(history.voters(win.node if win else ""))
     nodes = sorted({history.newest_name(it) for it in history.files} - history.gone())
-    down = [it for it in nodes if history.final_stop(it)]
-    searches = _failed_searches(history, [it for it in nodes if it not in down])
-    if leader and not _still_leads(history, leader):
-        leader = None
+    stopped = [it for it in nodes if history.final_stop(it)]
+    searches = _failed_searches(history, [it for it in nodes if it not in stopped])
+    checks = (_has_lost_its_role, _is_from_before_a_restore, _has_left_its_term)
+    leader = win if win and not any(check(history, win) for check in checks) else None
 
-    doubtful_leader, wrong_ids = "", history.all("wrong-id")
-    if any(it.node in nodes for it in wrong_ids):  # Two processes can log lines with the same ID.
-        writers = {it.node for it in wrong_ids}
-        mixed_up = writers.union(it.peer for it in wrong_ids)
-        if any(it.node == it.logged.owner for it in wrong_ids):  # A stop in the owner's lines can be the copy's stop.
-            down = sorted(set(down).difference(mixed_up).union(_stopped_copy(history)))
-        if leader and (len(writers) > 1 or leader.node in mixed_up):
-            doubtful_leader, leader = leader.node, None
+    # If a process has the ID of another node, the lines of both seem to come from one node.
+    wrong_ids = history.all("wrong-id")
+    writers = {it.node for it in wrong_ids}
+    mixed_up = writers.union(it.peer for it in wrong_ids) if writers.intersection(nodes) else set()
+    down, doubtful_leader = stopped, ""
+    if mixed_up and any(it.node == it.logged.owner for it in wrong_ids):  # The owner's stop can be the copy's stop.
+        down = sorted(set(stopped).difference(mixed_up).union(_stopped_copy(history)))
+    if mixed_up and leader and (len(writers) > 1 or leader.node in mixed_up):
+        doubtful_leader, leader = leader.node, None
 
-    unreached, searching = unreached_voters(history, voters), [it.node for it in searches]
-    running = voters.difference(down)
-    too_few_answer = not (is_majority(running - {*unreached}, voters) or is_majority(running - {*searching}, voters))
-    # One or two failed elections are normal, unless the candidate can reach too few voters.
-    if leader or not (unreached and too_few_answer):
-        searching = [it.node for it in searches if it.tries >= OFTEN]
+    # One or two failed elections are normal, unless there is no leader and the candidate can reach too few voters.
+    unreached, running = unreached_voters(history, voters), voters.difference(down)
+    enough_answer = is_majority(running.difference(unreached), voters)
+    enough_follow = is_majority(running.difference(it.node for it in searches), voters)
+    is_hopeless = unreached and not (leader or enough_answer or enough_follow)
+    searching = [it.node for it in searches if is_hopeless or it.tries >= OFTEN]
 
     up = voters.difference(down, searching)
+    # If the leader has no log file, searching nodes are the only news about it.
     name = leader.node if leader and (leader.node in history.files or not searching) else ""
     is_split = len(history.lone_leaders()) > 1 or (leader is not None and has_rival(history, leader.node))
     all_lost = history.is_etcd and len(nodes) > 1 and all(_has_lost_its_leader(history, it) for it in nodes)
@@ -130,14 +132,9 @@ def state_at_the_end(history: ClusterHistory) -> Ending:
     )
 
 
-def _still_leads(history: ClusterHistory, leader: Sign) -> bool:
-    checks = (_has_lost_its_role, _is_from_before_a_restore, _has_left_its_term)
-    return not any(check(history, leader) for check in checks)
-
-
 def _has_lost_its_role(history: ClusterHistory, leader: Sign) -> bool:
     """Return whether the leader later stops or steps down. With whole seconds, a later line can have the same time."""
-    if any(history.first(it, leader.node, leader.at_us + 1) for it in NO_LONGER_LEADS):
+    if no_longer_leads(history, leader):
         return True
     reasons = (history.last(it, leader.node) for it in ("lost-majority", "higher-term"))
     return any(it and it.position > leader.position for it in reasons)
@@ -145,7 +142,7 @@ def _has_lost_its_role(history: ClusterHistory, leader: Sign) -> bool:
 
 def _is_from_before_a_restore(history: ClusterHistory, leader: Sign) -> bool:
     """Return whether a restored node later follows another leader. This leader's term doesn't have to be higher."""
-    starts = (it for it in history.all("started", "", leader.at_us) if it.restored)
+    starts = (it for it in history.all("started", start_us=leader.at_us) if it.restored)
     return any(it.peer != leader.node for start in starts for it in history.all("follows", start.node, start.at_us))
 
 
@@ -172,7 +169,7 @@ def _failed_searches(history: ClusterHistory, nodes: list[str]) -> list[Sign]:
 def _is_replaced(history: ClusterHistory, node: str) -> bool:
     """Return whether, at the end of the files, another cluster answers at the address of a stopped node."""
     stop = history.last("down", node)
-    answers = history.all("other-cluster", "", history.end_us - _AT_THE_END)
+    answers = history.all("other-cluster", start_us=history.end_us - _AT_THE_END)
     return any(stop and it.peer == node and it.at_us > stop.at_us + SLACK for it in answers)
 
 
@@ -184,7 +181,7 @@ def _stopped_copy(history: ClusterHistory) -> list[str]:
     if any(it.peer != wrong.peer for it in history.all("wrong-id")):
         return []
     panic = history.last("entries-missing", wrong.node, wrong.at_us - SLACK)
-    if not (panic and history.is_one_process(wrong, panic)) or history.first("started", "", panic.at_us):
+    if not (panic and history.is_one_process(wrong, panic)) or history.first("started", start_us=panic.at_us):
         return []
     return [] if history.about("connected", wrong.peer, panic.at_us) else [wrong.peer]
 
@@ -197,7 +194,7 @@ def unreplaced_leader(history: ClusterHistory) -> str:
         return ""
     others = [it for it in history.voters() if it != down.node]
     do_log = others and all(history.first("line", it, down.at_us + _ELECTION_IS_LATE) for it in others)
-    return down.node if do_log and not history.first("election", "", down.at_us) else ""
+    return down.node if do_log and not history.first("election", start_us=down.at_us) else ""
 
 
 def leader_changes_in_shutdown(history: ClusterHistory) -> bool:

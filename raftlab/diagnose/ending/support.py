@@ -6,11 +6,12 @@ from typing import Final
 
 from msgspec import Struct
 
-from raftlab.diagnose.history import ClusterHistory, is_majority
+from raftlab.diagnose.history import ANY_NODE, ClusterHistory, is_majority
 from raftlab.diagnose.signs import Sign
 from raftlab.diagnose.windows import LAST_MOMENT, MOMENT, REPORT_DELAY
 
 _CONNECTION_NEWS: Final = ("connected", "connection-broke", "unreachable")
+_ENDS_OF_A_ROLE: Final = ("started", "restarted", "election", "lost-leader", "lost-majority")
 _TWO_REPORTS: Final = 2 * REPORT_DELAY
 """etcd reports a connection that keeps failing about twice in this time."""
 
@@ -18,15 +19,18 @@ _TWO_REPORTS: Final = 2 * REPORT_DELAY
 class Support(Struct, frozen=True, kw_only=True):
     """Says which voters still follow the last leader.
 
+    At most one of `has_majority`, `just_cut` and `early` is set. After a shutdown, the first two are never set.
+
     Attributes:
-        has_majority: The files show that a majority follows the leader.
-        has_all: The files show that all voters follow the leader.
-        majority: These nodes follow the leader, and the leader comes first. The list is empty if no majority lasts
-            until the last half second.
-        just_cut: The leader loses these followers in the last half second, and so it loses its majority.
-        early: These nodes are the last known majority. But their files end before the trouble of another voter.
-        half_cut: These nodes follow despite connection errors. With them, the leader has a majority.
-        copy: This follower uses the ID of the voter `owner`.
+        has_majority: A majority follows the leader until the files end.
+        just_cut: The connections to these followers break in the last half second, and the rest is no majority.
+            Perhaps only the recording stops.
+        early: These nodes seem to be a majority. But their files end before the trouble of another voter begins.
+        has_all: All voters follow the leader.
+        majority: If a majority follows the leader at the end or half a second before, these nodes are still with it.
+            The leader comes first.
+        half_cut: These nodes follow, but connections to or from them fail. With them, the leader has a majority.
+        copy: The process of this follower has the ID of the voter `owner`.
     """
 
     has_majority: bool = False
@@ -41,21 +45,23 @@ class Support(Struct, frozen=True, kw_only=True):
 
 def support_of(history: ClusterHistory, leader: Sign, voters: set[str], up: set[str]) -> Support:
     """Return which voters follow the leader. The voters in `up` run, and don't look for a leader."""
-    at_the_end = up & _supporters(history, leader, history.end_us)
-    just_before = up & _supporters(history, leader, history.end_us - LAST_MOMENT)
-    # At time 0, no connection is broken yet.
-    disconnected = (up & _supporters(history, leader, 0)) - at_the_end
-    half_cut = sorted(it for it in disconnected if _follows_despite_errors(history, it))
-    are_files_old = any(_misses_trouble(history, at_the_end | just_before, it) for it in voters - up)
-    if are_files_old and len(at_the_end) > 1 and is_majority(at_the_end, voters):
+
+    def is_enough(nodes: set[str]) -> bool:
+        return len(nodes) > 1 and is_majority(nodes, voters)
+
+    followers = _followers(history, leader)
+    at_the_end = up & _connected(history, leader, followers, history.end_us)
+    just_before = up & _connected(history, leader, followers, history.end_us - LAST_MOMENT)
+    if is_enough(at_the_end) and any(_misses_trouble(history, at_the_end | just_before, it) for it in voters - up):
         return Support(early=sorted(at_the_end))
 
     owners = {it: owner for it in history.files if (owner := history.id_owner(it))}
     copy = next((it for it in sorted(at_the_end) if owners.get(it) in voters - at_the_end), "")
     ids = {owners.get(it, it) for it in at_the_end}  # The leader counts IDs, not processes.
-    has_majority, had_majority = (
-        len(it) > 1 and is_majority(it, voters) and not history.shutdown for it in (ids, just_before)
-    )
+    has_majority = is_enough(ids) and not history.shutdown
+    had_majority = is_enough(just_before) and not history.shutdown
+    disconnected = up.intersection(it.node for it in followers) - at_the_end
+    half_cut = sorted(it for it in disconnected if _follows_despite_errors(history, it))
     return Support(
         has_majority=has_majority,
         has_all=len(ids) > 1 and ids == voters,
@@ -67,26 +73,30 @@ def support_of(history: ClusterHistory, leader: Sign, voters: set[str], up: set[
     )
 
 
-def _supporters(history: ClusterHistory, leader: Sign, end_us: int) -> set[str]:
-    """Return the leader and the nodes that follow it in its term, unless they later started or looked for a leader.
+def _followers(history: ClusterHistory, leader: Sign) -> list[Sign]:
+    """Return the leader's own win, and the event in which each node begins to follow it in this term.
 
-    Leave out a node whose connection to the leader is broken at `end_us`.
+    Leave out a node that later starts or looks for a leader. If the leader does this, return nothing.
     """
-    found = set()
+    found = []
     for node in history.files:
         sign = history.last("leads" if node == leader.node else "follows", node)
         if sign and sign.peer == leader.node and sign.term == leader.term:
-            later = (
-                history.last(it, node) for it in ("started", "restarted", "election", "lost-leader", "lost-majority")
-            )
-            if all(not it or it.position < sign.position for it in later) and not _is_cut(history, sign, end_us):
-                found.add(node)
-    return found if leader.node in found else set()
+            ends = (history.last(it, node) for it in _ENDS_OF_A_ROLE)
+            if all(it.position < sign.position for it in ends if it):
+                found.append(sign)
+    return found if any(it.node == leader.node for it in found) else []
+
+
+def _connected(history: ClusterHistory, leader: Sign, followers: list[Sign], at_us: int) -> set[str]:
+    """Return the nodes of `followers` whose connection to the leader isn't broken at this time."""
+    nodes = {it.node for it in followers if not _is_cut(history, it, at_us)}
+    return nodes if leader.node in nodes else set()
 
 
 def _is_cut(history: ClusterHistory, follows: Sign, end_us: int) -> bool:
     """Return whether the last news about the connection between this follower and its leader is a failure."""
-    signs = (it for name in _CONNECTION_NEWS for it in history.all(name, "", follows.at_us, end_us))
+    signs = (it for name in _CONNECTION_NEWS for it in history.all(name, ANY_NODE, follows.at_us, end_us))
     own = (it for it in signs if {it.node, it.peer} == {follows.node, follows.peer})
     last = max(own, key=lambda it: it.position, default=None)
     return last is not None and last.name != "connected"
@@ -99,7 +109,7 @@ def _follows_despite_errors(history: ClusterHistory, node: str) -> bool:
     """
     if not (follows := history.last("follows", node)):
         return False
-    news = (it for name in _CONNECTION_NEWS for it in history.all(name, "", follows.at_us - _TWO_REPORTS))
+    news = (it for name in _CONNECTION_NEWS for it in history.all(name, start_us=follows.at_us - _TWO_REPORTS))
     own = [it for it in news if {it.node, it.peer} == {node, follows.peer}]
     has_moved = len({it.logged.value for it in history.settings("listen-peer-urls", follows.peer, follows.at_us)}) > 1
     if has_moved or history.about("address-updated", follows.peer, end_us=follows.at_us):

@@ -16,14 +16,12 @@ def new_leaders(history: ClusterHistory) -> list[Sign]:
         if sign.name not in ("leads", "follows") or not sign.peer:
             continue
         before = found[-1] if found else None
-        if sign.name == "follows" and (
-            (sign.peer, sign.term) in elected or (before and _is_known(history, sign, before))
-        ):
+        has_own_line = (sign.peer, sign.term) in elected
+        if sign.name == "follows" and (has_own_line or (before and _is_known(history, sign, before))):
             continue
         old = before.node if before else _leader_before(history, sign)
-        found.append(
-            replace(sign, name="new-leader", node=sign.peer, peer="" if _has_left_out(history, old, sign) else old)
-        )
+        replaced = "" if _has_left_out(history, old, sign) else old
+        found.append(replace(sign, name="new-leader", node=sign.peer, peer=replaced))
     return found
 
 
@@ -66,7 +64,7 @@ def searches(own: list[Sign]) -> list[Sign]:
                 found.append(search)
             before = search.marks.get("last_try")
             search.end_us = sign.at_us
-            search.marks.setdefault("first_try" if sign.name == "election" else "gave_up", sign)
+            search.marks.setdefault("first_try" if sign.name == "election" else "lost_majority", sign)
             if sign.name == "election":
                 # A PreVote round and the real election after it count as one try.
                 won_pre_vote = before and sign.real and not before.real

@@ -44,7 +44,8 @@ def with_lasting_names(timeline: Timeline, signs: list[Sign]) -> list[Sign]:
             name = UNNAMED + PurePath(origin.file).name
         elif starts_with_new_id and before and last.get(before, 0) < sign.position:  # The old ID logs nothing more.
             name = names[before]
-            ends += [] if before in removed else [replace(sign, name="ended", node=name)]
+            if before not in removed:
+                ends.append(replace(sign, name="ended", node=name))
         names[sign.node], writers[origin.file] = name, sign.node
         node = timeline.state(sign.position).nodes.get(sign.node)
         if node and isinstance(node.id, str) and ":" in node.id:  # The lines of other nodes use this address.

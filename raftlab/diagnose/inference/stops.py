@@ -9,7 +9,7 @@ from typing import Final
 
 from msgspec.structs import replace
 
-from raftlab.diagnose.history import ClusterHistory
+from raftlab.diagnose.history import ANY_NODE, ClusterHistory
 from raftlab.diagnose.signs import HowEnded, Sign
 from raftlab.diagnose.windows import EVER, LAST_MOMENT, LOCK_WARNING, MOMENT, REPORT_DELAY, SECOND, SLACK
 
@@ -52,17 +52,8 @@ def peer_is_down(history: ClusterHistory, sign: Sign) -> bool:
 def _down(history: ClusterHistory, node: str, sign: Sign, how: HowEnded, *, unseen: bool = False) -> Sign:
     """Return a "down" period from `sign` to the end of the files."""
     observer = sign.node if sign.node != node else ""
-    return Sign(
-        "down",
-        sign.position,
-        node,
-        sign.at_us,
-        sign.start_us,
-        history.end_us,
-        how=how,
-        unseen=unseen,
-        observer=observer,
-    )
+    down = Sign("down", sign.position, node, sign.at_us, sign.start_us, history.end_us)
+    return replace(down, how=how, unseen=unseen, observer=observer)
 
 
 def _end_at(history: ClusterHistory, sign: Sign, started_us: int) -> Sign | None:
@@ -91,9 +82,8 @@ def _end_at(history: ClusterHistory, sign: Sign, started_us: int) -> Sign | None
         return _down(history, node, sign, "fatal" if is_fatal else "sudden")
     if sign.name != "ended":
         return None
-    would_show_signal = first.at_us < sign.at_us - _LONGEST_SHUTDOWN or history.first(
-        "started", node, end_us=sign.at_us - 1
-    )
+    has_start = history.first("started", node, end_us=sign.at_us - 1)
+    would_show_signal = has_start or first.at_us < sign.at_us - _LONGEST_SHUTDOWN
     proof = _first_refusal(history, node, started_us, sign.at_us) or sign
     return _down(history, node, proof, "sudden" if would_show_signal else "unknown", unseen=True)
 
@@ -127,9 +117,8 @@ def _contact_after_the_file(history: ClusterHistory, node: str) -> Sign | None:
     """Return a connection which shows that the node still runs after its log file ends, or None."""
     signs = history.about("connected", node, history.last_us[node] + MOMENT)
     # A process with the ID of another node can answer at this node's address.
-    return next(
-        (it for it in signs if not history.first("second-process", "", it.at_us - SLACK, it.at_us + SLACK)), None
-    )
+    own = (it for it in signs if not history.first("second-process", ANY_NODE, it.at_us - SLACK, it.at_us + SLACK))
+    return next(own, None)
 
 
 def _work_after(history: ClusterHistory, down: Sign) -> Sign | None:
@@ -168,7 +157,7 @@ def _first_refusal(history: ClusterHistory, node: str, started_us: int, next_sta
     if not (last := history.last("line", node, end_us=until_us)):
         return None
     connections_us = (it.at_us for it in history.about("connected", node, last.at_us, until_us))
-    signs = history.all("unreachable", "", max(started_us, last.at_us, *connections_us) + REPORT_DELAY, until_us)
+    signs = history.all("unreachable", ANY_NODE, max(started_us, last.at_us, *connections_us) + REPORT_DELAY, until_us)
     return next((it for it in signs if _finds_closed_port(history, it, node)), None)
 
 

@@ -38,17 +38,17 @@ def lifetimes(history: ClusterHistory, timeline: Timeline) -> tuple[dict[str, in
     return begins_us, unknown
 
 
-def last_lines(history: ClusterHistory, timeline: Timeline, times: Sequence[Period]) -> list[Period]:
-    """Return restarts, removals, and the time after each node's last line, unless one of `times` covers it."""
+def last_lines(history: ClusterHistory, timeline: Timeline, periods: Sequence[Period]) -> list[Period]:
+    """Return restarts, removals, and the time after each node's last line, unless one of `periods` covers it."""
     starts = (it.back for it in process_ends(history, ()) if it.back)
     found, gone = [Period("restart", it.node, it.at_us, it.at_us) for it in starts], history.gone()
     for node in history.files if timeline.header.has_real_times else ():
-        lasting = (it for it in times if it.node == node and it.to_us >= history.end_us and it.kind != "lost")
+        lasting = (it for it in periods if it.node == node and it.to_us >= history.end_us and it.kind != "lost")
         if node in gone and (removal := history.first("removed", node)):
             found.append(Period("removed", node, removal.at_us, timeline.end_us))
         elif history.last_us[node] + ELECTION_TIME < history.end_us and not any(lasting):
             # A healthy follower logs an election soon after it loses its leader.
-            last_us, gaps = history.last_us[node], (it for it in times if it.kind == "gap")
+            last_us, gaps = history.last_us[node], (it for it in periods if it.kind == "gap")
             is_odd = any(it.to_us - max(it.from_us, last_us) > ELECTION_TIME for it in gaps)
             found.append(Period("unknown" if is_odd else "quiet", node, last_us, timeline.end_us))
     return found

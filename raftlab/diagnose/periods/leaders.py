@@ -10,7 +10,7 @@ from msgspec.structs import replace
 
 from raftlab.diagnose.counts import OFTEN
 from raftlab.diagnose.finding import Finding
-from raftlab.diagnose.history import ClusterHistory, is_majority
+from raftlab.diagnose.history import ANY_NODE, ClusterHistory, is_majority
 from raftlab.diagnose.periods.period import SHORTEST_PERIOD, Period
 from raftlab.diagnose.periods.stops import end_of_process, is_second_process, measured_pauses
 from raftlab.diagnose.playbook import kinds_with
@@ -18,8 +18,8 @@ from raftlab.diagnose.signs import Sign
 from raftlab.diagnose.windows import EVER, MOMENT, SLACK
 
 _NOT_A_LEADER: Final = ("follower", "follows", "lost-majority", "election", "ended", "started", "restarted", "removed")
-_LOSES_ITS_LEADER: Final = ("lost-leader", "leaderless", "election", "follower", "follows")
 _STOPS: Final = ("down", "removed")
+_LOSES_ITS_LEADER: Final = ("lost-leader", "leaderless", "election", "follower", "follows", *_STOPS)
 
 
 class Leadership:
@@ -103,7 +103,7 @@ def _leads(history: ClusterHistory, findings: Sequence[Finding], end_us: int) ->
                 leading[name].to_us = min(leading[name].to_us, sign.at_us)
             down = history.first("down", sign.peer, sign.at_us)
             to_us = end_of_process(history, down, findings).at_us if down else end_us
-            found.append(Period("leads", sign.peer, sign.at_us, to_us, (sign.term or 0)))
+            found.append(Period("leads", sign.peer, sign.at_us, to_us, sign.term or 0))
             leading[sign.peer] = found[-1]
     return found
 
@@ -127,9 +127,7 @@ def _end_of_support(history: ClusterHistory, lead: Period) -> Sign | None:
     follows = [it for it in follows if (it.term or 0) <= lead.term]
     ends = []
     for last in {it.node: it for it in follows}.values():
-        signs = (
-            it for name in _LOSES_ITS_LEADER + _STOPS for it in history.all(name, last.node, last.at_us, lead.to_us)
-        )
+        signs = (it for name in _LOSES_ITS_LEADER for it in history.all(name, last.node, last.at_us, lead.to_us))
         later = [it for it in signs if it.position > last.position]
         if not later:
             return None
@@ -167,7 +165,7 @@ def _silences(history: ClusterHistory, pauses: list[Period], lead: Period) -> It
     if history.simulated or lead.node not in history.files:
         return
     to_us = lead.from_us
-    for search in history.all("search", "", lead.from_us + MOMENT, lead.to_us - SLACK):
+    for search in history.all("search", ANY_NODE, lead.from_us + MOMENT, lead.to_us - SLACK):
         is_paused = any(it.node == lead.node and it.from_us <= search.at_us <= it.to_us for it in pauses)
         if search.at_us < to_us or is_paused or not search.tries:
             continue
@@ -189,7 +187,7 @@ def _with_stall(history: ClusterHistory, pause: Period, leads: list[Period], gap
     If the leader steps down when it wakes up, the pause and the next gap become one gap.
     """
     during = [it for it in leads if it.from_us <= pause.to_us and pause.from_us < it.to_us]
-    searches = history.all("search", "", pause.from_us, pause.to_us - MOMENT)
+    searches = history.all("search", ANY_NODE, pause.from_us, pause.to_us - MOMENT)
     is_only_leader = len(during) == 1 and during[0].node == pause.node and during[0].from_us <= pause.from_us
     if not (searches and is_only_leader):
         return gaps
@@ -220,7 +218,7 @@ def _before_the_file(history: ClusterHistory, findings: Sequence[Finding], leads
             yield Period("unsure", lead.node, from_us, lead.from_us, lead.term)
 
 
-def has_known_start(history: ClusterHistory, times: Sequence[Period], gap: Period) -> bool:
+def has_known_start(history: ClusterHistory, periods: Sequence[Period], gap: Period) -> bool:
     """Return whether the files show the moment at which the leader before this gap stops or steps down."""
-    ended = [it for it in times if it.kind == "leads" and it.to_us == gap.from_us and it.node in history.files]
-    return bool(ended) and not any(it.kind == "unsure" and it.from_us <= gap.from_us <= it.to_us for it in times)
+    ended = [it for it in periods if it.kind == "leads" and it.to_us == gap.from_us and it.node in history.files]
+    return bool(ended) and not any(it.kind == "unsure" and it.from_us <= gap.from_us <= it.to_us for it in periods)

@@ -19,7 +19,7 @@ from raftlab.core.events import (
     VoteCounted,
 )
 from raftlab.diagnose.finding import Finding, ProofStep
-from raftlab.diagnose.history import ClusterHistory
+from raftlab.diagnose.history import ANY_NODE, ClusterHistory
 from raftlab.diagnose.periods.period import Period
 from raftlab.diagnose.periods.stops import inferred_pauses, is_second_process, process_ends
 from raftlab.trace import Timeline
@@ -28,9 +28,9 @@ _EVENTS_OF_ONE_LINE: Final = 4
 """The importer makes at most this many events from a line that starts an election or ends a leader's role."""
 
 
-def hidden_losses(times: Sequence[Period], timeline: Timeline) -> set[int]:
+def hidden_losses(periods: Sequence[Period], timeline: Timeline) -> set[int]:
     """Return the trace positions at which a time without a leader begins, although no leader steps down there."""
-    places = ((_first_at(timeline, it.from_us), timeline.index_at(it.from_us)) for it in times if it.kind == "gap")
+    places = ((_first_at(timeline, it.from_us), timeline.index_at(it.from_us)) for it in periods if it.kind == "gap")
     return {last for first, last in places if timeline.state(last).leader() or not timeline.state(first - 1).leader()}
 
 
@@ -39,7 +39,8 @@ def shown_at(step: ProofStep, history: ClusterHistory, timeline: Timeline) -> in
     event = timeline.event(step.event)
     if step.at_us < event.at_us:
         return _first_at(timeline, step.at_us)
-    signs = (it for name in ("higher-term", "lost-majority") for it in history.all(name, "", step.at_us, step.at_us))
+    names: Final = ("higher-term", "lost-majority")
+    signs = (it for name in names for it in history.all(name, ANY_NODE, step.at_us, step.at_us))
     ends_role = any(it.position == step.event for it in signs)
     starts_election = isinstance(event, BecameCandidate | BecamePreCandidate)
     effect = VoteCounted if starts_election else BecameFollower

@@ -9,7 +9,7 @@ from typing import Final, NamedTuple
 from msgspec.structs import replace
 
 from raftlab.diagnose.finding import Finding
-from raftlab.diagnose.history import ClusterHistory
+from raftlab.diagnose.history import ANY_NODE, ClusterHistory
 from raftlab.diagnose.periods.period import SHORTEST_PERIOD, Period, PeriodKind
 from raftlab.diagnose.playbook import kinds_with
 from raftlab.diagnose.signs import Sign
@@ -60,7 +60,7 @@ def _earliest_evidence(history: ClusterHistory, down: Sign, findings: Sequence[F
     for it in findings:  # The picture must agree with the time in this finding.
         is_together = it.kind == "all-ended" and down.node in it.nodes
         if is_together and down is history.first("down", down.node, it.from_us):
-            end = history.first("down", "", it.from_us) or down
+            end = history.first("down", start_us=it.from_us) or down
             line = history.last("line", down.node, end.at_us, min(end.at_us + MOMENT, down.at_us - MOMENT))
             return replace(line, position=line.position + 1) if line else replace(end, node=down.node)
     if start := _missed_start(history, down):
@@ -79,11 +79,11 @@ def _missed_start(history: ClusterHistory, down: Sign) -> Sign | None:
     A running node would log the election, so this node was probably already down.
     """
     last = history.last("line", down.node, end_us=down.at_us - 1)
-    won = last and history.first("leads", "", last.at_us + MOMENT, down.at_us - SLACK)
+    won = last and history.first("leads", ANY_NODE, last.at_us + MOMENT, down.at_us - SLACK)
     if last is None or won is None:
         return None
     since_us = max(last.at_us + 1, won.at_us - JUST_BEFORE)
-    starts = (history.first(name, "", since_us, won.at_us) for name in ("ended", "started", "restarted"))
+    starts = (history.first(name, ANY_NODE, since_us, won.at_us) for name in ("ended", "started", "restarted"))
     return min(filter(None, starts), key=lambda it: it.position, default=None)
 
 
@@ -109,11 +109,10 @@ def stop_periods(history: ClusterHistory, findings: Sequence[Finding], end_us: i
         to_us = back.at_us if back else end_us
         yield Period(kind, end.node, end.at_us, to_us, is_error=end.how == "fatal")
         # A start can fail before Raft runs. The node stays down, so only its fatal error shows this start.
-        marked_us = end.at_us if kind == "crashed" else end.at_us - MOMENT
-        if kind == "stopped":  # A stop can get its time from the error of the next start.
-            marked_us = -EVER
+        # An error at the time of a crash has its mark already. But a stop can get its time from such a start.
+        marked_us = {"crashed": end.at_us, "down": end.at_us - MOMENT, "stopped": -EVER}[kind]
         for line in history.all("line", end.node, end.at_us, to_us):
-            if line.logged.fatal and line.at_us > marked_us + MOMENT:
+            if line.logged.fatal and line.at_us > marked_us + MOMENT:  # One start can log several errors.
                 marked_us = line.at_us
                 yield Period("crashed", end.node, line.at_us, to_us, is_error=True)
     for pause in history.all("pause"):
@@ -148,17 +147,17 @@ def inferred_pauses(history: ClusterHistory, findings: Sequence[Finding]) -> Ite
                 yield longest
 
 
-def without_untimed_crashes(times: Sequence[Period]) -> list[Period]:
+def without_untimed_crashes(periods: Sequence[Period]) -> list[Period]:
     """If a node restarts after a crash at an unknown time, keep a "silent" period. A mark would have the wrong time."""
-    restarts = {(it.node, it.from_us) for it in times if it.kind == "restart"}
-    crashes = (it for it in times if it.kind == "crashed" and not it.is_error and (it.node, it.to_us) in restarts)
+    restarts = {(it.node, it.from_us) for it in periods if it.kind == "restart"}
+    crashes = (it for it in periods if it.kind == "crashed" and not it.is_error and (it.node, it.to_us) in restarts)
     backs_us = {(it.node, it.from_us): it.to_us for it in crashes}
-    before = {(it.node, it.to_us): it for it in times if it.kind in ("silent", "unsure")}
+    before = {(it.node, it.to_us): it for it in periods if it.kind in ("silent", "unsure")}
     untimed = {key: it for key, it in before.items() if key in backs_us}
-    kept = (it for it in times if it.kind != "crashed" or (it.node, it.from_us) not in untimed)
-    return [
-        Period("silent", it.node, it.from_us, backs_us[it.node, it.to_us])
-        if untimed.get((it.node, it.to_us)) is it
-        else it
-        for it in kept
-    ]
+    found = []
+    for it in periods:
+        if untimed.get((it.node, it.to_us)) is it:
+            found.append(Period("silent", it.node, it.from_us, backs_us[it.node, it.to_us]))
+        elif it.kind != "crashed" or (it.node, it.from_us) not in untimed:
+            found.append(it)
+    return found

@@ -39,8 +39,10 @@ Trait = Literal[
     "reads-old-requests",  # When the node continues, it reads the vote requests that have waited for it.
     "still-connects",  # Only the connections to the node fail, and not those that it opens itself.
     # What this means for the cluster
+    "can-return",  # The cluster can have a leader again, and still have this trouble.
     "data-can-differ",  # Only the user can tell which node has the right data.
     "forces-out",  # Nodes lose their place without a planned removal. So it is news if they are down.
+    "refused-by-all",  # Every other voter refuses the node, even if only some files show this.
     "refused-node",  # The cluster can lose its majority by refusing this node, and no other finding reports this loss.
     "refuses-clients",  # Our test of writes can succeed while the clients' requests fail.
     "spares-the-cluster",  # The cluster only refuses this node, so this trouble can't explain an outage.

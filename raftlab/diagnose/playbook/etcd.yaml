@@ -156,11 +156,11 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       command: *status
       reason: If there is a leader, its row has `true` in the column `IS LEADER`.
   unused-voter:
-    - text: "Somebody added voter {new} with the URL `{url}`, but no connection to it works. If you don't need {new}, remove it when the cluster has a leader."
-      command: "etcdctl member remove {new}"
+    - text: "Somebody added voter {new_voter} with the URL `{url}`, but no connection to it works. If you don't need {new_voter}, remove it when the cluster has a leader."
+      command: "etcdctl member remove {new_id}"
       reason: The cluster counts this voter when it calculates the majority.
-    - text: "{?!url}Somebody added voter {new}, but no connection to it works. If you don't need {new}, remove it when the cluster has a leader."
-      command: "etcdctl member remove {new}"
+    - text: "{?!url}Somebody added voter {new_voter}, but no connection to it works. If you don't need {new_voter}, remove it when the cluster has a leader."
+      command: "etcdctl member remove {new_id}"
       reason: The cluster counts this voter when it calculates the majority.
   two-voters:
     - text: Add a new node as the third voter. Its data directory must be empty. Start it with `--initial-cluster-state=existing`.
@@ -227,9 +227,9 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       reason: "If {node} then stops with the error `tocommit`, restart the leader, and start {node} again."
     - {text: "If no other process has this ID, give raftlab the log files of all nodes. Each file must include the same 5 minutes.", is_fallback: true}
   empty-majority:
-    - text: "{?rest_is_down}Keep {rest} stopped. Copy <rest:its|their> data <rest:directory|directories> to a safe place."
+    - text: "{?other_voters_are_down}Keep {other_voters} stopped. Copy <other_voters:its|their> data <other_voters:directory|directories> to a safe place."
       reason: &old-data-changes A leader without the old data can send entries to each running node. These entries can change the node's old data, even if no client uses this node. To check your copy, run `grep -cF OLD_KEY member/snap/db` in it. OLD_KEY is a key that the cluster had before the trouble. If the result is above 0, you can probably restore this key.
-    - text: "{?!rest_is_down}If {rest} still <rest:runs|run>, stop <rest:it|them> at once. Then copy <rest:its|their> data <rest:directory|directories> to a safe place."
+    - text: "{?!other_voters_are_down}If {other_voters} still <other_voters:runs|run>, stop <other_voters:it|them> at once. Then copy <other_voters:its|their> data <other_voters:directory|directories> to a safe place."
       reason: *old-data-changes
     - text: Look for the old data on the machines of the empty nodes. Perhaps only `--data-dir` or a mount is wrong. If you find all old data, start the nodes with it, and skip the restore.
     - text: If you don't find all old data, stop all nodes. Restore each node from the same snapshot file. This file must contain the old keys.
@@ -473,7 +473,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - *watchers
   not-restored: [*save-each, *restore-again, *watchers]
   restored-too-few:
-    - text: "If the whole cluster is lost, restore the same snapshot on {rest}, too. Then start all nodes."
+    - text: "If the whole cluster is lost, restore the same snapshot on {other_voters}, too. Then start all nodes."
       wipes: true
       purpose: new-cluster
       command: |-
@@ -537,7 +537,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
   forced-new-cluster:
     - text: "{?!only_one}Stop the clients, and keep the data of all nodes. Remove `--force-new-cluster` from the flags of all nodes."
       reason: "Each cluster can have keys that the other clusters don't have."
-    - text: "{?only_one}{?gone}Keep the data of {old_nodes}, even if etcd tells you to delete this data. Stop the clients until you have finished the repair."
+    - text: "{?only_one}{?forced_out}Keep the data of {old_nodes}, even if etcd tells you to delete this data. Stop the clients until you have finished the repair."
       reason: "The data of {old_nodes} can contain changes that {node} doesn't have."
     - text: "{?only_one}{?all_gone}Remove `--force-new-cluster` from {node}'s flags."
       reason: With this flag, each restart removes all other nodes again. You don't need to restart the node now.
@@ -682,9 +682,9 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: "{?!corrected}If {node} should have the address {address}, store this address in the cluster."
       command: "etcdctl member update {id} --peer-urls={url}"
       reason: This command needs a majority. Don't delete any data.
-    - text: "{?!corrected}{?cannot_commit}If this command fails because there is no majority, restart {node} with the address {tried}. Repeat the command. Then restart {node} with the address {address}."
+    - text: "{?!corrected}{?cannot_commit}If this command fails because there is no majority, restart {node} with the address {tried_address}. Repeat the command. Then restart {node} with the address {address}."
       is_fallback: true
-    - text: "{?!corrected}If {address} is a mistake, restart {node} with the address {tried}."
+    - text: "{?!corrected}If {address} is a mistake, restart {node} with the address {tried_address}."
       stops: [node]
       is_fallback: true
       reason: &address-flags A node gets its address from `--listen-peer-urls` and `--initial-advertise-peer-urls`.
@@ -772,17 +772,17 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: "The cluster got a leader again at {back.time}. Run the command below, and check that each listed voter is running."
       command: etcdctl member list -w table
       reason: If a voter will never start, remove it with `etcdctl member remove`. Next time, use `--learner` when you add a node.
-    - text: "{?!back}{?only_stopped}Start {also} with <also:its|their> old data."
-      starts: [also]
-    - text: "{?!back}Somebody also added {also}, and it has never answered. Start it at `{also_url}` with `--initial-cluster-state=existing`."
-    - text: "{?!back}{?!only_stopped}{?!also_url}Check whether {also} <also:is|are> running. If a node is down, start it with its old data."
-      starts: [also]
-    - text: "{?!back}{?also}If the cluster has a leader again, remove {new}. If this works, skip all later steps."
+    - text: "{?!back}{?only_stopped}Start {also_silent} with <also_silent:its|their> old data."
+      starts: [also_silent]
+    - text: "{?!back}Somebody also added {also_silent}, and it has never answered. Start it at `{also_url}` with `--initial-cluster-state=existing`."
+    - text: "{?!back}{?!only_stopped}{?!also_url}Check whether {also_silent} <also_silent:is|are> running. If a node is down, start it with its old data."
+      starts: [also_silent]
+    - text: "{?!back}{?also_silent}If the cluster has a leader again, remove {new_voter}. If this works, skip all later steps."
       command: "etcdctl member remove {new_id}"
       reason: You can add the new node again when it is ready to start.
-    - text: "{?!back}If there is still no leader and {new} isn't running, start {new} with `--initial-cluster-state=existing`. The cluster expects {new} at `{new_address}`."
-      reason: &all-urls "`--initial-cluster` must list the name and the peer URL of each node, including {new}. Without a majority, you can't remove {new} or change its address."
-    - text: "{?!back}{?!new_address}If there is still no leader and {new} isn't running, start {new} with `--initial-cluster-state=existing`. Use the address that you gave to `etcdctl member add`."
+    - text: "{?!back}If there is still no leader and {new_voter} isn't running, start {new_voter} with `--initial-cluster-state=existing`. The cluster expects {new_voter} at `{new_address}`."
+      reason: &all-urls "`--initial-cluster` must list the name and the peer URL of each node, including {new_voter}. Without a majority, you can't remove {new_voter} or change its address."
+    - text: "{?!back}{?!new_address}If there is still no leader and {new_voter} isn't running, start {new_voter} with `--initial-cluster-state=existing`. Use the address that you gave to `etcdctl member add`."
       reason: *all-urls
     - text: "{?!back}Do this only if the earlier steps have failed, and there is still no leader after 5 minutes. Stop all nodes, and copy {node}'s data. Start {node} with `--force-new-cluster`. Use this flag for only one start."
       wipes: true
@@ -859,7 +859,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - {text: "{?all_reached}If there is no leader, check that all nodes are running. If a node is down, start it.", reason: *only-copy}
     - text: "Find out why {node}'s log was behind."
       reason: A node misses entries while it is down or cut off. So check the node's log file and its network.
-    - {<<: *pre-vote, text: "{?moved}Plan a time to turn on PreVote on all nodes."}
+    - {<<: *pre-vote, text: "{?raised_nodes}Plan a time to turn on PreVote on all nodes."}
   rolling-restart:
     - text: "If you want etcd {version}, install it on {unchanged}, too."
       reason: The cluster uses only the features of the oldest etcd version among its nodes.

@@ -53,17 +53,17 @@ advice:
       purpose: start-if-down
     - text: "{?back}Find out who sent the signal to stop {signalled}: a person, an automatic update, or a liveness probe."
       reason: Stop a node only while all other nodes are healthy.
-    - text: "{?back}{?!commanded}{?!signalled}{?!ended}{?!failed}Check whether the errors of {nodes} have the same cause, such as a shared disk or setting."
+    - text: "{?back}{?!commanded}{?!signalled}{?!ended_without_reason}{?!ended_with_error}Check whether the errors of {nodes} have the same cause, such as a shared disk or setting."
     - &why-ended
-      text: "{?back}Find out why {ended} stopped."
+      text: "{?back}Find out why {ended_without_reason} stopped."
       command: &killed journalctl -t kernel | grep -i -E 'oom|killed process'
       reason: Run this on each machine where a node stopped. The output shows whether the kernel ended a process to free memory.
-    - text: "Read the error that stopped {failed}. Remove the cause that this error names."
+    - text: "Read the error that stopped {ended_with_error}. Remove the cause that this error names."
       reason: "{fatal} logs this message: `{fatal.text}`."
     - text: "{?!back}Start {to_restart}, if <to_restart:its|their> data is good."
       starts: [to_restart]
       reason: When a majority is running, the cluster works again without your help. Restore a backup only if the disks are lost for ever.
-    - {<<: *why-ended, text: "{?!back}Find out why {ended} stopped."}
+    - {<<: *why-ended, text: "{?!back}Find out why {ended_without_reason} stopped."}
     - text: "{?!back}{?!learners}When the cluster works again, add a new node in place of {removed}."
     - text: "If {learners} should vote, promote <learners:it|them> when the cluster has a leader again."
   leaders-lost:
@@ -132,9 +132,9 @@ advice:
     - {text: "{?has_recovered}{?!added}{?!silent}Find out why {node} found no majority at {time}. Read the log files of the other nodes.", reason: *leader-again}
     - {<<: *hangs, text: "{?!has_recovered}{?!added}Check that {silent} <silent:is|are> running and not paused. If a node has stopped, start it with its old data."}
     - {text: "{?!has_recovered}{?!added}{?!silent}Check that the other nodes are running. If a node has stopped, start it with its old data.", reason: "{?others_can_lead}If the other nodes are a majority without {node}, they can still have a leader."}
-    - {text: "Check that {old} <old:is|are> running. If a node has stopped, start it with its old data.", starts: [voters]}
-    - text: "If {new} has never run, start it with `--initial-cluster-state=existing`."
-      reason: "Somebody added node {new} at {added.time}. The files show no successful connection to this node."
+    - {text: "Check that {silent_old_voters} <silent_old_voters:is|are> running. If a node has stopped, start it with its old data.", starts: [voters]}
+    - text: "If {new_voter} has never run, start it with `--initial-cluster-state=existing`."
+      reason: "Somebody added node {new_voter} at {added.time}. The files show no successful connection to this node."
     - text: "{silent_node} didn't answer. If it is running and not paused, test the connection from {node} to {silent_node}."
       command: *connect
       reason: "Run this command on {node}. Then test the other direction, and the connections to the other nodes."
@@ -160,7 +160,7 @@ advice:
     - text: "Check that {unreached} <unreached:is|are> running, and that {callers} can reach <unreached:it|them>. If a node is down, start it with its old data."
       reason: &keep-data "Don't delete the data of {others}. Perhaps this data contains the only copy of some entries."
     - {text: "{?all_reached}If there is no leader, check that all nodes are running. If a node is down, start it.", reason: *keep-data}
-    - {text: "{?moved}Turn on PreVote, if your system has it.", reason: "With PreVote, a node raises the term only if a majority would vote for it.", risk: *restarts}
+    - {text: "{?raised_nodes}Turn on PreVote, if your system has it.", reason: "With PreVote, a node raises the term only if a majority would vote for it.", risk: *restarts}
     - text: "Find out why {node}'s log was behind."
       reason: A node misses entries while it is down or cut off. So check the node's log file and its network.
   votes-refused: [{text: "Read the log files of {others} at {refusal.time}. These files can show why the candidate didn't get the votes.", reason: "A node refuses if it has already voted for another node in this term. It also refuses if the candidate's log is behind, or if the candidate's term is too low."}]
@@ -172,10 +172,10 @@ advice:
     - text: "{?!back}If the disks work, restart {stuck} with <stuck:its|their> old data."
       risk: "Risk: if this step leaves no majority running, nobody can write until you start enough nodes."
   leader-lost:
-    - text: "{?absent}Also give raftlab the log file of {node}."
+    - text: "{?log_is_missing}Also give raftlab the log file of {node}."
     - {text: "{?still_slow}Send the clients to the other nodes. Then check whether {node}'s disk hangs.", command: iostat -x 1 5; dmesg | tail, reason: "The files don't show the cause. But a hanging disk can stop both heartbeats and requests."}
     - text: "Check {node}'s network, CPU and disk at {time} and shortly before."
-    - text: "{?gave_up}Check the other nodes, too: {node} got too few answers from them."
+    - text: "{?lost_majority}Check the other nodes, too: {node} got too few answers from them."
   not-a-member: [{text: "If {node} was removed on purpose, stop its process."}]
   many-groups: [{text: "Find out which node led these groups before, and check that node."}]
   clock-difference: [{text: Check the clocks., command: chronyc tracking, reason: Let the time service chrony correct the clocks slowly. A big jump in the time can disturb other programs.}]

@@ -62,7 +62,7 @@ advice:
     - text: "Check that {unreached} <unreached:is|are> running, and that {callers} can reach <unreached:it|them>. If a node is down, start it with its old data."
       reason: &keep-data "Don't delete the data of {others}. Perhaps this data contains the only copy of some entries."
     - {text: "{?all_reached}If there is no leader, check that all nodes are running. If a node is down, start it.", reason: *keep-data}
-    - {<<: *pre-vote, text: "{?moved}Use a version of your system that has PreVote."}
+    - {<<: *pre-vote, text: "{?raised_nodes}Use a version of your system that has PreVote."}
     - text: "Find out why {node}'s log was behind."
       reason: A node misses entries while it is down or cut off. So check the node's log file and its network.
   many-elections: &timeouts

@@ -79,7 +79,7 @@ wrong-id:
   add: [add_damage_of_the_copy, add_start_of_the_copy, add_running_copy, add_unused_id, add_id_from_a_single_file]
   unless: [swapped, old-id]
   headline:
-    - "{?single}{first} had the ID {owner}, but another node expected {node} at the same address."
+    - "{?has_one_file}{first} had the ID {owner}, but another node expected {node} at the same address."
     - "{?loaded_id}{?can_be_swapped}{node} started with {owner}'s ID, so it had {owner}'s data or a copy of it."
     - "{?loaded_id}{?owner_worked}{node} started with {owner}'s ID, probably because it got a copy of {owner}'s data. Then {owner} crashed."
     - "{?loaded_id}{node} started with {owner}'s ID, probably because it got a copy of {owner}'s data."
@@ -97,7 +97,7 @@ wrong-id:
     owner_panic:
       - "{?owner_worked}{owner_panic} stops: the leader expects entries that {owner_panic} doesn't have. Probably the process at {node}'s address confirmed them with {owner_panic}'s ID."
       - "{owner_panic} stops: the leader expects entries that {owner_panic} doesn't have."
-    gave_up: "{gave_up} steps down, because no majority answers."
+    lost_majority: "{lost_majority} steps down, because no majority answers."
     start: "The process at {node}'s address starts."
 empty-majority:
   traits: [data-can-differ]
@@ -110,11 +110,11 @@ empty-majority:
     - "{nodes} started with a different data directory than before, and formed a new, empty cluster.{?has_new_directory}"
     - "{nodes} probably lost their data and formed a new, empty cluster.{?without_file}"
     - "{nodes} lost <nodes:its|their> data and formed a new, empty cluster."
-  effect: ["From {time} on, the cluster lacked the old keys. Perhaps these keys are still on {rest}.", "From {time} on, the cluster lacked the old keys."]
+  effect: ["From {time} on, the cluster lacked the old keys. Perhaps these keys are still on {other_voters}.", "From {time} on, the cluster lacked the old keys."]
   steps:
     last_start:
-      - "{?is_etcd}{seen} <seen:starts|start> without data. The term shows this: an empty etcd node begins in term 0 or 1."
-      - "{seen} <seen:starts|start> without data."
+      - "{?is_etcd}{empty_nodes} <empty_nodes:starts|start> without data. The term shows this: an empty etcd node begins in term 0 or 1."
+      - "{empty_nodes} <empty_nodes:starts|start> without data."
     new_leader:
       - "{new_leader} leads the empty cluster in term {new_leader.term}. This is an old term, but {without_file} took part in the election. So {without_file} probably lost data, too."
       - "{new_leader} leads the empty cluster in term {new_leader.term}. Term numbers restart in a new cluster."
@@ -296,7 +296,7 @@ restore-mistake:
   when: [find_restored_start]
   add: [add_later_repair]
   headline:
-    - "{?unsure}{node} was restored from a snapshot. The other nodes ignored it. They were not restored, or they were restored with different settings."
+    - "{?weak_evidence}{node} was restored from a snapshot. The other nodes ignored it. They were not restored, or they were restored with different settings."
     - "{?also_restored}At first, only {node} was restored from a snapshot. So the other nodes ignored {node}."
     - "{node} was restored from a snapshot, but the other nodes were not. So they ignored {node}."
   effect: &mismatch ["At {time}, the cluster IDs were different. By {restored_too.time}, {also_restored} <also_restored:was|were> restored, too.", "{?one_moment}At {time}, the cluster IDs differ.", "From {time} until at least {end}, the cluster IDs are different."]
@@ -334,7 +334,7 @@ new-instead-of-join:
   steps:
     start: "{node} starts without data, and gets a different cluster ID."
     added: "Leader {added} adds a voter."
-    gave_up: "{gave_up} steps down, because no majority answers."
+    lost_majority: "{lost_majority} steps down, because no majority answers."
     first: "{peer} ignores {node}."
 cluster-id-mismatch:
   traits: [data-can-differ]
@@ -346,7 +346,7 @@ cluster-id-mismatch:
   unless: [empty-majority, restored-differently, restore-mistake, new-instead-of-join]
   headline:
     - "After {node} stopped, etcd started with the name `{defaults}` and without `--data-dir`. This process formed its own cluster."
-    - "{?unsure}{first} and {peer} had different cluster IDs. raftlab can't tell which ID was wrong."
+    - "{?weak_evidence}{first} and {peer} had different cluster IDs. raftlab can't tell which ID was wrong."
     - "{node} talked to nodes that had a different cluster ID."
   together: "{nodes} talked to nodes that had a different cluster ID."
   effect:
@@ -373,10 +373,10 @@ forced-new-cluster:
     - "{node} was started with `--force-new-cluster`, but {rival} still led the old cluster."
     - "{node} was started with `--force-new-cluster`, and formed a cluster without the other nodes."
   together: "{nodes} were started with `--force-new-cluster`. Each node formed its own cluster."
-  effect: ["{?rival}From {time} on, two clusters could accept writes. Each cluster had its own data.", "From {time} on, {node} was in its own, separate cluster. {gone} stopped because of this.", "From {time} on, {node} was in its own, separate cluster."]
+  effect: ["{?rival}From {time} on, two clusters could accept writes. Each cluster had its own data.", "From {time} on, {node} was in its own, separate cluster. {forced_out} stopped because of this.", "From {time} on, {node} was in its own, separate cluster."]
   steps: {first: "{node} starts with `--force-new-cluster`, and removes all other nodes from its cluster.", expelled: ["{expelled} gets the message that it was removed, and stops. The same happens to {also_expelled}.", "{expelled} gets the message that it was removed, and stops."], rival: "{rival} is still running. The files don't show that it has stepped down.", stop: *stops, elected: "{elected} is the only voter in its cluster, and elects itself."}
 certificate-expired:
-  traits: [refused-node, still-answers, bad-certificate]
+  traits: [refused-node, still-answers, bad-certificate, refused-by-all]
   includes: no-majority
   until: works-again
   about: peer
@@ -418,7 +418,7 @@ tls-internal:
   effect: *refuse
   steps: {first: "{first} connects to {node}, and gets `{error}`.", last: "The files show this problem at least {times}."}
 plain-http:
-  traits: [explained, still-answers]
+  traits: [explained, still-answers, refused-by-all]
   includes: trusts-nobody
   until: works-again
   about: peer
@@ -484,7 +484,7 @@ expects-tls:
   when: [find_failed_connection, find_plain_http]
   unless: [node]
   headline: "{node} expected TLS, but got connections without TLS. {others} could not connect to it."
-  effect: "{?enough}The files don't show that another node replaced leader {kept}, so perhaps writes still work. The files show failed connections from {time} to {end}."
+  effect: "{?enough}The files don't show that another node replaced leader {steady_leader}, so perhaps writes still work. The files show failed connections from {time} to {end}."
   steps:
     plain: "{node} refuses a connection without TLS."
     first: "{first} can't connect to {node}: `{error}`."
@@ -531,7 +531,7 @@ other-address:
   about: peer
   when: [find_failed_connection, find_other_address_in_flags]
   unless: [node]
-  headline: "{node} started with the address {address}, but {first} tried to connect to it at {tried}."
+  headline: "{node} started with the address {address}, but {first} tried to connect to it at {tried_address}."
   effect:
     - "This problem has ended. At {corrected.time}, somebody corrected the stored address."
     - "To reach a node, the other nodes use the address that the cluster has stored. They don't use the address in the node's flags."
@@ -773,7 +773,7 @@ restored-too-few:
   sign: started
   about: cluster
   when: [find_restored_nodes, no_leader_follows, find_too_few_restored, no_cluster_id_differs]
-  headline: "{nodes} started from a restored snapshot, but could not form a majority without {rest}."
+  headline: "{nodes} started from a restored snapshot, but could not form a majority without {other_voters}."
   effect: "The first start with restored data is at {time}. The restored cluster has {size} voters."
   steps: {first: "{first} starts with the data of the snapshot.", asks: "{asks} asks for votes."}
 restored:
@@ -814,7 +814,7 @@ all-ended:
   add: [add_last_line]
   unless: [all-ended, empty-majority]
   headline:
-    - "{nodes} ended suddenly while {earlier} <earlier:was|were> already down. So the whole cluster was down."
+    - "{nodes} ended suddenly while {down_earlier} <down_earlier:was|were> already down. So the whole cluster was down."
     - "All {size} nodes ended suddenly. raftlab can't tell why."
   effect:
     - "{?unseen}The nodes ended between {alive.time} and {time}. At {leader_again.time} the cluster had a leader again."
@@ -857,7 +857,7 @@ needed-voter-removed:
   steps:
     first: "{node} is no longer a voter. Now too few voters are running."
     stop: [*begins, *lost, *crashes, "{stop} stops."]
-    gave_up: "{gave_up} can't reach a majority, and steps down."
+    lost_majority: "{lost_majority} can't reach a majority, and steps down."
     back: "{back} restarts."
 slow-disk:
   merges_into: slow-disks
@@ -912,9 +912,9 @@ paused:
   add: [add_proof_of_the_pause, add_quiet_followers]
   unless: [node, paused]
   headline:
-    - "{?unsure}{node} was probably paused for about {took}, so {new_leader} replaced it as the leader."
-    - "{?unsure}{node} was probably paused for about {took}."
-    - "{node} was paused for about {took}. Perhaps {quiet} <quiet:was|were> paused, too: a running follower would have started an election."
+    - "{?weak_evidence}{node} was probably paused for about {took}, so {new_leader} replaced it as the leader."
+    - "{?weak_evidence}{node} was probably paused for about {took}."
+    - "{node} was paused for about {took}. Perhaps {quiet_followers} <quiet_followers:was|were> paused, too: a running follower would have started an election."
     - "{node} was paused for about {took}, so {new_leader} replaced it as the leader."
     - "{node} was paused for about {took}."
   effect: "From {time} to {end}, {node} sent no heartbeats. raftlab found no restart and no slow write to disk."
@@ -963,7 +963,7 @@ not-listening:
   headline: ["{node} listened at {new_address}, but other nodes looked for it at {old_address}.", "{node} was running, but its address refused connections."]
   together: ["{?new_address}{?!other_port}{nodes} changed their `--listen-peer-urls`, but other nodes looked for them at the earlier addresses.", "{nodes} were running, but their addresses refused connections."]
   effect:
-    - "{?opens}{others} could not connect to {node}, but {node} opened a connection itself. Such a node can often still get entries. But if it falls behind, it can't get a snapshot."
+    - "{?connects_itself}{others} could not connect to {node}, but {node} opened a connection itself. Such a node can often still get entries. But if it falls behind, it can't get a snapshot."
     - "{others} could not connect to {node}."
   steps: {first: *no-connection, listens: "{node} starts with the listen address {new_address}.", runs: "{node} writes to its log file, so it is running.", connected: "{connected} has a connection with {node}, so {node} is running.", stop: *stops}
 crashed:
@@ -1100,17 +1100,17 @@ paused-together:  # Other kinds become this kind: see their `merges_into`.
   effect: "The first pause begins at {time} or earlier, and the last pause ends at {end}."
   steps:
     wakes:
-      - "{?wakes_reads}{wakes} reads several vote requests from {wakes.peer} at the same time, and ignores them. While these requests waited, {wakes} started no election. If {wakes} had only been cut off, it would have asked for votes. So {wakes} was probably paused."
+      - "{?reads_old_requests}{wakes} reads several vote requests from {wakes.peer} at the same time, and ignores them. While these requests waited, {wakes} started no election. If {wakes} had only been cut off, it would have asked for votes. So {wakes} was probably paused."
       - "{wakes} writes to its log file again. This is its first sign of life since {before_wakes.time}. If {wakes} had only been cut off, it would have asked for votes. So {wakes} was probably paused."
       - "{wakes} writes to its log file again."
     also_wakes:
-      - "{?also_wakes_reads}{also_wakes} reads several vote requests from {also_wakes.peer} at the same time. While these requests waited, {also_wakes} started no election either. So {also_wakes} was probably paused, too."
+      - "{?also_reads_old_requests}{also_wakes} reads several vote requests from {also_wakes.peer} at the same time. While these requests waited, {also_wakes} started no election either. So {also_wakes} was probably paused, too."
       - "{also_wakes} writes to its log file again. This is its first sign of life since {before_also_wakes.time}. So {also_wakes} was probably paused, too."
       - "{also_wakes} writes to its log file again."
     alone: ["{?alone_led}{alone} steps down, because no majority answers.", "{alone} finds no majority."]
     first: "{?error}{first} gets no answer from {peer}."
 late-answers:
-  traits: [spares-the-node]
+  traits: [spares-the-node, can-return]
   symptom: true
   sign: search
   each: sign
@@ -1122,12 +1122,12 @@ late-answers:
     - "{?brief_leaders}From {time} to {back.time}, each new leader stepped down within 3 s."
     - "{?brief_leaders}From {time} until at least {end}, each new leader stepped down within 3 s."
     - "The cluster had no leader for {nobody_leads}, from {last_step_down.time} to {back.time}."
-    - "{node} stepped down at {gave_up.time}. Then it had no leader for {length}, until {back.time}."
+    - "{node} stepped down at {lost_majority.time}. Then it had no leader for {length}, until {back.time}."
     - "{node} had no leader for at least {length}, until {back.time}."
-    - "{?one_moment}{node} stepped down at {gave_up.time}."
+    - "{?one_moment}{node} stepped down at {lost_majority.time}."
     - "{?one_moment}At {time}, {node} finds no leader."
-    - "{?works_again}{node} stepped down at {gave_up.time}."
-    - "{node} stepped down at {gave_up.time}. Until at least {end}, {node} found no new leader."
+    - "{?works_again}{node} stepped down at {lost_majority.time}."
+    - "{node} stepped down at {lost_majority.time}. Until at least {end}, {node} found no new leader."
     - "{node} asks for votes at {time}. At {end}, it still has no leader."
   steps:
     late:
@@ -1138,7 +1138,7 @@ late-answers:
     lasting: "{lasting} is now the leader."
     last_step_down: "{last_step_down} steps down, because no majority answers."
     first_try: "From this time on, {node} asks for votes at least {tries}."
-    gave_up: &gives-up "{node} steps down, because no majority answers."
+    lost_majority: &gives-up "{node} steps down, because no majority answers."
     back: &follows ["{?leads_itself}{node} is now the leader.", "{node} has a leader again: {back.peer}."]
     last_try: "{node} still has no leader, and asks for votes again."
 returning-node:
@@ -1150,8 +1150,8 @@ returning-node:
   add: [add_lost_elections, add_earlier_trouble]
   unless: [slow-disk, paused, paused-leader, paused-follower, majority-lost, late-answers]
   headline:
-    - "{?away}{?gave_up}Leader {node} lost contact with the majority. Later, {node} returned and made the new leader step down."
-    - "{?away}{node} lost contact with the leader and started elections. Then {node} returned and made the leader step down."
+    - "{?was_cut_off}{?lost_majority}Leader {node} lost contact with the majority. Later, {node} returned and made the new leader step down."
+    - "{?was_cut_off}{node} lost contact with the leader and started elections. Then {node} returned and made the leader step down."
     - "{?heard}{node} started elections although the cluster had a leader. {node}'s higher term made the leader step down."
     - "{node} had a higher term and made the leader step down."
   effect: ["At {first.time} the cluster lost its leader. Nobody could write for {leaderless}.", "{first} lost its role as the leader at {first.time}."]
@@ -1160,7 +1160,7 @@ returning-node:
     asks: ["{?asks.real}{node} raises its term and asks for votes.", "{node} asks for votes."]
     heard: "{heard} ignores {node}'s request, because the cluster has a leader. But {node} keeps its higher term."
     slow_begins: "{node} is slow: one request takes {request}, and ends at {slow.time}. Perhaps this delay is also the reason for {node}'s election."
-    gave_up: *gives-up
+    lost_majority: *gives-up
     new_leader: *leads
     restarted: "{restarted} restarts."
     failed: "{failed} can't reach {node}."
@@ -1184,7 +1184,7 @@ stuck-followers:
   effect: ["{?are_needed}So nobody could win an election. From {time} until at least {end}, nobody could write.", "From {time} to {end}, {node} asked for votes several times."]
   steps:
     first: "{node} asks for votes. {first} ignores this, because it still believes that {node} is the leader."
-    gave_up: "{node} steps down, because no majority answers."
+    lost_majority: "{node} steps down, because no majority answers."
     last: "{last} still ignores the requests of {node}."
     back: "{back} leads."
 one-way-network:
@@ -1233,12 +1233,12 @@ cut-off:
   when: [keeps_asking, find_too_few_answers, find_leader_of_the_others]
   unless: [node, cut, majority-lost, rare-heartbeats, empty-majority]
   headline:
-    - "{?absent}{node} could not hear leader {leader}."
+    - "{?log_is_missing}{node} could not hear leader {leader}."
     - "{node} was cut off from the majority. The other nodes continued with leader {leader}."
   effect: *no-leader
   steps: &search-steps
     first_try: &asks ["{?one_try}{node} asks for votes. It gets no answer from {silent}.", "{?one_try}{node} asks for votes.", "From this time on, {node} asks for votes at least {tries}, and gets no answer from {silent}.", "From this time on, {node} asks for votes at least {tries}."]
-    gave_up: *gives-up
+    lost_majority: *gives-up
     failed: &connection-fails
       - "{?failed.other_id}A node with another ID answers at {failed.peer}'s address: `{failed.error}`."
       - "{node}'s connection to {failed.peer} fails: `{failed.error}`."
@@ -1255,14 +1255,14 @@ new-voter-missing:
   add: [add_address_of_new_voter, add_stops_of_old_voters, add_other_candidates, add_time_without_any_leader]
   unless: [node, cut, pause]
   headline:
-    - "{?all_signalled}{?stopped_first}{also} <also:was|were> stopped with a signal. Then somebody added a new node, but it didn't answer. So leader {node} lost its majority."
-    - "{?all_signalled}Somebody added a new node, but it didn't answer. <also:Another node|Other nodes>, {also}, <also:was|were> stopped with a signal, so leader {node} lost its majority."
-    - "Somebody added a new node, but it didn't answer. {also} didn't answer either, so leader {node} lost its majority."
+    - "{?all_signalled}{?stopped_first}{also_silent} <also_silent:was|were> stopped with a signal. Then somebody added a new node, but it didn't answer. So leader {node} lost its majority."
+    - "{?all_signalled}Somebody added a new node, but it didn't answer. <also_silent:Another node|Other nodes>, {also_silent}, <also_silent:was|were> stopped with a signal, so leader {node} lost its majority."
+    - "Somebody added a new node, but it didn't answer. {also_silent} didn't answer either, so leader {node} lost its majority."
     - "Somebody added a new node, but it didn't answer. So leader {node} lost its majority."
   effect: *no-leader
   steps:
-    added: "{new} becomes a voter. From now on, it counts for the majority, even if it isn't running."
-    gave_up: ["{node} steps down: it reaches at most {reached} of the {size} voters, including itself.", *gives-up]
+    added: "{new_voter} becomes a voter. From now on, it counts for the majority, even if it isn't running."
+    lost_majority: ["{node} steps down: it reaches at most {reached} of the {size} voters, including itself.", *gives-up]
     stopped: "{stopped} gets a signal and begins to shut down."
     restarted: "{restarted} restarts."
     failed: *connection-fails
@@ -1287,13 +1287,13 @@ no-majority:
   add: [add_other_candidates, add_time_without_any_leader, add_voter_that_never_ran, add_silent_voter]
   unless: [node, no-majority, majority-lost, all-ended, cut, pause, rare-heartbeats]
   headline:
-    - "{?gave_up}Leader {node} lost its majority: {silent} didn't answer."
-    - "{?gave_up}{node} lost its majority and stepped down."
-    - "Somebody added voter {new}, but it didn't answer. Then leader {ended} went down. That left {reached} of {size} voters: too few for a majority."
+    - "{?lost_majority}Leader {node} lost its majority: {silent} didn't answer."
+    - "{?lost_majority}{node} lost its majority and stepped down."
+    - "Somebody added voter {new_voter}, but it didn't answer. Then leader {ended} went down. That left {reached} of {size} voters: too few for a majority."
     - "{node} could not reach a majority: {silent} didn't answer."
     - "{node} could not reach a majority."
   effect: *no-leader
-  steps: {gave_up: *gives-up, ended: ["{?ended.is_crash}{?ended.seen}{ended.observer} loses contact with {ended}. Probably {ended}'s process has ended suddenly.", "{ended} goes down."], first_try: *asks, failed: *connection-fails, late: "{node} gets no answer from {late_nodes}.", back: *follows, new_leader: *leads, last_try: *asks-again}
+  steps: {lost_majority: *gives-up, ended: ["{?ended.is_crash}{?ended.seen}{ended.observer} loses contact with {ended}. Probably {ended}'s process has ended suddenly.", "{ended} goes down."], first_try: *asks, failed: *connection-fails, late: "{node} gets no answer from {late_nodes}.", back: *follows, new_leader: *leads, last_try: *asks-again}
 log-behind:
   traits: [failed-elections]
   sign: refused-log
@@ -1303,7 +1303,7 @@ log-behind:
   add: [add_result_of_the_election, add_raised_terms]
   unless: [any]
   headline:
-    - "{node} forced {moved} to move to term {term}. But {node} could not win the election: its log was behind."
+    - "{node} forced {raised_nodes} to move to term {term}. But {node} could not win the election: its log was behind."
     - "The files show no winner of the last election. {node} could not win: its log was behind. {callers} could not reach {unreached}."
     - "{node} could not become the leader: its log was behind."
   effect:
@@ -1527,6 +1527,7 @@ leaders-lost:  # Other kinds become this kind: see their `merges_into`.
     last: "{last} becomes the leader (case {count} of {count})."
     third: "{third} becomes the leader (case 3 of {count})."
 many-elections:
+  traits: [can-return]
   symptom: true
   sign: search
   each: sign
@@ -1558,9 +1559,9 @@ leader-lost:
   when: [find_unplanned_change, is_after_the_first_start]
   add: [add_lasting_slowness]
   unless: [any]
-  headline: ["{?gave_up}{node} lost its majority and stepped down.", "{?still_slow}{node} lost its role as the leader, and its requests stayed slow or timed out.", "{node} lost its role as the leader. raftlab can't tell why."]
-  effect: ["{node} stepped down at {gave_up.time}. {first} won an election at {first.time}.", "{first} won an election at {time}."]
-  steps: {gave_up: *gives-up, first: ["{first} leads term {term}.", "{first} leads."], still_slow: "{node} still logs a request that is slow or times out.", election: "{election} starts an election.", step_down: "{node} sees a higher term and steps down."}
+  headline: ["{?lost_majority}{node} lost its majority and stepped down.", "{?still_slow}{node} lost its role as the leader, and its requests stayed slow or timed out.", "{node} lost its role as the leader. raftlab can't tell why."]
+  effect: ["{node} stepped down at {lost_majority.time}. {first} won an election at {first.time}.", "{first} won an election at {time}."]
+  steps: {lost_majority: *gives-up, first: ["{first} leads term {term}.", "{first} leads."], still_slow: "{node} still logs a request that is slow or times out.", election: "{election} starts an election.", step_down: "{node} sees a higher term and steps down."}
 many-groups:
   when: [find_many_groups]
   headline:

@@ -89,9 +89,8 @@ class CaseFacts:
     def wait_us(self) -> int:
         """The shortest possible wait for the late answer. A time with whole seconds can be too early."""
         late, wait_us = self._case.marks.get("late"), self._case.details.wait_us
-        return (
-            wait_us - SECOND if wait_us and late and has_whole_seconds(self._known.timeline, late.position) else wait_us
-        )
+        is_rounded = wait_us and late and has_whole_seconds(self._known.timeline, late.position)
+        return wait_us - SECOND if is_rounded else wait_us
 
     @property
     def one_moment(self) -> bool:
@@ -122,17 +121,17 @@ class CaseFacts:
 
     @property
     def tries(self) -> str:
-        """The number of the node's elections, such as "once" or "3 times"."""
+        """`Details.tries` as text, such as "once" or "3 times"."""
         return _times(self._case.details.tries)
 
     @property
     def one_try(self) -> bool:
-        """The node has started exactly one election."""
+        """`tries` counts exactly one election."""
         return self._case.details.tries == 1
 
     @property
     def elections(self) -> int:
-        """The number of elections, if the case is about one node with several elections. Otherwise 0."""
+        """`Details.tries`, if it is more than 1 and the case is about one node. Otherwise 0."""
         return self._case.details.tries if len(self.nodes) == 1 and self._case.details.tries > 1 else 0
 
     # The log lines

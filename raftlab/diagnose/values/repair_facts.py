@@ -55,7 +55,8 @@ class RepairFacts:
         """The node's ID at the time of the trouble, or ""."""
         name = self._case.node
         node = self._known.timeline.state(self._case.first.position).nodes.get(name)
-        found = self._start.id if self._start else node.id if node and node.id is not UNKNOWN else ""
+        in_trace = node.id if node and node.id is not UNKNOWN else ""
+        found = self._start.id if self._start else in_trace
         if found == name and not is_etcd_id(name) and self._history.first("flags", name):
             return ""  # The node has logged its name, but has stopped before it had an ID.
         return found or (name if self._history.is_etcd and is_etcd_id(name) else "")
@@ -162,12 +163,9 @@ class RepairFacts:
     @property
     def also_url(self) -> str:
         """The peer URL of the other silent voter, if somebody has added it, too, and it has never answered."""
-        also = self._case.details.also
-        return (
-            self._history.peer_urls.get(also[0], "")
-            if len(also) == 1 and never_answered(self._history, also[0])
-            else ""
-        )
+        silent = self._case.details.also_silent
+        is_unused = len(silent) == 1 and never_answered(self._history, silent[0])
+        return self._history.peer_urls.get(silent[0], "") if is_unused else ""
 
     # The majority at the end
 
@@ -242,19 +240,17 @@ class RepairFacts:
         return [it for it in down if it in self._known.ending.down and it not in self._case.nodes]
 
     @property
-    def rest_is_down(self) -> bool:
-        """All voters in `rest` are down."""
-        return {*self._case.details.rest} <= {*self._known.ending.down}
+    def other_voters_are_down(self) -> bool:
+        """All `other_voters` are down."""
+        return {*self._case.details.other_voters} <= {*self._known.ending.down}
 
     @property
     def still_stopped(self) -> str:
         """The node of the mark "stopped", if it is still down although the trouble is over."""
         stop, outcome = self._case.marks.get("stopped"), self._known.outcomes[self._case]
-        return (
-            stop.node
-            if outcome.works_again and stop and not stop.is_back and stop.node in self._known.ending.down
-            else ""
-        )
+        if not stop or stop.is_back or not outcome.works_again:
+            return ""
+        return stop.node if stop.node in self._known.ending.down else ""
 
     @property
     def hanging(self) -> str:
