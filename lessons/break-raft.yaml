@@ -34,7 +34,7 @@ harms:
 # If a rule needs an example of its own, the key has the rule's name instead of the guarantee.
 examples:
   Election Safety, Leader Completeness: One leader of a term commits an entry. The other leader has a different entry with the same index and term. So its log looks new enough, and it wins the next election.
-  Election Safety, Log Matching: Each leader of the term creates its own entry 1. A follower stores one leader's entry 1, and then the other leader's entry 2. Now the follower and this second leader have the same entry 2, but they differ at entry 1.
+  Election Safety, Log Matching: Leaders A and B have the same term, and each creates its own entry 1. A follower stores A's entry 1, and then B's entry 2. Now the follower and B have the same entry 2, but a different entry 1.
   Election Safety, State Machine Safety: Both leaders of a term commit their own command at the same index.
   Election Safety, Linearizable Read: One leader commits a new value. The other leader still answers with the old value.
   Leader Completeness, State Machine Safety: A node has applied an entry that the new leader lacks. This leader commits another command at the same index.
@@ -469,7 +469,7 @@ experiments:
     answer: n3 has a different entry 1, so it refuses the first message. n2's second message has both entries, so the logs become the same. n3 can delete `x=1`, because no leader has committed it.
     finds: append-without-comparing
     danger: Without the rule, the nodes can keep different data.
-    symptom: Two nodes have stored different commands, and no node repairs this.
+    symptom: Two nodes have different commands at the same index, and no node repairs this.
     own_hint: In your own experiment, give two leaders different first entries. Then repair the network, elect the third node, and send it a command.
     harm: n3 will answer “OK”, so n2 will believe that their logs match. But n3 keeps `x=1`, which the leader doesn't have.
     damage_notes:

@@ -65,7 +65,6 @@ def _list() -> None:
             state = lesson.progress(progress.lesson(lesson.name))
             about = lesson.problem or lesson.summary
             say(f"  {lesson.number:>2}  {padded(lesson.name, width)}  {padded(state, 12)} {about}".rstrip())
-    if lessons:
-        following = next((lesson for lesson in lessons if not progress.lesson(lesson.name).done), lessons[0])
+    if following := next((lesson for lesson in lessons if not progress.lesson(lesson.name).done), None):
         text = tr("The next lesson: raftlab learn {course_option}{name}")
         say("", text.format(course_option=course_option(), name=shlex.quote(following.name)))

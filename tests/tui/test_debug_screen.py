@@ -121,7 +121,7 @@ async def test_a_jump_that_finds_nothing_says_so_and_stays() -> None:
         await pilot.press("E")
 
         assert app.screen.session.position == -1
-        assert "no earlier election" in words_in(app, "#keys")
+        assert "No earlier event shows that a node starts an election" in words_in(app, "#keys")
 
 
 async def test_every_detail_comes_to_the_front() -> None:

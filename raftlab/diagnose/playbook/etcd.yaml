@@ -253,7 +253,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: Give raftlab the complete log files of all nodes.
   empty-disk: &lost-data
     - text: &undo-directory "If {node}'s data is still in the old place, undo the change of `--{directory_flag}`. Start {node}, and skip the next steps."
-    - text: "{?!directory_flag}Check {node}'s `--data-dir` and its mount. If you find its newest data, start {node} with this data, and skip the next steps."
+    - text: "{?!directory_flag}Check {node}'s `--data-dir`, and whether its disk is mounted. If you find its newest data, start {node} with this data, and skip the next steps."
     - &repair
       - text: "{?cannot_commit}The cluster has another problem: data is missing on {misplaced}. Look for the old data directory, with its folder `member/wal`. If you find it, correct `--data-dir` or the mount, and start {misplaced}."
         reason: "With this data, the cluster can have a majority again. This step deletes nothing."
@@ -368,7 +368,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       command: openssl x509 -noout -subject -ext subjectAltName -in PEER.crt
   nobody-to-join:
     - text: If the cluster exists, check that its nodes are running. They must answer at the addresses in `--initial-cluster`.
-      reason: If a node had data before, also check its `--data-dir` and its mount.
+      reason: If a node had data before, check that `--data-dir` names the right directory. Also check that the disk is mounted.
     - text: If the cluster has never run, start all nodes with `--initial-cluster-state=new`. Don't do this in any other case.
       is_fallback: true
   proxy-directory: [{text: "Move the directory `proxy` out of the data directory, and start {node}.", reason: Keep the directory `member`. It contains the node's data.}]

@@ -311,7 +311,7 @@ restore-mistake:
       - "{node} starts without data, as a cluster of one node."
     start: "{node} starts from a restored snapshot."
     back:
-      - "{also_restored} <also_restored:has|have> now also started from a restored snapshot. {node} works with {partner} again."
+      - "{also_restored} <also_restored:has|have> now also started from a restored snapshot. {node} and {partner} are in the same cluster again."
       - "{node} has restarted. Its cluster ID now matches the cluster ID of another node."
     stop: *stops
     last: "The files show different cluster IDs at least {times}."

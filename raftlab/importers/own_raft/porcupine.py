@@ -115,8 +115,8 @@ def read_history(source: Source, trace: Imported | None) -> PorcupineHistory:
     if not since_1970:
         start = first
         note = stored(
-            "The page doesn't say when the test started. So raftlab can show the page's events a few milliseconds "
-            "too late."
+            "The page doesn't say when the test started. So the times of its events may be a few milliseconds "
+            "later than the real times."
         )
     elif rows[0].time // 1000 > last + _SAME_RUN_US or rows[-1].time // 1000 < first:
         raise TraceError(

@@ -12,9 +12,9 @@ if TYPE_CHECKING:
     from raftlab.tui.debug.screen import DebugScreen
 
 _NOT_FOUND: Final = {
-    "election": (tr("There is no earlier election."), tr("There is no later election.")),
-    "commit": (tr("There is no earlier commit."), tr("There is no later commit.")),
-    "fault": (tr("There is no earlier fault."), tr("There is no later fault.")),
+    "election": (tr("No earlier event shows that a node starts an election."), tr("No later event shows that a node starts an election.")),
+    "commit": (tr("No earlier event shows a leader's commit."), tr("No later event shows a leader's commit.")),
+    "fault": (tr("No earlier event shows a fault."), tr("No later event shows a fault.")),
     "important": (tr("There is no earlier important event."), tr("There is no later important event.")),
     "conflict": (
         tr("No earlier event shows that a node deletes or refuses entries."),
