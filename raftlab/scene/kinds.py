@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING, Any, Final
 
 from msgspec import Struct
 
-from raftlab.scene.acts import choosing, clients, elections, entries, found, general, members, recordings
+from raftlab.scene.acts import choosing, clients, elections, entries, general, members, recordings, searched
 
 if TYPE_CHECKING:
     from collections.abc import Callable
@@ -15,7 +15,7 @@ if TYPE_CHECKING:
     from raftlab.scene.acts.director import Act, Director
 
 ALWAYS: Final = 99
-"""This weight is higher than all others. A story never leaves out such a beat."""
+"""This weight is higher than that of any normal beat or author's beat. So a story keeps a beat with this weight."""
 
 
 class Kind(Struct, frozen=True):
@@ -120,9 +120,9 @@ KINDS: Final = {
     "ask": Kind(choosing.show_author),  # a question
     "message": Kind(general.show_message),
     # Runs that a search has found
-    "found": Kind(found.show_found),
-    "found.mistake": Kind(found.show_mistake),
-    "found.still": Kind(found.show_found_still),
+    "found": Kind(searched.show_step),
+    "found.mistake": Kind(searched.show_mistake),
+    "found.still": Kind(searched.show_step_result),
     # A broken rule in a user's own Raft
     "proof": Kind(recordings.show_proof),  # one event that belongs to the proof
     "proven": Kind(recordings.show_proof),  # the verdict

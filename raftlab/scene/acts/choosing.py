@@ -23,7 +23,8 @@ def act_for(director: Director, beat: Beat) -> Act:
     named = tuple(sorted({it.index for it in cells if it.command and f"`{it.command}`" in beat.sentence}))
     if len(named) > 1 and act.end.lit in named:  # The sentence names several entries, so all get the highlight.
         act = act.changed(lambda it: replace(it, also_lit=named))
-    marked, election_names_entry = beat.look.marked, beat.is_about("elect.") and "`" in beat.sentence + beat.reason
+    marked = beat.look.marked
+    election_names_entry = beat.is_about("elect.") and "`" in beat.sentence + beat.reason  # Commands have backticks.
     if marked or election_names_entry or beat.look.compares_logs:
         act = act.changed(Picture.without_pale_nodes)
     is_marked = marked and beat.question is None  # A question's marks appear with its answer.

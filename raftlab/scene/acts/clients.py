@@ -56,12 +56,12 @@ def show_prove(director: Director, beat: ClientBeat) -> Act:
     node = beat.node
     position = director.before(beat.position)
     cluster = director.state(position)
-    near = reached(cluster, node)
+    reachable = reached(cluster, node)
     term = cluster.nodes[node].current_term
-    yes = [name for name in enough(config_of(cluster, node), [node, *near]) if name != node]
+    yes = [name for name in enough(config_of(cluster, node), [node, *reachable]) if name != node]
     client = client_of(beat.client, beat.words, node) if beat.client else None
     start = director.show(position, bars=majority_bars(cluster, node, (node,), term, "follow", yes), client=client)
     full = tuple(replace(it, has_votes=True) for it in majority_bars(cluster, node, (node, *yes), term, "follow"))
     answers = answer_flights(yes, node, term, ROUND_TRIP_MS)
-    asks = tuple(Flight("ask", node, name, "?", term) for name in near if name != node)
+    asks = tuple(Flight("ask", node, name, "?", term) for name in reachable if name != node)
     return Act(start, replace(start, bars=full), asks + answers)

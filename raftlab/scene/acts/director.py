@@ -55,7 +55,7 @@ class Flight(Struct, frozen=True):
 
     @property
     def name(self) -> str:
-        """Return a name that no other message of the same beat has."""
+        """Return a name that tells the messages of a beat apart, such as "vote n2 n1"."""
         return f"{self.kind} {self.source} {self.target}"
 
 
@@ -81,7 +81,7 @@ class Director:
     def before(self, position: int) -> int:
         """Return the position of the last event before the step that contains `position`."""
         timeline = self.timeline
-        # A recording doesn't mark steps, so all events with the same time count as one step.
+        # A recording doesn't mark its steps. So a step also begins wherever the time changes.
         earlier = timeline.index_at(timeline.time_of(position) - 1)
         return max(0, timeline.step_start(position) - 1, earlier)
 
@@ -166,9 +166,9 @@ class Director:
         marked = Marks(compared=(candidate, *newer) if newer else ())
         return replace(picture, reasons=tuple(reasons.items()), marked=marked)
 
-    def reach_bars(self, cluster: Cluster, node: str, near: Collection[str]) -> tuple[Bar, ...]:
-        """Return the bars which show that one node reaches the nodes `near`."""
-        bars = majority_bars(cluster, node, near, cluster.nodes[node].current_term or 0, "reaches")
+    def reach_bars(self, cluster: Cluster, node: str, reachable: Collection[str]) -> tuple[Bar, ...]:
+        """Return the bars which show that one node reaches the nodes `reachable`."""
+        bars = majority_bars(cluster, node, reachable, cluster.nodes[node].current_term or 0, "reaches")
         return tuple(replace(it, title="") for it in bars)
 
     def entry_bars(
@@ -234,7 +234,7 @@ def majority_bars(
 
     `what` picks the label from `reach.share_of`, such as "votes". The answers of the nodes `coming` are on their way.
     """
-    found = []
+    bars = []
     for title, group in groups(config_of(cluster, node)):
         have = tuple(name for name in counted if name in group)
         kind = what
@@ -244,8 +244,8 @@ def majority_bars(
             kind = "reaches-voters"
         label = share_of(len(have), len(group), kind, node=node, term=term)
         on_the_way = sum(name in group for name in coming)
-        found.append(Bar(node, group, have, term, label, on_the_way, has_votes=what in ("votes", "pre-votes")))
-    return tuple(found)
+        bars.append(Bar(node, group, have, term, label, on_the_way, has_votes=what in ("votes", "pre-votes")))
+    return tuple(bars)
 
 
 def asking(picture: Picture, cluster: Cluster, node: str, yes: Collection[str], *, is_pre: bool) -> Picture:

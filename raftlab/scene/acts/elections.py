@@ -104,8 +104,9 @@ def show_result(director: Director, beat: ElectionResult) -> Act:
 def _with_newer_logs(director: Director, win: Beat) -> tuple[str, ...]:
     """Return the nodes that have refused to vote for a winner because of its log, if it still reaches them."""
     picture = director.show(max(0, win.position - 1))  # The winner hasn't added its empty entry yet.
-    near = replace(picture, refused=tuple(reached(director.state(win.position), win.node)))
-    return tuple(name for name, words in director.with_reasons(near, win.node).reasons if words == NEWER_LOG)
+    # `with_reasons` looks for the refusals of the nodes in `refused`. We let it check all reachable nodes.
+    picture = replace(picture, refused=tuple(reached(director.state(win.position), win.node)))
+    return tuple(name for name, words in director.with_reasons(picture, win.node).reasons if words == NEWER_LOG)
 
 
 def _named_rivals(cluster: Cluster, beat: Beat) -> list[Node]:
@@ -137,9 +138,8 @@ def show_rival_votes(director: Director, beat: SplitVote) -> Act:
     for node, (_, *others) in votes.items():
         coming += majority_bars(cluster, node, (node,), term, "votes", others)
         flights += answer_flights(others, node, term, after_ms=len(flights) * APART_MS)
-    return Act(
-        replace(picture, bars=tuple(coming)), replace(picture, bars=_vote_bars(cluster, votes, term)), tuple(flights)
-    )
+    start, end = replace(picture, bars=tuple(coming)), replace(picture, bars=_vote_bars(cluster, votes, term))
+    return Act(start, end, tuple(flights))
 
 
 def show_split(director: Director, beat: SplitVote) -> Act:

@@ -38,14 +38,17 @@ def show_send_entry(director: Director, beat: EntryBeat) -> Act:
     node, index = beat.node, beat.index
     position = director.after(beat.position)
     cluster = director.state(position)
-    near = [name for name in reached(cluster, node) if name != node]
+    reachable = [name for name in reached(cluster, node) if name != node]
     own = own_copy(cluster.nodes[node], index)
     start = director.show(position, index, bars=director.entry_bars(cluster, node, own, index))
     soon = director.state(director.timeline.index_at(director.timeline.time_of(position) + SOON_US)).nodes
     term = cluster.nodes[node].log.term_at(index)
-    late = {it for it in near if soon[it].log.last_index is not UNKNOWN and soon[it].log.term_at(index) != term}
-    end = with_copied_log(start, node, set(near) - late)
-    flights = tuple(replace(it, is_late=it.target in late) for it in director.entry_flights(cluster, node, near, index))
+    # A node that won't store the entry soon gets a message, but the picture doesn't change its log.
+    late = {it for it in reachable if soon[it].log.last_index is not UNKNOWN and soon[it].log.term_at(index) != term}
+    end = with_copied_log(start, node, set(reachable) - late)
+    flights = tuple(
+        replace(it, is_late=it.target in late) for it in director.entry_flights(cluster, node, reachable, index)
+    )
     return Act(start, end, flights)
 
 
@@ -56,9 +59,8 @@ def show_waiting_entries(director: Director, beat: WaitingEntries) -> Act:
     sent = tuple(replace(it, text=entries_label(beat.entries)) for it in act.flights)
     answering = [it.target for it in sent if cluster.nodes[it.target].stalled_us <= beat.at_us]
     bars = director.entry_bars(cluster, node, (node, *answering), beat.index)
-    act = Act(
-        act.start, replace(act.end, bars=bars), sent + answer_flights(answering, node, bars[0].term, ROUND_TRIP_MS)
-    )
+    answers = answer_flights(answering, node, bars[0].term, ROUND_TRIP_MS)
+    act = Act(act.start, replace(act.end, bars=bars), sent + answers)
     if not beat.client or len(bars) > 1:  # Two bars leave no room for the client.
         return act
     client = client_of(beat.client, tr_as("client", "waits"), node)
@@ -107,10 +109,7 @@ def _counted_index(director: Director, beat: Commit) -> int:
 
 
 def show_first_commit(director: Director, beat: Commit) -> Act:
-    """Show the first commit.
-
-    If no earlier beat has shown the confirmations, also show how the entry reached a majority.
-    """
+    """Show the first commit. If no earlier beat has shown the confirmations, also show these."""
     return show_committed(director, beat) if beat.has_shown_confirmations else show_commit(director, beat)
 
 
@@ -124,12 +123,9 @@ def show_committed(director: Director, beat: Commit | ConfigEntry) -> Act:
 
 def show_copy_entry(director: Director, beat: OldEntryCopy) -> Act:
     """Show how a leader sends an entry of an older term to more nodes."""
-    node, to, index = beat.node, beat.nodes, beat.index
-    start, end = (
-        director.show(director.before(beat.action_start), index),
-        director.show(director.after(beat.position), index),
-    )
-    return Act(start, end, director.entry_flights(director.state(beat.position), node, to, index))
+    start = director.show(director.before(beat.action_start), beat.index)
+    end = director.show(director.after(beat.position), beat.index)
+    return Act(start, end, director.entry_flights(director.state(beat.position), beat.node, beat.nodes, beat.index))
 
 
 def show_old_entry(director: Director, beat: OldEntry) -> Act:
@@ -191,9 +187,8 @@ def show_send_snapshot(director: Director, beat: SnapshotCopy) -> Act:
     node, target = beat.node, beat.target
     near = director.stage.near_snapshot(beat.index)
     picture = director.show(director.after(beat.position), near=near, about=(node, target))
-    return Act(
-        picture, picture, (Flight("snapshot", node, target, snapshot_text(beat.index), _term_of(picture, node)),)
-    )
+    flight = Flight("snapshot", node, target, snapshot_text(beat.index), _term_of(picture, node))
+    return Act(picture, picture, (flight,))
 
 
 def _term_of(picture: Picture, sender: str) -> int:

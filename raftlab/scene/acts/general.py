@@ -70,13 +70,14 @@ def show_message(director: Director, beat: Beat) -> Act:
     start, end, (flight,) = act.start, act.end, act.flights
     if candidate := _look_of(arrival).candidate:
         start, end = (director.with_rivals(director.with_reasons(it, candidate), candidate) for it in (start, end))
-    commits = {director.state(it.position).nodes[flight.target].commit_index for it in (start, end)}
-    if flight.text == HEARTBEAT and start.rows == end.rows and len(commits) == 1:
-        # Heartbeats change nothing here. Without them, the last picture wouldn't show what the caption says.
+    old_commit, new_commit = (director.state(it.position).nodes[flight.target].commit_index for it in (start, end))
+    if flight.text == HEARTBEAT and start.rows == end.rows and old_commit == new_commit:
+        # This heartbeat changes nothing. To show what the caption says, the heartbeats to all nodes stay visible.
         targets = (it for it in reached(director.state(end.position), arrival.sender) if it != arrival.sender)
         return Act(start, end, tuple(replace(flight, target=it, stays=True, back=False) for it in targets))
-    if isinstance(arrival.message, m.AppendEntriesReply) and len(commits - {UNKNOWN}) > 1:
-        start, end = (_with_confirmations(director, it, flight.target, max(commits)) for it in (start, end))
+    has_committed = UNKNOWN not in (old_commit, new_commit) and old_commit != new_commit
+    if isinstance(arrival.message, m.AppendEntriesReply) and has_committed:
+        start, end = (_with_confirmations(director, it, flight.target, new_commit) for it in (start, end))
     return Act(start, end, (flight,))
 
 
@@ -135,18 +136,15 @@ def leader_bars(director: Director, cluster: Cluster, picture: Picture) -> tuple
 
     A leader that reaches a node in a higher term gets no bar, because it will step down soon.
     """
+    terms = {name: node.current_term or 0 for name, node in cluster.nodes.items()}
     bars = list[Bar]()
     for row in (it for it in picture.rows if it.role in ("leader", "old")):
-        near = reached(cluster, row.name)
-        is_misleading = row.role == "old" and is_quorum(config_of(cluster, row.name), near)
-        if not is_misleading and not _reaches_higher_term(cluster, row.name):
-            bars += director.reach_bars(cluster, row.name, near)
+        reachable = reached(cluster, row.name)
+        is_misleading = row.role == "old" and is_quorum(config_of(cluster, row.name), reachable)
+        will_step_down = any(terms[name] > terms[row.name] for name in reachable)
+        if not is_misleading and not will_step_down:
+            bars += director.reach_bars(cluster, row.name, reachable)
     return tuple(bars)
-
-
-def _reaches_higher_term(cluster: Cluster, leader: str) -> bool:
-    terms = {name: node.current_term or 0 for name, node in cluster.nodes.items()}
-    return any(terms[name] > terms[leader] for name in reached(cluster, leader))
 
 
 def with_client(picture: Picture, beat: Beat) -> Picture:

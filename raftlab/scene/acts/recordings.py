@@ -33,9 +33,8 @@ def _show_commit(director: Director, beat: Commit) -> Act:
     """Show a commit. The bar counts the logs that have the entry, and not the confirmations."""
     usual = director.entry_bars(director.state(beat.position), beat.node, beat.voters, beat.index)
     bars = tuple(replace(it, label=share_of(len(it.counted), len(it.voters), "have", index=beat.index)) for it in usual)
-    return Act(
-        director.show(beat.position - 1, beat.index, bars=bars), director.show(beat.position, beat.index, bars=bars)
-    )
+    start, end = (director.show(it, beat.index, bars=bars) for it in (beat.position - 1, beat.position))
+    return Act(start, end)
 
 
 def _show_more_commits(director: Director, beat: Commit) -> Act:
@@ -62,8 +61,7 @@ def show_proof(director: Director, beat: Proof) -> Act:
     if not (end.bars and beat.is_about("proof")):
         return Act(end, end)
     bar = end.bars[-1]
-    is_other_nodes_vote = bar.twice not in ("", bar.node)
-    if not is_other_nodes_vote or end.row(bar.node) is None:
+    if bar.twice in ("", bar.node) or end.row(bar.node) is None:  # A candidate's vote for itself is no message.
         return Act(end, end)
     yes = bar.counted[:-1]
     before = replace(bar, counted=yes, coming=1, label=share_of(len(yes), len(bar.voters), "votes"))

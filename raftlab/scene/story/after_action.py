@@ -29,12 +29,12 @@ def waits_for_new_entry(cluster: Cluster) -> bool:
     leader = cluster.leader()
     if leader is None or cluster.off or not runs(cluster, leader.name):
         return False
-    near = [name for name in reached(cluster, leader.name) if runs(cluster, name)]
+    reachable = [name for name in reached(cluster, leader.name) if runs(cluster, name)]
     return (
         leader.log.last_term < leader.current_term
         and all(it.commit_index < leader.log.last_index for it in cluster.nodes.values())
-        and all(cluster.nodes[name].current_term <= leader.current_term for name in near)
-        and is_quorum(config_of(cluster, leader.name), near)
+        and all(cluster.nodes[name].current_term <= leader.current_term for name in reachable)
+        and is_quorum(config_of(cluster, leader.name), reachable)
     )
 
 

@@ -30,7 +30,7 @@ if TYPE_CHECKING:
     from collections.abc import Sequence
 
     from raftlab.core.scenario import StoryLine
-    from raftlab.scene.story.observers import AllBeats
+    from raftlab.scene.story.observers import Observed
     from raftlab.scene.story.walk import Commits
     from raftlab.trace import Timeline
 
@@ -73,9 +73,10 @@ def recite(timeline: Timeline, lines: Sequence[StoryLine]) -> Story:
     Raises:
         ScenarioError: A line names a beat that doesn't exist, or its `check` is false.
     """
-    found = find_beats(timeline, 0, len(timeline))
-    last = Beat("stays", found.end, timeline.time_of(found.end), weight=ALWAYS, draft=Draft(status(found.cluster)))
-    return _story_of(follow([*found.beats, last], lines, timeline), found, timeline, 0, lines)
+    observed = find_beats(timeline, 0, len(timeline))
+    end = observed.end
+    last = Beat("stays", end, timeline.time_of(end), weight=ALWAYS, draft=Draft(status(observed.cluster)))
+    return _story_of(follow([*observed.beats, last], lines, timeline), observed, timeline, 0, lines)
 
 
 def tell(
@@ -107,31 +108,31 @@ def tell(
     header, stop = timeline.header, len(timeline) if stop is None else min(stop, len(timeline))
     if header.is_own_raft and (proven := first_proven(timeline)) and start <= proven[0] < stop:
         return _up_to_broken_rule(timeline, start, *proven)
-    found = find_beats(timeline, start, stop)
-    tells_each_step = not start and not lines and is_from_search(timeline, found.end + 1)
-    if tells_each_step and (steps := searched_beats(timeline, found.end + 1)):
-        return Story(timeline, steps, found.commits)
+    observed = find_beats(timeline, start, stop)
+    tells_each_step = not start and not lines and is_from_search(timeline, observed.end + 1)
+    if tells_each_step and (steps := searched_beats(timeline, observed.end + 1)):
+        return Story(timeline, steps, observed.commits)
 
-    weigh(found.beats, _ABOUT.get(topic, ()), has_setup=not _begins_with_forced_election(timeline, start))
-    lift_causes(found.beats)
-    possible = [it for it in found.beats if not (has_short_commits and it.is_about("entry.send", "entry.yes"))]
-    possible.append(last_beat(timeline, found, teaches))
+    weigh(observed.beats, _ABOUT.get(topic, ()), has_setup=not _begins_with_forced_election(timeline, start))
+    lift_causes(observed.beats)
+    possible = [it for it in observed.beats if not (has_short_commits and it.is_about("entry.send", "entry.yes"))]
+    possible.append(last_beat(timeline, observed, teaches))
     if lines:
         possible = add_lines(possible, lines, timeline)
     beats = heaviest(possible, max(most + 1, sum(it.weight >= WRITTEN for it in possible)))
 
     if header.is_live_etcd:
-        story = _story_of(with_whole_elections(possible, beats), found, timeline, start, lines)
+        story = _story_of(with_whole_elections(possible, beats), observed, timeline, start, lines)
         explain_terms(timeline, story.beats)
         return story
     if is_complete or is_lecture:
         beats = with_whole_elections(possible, [it for it in possible if it in beats or it.is_about("entry.more")])
-    if is_lecture and not has_majority(found.cluster):
+    if is_lecture and not has_majority(observed.cluster):
         beats = without_repeated_elections(beats)
-    story = _story_of(beats, found, timeline, start, lines)
-    shows_one_variant = header.scenario == RANDOM_RUN and len(found.cluster.off) == 1 and not start
-    if shows_one_variant and damage_in(timeline, found.end):
-        add_timing_mistake(story.beats, *found.cluster.off)
+    story = _story_of(beats, observed, timeline, start, lines)
+    shows_one_variant = header.scenario == RANDOM_RUN and len(observed.cluster.off) == 1 and not start
+    if shows_one_variant and damage_in(timeline, observed.end):
+        add_timing_mistake(story.beats, *observed.cluster.off)
     return story
 
 
@@ -143,16 +144,18 @@ def _begins_with_forced_election(timeline: Timeline, start: int) -> bool:
 
 def _up_to_broken_rule(timeline: Timeline, start: int, position: int, broken: e.InvariantBroken) -> Story:
     """Return the story of a recording up to its first broken rule: the last few beats, and then the proofs."""
-    found = find_beats(timeline, start, position)
-    beats = [*way_to_proof(timeline, found.beats, broken), *proof_beats(timeline, position, broken)]
-    return _story_of(sorted(beats, key=lambda it: it.position), found, timeline, start, ())
+    observed = find_beats(timeline, start, position)
+    beats = [*way_to_proof(timeline, observed.beats, broken), *proof_beats(timeline, position, broken)]
+    return _story_of(sorted(beats, key=lambda it: it.position), observed, timeline, start, ())
 
 
-def _story_of(beats: list[Beat], found: AllBeats, timeline: Timeline, start: int, lines: Sequence[StoryLine]) -> Story:
+def _story_of(
+    beats: list[Beat], observed: Observed, timeline: Timeline, start: int, lines: Sequence[StoryLine]
+) -> Story:
     """Adapt the chosen beats to each other, write their captions, and return them as a story."""
     commits = [it for it in beats if isinstance(it, Commit)]
     confirmed = {it.index for it in commits if it.is_about("entry.yes")}
     for commit in commits:
         commit.has_shown_confirmations = commit.index in confirmed
-    write_captions(beats, has_rule_off=bool(found.cluster.off), is_own_raft=timeline.header.is_own_raft)
-    return Story(timeline, beats, found.commits, start, lines)
+    write_captions(beats, has_rule_off=bool(observed.cluster.off), is_own_raft=timeline.header.is_own_raft)
+    return Story(timeline, beats, observed.commits, start, lines)

@@ -33,7 +33,7 @@ class Disks:
         if walk.has("disk.wait") or not isinstance(event.message, m.AppendEntriesReply):
             return
         node = walk.cluster.nodes[name]
-        for last in node.log.tail(1):
+        for last in node.log.tail(1):  # The log can be empty.
             if last.kind == "normal" and last.index > node.durable_index:
                 draft = Draft(
                     tr("{node} writes {what} to its disk before it answers.", node=name, what=entry_name(last)),

@@ -13,21 +13,21 @@ from raftlab.scene.story.status import no_majority, rival_leaders, status, why_i
 from raftlab.scene.words import first_sentence_and_rest
 
 if TYPE_CHECKING:
-    from raftlab.scene.story.observers import AllBeats
+    from raftlab.scene.story.observers import Observed
     from raftlab.trace import Timeline
 
 
-def last_beat(timeline: Timeline, found: AllBeats, teaches: str) -> Beat:
+def last_beat(timeline: Timeline, observed: Observed, teaches: str) -> Beat:
     """Return the last beat. `teaches` has the two sentences that sum up the scenario, or is ""."""
-    cluster, end = found.cluster, found.end
+    cluster, end = observed.cluster, observed.end
     beat = Beat("stays", end, timeline.time_of(end), weight=ALWAYS)
     # The usual sentence could hide that a guarantee is broken. So we replace it, unless it names rival leaders.
     if not rival_leaders(cluster) and (damage := damage_in(timeline, end)) is not None:
-        beat.draft = _damage_draft(timeline, found, damage)
+        beat.draft = _damage_draft(timeline, observed, damage)
         return beat
     beat.wording.is_summary = bool(teaches) and not cluster.off  # If a rule is off, `teaches` can be false.
     text, *rest = first_sentence_and_rest(teaches) if beat.wording.is_summary else [status(cluster)]
-    because = "".join(rest)
+    because = sentences(*rest)
     if timeline.header.is_live_etcd:
         because = why_it_leads(cluster)
     elif not teaches and timeline.header.is_simulation:
@@ -48,16 +48,16 @@ def damage_in(timeline: Timeline, end: int) -> int | None:
     return max(first.values(), default=None)
 
 
-def _damage_draft(timeline: Timeline, found: AllBeats, damage: int) -> Draft:
+def _damage_draft(timeline: Timeline, observed: Observed, damage: int) -> Draft:
     """Return the words for the last beat of a run that breaks a guarantee at the position `damage`."""
     broken = timeline.event(damage)
     assert isinstance(broken, e.InvariantBroken)
-    texts = (it.draft.sentence for it in found.beats if it.is_about("broken") and it.position == damage)
+    texts = (it.draft.sentence for it in observed.beats if it.is_about("broken") and it.position == damage)
     what = next(texts, tr("{sentence}.", sentence=shown(broken.text)))
     verdict = tr("This run breaks {invariant}.", invariant=shown(broken.invariant))
     if broken.invariant == "Liveness" or timeline.header.scenario == RANDOM_RUN:  # An earlier beat has the details.
         return Draft(verdict)
-    if timeline.time_of(found.end) == broken.at_us:
+    if timeline.time_of(observed.end) == broken.at_us:
         first, *rest = first_sentence_and_rest(what)
         return Draft(first, sentences(*rest, verdict))
     return Draft(verdict, tr("This is what went wrong: {sentence}", sentence=what))

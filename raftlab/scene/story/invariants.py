@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-from itertools import islice
 from typing import TYPE_CHECKING
 
 from raftlab.core import events as e
@@ -51,27 +50,16 @@ class Invariants:
             return Draft(text, tr("A lease is safe only if all clocks run at about the same speed."))
         return Draft(text)
 
-    def _lease_read(self, name: str | None, text: str) -> Draft:
-        """Return the words for a read that gets old data because of a lease.
-
-        If we find no old and new value to show, the sentence is `text`, unchanged.
-        """
+    def _lease_read(self, name: str | None, usual: str) -> Draft:
+        """Return the words for an old read because of a lease. Without two values to show, keep the `usual` text."""
         walk, because = self.walk, tr("{node}'s lease lasts too long, but {node} trusts it.", node=name)
+        reads = Past(walk.timeline, walk.position).back(e.ReadAnswered, node=name)
+        read = next((it for _, it in reads), None)
         newest = max(walk.cluster.nodes.values(), key=lambda it: it.last_applied)
-        for _, read in islice(Past(walk.timeline, walk.position).back(e.ReadAnswered, node=name), 1):
-            value = newest.machine.value(read.key)
-            if read.value and value and value != read.value:
-                text = tr(
-                    "{node} answers a read with old data: `{key}={value}`.",
-                    node=name,
-                    key=read.key,
-                    value=read.value,
-                )
-                newer = tr(
-                    "{node} has already applied a newer command, `{key}={value}`.",
-                    node=newest.name,
-                    key=read.key,
-                    value=value,
-                )
-                because = sentences(newer, because)
-        return Draft(text, because)
+        new = newest.machine.value(read.key) if read else None
+        if not (read and read.value and new) or new == read.value:
+            return Draft(usual, because)
+        key = read.key
+        text = tr("{node} answers a read with old data: `{key}={value}`.", node=name, key=key, value=read.value)
+        newer = tr("{node} has already applied a newer command, `{key}={value}`.", node=newest.name, key=key, value=new)
+        return Draft(text, sentences(newer, because))

@@ -25,8 +25,8 @@ ALL: Final = "all"
 """With `skip: all`, a story has only the author's beats."""
 
 
-def add_lines(found: list[Beat], lines: Sequence[StoryLine], timeline: Timeline) -> list[Beat]:
-    """Return the automatic beats in `found` together with the author's beats, in the order of the run.
+def add_lines(automatic: list[Beat], lines: Sequence[StoryLine], timeline: Timeline) -> list[Beat]:
+    """Return the `automatic` beats together with the author's beats, in the order of the run.
 
     Raises:
         ScenarioError: A line names a beat that doesn't exist, or its `check` is false.
@@ -34,26 +34,26 @@ def add_lines(found: list[Beat], lines: Sequence[StoryLine], timeline: Timeline)
     skips_all = any(line.skip == ALL for line in lines)
     for line in lines:
         if line.skip and not skips_all:
-            skipped = _skipped(found, line, timeline)
-            found = [beat for beat in found if beat not in skipped]
-    written = follow(found, lines, timeline)
+            skipped = _skipped(automatic, line, timeline)
+            automatic = [beat for beat in automatic if beat not in skipped]
+    written = follow(automatic, lines, timeline)
     for beat in written:
         beat.weight = WRITTEN
-    kept = [] if skips_all else [beat for beat in found if beat not in written]
+    kept = [] if skips_all else [beat for beat in automatic if beat not in written]
     return sorted([*written, *kept], key=lambda beat: (beat.position, beat.question is None))
 
 
-def _skipped(found: list[Beat], line: StoryLine, timeline: Timeline) -> list[Beat]:
+def _skipped(automatic: list[Beat], line: StoryLine, timeline: Timeline) -> list[Beat]:
     """Return the beats that a line skips: all beats of its kind, or only the first one from the line's time on."""
     after_us = timeline.time_of(0) + (line.at_us or 0)
-    beats = [beat for beat in found if line.skip in NAMES and beat.is_about(line.skip) and beat.at_us >= after_us]
+    beats = [beat for beat in automatic if line.skip in NAMES and beat.is_about(line.skip) and beat.at_us >= after_us]
     if not beats:
         text = tr("the story has no beat {skip!r}, so raftlab can't skip it. Correct or remove this `skip`")
         raise ScenarioError(text.format(skip=line.skip))
     return beats if line.at_us is None else beats[:1]
 
 
-def follow(found: Sequence[Beat], lines: Sequence[StoryLine], timeline: Timeline) -> list[Beat]:
+def follow(automatic: Sequence[Beat], lines: Sequence[StoryLine], timeline: Timeline) -> list[Beat]:
     """Return one beat for each of the author's lines, except for lines with `skip`.
 
     Raises:
@@ -61,7 +61,7 @@ def follow(found: Sequence[Beat], lines: Sequence[StoryLine], timeline: Timeline
     """
     beats: list[Beat] = []
     for line in (it for it in lines if not it.skip):
-        beat = _with_words(_beat_for(line, beats[-1] if beats else None, found, timeline), line)
+        beat = _with_words(_beat_for(line, beats[-1] if beats else None, automatic, timeline), line)
         beat.wording.is_written = True
         beat.look.marked, beat.look.has_timers = _marks(line.mark, timeline), line.timers
         beat.look.frames = tuple((tr(label), nodes) for label, nodes in line.frames)
@@ -72,12 +72,12 @@ def follow(found: Sequence[Beat], lines: Sequence[StoryLine], timeline: Timeline
     return beats
 
 
-def _beat_for(line: StoryLine, previous: Beat | None, found: Sequence[Beat], timeline: Timeline) -> Beat:
+def _beat_for(line: StoryLine, previous: Beat | None, automatic: Sequence[Beat], timeline: Timeline) -> Beat:
     """Return the beat with the picture that a line asks for. Without a wish, the line keeps the `previous` picture."""
     after_position = -1 if previous is None else previous.position
     after_us = timeline.time_of(0) + (line.at_us or 0)
     if line.see:
-        for beat in found:
+        for beat in automatic:
             if beat.kind == line.see and beat.position > after_position and beat.at_us >= after_us:
                 return beat
         text = tr(

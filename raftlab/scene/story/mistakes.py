@@ -43,16 +43,19 @@ def add_timing_mistake(beats: list[Beat], variant: str) -> None:
     kind, correction = SETTINGS[variant].mistake if variant in SETTINGS else ("", "")
     if kind in ("elect.start", "down.term"):  # The story is about lost leaders, so a single command would confuse.
         beats[:] = [it for it in beats if not it.is_about("entry.", "log.")]
-    if kind == "elect.lost" and any(it.kind == kind for it in beats):  # A split vote would suggest another cause.
+    beat = next((it for it in beats if it.kind == kind), None)  # This beat shows the mistake.
+    if beat is None:
+        return
+    if kind == "elect.lost":  # A split vote would suggest another cause.
         beats[:] = [it for it in beats if not it.is_about("elect.two", "elect.split")]
-    for beat in [it for it in beats if it.kind == kind][:1]:
-        name = beat.nodes[0] if isinstance(beat, Answers) and kind == "elect.no" else beat.node
-        mistake = _beat(beat.position, beat.at_us, name, _corrected(name, correction), variant)
-        for it in beats:
-            it.reason = "" if it.reason == mistake.reason else it.reason
-        if kind == "down.term":  # The usual reason says that the leader must step down. But here that is the mistake.
-            beat.reason = ""
-        beats.insert(beats.index(beat) + 1, mistake)
+    name = beat.nodes[0] if isinstance(beat, Answers) and kind == "elect.no" else beat.node
+    mistake = _beat(beat.position, beat.at_us, name, _corrected(name, correction), variant)
+    for it in beats:
+        if it.reason == mistake.reason:
+            it.reason = ""
+    if kind == "down.term":  # The usual reason says that the leader must step down. But here that is the mistake.
+        beat.reason = ""
+    beats.insert(beats.index(beat) + 1, mistake)
 
 
 def _beat(position: int, at_us: int, name: str, sentence: str, variant: str) -> Beat:
@@ -68,13 +71,13 @@ def add_mistakes(steps: list[NodeStep], beats: list[Beat]) -> None:
     """Add a "makes a mistake" beat for each broken rule, at a step in which correct Raft would act differently."""
     off = steps[0].timeline.header.modified if steps else ()
     for variant in [it for it in _VARIANTS if it in off]:
-        for step, (right, correct) in _wrong_steps(steps, off, variant).items():
+        for step, correct in _wrong_steps(steps, off, variant).items():
             own = [it for it in beats if it.action_start <= step.start <= it.position]
             # The mistake comes after the beat that shows it, and before the beats that follow from it.
-            place = next((beats.index(it) + 1 for it in own if _is_wrong(it, step, correct)), len(beats))
+            place = next((beats.index(it) + 1 for it in own if _shows_mistake(it, step, correct.events)), len(beats))
             moments = [(it.position, it.at_us) for it in own] or [(step.last, step.at_us)]
             moment = moments[-1] if _applies_twice(step) else moments[0]  # Applying comes after the commit.
-            mistake = _beat(*moment, step.name, _mistake(step, right, correct), variant)
+            mistake = _beat(*moment, step.name, _mistake(step, correct), variant)
             mistake.action_start = step.start
             beats.insert(place, mistake)
     for first, second in pairwise([it for it in beats if it.is_about("found.mistake")]):
@@ -82,24 +85,27 @@ def add_mistakes(steps: list[NodeStep], beats: list[Beat]) -> None:
             second.sentence = tr("In the same step, {name} breaks another rule.", name=second.node)
 
 
-def _is_wrong(beat: Beat, step: NodeStep, correct: list[e.Event]) -> bool:
-    """Return whether a beat shows a win, or a match index, commit or change that the `correct` events don't have."""
-    right = {it.match_index for it in correct if isinstance(it, e.ProgressChanged)}
-    right |= {0, *(it.match_index for it in step.before.progress.values())}
-    if any(it.match_index not in right for it in step.all(e.ProgressChanged)):
-        return True
+def _shows_mistake(beat: Beat, step: NodeStep, correct: list[e.Event]) -> bool:
+    """Return whether this beat of a wrong step shows the mistake: a win, or a commit that `correct` doesn't have.
+
+    If the step sets a wrong match index, or accepts a change that it should refuse, each of its beats shows that.
+    """
+    matches = [it.match_index for it in correct if isinstance(it, e.ProgressChanged)]
+    matches += [0, *(it.match_index for it in step.before.progress.values())]
     kinds = set(map(type, correct))
+    if e.ConfigRefused in kinds or any(it.match_index not in matches for it in step.all(e.ProgressChanged)):
+        return True
     is_wrong_commit = isinstance(beat, SearchedStep) and beat.is_commit and e.CommitAdvanced not in kinds
-    return beat.is_about("elect.win") or is_wrong_commit or e.ConfigRefused in kinds
+    return beat.is_about("elect.win") or is_wrong_commit
 
 
-def _mistake(step: NodeStep, right: Node, correct: list[e.Event]) -> str:
+def _mistake(step: NodeStep, correct: _Replay) -> str:
     """Return the sentence for a step with a mistake. A candidate's own vote has no other sentence, so name it here."""
     name, term, other = step.name, step.before.current_term, step.before.voted_for
     if step.all(e.BecameCandidate) and step.after.current_term == term and other not in (None, name):
         text = tr("Here {name} votes twice in term {term}: for {other}, and now for itself.")
         return text.format(name=name, term=term, other=other)
-    return _corrected(name, _correction(step, right, correct))
+    return _corrected(name, _correction(step, correct.node, correct.events))
 
 
 def _correction(step: NodeStep, right: Node, correct: list[e.Event]) -> str:
@@ -162,8 +168,8 @@ def _wrong_steps(steps: list[NodeStep], off: tuple[str, ...], variant: str) -> d
     wrong = list(correct)
     restarts = {it.name: it.start for it in steps if it.all(e.NodeRestarted)}
     # A shortest run has no needless restart. So the important mistake is probably on the node that restarts.
-    last = ([it for it in wrong if it.start <= restarts.get(it.name, 0)] or wrong)[-1:]
-    return {it: correct[it] for it in wrong if it in last or _matters(it, correct[it].events)}
+    suspects = [it for it in wrong if it.start <= restarts.get(it.name, 0)] or wrong
+    return {it: correct[it] for it in wrong if it is suspects[-1] or _matters(it, correct[it].events)}
 
 
 def _outcome(node: Node, events: Sequence[e.Event]) -> tuple[object, ...]:
@@ -182,9 +188,8 @@ def _matters(step: NodeStep, correct: list[e.Event]) -> bool:
     if step.all(e.BecameCandidate) and step.after.current_term == step.before.current_term:
         return True
     kinds = set(map(type, correct))
-    return e.ConfigRefused in kinds or any(
-        step.all(it) and it not in kinds for it in (e.VoteGranted, e.BecameLeader, e.CommitAdvanced)
-    )
+    is_extra = any(step.all(it) and it not in kinds for it in (e.VoteGranted, e.BecameLeader, e.CommitAdvanced))
+    return is_extra or e.ConfigRefused in kinds
 
 
 def _replay(step: NodeStep, off: tuple[str, ...]) -> _Replay | None:

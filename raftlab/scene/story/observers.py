@@ -43,7 +43,7 @@ _HANDOVER_US: Final = 1_000_000
 """A leader that shuts down transfers its leadership at most this long before it stops."""
 
 
-class AllBeats(NamedTuple):
+class Observed(NamedTuple):
     """All possible beats, in the order of the run. The story ends at the position `end`, with the state `cluster`."""
 
     beats: list[Beat]
@@ -52,7 +52,7 @@ class AllBeats(NamedTuple):
     end: int
 
 
-def find_beats(timeline: Timeline, start: int, stop: int) -> AllBeats:
+def find_beats(timeline: Timeline, start: int, stop: int) -> Observed:
     """Return all possible beats for the events from `start` to just before `stop`."""
     walk = Walk(timeline, start, stop)
     if "roles" in timeline.header.knows:
@@ -64,15 +64,15 @@ def find_beats(timeline: Timeline, start: int, stop: int) -> AllBeats:
     if is_log and not any(runs(cluster, name) for name in cluster.nodes):
         beats, end = _without_shutdown(beats, end)
         cluster = timeline.state(end)
-    beats = with_merged_wins(beats, walk.actions)
+    beats = with_merged_wins(beats, walk.fault_positions)
     if timeline.header.is_own_raft:
         beats = [it for it in beats if not it.is_about(*NOT_RECORDED)]
-    return AllBeats(beats, walk.commits, cluster, end)
+    return Observed(beats, walk.commits, cluster, end)
 
 
 def _observe(walk: Walk) -> None:
     """Let all observers add their beats. If two beats have the same position, the earlier observer's beat is first."""
-    faults, elections, changes, future_voters = Faults(walk), Elections(walk), Members(walk), FutureVoters(walk)
+    faults, elections, members, future_voters = Faults(walk), Elections(walk), Members(walk), FutureVoters(walk)
     walk.run(
         [
             faults.handlers,
@@ -85,7 +85,7 @@ def _observe(walk: Walk) -> None:
             CatchUps(walk).handlers,
             NewCommits(walk).handlers,
             Snapshots(walk).handlers,
-            changes.handlers,
+            members.handlers,
             future_voters.handlers,
             Reads(walk).handlers,
             Clients(walk).handlers,
@@ -96,7 +96,7 @@ def _observe(walk: Walk) -> None:
     )
     faults.finish()
     ElectionBeats(walk, elections.all).add_all()
-    changes.finish()
+    members.finish()
     future_voters.finish()
 
 
@@ -135,11 +135,11 @@ class _WithoutRoles:
         beat.draft = Draft(text)
 
 
-def _without_shutdown(found: list[Beat], end: int) -> tuple[list[Beat], int]:
+def _without_shutdown(beats: list[Beat], end: int) -> tuple[list[Beat], int]:
     """Remove the beats that show how all nodes shut down at the end. Return the other beats and their last position."""
-    last_work = max((it.position for it in found if it.is_about("elect.win", "entry.", "elect.seen")), default=0)
-    shutdown = next((it for it in found if it.is_about("fault") and it.position > last_work), None)
+    last_work = max((it.position for it in beats if it.is_about("elect.win", "entry.", "elect.seen")), default=0)
+    shutdown = next((it for it in beats if it.is_about("fault") and it.position > last_work), None)
     if shutdown is None:
-        return found, end
-    handovers = [it for it in found if it.is_about("transfer") and it.at_us >= shutdown.at_us - _HANDOVER_US]
-    return [it for it in found if it.position < shutdown.position and it not in handovers], shutdown.position - 1
+        return beats, end
+    handovers = [it for it in beats if it.is_about("transfer") and it.at_us >= shutdown.at_us - _HANDOVER_US]
+    return [it for it in beats if it.position < shutdown.position and it not in handovers], shutdown.position - 1

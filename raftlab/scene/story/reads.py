@@ -177,9 +177,9 @@ class Reads:
             "read.answer", *walk.now, node=name, key=key, is_key_missing=value is None, client=client_title(client),
             words=tr("has the answer"), label=label, draft=Draft(text, because),
         )  # fmt: skip
-        if not walk.note_once_per_situation(beat, name, key, value):
-            for asked in [it for it in walk.noted("read.ask", Read) if it.key == key][-1:]:
-                walk.forget(asked)
+        is_new = walk.note_once_per_situation(beat, name, key, value)
+        if not is_new and (questions := [it for it in walk.noted("read.ask", Read) if it.key == key]):
+            walk.forget(questions[-1])
 
     def _note_failure(self, name: str, key: str, outcome: str) -> None:
         """Add the beat for a read that ends without a value."""
@@ -194,10 +194,8 @@ class Reads:
         self._note_no_value(position, name, key, Draft(text, _why_it_fails(walk.cluster, name, outcome)))
 
     def _note_no_value(self, position: int, name: str, key: str, draft: Draft) -> Read:
-        walk = self.walk
-        return walk.note(
-            Read("read.no", *walk.at(position), node=name, key=key, words=tr("gets no value"), draft=draft)
-        )
+        beat = Read("read.no", *self.walk.at(position), node=name, key=key, words=tr("gets no value"), draft=draft)
+        return self.walk.note(beat)
 
 
 def _why_it_fails(cluster: Cluster, name: str, outcome: str) -> str:

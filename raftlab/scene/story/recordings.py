@@ -49,11 +49,11 @@ def recorded_draft(beat: Beat) -> Draft:
     return replace(draft, reason="") if beat.is_about("elect.votes", "log.drop", "log.catchup", "fault") else draft
 
 
-def way_to_proof(timeline: Timeline, found: list[Beat], broken: e.InvariantBroken) -> list[Beat]:
-    """Return the last few beats that lead to a broken rule. `found` has all beats before the rule breaks."""
+def way_to_proof(timeline: Timeline, possible: list[Beat], broken: e.InvariantBroken) -> list[Beat]:
+    """Return the last few beats that lead to a broken rule. `possible` has all beats before the rule breaks."""
     # A line that proves the broken rule gets no normal beat, because the usual reason may be false for it.
     proofs = {timeline.origin(at) for at, _ in broken.proofs}
-    beats = [it for it in found if it.is_about(*_BEFORE_A_PROOF) and timeline.origin(it.position) not in proofs]
+    beats = [it for it in possible if it.is_about(*_BEFORE_A_PROOF) and timeline.origin(it.position) not in proofs]
     return beats[-_MOST_BEFORE_A_PROOF:]
 
 

@@ -50,9 +50,9 @@ def status(cluster: Cluster) -> str:
 
 def _missing_voters(cluster: Cluster, leader: str, voters: tuple[str, ...]) -> str:
     """Return the summary for a leader that gets no answers from some voters. If all can answer, return ""."""
-    near = [it for it in reached(cluster, leader) if it == leader or has_both_links(cluster, leader, it)]
+    reachable = [it for it in reached(cluster, leader) if it == leader or has_both_links(cluster, leader, it)]
     down = [name for name in voters if not runs(cluster, name)]
-    silent = [name for name in voters if name in down or name not in near]
+    silent = [name for name in voters if name in down or name not in reachable]
     if silent != down:
         return tr("{leader} leads. It gets no answers from {nodes}.", leader=leader, nodes=list_or_count(silent))
     if not down:
@@ -104,18 +104,14 @@ def _same_logs(cluster: Cluster, leader: Node, voters: tuple[str, ...]) -> str:
             leader=leader.name,
             nodes=list_or_count(writing),
         )
-    if len({cluster.nodes[name].log.snapshot_index for name in voters}) > 1:
+    if len({cluster.nodes[name].log.snapshot_index for name in voters}) > 1:  # The logs look different.
         return tr("{leader} leads, and no voter is behind.", leader=leader.name)
     if len(voters) == len(members(cluster)):
-        two, more = (
-            tr("{leader} leads, and both nodes have the same log."),
-            tr("{leader} leads, and all {count} nodes have the same log."),
-        )
+        two = tr("{leader} leads, and both nodes have the same log.")
+        more = tr("{leader} leads, and all {count} nodes have the same log.")
     else:
-        two, more = (
-            tr("{leader} leads, and both voters have the same log."),
-            tr("{leader} leads, and all {count} voters have the same log."),
-        )
+        two = tr("{leader} leads, and both voters have the same log.")
+        more = tr("{leader} leads, and all {count} voters have the same log.")
     return (two if len(voters) == 2 else more).format(leader=leader.name, count=len(voters))
 
 
@@ -151,19 +147,18 @@ def no_majority(cluster: Cluster) -> str:
 
 
 def why_logs_differ(cluster: Cluster) -> str:
-    """If some followers keep entries that their leader doesn't have, return a text that says why.
-
-    Otherwise return "".
-    """
+    """If some followers keep entries that their leader doesn't have, say so. Otherwise return ""."""
     leader, longer = cluster.leader(), longer_logs(cluster)
-    if leader is not None and (others := conflicting_logs(cluster)):
+    if leader is None:
+        return ""
+    if others := conflicting_logs(cluster):
         names = [name for name in cluster.nodes if name in (*others, *longer)]
         return tr_count(
             "{nodes} still has entries that {leader} doesn't have.",
             "{nodes} still have entries that {leader} doesn't have.",
             len(names), leader=leader.name, nodes=list_or_count(names),
         )  # fmt: skip
-    if leader is None or not longer:
+    if not longer:
         return ""
     extra = (entry_name(it) for name in longer for it in cluster.nodes[name].log if it.index > leader.log.last_index)
     text = tr("{leader}'s next entry will replace {entries} on {nodes}.")
@@ -185,8 +180,7 @@ def why_it_leads(cluster: Cluster) -> str:
     else:
         text = tr("{leader} can lead: it reaches {count} of {total} voters, including itself. That is more than half.")
     text = text.format(leader=leader.name, count=count, total=total)
-    return (
-        text
-        if count < total
-        else sentences(text, tr("A log is a list of changes. The leader copies it to the other nodes."))
-    )
+    if count < total:
+        return text
+    # All is well, so the reader has time to learn a new word.
+    return sentences(text, tr("A log is a list of changes. The leader copies it to the other nodes."))

@@ -5,7 +5,6 @@ from __future__ import annotations
 from bisect import bisect_left, bisect_right
 from collections import defaultdict
 from collections.abc import Callable
-from functools import partial
 from typing import TYPE_CHECKING, Any, Final, TypeAlias, TypeVar, cast
 
 from raftlab.core import events as e
@@ -31,7 +30,7 @@ _Family = TypeVar("_Family", bound=Beat)
 _EARLIER_COMMITS: Final = 100
 """If a story starts in the middle of a run, we also read up to this many earlier commit events."""
 _SLICE: Final = 4_096
-"""We read this many events at a time."""
+"""We read this many events at a time, so that we need no list of all events of a long trace."""
 
 
 class Before:
@@ -47,15 +46,15 @@ class Before:
 class Commits:
     """Records which entries were committed, and when. We use the moment at which the first node knows of a commit.
 
-    The function `earlier` gets an index. It returns the entries that a snapshot has replaced, from this index on.
+    With the `timeline` of a simulation, we can also look up the entries that a snapshot has replaced.
     """
 
-    def __init__(self, earlier: Callable[[int], tuple[Entry, ...]] | None = None) -> None:
-        self._earlier = earlier
-        self._positions: list[int] = []
-        self._indices: list[int] = []
-        self._terms: dict[int, int] = {}
-        # If a rule of Raft is off, a second entry can be committed at the same index.
+    def __init__(self, timeline: Timeline | None = None) -> None:
+        self._timeline = timeline
+        self._positions: list[int] = []  # At each of these positions, the highest commit index rises ...
+        self._indices: list[int] = []  # ... to this index.
+        self._terms: dict[int, int] = {}  # the term of the committed entry at each index
+        # If a rule is off, a second entry can be committed at the same index. We map its index and term to a position.
         self._second: dict[tuple[int, int], int] = {}
 
     @property
@@ -82,8 +81,8 @@ class Commits:
 
     def has(self, index: int, term: int, position: int | None = None) -> bool:
         """Return whether an entry was committed at or before `position`. With None, look at all events so far."""
-        if self._earlier and index <= self.highest and index not in self._terms:
-            for entry in self._earlier(index):
+        if self._timeline is not None and index <= self.highest and index not in self._terms:
+            for entry in _before_snapshot(self._timeline, index):
                 self._terms.setdefault(entry.index, entry.term)
         if self._terms.get(index, term) != term:  # Log files don't show the term of every entry.
             second = self._second.get((index, term))
@@ -108,8 +107,8 @@ class Walk:
         cluster: This is the state after the current event.
         before: This has some values from before the current event.
         situation: This number rises with each fault, repair, change of leader and membership change.
-        actions: These are the positions of the faults and repairs that have a beat.
-        returned: These nodes may have missed entries. Each value is the highest index that the node may lack.
+        fault_positions: These are the positions of the faults and repairs that have a beat.
+        lagging: These nodes may have missed entries. Each value is the highest index that the node may lack.
     """
 
     def __init__(self, timeline: Timeline, start: int = 0, stop: int | None = None) -> None:
@@ -123,18 +122,17 @@ class Walk:
         self.now_us = 0
         self.situation = 0
         self._shown_in_situation: dict[tuple[object, ...], int] = {}
-        self.returned: dict[str, int] = {}
+        self.lagging: dict[str, int] = {}
         if start > 1 and timeline.header.is_simulation:  # A node can have restarted just before this story.
-            self.note_return(*(it.name for it in self.cluster.nodes.values() if it.leader is None))
-        self.actions: list[int] = []
-        self.commits = Commits(partial(_before_snapshot, timeline) if timeline.header.is_simulation else None)
+            self.note_lagging(*(it.name for it in self.cluster.nodes.values() if it.leader is None))
+        self.fault_positions: list[int] = []
+        self.commits = Commits(timeline if timeline.header.is_simulation else None)
         for node in self.cluster.nodes.values():
             self._add_commit(start - 1, node, node.commit_index)
         # A node forgets its commit index when it crashes. So we also read the last commit events.
         postings = timeline.postings("CommitAdvanced")
-        for position in postings[
-            max(0, bisect_left(postings, start) - _EARLIER_COMMITS) : bisect_left(postings, start)
-        ]:
+        count = bisect_left(postings, start)
+        for position in postings[max(0, count - _EARLIER_COMMITS) : count]:
             event = timeline.event(position)
             if isinstance(event, e.CommitAdvanced):
                 # If a rule is off, the node may have replaced its committed entries after this event.
@@ -154,6 +152,11 @@ class Walk:
     def at(self, position: int) -> tuple[int, int]:
         """Return the same pair as `now`, for the event at `position`."""
         return position, self.timeline.time_of(position)
+
+    @property
+    def last_fault(self) -> int:
+        """Return the last of the `fault_positions`, or 0."""
+        return self.fault_positions[-1] if self.fault_positions else 0
 
     def note(self, beat: _Family) -> _Family:
         """Add a beat, and return it."""
@@ -176,14 +179,14 @@ class Walk:
         return True
 
     def forget(self, beat: Beat) -> None:
-        """Remove a beat that has turned out to be unimportant."""
+        """Remove a beat that has turned out to be wrong or unimportant."""
         self.beats.remove(beat)
         self._kinds[beat.kind].remove(beat)
 
-    def note_return(self, *names: str) -> None:
+    def note_lagging(self, *names: str) -> None:
         """Remember that these nodes may have missed the entries that exist now."""
         ends = [node.log.last_index for node in self.cluster.nodes.values() if node.log.last_index is not UNKNOWN]
-        self.returned.update(dict.fromkeys(names, max(ends, default=0)))
+        self.lagging.update(dict.fromkeys(names, max(ends, default=0)))
 
     def noted(self, kind: str, family: type[_Family]) -> Sequence[_Family]:
         """Return all beats that were created with this kind. `family` is their class, for the type checker."""
@@ -219,13 +222,13 @@ class Walk:
             for event in self.timeline.events(first, min(self.stop, first + _SLICE)):
                 tick(event.at_us)
                 self.now_us = event.at_us
-                found = handlers.get(type(event))
-                if found:
+                interested = handlers.get(type(event))
+                if interested:
                     self._remember(event)
                 cluster.fold((event,))
                 if type(event) is e.CommitAdvanced:
                     self._add_commit(self.position, cluster.nodes[event.node], event.index)
-                for handler in found or ():
+                for handler in interested or ():
                     handler(event)
                 self.position += 1
         self.position -= 1

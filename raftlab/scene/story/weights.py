@@ -38,8 +38,8 @@ _REPEATED: Final = 2
 """The second beat of a kind loses this weight, and all later beats lose twice as much."""
 _REPEATED_FAULT_OR_WIN: Final = 1
 """A repeated fault or win loses less, because the viewer can't follow the rest of the run without it."""
-_REPAIR: Final = 4
-"""A restart or a repair loses this weight, because its results matter more. It never falls below `ENOUGH`."""
+_RETURN: Final = 4
+"""A beat in which nodes only run again loses this weight: its results matter more. It keeps at least `ENOUGH`."""
 _ORDINARY: Final = (
     "elect.",
     "entry.send",
@@ -53,17 +53,17 @@ _ORDINARY: Final = (
 """These kinds of beats also occur in a normal run without any faults."""
 
 
-def weigh(found: list[Beat], about: tuple[str, ...], *, has_setup: bool) -> None:
+def weigh(possible: list[Beat], about: tuple[str, ...], *, has_setup: bool) -> None:
     """Give each beat a weight. The kinds in `about` belong to the topic of the story.
 
     With `has_setup`, the first election is only an introduction and gets few beats.
     Pass False if a user started the election.
     """
-    setup = _setup_beats(found) if has_setup else []
+    setup = _setup_beats(possible) if has_setup else []
     for beat in setup:
         beat.weight = beat.definition.setup_weight
     seen: dict[str, int] = defaultdict(int)  # how often the viewer has seen each kind
-    for beat in found[len(setup) :]:
+    for beat in possible[len(setup) :]:
         beat.weight = _weight(beat, about, seen[beat.kind])
         if not beat.is_about("conf.new"):  # Even a repeated change of the voters is important.
             seen[beat.kind] += 1
@@ -71,10 +71,10 @@ def weigh(found: list[Beat], about: tuple[str, ...], *, has_setup: bool) -> None
             _make_new_again(seen)
 
 
-def _setup_beats(found: list[Beat]) -> list[Beat]:
-    """Return the beats before the first special event. Return none if they have a failed election or a refusal."""
-    special = next((beat.position for beat in found if not beat.is_about(*_ORDINARY)), 0)
-    setup = [beat for beat in found if beat.position < special]
+def _setup_beats(possible: list[Beat]) -> list[Beat]:
+    """Return the beats before the first special one, if there is one. Return none if they have a loss or a refusal."""
+    special = next((beat.position for beat in possible if not beat.is_about(*_ORDINARY)), 0)
+    setup = [beat for beat in possible if beat.position < special]
     return [] if any(beat.is_about("elect.split", "elect.lost", "elect.no") for beat in setup) else setup
 
 
@@ -87,27 +87,28 @@ def _weight(beat: Beat, about: tuple[str, ...], repetitions: int) -> int:
     if isinstance(beat, ElectionBeat) and beat.is_about("elect.start", "elect.again", "pre.") and beat.is_alone:
         return 0  # The only voter asks nobody.
     cost = _REPEATED_FAULT_OR_WIN if beat.is_about("elect.win", "fault") else _REPEATED
-    weight = beat.definition.weight + _ON_TOPIC * beat.is_about(*about) - cost * min(2, repetitions)
-    return max(ENOUGH, weight - _REPAIR) if isinstance(beat, Fault) and beat.is_return else weight
+    bonus = _ON_TOPIC if beat.is_about(*about) else 0
+    weight = beat.definition.weight + bonus - cost * min(2, repetitions)
+    return max(ENOUGH, weight - _RETURN) if isinstance(beat, Fault) and beat.is_return else weight
 
 
 def _make_new_again(seen: dict[str, int]) -> None:
-    """After a fault or a repair, forget the repetitions. Entries, logs and reads still count as seen once."""
+    """After a fault, forget the repetitions, except those of faults. Entries, logs and reads count as seen once."""
     for kind in seen.keys() - {"fault"}:
         seen[kind] = min(1, seen[kind]) if kind in kinds_named(("entry.", "log.", "read.")) else 0
 
 
-def lift_causes(found: list[Beat]) -> None:
+def lift_causes(possible: list[Beat]) -> None:
     """Raise the weight of each cause to the weight of its important effect, so that the story keeps the cause."""
-    for beat in found:
+    for beat in possible:
         if beat.weight >= ENOUGH:
-            for nearest, *_ in filter(None, _causes(beat, found)):
-                nearest.weight = max(nearest.weight, beat.weight)
+            for cause in (it[0] for it in _causes(beat, possible) if it):
+                cause.weight = max(cause.weight, beat.weight)
 
 
-def _causes(beat: Beat, found: list[Beat]) -> Iterator[Sequence[Beat]]:
+def _causes(beat: Beat, possible: list[Beat]) -> Iterator[Sequence[Beat]]:
     """Yield a list for each thing that the viewer must know to understand a beat. Its first beat tells this best."""
-    node, earlier = beat.node, [it for it in reversed(found) if it.position < beat.position]
+    node, earlier = beat.node, [it for it in reversed(possible) if it.position < beat.position]
     faults = [it for it in earlier if isinstance(it, Fault)]
     yield [it for it in faults if it.is_return and node in it.affected_nodes]
     if beat.is_about("entry.wait", "entry.old", "log.", "read.", "snap.send", "conf."):
@@ -122,10 +123,10 @@ def _causes(beat: Beat, found: list[Beat]) -> Iterator[Sequence[Beat]]:
     if beat.is_about("broken") and node:  # For example, an old answer makes sense only after the commit that it misses.
         yield [it for it in earlier if it.is_about("entry.can") and it.node != node]
     if beat.is_about("elect.again"):  # Otherwise a leader loses its crown in this beat, and no sentence says so.
-        yield [it for it in found if it.is_about("down.term") and it.term == beat.term]
+        yield [it for it in possible if it.is_about("down.term") and it.term == beat.term]
     if isinstance(beat, JointConfirmations):
         # If a beat says that the confirmations aren't enough, a later beat must show the missing ones.
-        later = (it for it in found if isinstance(it, JointConfirmations) and it.position > beat.position)
+        later = (it for it in possible if isinstance(it, JointConfirmations) and it.position > beat.position)
         yield [it for it in later if it.index == beat.index]
 
 
@@ -136,12 +137,12 @@ def _repaired_followers(beat: Beat) -> list[str]:
     return [beat.other] if isinstance(beat, Exchange) else []
 
 
-def heaviest(found: list[Beat], most: int) -> list[Beat]:
+def heaviest(possible: list[Beat], most: int) -> list[Beat]:
     """Return up to `most` beats with the highest weights, in their original order. Drop beats that make no sense."""
-    best = sorted((beat for beat in found if beat.weight >= ENOUGH), key=lambda beat: -beat.weight)
+    best = sorted((beat for beat in possible if beat.weight >= ENOUGH), key=lambda beat: -beat.weight)
     while senseless := [beat for beat in best[:most] if not _makes_sense(beat, best[:most])]:
         best = [beat for beat in best if not any(beat is it for it in senseless)]  # The next best beats move up.
-    return sorted(best[:most], key=found.index)
+    return sorted(best[:most], key=possible.index)
 
 
 def _makes_sense(beat: Beat, kept: list[Beat]) -> bool:

@@ -72,6 +72,7 @@ class ElectionBeats:
         elif rivals and not any(it.won for it in group):
             if election is group[0]:
                 add_split_vote(self.walk, group)
+                # If one more candidate follows in this term, the split vote isn't the cause of the next term.
                 self._split_term = election.term if same_term[-1] is group[-1] else 0
         else:
             cause = self._cause_after_split(election) or election.cause
@@ -91,7 +92,7 @@ class ElectionBeats:
         last = self._last_tries.get(election.node)
         if last is None or election.won or self._was_held(election.node) or self._must_show_refusal(election):
             return False
-        return not any(last.position < action < election.position for action in self.walk.actions)
+        return not any(last.position < fault < election.position for fault in self.walk.fault_positions)
 
     def _must_show_refusal(self, election: Election) -> bool:
         """Return whether a candidate loses because of its log, and "asks again" would hide this reason.

@@ -25,7 +25,7 @@ _SPLIT: Final = {
     "old": tr("Each candidate has votes from {yes} of {total} old voters. That is too few."),
     "new": tr("Each candidate has votes from {yes} of {total} new voters. That is too few."),
 }
-"""These sentences describe a split vote. The key is the group of voters in which the candidates have too few votes."""
+"""These sentences describe a split vote. In joint consensus, the key says in which list the votes are too few."""
 _LOST: Final = {
     "": (tr("{node} has only {yes} of {total} votes."), tr("It needs {need} votes.")),
     "old": (
@@ -37,7 +37,7 @@ _LOST: Final = {
         tr("It needs votes from {need} new voters."),
     ),
 }
-"""This has a sentence and a reason for a lost election. The key is the group in which the votes are too few."""
+"""This has a sentence and a reason for a lost election. The keys are those of `_SPLIT`."""
 _NAMED_RIVALS: Final = 2
 """A caption has room for the voters of this many candidates."""
 
@@ -46,8 +46,8 @@ def add_loss(walk: Walk, election: Election, position: int, cause: str = "") -> 
     """Add the beat in which a candidate has too few votes. `cause` replaces its usual reason."""
     if is_quorum(election.config, election.yes):
         return  # The candidate has enough votes, but perhaps its own vote isn't on disk yet.
-    yes, total, group = weakest(election.config, election.yes)
-    text, needs = (it.format(node=election.node, yes=yes, total=total, need=majority(total)) for it in _LOST[group])
+    yes, total, title = weakest(election.config, election.yes)
+    text, needs = (it.format(node=election.node, yes=yes, total=total, need=majority(total)) for it in _LOST[title])
     then = tr("Later, it can ask again in a new term.")
     if _is_open(election, walk.cluster):
         then = tr("Requests or answers are still on their way.")
@@ -116,8 +116,8 @@ def add_split_vote(walk: Walk, group: list[Election]) -> None:
 
 def _rivals_draft(group: list[Election]) -> Draft:
     text = tr("{who} ask for votes in the same term.", who=list_or_count(sorted(it.node for it in group)))
-    term, (needs, *other_needs) = group[0].term, {need_words(it.config) for it in group}
-    if other_needs:
+    term, needs = group[0].term, need_words(group[0].config)
+    if any(need_words(it.config) != needs for it in group):
         return Draft(text, tr("They are candidates in term {term}, but they use different lists of voters.", term=term))
     return Draft(text, tr("They are candidates in term {term}. Each needs {needs} votes.", term=term, needs=needs))
 
@@ -138,7 +138,7 @@ def _refused_for_logs(group: list[Election]) -> tuple[list[Refusal], list[str]]:
     If no candidate gets a refusal from all these voters, return two empty lists.
     """
     candidates = {it.node for it in group}
-    no = {it.node: [no for no in it.no if no.reason == "log" and no.node not in candidates] for it in group}
+    no = {one.node: [it for it in one.no if it.reason == "log" and it.node not in candidates] for one in group}
     voters = {it.node for refusals in no.values() for it in refusals}
     losers = sorted(name for name in no if voters and {it.node for it in no[name]} == voters)
     return [it for name in losers for it in no[name]], losers

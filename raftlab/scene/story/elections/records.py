@@ -179,7 +179,8 @@ class Elections:
         walk, election = self.walk, self.latest.get(event.node or "")
         if election is None or (candidate := walk.cluster.nodes[election.node]).role is not CANDIDATE:
             return
-        was_held, election.is_held = election.is_held, any(isinstance(it.message, RequestVote) for it in candidate.held)
+        was_held = election.is_held
+        election.is_held = any(isinstance(it.message, RequestVote) for it in candidate.held)
         if was_held and not election.is_held and event.at_us - election.at_us > close_us(walk.cluster):
             election.note(walk, held_beat(walk, election))
             election.position, election.at_us = walk.now
@@ -232,13 +233,8 @@ class Elections:
             because = tr("{voter} had voted before the failure, so this vote still counts.", voter=gone[0])
             win.draft = replace(win.draft, sure_reason=because)
         elif others and not cluster.off:
-            voted = tr_count(
-                "{nodes} has voted for {node}.",
-                "{nodes} have voted for {node}.",
-                len(others),
-                nodes=list_or_count(others, 4),
-                node=name,
-            )
+            facts = {"nodes": list_or_count(others, most=4), "node": name}
+            voted = tr_count("{nodes} has voted for {node}.", "{nodes} have voted for {node}.", len(others), **facts)
             win.draft = replace(win.draft, sure_reason=sentences(voted, win.draft.reason))
 
     def end(self, event: e.Event) -> None:

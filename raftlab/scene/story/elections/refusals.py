@@ -22,7 +22,7 @@ class Refusal(Struct, frozen=True):
     """A node's refusal to vote for a candidate."""
 
     node: str
-    reason: str  # This is the reason from `VoteRefused`. But "lease" can become "leads" or "restarted".
+    reason: str  # as in `VoteRefused`, but "leads" or "restarted" replaces "lease" if the node leads or has restarted
     position: int
     logs: str  # If the logs are the reason and both are known, this text compares them.
     is_longer: bool  # If true, the logs end with the same term, so their lengths decide.
@@ -33,7 +33,7 @@ def refusal_of(event: e.VoteRefused, cluster: Cluster, position: int) -> Refusal
     voter, candidate, reason = cluster.nodes[event.node], cluster.nodes[event.candidate], event.reason
     if reason == "lease" and voter.role is LEADER:
         reason = "leads"
-    elif reason == "lease" and voter.heard_us is None and voter.leader is None:
+    elif reason == "lease" and event.restarted:
         reason = "restarted"
     logs = _compare(voter, candidate) if reason == "log" else ""
     is_longer = bool(logs) and voter.log.last_term == candidate.log.last_term
@@ -42,78 +42,59 @@ def refusal_of(event: e.VoteRefused, cluster: Cluster, position: int) -> Refusal
 
 def _compare(voter: Node, candidate: Node) -> str:
     """Return a text that shows why the voter's log is newer than the candidate's. Return "" if a log is unknown."""
-    log, other = voter.log, candidate.log
+    log, other, names = voter.log, candidate.log, {"voter": voter.name, "candidate": candidate.name}
     if log.last_index is UNKNOWN or other.last_index is UNKNOWN:
         return ""
     if not other.last_index:
-        return tr(
-            "{voter} has entry {last_index}, and {candidate}'s log is empty.",
-            voter=voter.name,
-            last_index=log.last_index,
-            candidate=candidate.name,
-        )
+        return tr("{voter} has entry {last_index}, and {candidate}'s log is empty.", last_index=log.last_index, **names)
     if log.last_term != other.last_term:
-        return tr(
-            "{voter}'s last entry is from term {last_term}. {candidate}'s last entry is from term {other_last_term}.",
-            voter=voter.name,
-            last_term=log.last_term,
-            candidate=candidate.name,
-            other_last_term=other.last_term,
+        text = tr(
+            "{voter}'s last entry is from term {last_term}. {candidate}'s last entry is from term {other_last_term}."
         )
-    return tr(
-        "{voter}'s log ends with entry {last_index}, but {candidate}'s log ends with entry {other_last_index}.",
-        voter=voter.name,
-        last_index=log.last_index,
-        candidate=candidate.name,
-        other_last_index=other.last_index,
-    )
+        return text.format(last_term=log.last_term, other_last_term=other.last_term, **names)
+    text = tr("{voter}'s log ends with entry {last_index}, but {candidate}'s log ends with entry {other_last_index}.")
+    return text.format(last_index=log.last_index, other_last_index=other.last_index, **names)
 
 
 def why_refused(refusals: list[Refusal], election: Election) -> str:
     """Return a text that explains some refusals with the same reason. Return "" for an unknown reason."""
-    if len(refusals) == 1 and refusals[0].logs:
-        return refusals[0].logs
-    reason = "longer" if all(it.is_longer for it in refusals) else refusals[0].reason
     count, nodes = len(refusals), list_or_count([it.node for it in refusals])
-    return {
-        "voted": tr_count(
-            "{nodes} has already voted in term {term}.",
-            "{nodes} have already voted in term {term}.",
-            count,
-            nodes=nodes,
-            term=election.term,
-        ),
-        "log": tr_count(
-            "{nodes} has a newer log than {node}.",
-            "{nodes} have newer logs than {node}.",
-            count,
-            nodes=nodes,
-            node=election.node,
-        ),
-        "longer": tr(
-            "The last entries have the same term, but {nodes} have longer logs than {node}.",
-            nodes=nodes,
-            node=election.node,
-        ),
-        "term": sentences(
-            tr_count("{nodes} is in a higher term.", "{nodes} are in a higher term.", count, nodes=nodes),
-            tr("Next, {node} must move to this term, and become a follower.", node=election.node),
-        ),
-        "lease": tr("{nodes} heard from the leader a short time ago.", nodes=nodes),
-        "leads": tr_count(
-            "{nodes} leads and ignores vote requests.",
-            "{nodes} lead and ignore vote requests.",
-            count,
-            nodes=nodes,
-        ),
-        "restarted": tr("{nodes} restarted a short time ago. Perhaps a leader is still running.", nodes=nodes),
-        "learner": tr_count(
-            "According to its own log, {nodes} isn't a voter yet.",
-            "According to their own logs, {nodes} aren't voters yet.",
-            count,
-            nodes=nodes,
-        ),
-    }.get(reason, "")
+    facts = {"nodes": nodes, "node": election.node, "term": election.term}
+    match refusals[0].reason:
+        case "log" if count == 1 and refusals[0].logs:
+            return refusals[0].logs
+        case "log" if all(it.is_longer for it in refusals):
+            return tr("The last entries have the same term, but {nodes} have longer logs than {node}.", **facts)
+        case "log":
+            return tr_count(
+                "{nodes} has a newer log than {node}.", "{nodes} have newer logs than {node}.", count, **facts
+            )
+        case "voted":
+            return tr_count(
+                "{nodes} has already voted in term {term}.",
+                "{nodes} have already voted in term {term}.",
+                count,
+                **facts,
+            )
+        case "term":
+            higher = tr_count("{nodes} is in a higher term.", "{nodes} are in a higher term.", count, **facts)
+            return sentences(higher, tr("Next, {node} must move to this term, and become a follower.", **facts))
+        case "lease":
+            return tr("{nodes} heard from the leader a short time ago.", **facts)
+        case "leads":
+            return tr_count(
+                "{nodes} leads and ignores vote requests.", "{nodes} lead and ignore vote requests.", count, **facts
+            )
+        case "restarted":
+            return tr("{nodes} restarted a short time ago. Perhaps a leader is still running.", **facts)
+        case "learner":
+            return tr_count(
+                "According to its own log, {nodes} isn't a voter yet.",
+                "According to their own logs, {nodes} aren't voters yet.",
+                count,
+                **facts,
+            )
+    return ""
 
 
 def why_pre_vote_fails(election: Election, timeline: Timeline) -> str:

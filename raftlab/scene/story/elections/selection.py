@@ -24,20 +24,20 @@ _STARTS: Final = ("elect.start", "elect.two", "elect.again")
 _FAILURES: Final = ("elect.lost", "elect.split")
 
 
-def with_merged_wins(found: list[Beat], actions: Sequence[int]) -> list[Beat]:
-    """Return the beats, with one beat for all later wins of a long series. The positions in `actions` end a series."""
+def with_merged_wins(possible: list[Beat], faults: Sequence[int]) -> list[Beat]:
+    """Return the beats, with one beat for all later wins of a long series. `faults` has the positions that end one."""
     series: dict[int, list[ElectionResult]] = defaultdict(list)
-    for beat in found:
+    for beat in possible:
         if isinstance(beat, ElectionResult) and beat.is_about("elect.win"):
-            series[bisect_right(actions, beat.position)].append(beat)
+            series[bisect_right(faults, beat.position)].append(beat)
     for wins in series.values():
         if (count := len(wins) - _SHOWN_WINS) > 1:
             last_shown, last = wins[_SHOWN_WINS - 1], wins[-1]
             merged = range(last_shown.position + 1, last.position + 1)
             kinds = ("elect.", "down.", "entry.", "log.", "pre.")
-            found = [it for it in found if not (it.position in merged and it.is_about(*kinds))]
-            found.append(_many_wins(last, count, last.at_us - last_shown.at_us))
-    return sorted(found, key=lambda beat: beat.position)
+            possible = [it for it in possible if not (it.position in merged and it.is_about(*kinds))]
+            possible.append(_many_wins(last, count, last.at_us - last_shown.at_us))
+    return sorted(possible, key=lambda beat: beat.position)
 
 
 def _many_wins(last: ElectionResult, count: int, duration_us: int) -> ManyWins:
@@ -53,21 +53,22 @@ def _many_wins(last: ElectionResult, count: int, duration_us: int) -> ManyWins:
     )  # fmt: skip
 
 
-def with_whole_elections(found: list[Beat], kept: list[Beat]) -> list[Beat]:
+def with_whole_elections(possible: list[Beat], kept: list[Beat]) -> list[Beat]:
     """Return `kept` and the beats that complete its elections, so that each election has a start and a result.
 
     Before a win, also add each candidate's last election that it lost because its log was behind.
     """
     shown = [it for it in kept if isinstance(it, ElectionBeat) and it.is_about("elect.start", "elect.win")]
     behind: dict[str, ElectionBeat] = {}
-    for beat in found:
+    for beat in possible:
         if isinstance(beat, Answers) and beat.refusal_reason == "log":
             behind[beat.node] = beat
         elif beat.is_about("elect.win"):
-            shown += behind.values() if beat in kept else []
+            if beat in kept:
+                shown += behind.values()
             behind = {}
     tries = {(it.node, it.term) for it in shown if not it.is_alone}
-    return [it for it in found if it in kept or (it.is_about(*_PARTS) and (it.node, it.term) in tries)]
+    return [it for it in possible if it in kept or (it.is_about(*_PARTS) and (it.node, it.term) in tries)]
 
 
 def without_repeated_elections(beats: list[Beat]) -> list[Beat]:

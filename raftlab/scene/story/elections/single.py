@@ -31,7 +31,7 @@ def add_single_election(walk: Walk, election: Election, rivals: list[Election], 
     `rivals` has the other elections that overlap with it. If there are any, one of all these candidates wins.
     """
     start = election.note(walk, _start_beat(walk, election, rivals, cause))
-    # If a rival won, its beats already show who voted for it. So we skip the refusals of these nodes.
+    # Other beats show that a rival is a candidate, and who has voted for a winner. So we skip these refusals.
     rival_win = max((rival.won for rival in rivals), default=0)
     names = [rival.node for rival in rivals]
     no = [it for it in election.no if it.node not in names and (it.reason != "voted" or it.position > rival_win)]
@@ -113,9 +113,8 @@ def _add_win(walk: Walk, election: Election) -> None:
         return
     yes = enough(config, election.yes)
     share, others = count_words(config, yes), yes[1:]
-    no_voter = (
-        "" if name in voters_of(config) else tr("{node} isn't a voter, so its own vote doesn't count.", node=name)
-    )
+    is_voter = name in voters_of(config)
+    no_voter = "" if is_voter else tr("{node} isn't a voter, so its own vote doesn't count.", node=name)
     if others:
         text = tr("{who} vote for {node}.") if len(others) > 1 else tr("{who} votes for {node}.")
         because = tr("With its own vote, {node} gets {share} votes.", node=name, share=share)

@@ -38,20 +38,20 @@ class BlockedLeaders:
         walk, name, entry = self.walk, str(event.node), appended_by(event)[-1]
         if walk.before.role is not LEADER or entry.kind != "normal":
             return
-        near = [it for it in reached(walk.cluster, name) if it == name or self._can_answer(it, name)]
-        if is_quorum(config_of(walk.cluster, name), near):
+        reachable = [it for it in reached(walk.cluster, name) if it == name or self._can_answer(it, name)]
+        if is_quorum(config_of(walk.cluster, name), reachable):
             return
-        # When the leader sends a new entry, this can add beats about its older entries. They show no new event.
+        # Beats about the leader's older entries can come in between. They don't end a row of waiting entries.
         last = next((it for it in reversed(walk.beats) if not it.is_about("entry.old", "entry.copy")), None)
         if isinstance(last, WaitingEntries) and last.node == name:
             last.entries.append(entry)
             last.position, last.at_us = walk.now
-            last.draft = _draft(walk.cluster, name, last.entries, near)
+            last.draft = _draft(walk.cluster, name, last.entries, reachable)
             return
         beat = WaitingEntries(
             "entry.wait", *walk.now, node=name, index=entry.index, entries=[entry],
-            nodes=[it for it in near if it != name], client=walk.client_asking("client.ask", name),
-            draft=_draft(walk.cluster, name, [entry], near),
+            nodes=[it for it in reachable if it != name], client=walk.client_asking("client.ask", name),
+            draft=_draft(walk.cluster, name, [entry], reachable),
         )  # fmt: skip
         walk.note_once_per_situation(beat, name)
 
@@ -66,20 +66,19 @@ def names_or_count(names: Sequence[str]) -> str:
     return tr("{count} entries", count=len(names)) if len(names) > NAMED_ENTRIES else listed(names)
 
 
-def _draft(cluster: Cluster, leader: str, entries: list[Entry], near: list[str]) -> Draft:
-    """Return the words for a leader that can't commit `entries`, because it can count only on the nodes `near`."""
+def _draft(cluster: Cluster, leader: str, entries: list[Entry], reachable: list[str]) -> Draft:
+    """Return the words for a leader that can't commit `entries`, because only the nodes `reachable` can answer."""
     parameters, config = cluster.parameters, config_of(cluster, leader)
-    what, others = names_or_count([entry_name(it) for it in entries]), [name for name in near if name != leader]
+    what, others = names_or_count([entry_name(it) for it in entries]), [name for name in reachable if name != leader]
     # With these settings, the leader perhaps never sends some of the entries.
     if parameters.batch_delay_us or parameters.max_inflight or len(entries) > parameters.max_entries_per_message:
         text = tr("{leader} stores {what}, but too few voters can answer.", leader=leader, what=what)
     elif others:
-        text = tr(
-            "{leader} sends {what}, but only {nodes} can answer.", leader=leader, what=what, nodes=list_or_count(others)
-        )
+        nodes = list_or_count(others)
+        text = tr("{leader} sends {what}, but only {nodes} can answer.", leader=leader, what=what, nodes=nodes)
     else:
         text = tr("{leader} sends {what}, but nobody can answer.", leader=leader, what=what)
-    count, total, group = weakest(config, near)
+    count, total, group = weakest(config, reachable)
     share = share_in_words(count, total, group or ("voters" if config.learners else "nodes"))
     if len(entries) == 1:
         because = tr_count(

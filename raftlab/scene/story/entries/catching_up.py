@@ -32,7 +32,7 @@ class _Start(NamedTuple):
 
 
 class CatchUps:
-    """Creates a beat when a node in `Walk.returned` has got several missing entries from the leader's log."""
+    """Creates a beat when a node in `Walk.lagging` has got several missing entries from the leader's log."""
 
     def __init__(self, walk: Walk) -> None:
         self.walk = walk
@@ -46,7 +46,7 @@ class CatchUps:
     def store(self, event: e.EntryAppended | e.EntriesAppended) -> None:
         """Follow a node that gets missing entries. Add a beat when it has caught up with its leader."""
         walk = self.walk
-        if walk.before.role is LEADER or event.node not in walk.returned:
+        if walk.before.role is LEADER or event.node not in walk.lagging:
             return
         node, leader = walk.cluster.nodes[event.node], walk.cluster.leader()
         if leader is None or leader.log.last_index is UNKNOWN or walk.before.last_index is UNKNOWN:
@@ -55,11 +55,11 @@ class CatchUps:
             self._starts.pop(node.name, None)
             return
         start = self._starts.setdefault(node.name, _Start(walk.before.last_index, walk.position - 1, leader.name))
-        last_missed = min(walk.returned[node.name], leader.log.last_index)
+        last_missed = min(walk.lagging[node.name], leader.log.last_index)
         # The leader's newest entry can still be on its way, as for every other follower.
         if node.log.last_index < max(last_missed, leader.log.last_index - 1):
             return
-        del self._starts[node.name], walk.returned[node.name]
+        del self._starts[node.name], walk.lagging[node.name]
         count = node.log.last_index - start.last_index
         had_missed_several = count > 1 and start.last_index < last_missed  # One entry is normal copying.
         if had_missed_several and start.leader == leader.name and not self._has_just_deleted(node.name):

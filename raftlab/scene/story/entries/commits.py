@@ -35,7 +35,7 @@ class _Stored(NamedTuple):
 
 
 class NewCommits:
-    """Creates the beats for commits. The more often the viewer has seen a commit, the shorter its beats are:
+    """Creates the beats for commits. The more commits the viewer has seen, the fewer beats the next one gets:
 
     1. The first commit of a story gets up to three beats: "entry.send", "entry.yes" and "entry.commit".
     2. The first commit in a new situation gets one beat: "entry.can".
@@ -94,7 +94,7 @@ class NewCommits:
         blocked = walk.noted("entry.wait", WaitingEntries)
         if stored_at < walk.start or any((it.index, it.node) == (entry.index, leader.name) for it in blocked):
             # This entry has waited. Its picture continues after the repair, and keeps the earlier confirmations.
-            commit.resume_position = max([stored_at, *walk.actions[-1:]])
+            commit.resume_position = max(stored_at, walk.last_fault)
         return commit
 
     def _counted_copies(self, leader: Node, entry: Entry, config: Config) -> list[str]:
@@ -125,8 +125,8 @@ class NewCommits:
         """Return the followers that have confirmed the entry, but that the leader can't reach any more."""
         if self.walk.timeline.header.is_own_raft:
             return []
-        near = reached(self.walk.cluster, commit.node)
-        return [name for name in commit.followers if name not in near]
+        reachable = reached(self.walk.cluster, commit.node)
+        return [name for name in commit.followers if name not in reachable]
 
     def _note_with_lost_voters(self, commit: Commit, gone: list[str]) -> None:
         """Add a beat for the situation's first commit that counts nodes that are now crashed or cut off."""
@@ -171,9 +171,8 @@ class NewCommits:
         ]
         if not older:
             return tr("All earlier entries are committed, too.")
-        names = (
-            indices(older[0].index, older[-1].index) if len(older) > NAMED_ENTRIES else listed(map(entry_name, older))
-        )
+        are_many = len(older) > NAMED_ENTRIES
+        names = indices(older[0].index, older[-1].index) if are_many else listed(map(entry_name, older))
         text = tr("{leader} commits an entry of term {term}.", leader=leader.name, term=term)
         return sentences(text, tr("This also commits the older {entries}.", entries=names))
 

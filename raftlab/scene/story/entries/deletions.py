@@ -51,24 +51,25 @@ class Deletions:
 
     def delete(self, event: e.LogTruncated) -> None:
         """Add a beat when a follower deletes commands or a list of voters. Similar deletions share one beat."""
-        walk, name, deleted = self.walk, str(event.node), self.walk.before.deleted  # Log files don't show `deleted`.
+        walk, name = self.walk, str(event.node)
+        deleted = walk.before.deleted  # This is empty if log files don't show the entries.
         lost = [it for it in deleted if it.kind == "normal"] or [it for it in deleted if it.kind == "config"][:1]
         if deleted and not lost:
             return
-        walk.note_return(name)
+        walk.note_lagging(name)
         what = _name_of(lost, len(deleted), event.from_index)
         if beat := self._recent_deletion(what):
             beat.position = walk.position
-            beat.nodes += [] if name in beat.nodes else [name]
+            if name not in beat.nodes:
+                beat.nodes.append(name)
             beat.draft = replace(beat.draft, sentence=_sentence(beat.nodes, what))
             return
         leader = walk.cluster.nodes[name].leader or getattr(walk.cluster.leader(), "name", tr("the new leader"))
         was_committed = any(walk.commits.has(entry.index, entry.term) for entry in lost)
         verdict, cause = self._reason(lost, leader, event.from_index, was_committed=was_committed)
         # If a rule is off, there can be two leaders. Then we say only whether the entries were committed.
-        draft = Draft(
-            _sentence([name], what), sentences(verdict, cause), sure_reason=verdict if walk.cluster.off else ""
-        )
+        sure_reason = verdict if walk.cluster.off else ""
+        draft = Draft(_sentence([name], what), sentences(verdict, cause), sure_reason)
         beat = Deletion(
             "log.drop", *walk.now, node=leader, action_start=walk.position, index=event.from_index, nodes=[name],
             what=what, deleted=tuple((it.index, it.term) for it in deleted if it.kind in ("normal", "config")),
@@ -78,9 +79,8 @@ class Deletions:
 
     def _recent_deletion(self, what: str) -> Deletion | None:
         """Return a recent beat that says the same about other nodes, with no fault or repair since then."""
-        last_action = max(self.walk.actions[-1:], default=0)
         recent = (it for it in self.walk.beats[-_RECENT_BEATS:] if isinstance(it, Deletion))
-        return next((it for it in recent if it.what == what and it.position > last_action), None)
+        return next((it for it in recent if it.what == what and it.position > self.walk.last_fault), None)
 
     def _reason(self, lost: list[Entry], leader: str, index: int, *, was_committed: bool) -> tuple[str, str]:
         """Return two sentences: whether the lost entries were committed, and what the leader's log has instead."""

@@ -36,7 +36,7 @@ class _Arrival(NamedTuple):
 
 
 class OldEntries:
-    """Creates a beat when an older term's entry reaches a majority. If the same leader commits it, the beat goes."""
+    """Creates a beat when an older term's entry reaches a majority, unless the same leader commits it later."""
 
     def __init__(self, walk: Walk) -> None:
         self.walk = walk

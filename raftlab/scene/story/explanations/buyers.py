@@ -87,10 +87,8 @@ def _must_ask_again(leader: Node, after: Cluster) -> str:
 def _just_answered(timeline: Timeline, before: int, fault: Fault) -> str:
     """If a leader crashes right after its answer to a buyer, say that this buyer has the ticket. Or return ""."""
     nodes = timeline.state(fault.position).nodes
-    answers = (
-        it for it in timeline.events(timeline.step_start(before), before + 1) if isinstance(it, e.ClientAnswered)
-    )
-    for it in answers:
+    previous_step = timeline.events(timeline.step_start(before), before + 1)
+    for it in (it for it in previous_step if isinstance(it, e.ClientAnswered)):
         if it.outcome == "ok" and is_person(it.client) and nodes[str(it.node)].status is CRASHED:
             text = tr("Just before the crash, {node} committed the entry, and gave {person} a ticket.")
             return text.format(node=it.node, person=it.client)
@@ -100,6 +98,6 @@ def _just_answered(timeline: Timeline, before: int, fault: Fault) -> str:
 def _who_still_waits(cluster: Cluster) -> str:
     """Name the first buyers who wait for a leader's answer. Return "" if nobody waits."""
     people = [person for leader in cluster.leaders() for person in _buyers(leader).values()][:_NAMED_PEOPLE]
-    return (
-        tr_count("{people} still waits.", "{people} still wait.", len(people), people=listed(people)) if people else ""
-    )
+    if not people:
+        return ""
+    return tr_count("{people} still waits.", "{people} still wait.", len(people), people=listed(people))

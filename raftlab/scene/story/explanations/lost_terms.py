@@ -23,21 +23,21 @@ _NAMED_TERMS: Final = 3
 """A sentence lists at most this many terms. For more, it names the first and the last one."""
 
 
-def term_at(timeline: Timeline, position: int) -> int:
+def _term_at(timeline: Timeline, position: int) -> int:
     """Return the term of the node whose event is at `position`."""
     return timeline.state(position).nodes[str(timeline.event(position).node)].current_term
 
 
 def won_terms(timeline: Timeline) -> set[int]:
     """Return all terms that have a leader in this run."""
-    return {term_at(timeline, at) for at in timeline.postings("BecameLeader")}
+    return {_term_at(timeline, at) for at in timeline.postings("BecameLeader")}
 
 
 def explain_gaps(timeline: Timeline, beats: list[Beat]) -> None:
     """Rewrite the reasons of a lecture's beats, so that they explain what the beats skip, above all lost terms."""
     if timeline.header.modified:
         return  # These reasons rely on the rules of Raft.
-    wins = {at: term_at(timeline, at) for at in timeline.postings("BecameLeader")}
+    wins = {at: _term_at(timeline, at) for at in timeline.postings("BecameLeader")}
     for beat in beats:
         last_won = max((term for at, term in wins.items() if at < beat.position), default=0)
         if isinstance(beat, ElectionResult) and beat.is_about("elect.win"):
@@ -92,18 +92,16 @@ def _own_list(cluster: Cluster, node: str) -> str:
     """If other running nodes use another list of voters, say whose votes a candidate needs. Otherwise return ""."""
     own = config_of(cluster, node)
     configs = {name: config_of(cluster, name) for name in cluster.nodes if runs(cluster, name)}
-    others = [
-        name for name, it in configs.items() if ({*it.voters}, {*it.outgoing}) != ({*own.voters}, {*own.outgoing})
-    ]
+    own_lists = (set(own.voters), set(own.outgoing))
+    others = [name for name, it in configs.items() if (set(it.voters), set(it.outgoing)) != own_lists]
     if not others:
         return ""
     needs = tr("{node} needs a majority of {voters}.", node=node, voters=listed(sorted(own.voters)))
     if own.outgoing:
         needs = tr("{node} needs majorities of the old and the new voters.", node=node)
     nodes = list_or_count(others)
-    return sentences(
-        needs, tr_count("{nodes} uses another list.", "{nodes} use another list.", len(others), nodes=nodes)
-    )
+    differ = tr_count("{nodes} uses another list.", "{nodes} use another list.", len(others), nodes=nodes)
+    return sentences(needs, differ)
 
 
 def _other_votes(timeline: Timeline, refusal: Beat) -> str:
@@ -123,8 +121,8 @@ def _former_voter(timeline: Timeline, beat: StepDown) -> str:
 def with_open_election(timeline: Timeline, beats: list[Beat], action: int, seen: list[Beat]) -> list[Beat]:
     """If the action comes during an election that nobody wins, return the beats and one more beat that says so."""
     term = max(it.current_term for it in timeline.state(action).nodes.values())
-    later = (at for at in timeline.postings("BecameCandidate") if at > action and term_at(timeline, at) > term)
-    end = timeline.step_start(next(later, 0)) - 1  # The next term begins after this position.
+    later = (at for at in timeline.postings("BecameCandidate") if at > action and _term_at(timeline, at) > term)
+    end = timeline.step_start(next(later, 0)) - 1  # The next term begins after this position. Without one, it is -1.
     sentence = tr("Nobody wins term {term}.", term=term)
     has_result = any(it.term == term and it.is_about("elect.lost", "elect.split", "own") for it in seen)
     has_authors_result = any(it.sentence.startswith(sentence) for it in seen)  # An author's beat has no term.
@@ -171,7 +169,7 @@ def name_skipped_elections(timeline: Timeline, beats: list[Beat], action: int) -
     If only the loss of an election has a beat, also say that this election has started.
     """
     won = won_terms(timeline)
-    starts = {at: term_at(timeline, at) for at in timeline.postings("BecameCandidate") if at > action}
+    starts = {at: _term_at(timeline, at) for at in timeline.postings("BecameCandidate") if at > action}
     shown_term = max(it.current_term for it in timeline.state(action).nodes.values())
     for beat in (it for it in beats if it.is_about("elect.")):
         earlier = {at: term for at, term in starts.items() if at < beat.position}

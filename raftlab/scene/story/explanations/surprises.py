@@ -32,10 +32,10 @@ _MOST_SENTENCES: Final = 3
 
 def with_late_entries(timeline: Timeline, beats: list[Beat]) -> list[Beat]:
     """Return the beats, and one more beat wherever nodes get an entry from a node that has crashed or paused."""
-    found = beats[:1]
+    longer = beats[:1]
     for before, beat in pairwise(beats):
-        found += [*_late_entries(timeline, before.position + 1, timeline.step_start(beat.first_position)), beat]
-    return found
+        longer += [*_late_entries(timeline, before.position + 1, timeline.step_start(beat.first_position)), beat]
+    return longer
 
 
 def _late_entries(timeline: Timeline, start: int, stop: int) -> Iterator[Beat]:
@@ -50,9 +50,8 @@ def _late_entries(timeline: Timeline, start: int, stop: int) -> Iterator[Beat]:
     for (sender, what), who in late.items():
         at, nodes = max(who.values()), list_or_count(sorted(who), _NAMED_NODES)
         sentence = tr_count("{nodes} gets {what}.", "{nodes} get {what}.", len(who), nodes=nodes, what=what)
-        yield Beat(
-            "own", at, timeline.time_of(at), sentence, tr("{node}'s message was already on its way.", node=sender)
-        )
+        reason = tr("{node}'s message was already on its way.", node=sender)
+        yield Beat("own", at, timeline.time_of(at), sentence, reason)
 
 
 def explain_surprises(timeline: Timeline, beats: list[Beat], action: int, seen: list[Beat]) -> None:
@@ -97,17 +96,12 @@ def _lost_requests(timeline: Timeline, action: int) -> str:
         return ""
     cause = tr("Some vote requests never arrived.")
     if len(losers) == 1:
-        cause = tr(
-            "{node}'s vote requests never reached {nodes}.", node=min(losers), nodes=list_or_count(cut, _NAMED_NODES)
-        )
-    results = (
-        tr(
-            "Our nodes ask once per term, so {nodes} won't win term {term}.",
-            nodes=listed([it for it in losers if losers[it] == term]),
-            term=term,
-        )
-        for term in sorted(set(losers.values()))
-    )
+        nodes = list_or_count(cut, _NAMED_NODES)
+        cause = tr("{node}'s vote requests never reached {nodes}.", node=min(losers), nodes=nodes)
+    results = []
+    for term in sorted(set(losers.values())):
+        nodes = listed([it for it in losers if losers[it] == term])
+        results.append(tr("Our nodes ask once per term, so {nodes} won't win term {term}.", nodes=nodes, term=term))
     return sentences(cause, *results)
 
 
@@ -167,6 +161,7 @@ def _explain_unknown_commit(timeline: Timeline, fault: Beat) -> None:
     others = [it.commit_index for it in nodes.values() if it.name != node.name]
     if others and node.commit_index > max(others) and (entry := node.log.entry(node.commit_index)):
         cluster = timeline.state(fault.position)
+        # If the cluster has a problem now, the old reason names it, and must stay.
         problem = "" if has_majority(cluster) and len(sides(cluster)) == 1 else fault.reason
         if sentence_count(problem) > 1:
             return  # A third sentence would make the line too small.

@@ -34,7 +34,7 @@ def who_is_left(cluster: Cluster, config: Config, *, has_returns: bool) -> str:
     if side is None and (text := _majority_of_other_list(cluster, parts)):
         return text
     running = _running_voters(cluster, config, live, has_returns=has_returns)
-    if not is_quorum(config, live) and _commit_is_near(cluster, config):
+    if not is_quorum(config, live) and _majority_has_waiting_entry(cluster, config):
         return sentences(running, tr("A leader can commit only what a majority already has."))
     if not is_quorum(config, live):
         return sentences(running, tr("Without a majority, no leader can commit new entries."))
@@ -85,7 +85,7 @@ def _majority_of_other_list(cluster: Cluster, parts: list[list[str]]) -> str:
     return ""
 
 
-def _commit_is_near(cluster: Cluster, config: Config) -> bool:
+def _majority_has_waiting_entry(cluster: Cluster, config: Config) -> bool:
     """Return whether a majority has stored the first uncommitted entry of the leader's own term."""
     leader = cluster.leader()
     if leader is None or leader.commit_index is UNKNOWN or leader.log.last_index is UNKNOWN:

@@ -21,7 +21,7 @@ if TYPE_CHECKING:
 
 
 _NAMED_NODES: Final = 3
-"""A sentence names at most this many nodes."""
+"""A sentence has room for the names of this many nodes."""
 
 
 class _LinkWords(NamedTuple):
@@ -64,7 +64,7 @@ def describe_links(walk: Walk, links: list[e.LinkChanged], position: int) -> Dra
         return Draft(tr("All nodes can reach each other again.") if all_run else tr("The network works again."))
     if not any(event.cut for event in links):
         return Draft(_repaired(cluster, links))
-    *smaller, rest = sides(cluster)
+    *smaller, rest = sides(cluster)  # `rest` is the largest part of the network.
     newly_cut = [name for name in members(cluster) if any(_cuts(event, name, rest) for event in links)]
     if newly_cut and (len(smaller) == 1 or all(len(part) == 1 for part in smaller)):
         away = smaller[0] if len(smaller) == 1 else newly_cut
@@ -80,8 +80,7 @@ def describe_links(walk: Walk, links: list[e.LinkChanged], position: int) -> Dra
 
 def _cuts(event: e.LinkChanged, name: str, others: list[str]) -> bool:
     """Return whether the event cuts a link between the node `name` and one of the `others`."""
-    ends = {event.source, event.target} - {name}
-    return event.cut and name not in others and len(ends) == 1 and ends <= set(others)
+    return event.cut and name not in others and any({event.source, event.target} == {name, it} for it in others)
 
 
 def _running_or_all(cluster: Cluster, names: list[str]) -> list[str]:
@@ -110,14 +109,14 @@ def _side_of_leader(cluster: Cluster, away: list[str]) -> str:
     if not leaders or leaders[0] not in _running_or_all(cluster, away):
         return ""
     leader = leaders[0]
-    config, near = config_of(cluster, leader), reached(cluster, leader)
-    if set(near) == {leader} and not is_quorum(config, near):
+    config, reachable = config_of(cluster, leader), reached(cluster, leader)
+    if set(reachable) == {leader} and not is_quorum(config, reachable):
         return tr("Leader {leader} is alone on its side, so it has no majority.", leader=leader)
     side = tr("Leader {leader} has {count} nodes on its side.")
     if config.learners or leader not in voters_of(config):
         side = tr("Leader {leader} has {count} voters on its side.")
-    verdict = tr("That is a majority.") if is_quorum(config, near) else tr("That is not a majority.")
-    return sentences(side.format(leader=leader, count=count_words(config, near)), verdict)
+    verdict = tr("That is a majority.") if is_quorum(config, reachable) else tr("That is not a majority.")
+    return sentences(side.format(leader=leader, count=count_words(config, reachable)), verdict)
 
 
 def _side_of_rest(cluster: Cluster, rest: list[str], voters: tuple[str, ...]) -> str:
@@ -154,29 +153,30 @@ def _some_links(cluster: Cluster, cut: list[tuple[str, str]]) -> Draft:
         is_one_way = not any(loses_all(cluster.link(target, source)) for source, target in cut)
         return Draft(text, tr("The other direction still works.") if is_one_way else "")
     live = [name for name in cluster.nodes if runs(cluster, name)]
-    near = {name: [it for it in live if it != name and not loses_all(cluster.link(name, it))] for name in live}
-    most, total = max(map(len, near.values()), default=0), len(members(cluster))
-    best = [name for name in live if len(near[name]) == most]  # These nodes reach the most other nodes.
+    reachable = {name: [it for it in live if it != name and not loses_all(cluster.link(name, it))] for name in live}
+    most, total = max(map(len, reachable.values()), default=0), len(members(cluster))
+    best = [name for name in live if len(reachable[name]) == most]  # These nodes reach the most other nodes.
     if best == live and 1 < most < len(live) - 1:  # For example, the nodes form a ring.
         return Draft(
             tr("Now each node can reach only {most} other nodes.", most=most),
             tr("If you include the node itself, that is {most} of {total} nodes.", most=most + 1, total=total),
         )
     if len(best) < len(live) / 2 and most > 1:  # For example, the nodes form a star.
-        result = _only(best, near[best[0]], total)
-        return Draft(_on_links(cut, "cut"), result) if len(cut) == 2 else Draft(result)
+        result = _only(best, reachable[best[0]], total)
+        are_few = len(cut) == 2  # Then the sentence has room to name the links, too.
+        return Draft(_on_links(cut, "cut"), result) if are_few else Draft(result)
     return Draft(_on_links(cut, "cut"))
 
 
-def _only(best: list[str], near: list[str], total: int) -> str:
-    """Return a sentence such as "Now only n1 reaches all nodes". `near` has the nodes that `best[0]` reaches."""
-    nodes, most = list_or_count(best), len(near)
+def _only(best: list[str], reachable: list[str], total: int) -> str:
+    """Return a sentence such as "Now only n1 reaches all nodes". `reachable` has the nodes that `best[0]` reaches."""
+    nodes, most = list_or_count(best), len(reachable)
     if most == total - 1:
         return tr_count(
             "Now only {nodes} reaches all nodes.", "Now only {nodes} reach all nodes.", len(best), nodes=nodes
         )
     if len(best) == 1 and most <= _NAMED_NODES:
-        return tr("Now only {nodes} can reach {others}.", nodes=nodes, others=list_or_count(near))
+        return tr("Now only {nodes} can reach {others}.", nodes=nodes, others=list_or_count(reachable))
     return tr_count(
         "Now only {nodes} reaches {most} other nodes.",
         "Now only {nodes} reach {most} other nodes.",
@@ -191,7 +191,7 @@ def _repaired(cluster: Cluster, links: list[e.LinkChanged]) -> str:
     common = set.intersection(*({event.source, event.target} for event in links))
     name = next((event.source for event in links if event.source in common), None)
     links = [event for event in links if not loses_all(cluster.link(event.source, event.target))]
-    if not links:
+    if not links:  # The links aren't cut, but they still lose all messages.
         return tr("Some links are no longer cut.")
     targets = sorted({event.target for event in links if event.source == name and runs(cluster, event.target)})
     if name is None or not runs(cluster, name) or not targets:
@@ -235,7 +235,8 @@ class SlowLinks:
             return
         beat = walk.beats[-1] if walk.beats else None
         if not (beat and beat.is_about("link") and beat.at_us == event.at_us and change == self._change):
-            beat, self._change, self._links = walk.note(Beat("link", *walk.now)), change, []
+            beat = walk.note(Beat("link", *walk.now))
+            self._change, self._links = change, []
         self._links.append((event.source, event.target))
         beat.draft = Draft(_on_links(self._links, *change))
 

@@ -38,21 +38,18 @@ class NodeFaults:
         """Return sentences that say what happens to nodes, and one reason. Call this once for each group, in order."""
         cluster, texts = self.walk.cluster, []
         effect = ""  # what the faults mean for the cluster
-        remark = ""  # This text begins with "It" or "They", so it must be about the nodes of the last sentence.
+        remark = ""  # This text begins with "It" or "They". So the next sentence about other nodes can replace it.
         self._unstarted |= {str(it.node) for it in group.all(e.NodeCrashed) if it.never_ran}
         # If a node has restarted and then stopped again, the sentence about the restart comes first.
         is_back_first = not all(runs(cluster, name) for name in group.returning)
         kinds: tuple[type[e.Event], ...] = (*RETURNS, *STOPS) if is_back_first else (*STOPS, *RETURNS)
         for kind in kinds:
-            who = self._nodes_of(group, kind)
-            new = [name for name in who if name in self._unstarted and kind in (e.NodeCrashed, e.NodeRestarted)]
-            if new:
-                texts.append(_first_start(kind, new))
+            unstarted, who = self._nodes_of(group, kind)
+            if unstarted:
+                texts.append(_first_start(kind, unstarted))
             if kind is e.NodeRestarted:
-                self._unstarted -= set(new)
-            # If the time of a crash is unknown, the story shows only the restart.
-            untimed = [it.node for it in group.all(e.NodeCrashed) if it.earlier and kind is e.NodeCrashed]
-            if not (who := [name for name in who if name not in (*new, *untimed)]):
+                self._unstarted -= set(unstarted)
+            if not who:
                 continue
             texts.append(self._sentence(group, kind, who))
             if kind in RETURNS:
@@ -67,10 +64,14 @@ class NodeFaults:
                 )
         return texts, _lost_entries(group.all(e.NodeCrashed)) or effect or remark
 
-    def _nodes_of(self, group: FaultGroup, kind: type[e.Event]) -> list[str]:
-        """Return the nodes that have an event of this type, in the order of the cluster."""
-        hit = {event.node for event in group.all(kind)}
-        return [name for name in self.walk.cluster.nodes if name in hit]
+    def _nodes_of(self, group: FaultGroup, kind: type[e.Event]) -> tuple[list[str], list[str]]:
+        """Return the nodes with an event of this type: those that "crash" or "restart" but never ran, and the rest."""
+        events = group.all(kind)
+        hit = [name for name in self.walk.cluster.nodes if any(it.node == name for it in events)]
+        unstarted = [name for name in hit if name in self._unstarted and kind in (e.NodeCrashed, e.NodeRestarted)]
+        # If the time of a crash is unknown, the story shows only the restart.
+        untimed = [it.node for it in events if isinstance(it, e.NodeCrashed) and it.earlier]
+        return unstarted, [name for name in hit if name not in (*unstarted, *untimed)]
 
     def _sentence(self, group: FaultGroup, kind: type[e.Event], who: list[str]) -> str:
         """Say what happens to the nodes `who`. Call a single node "Leader" if it was the only leader."""
@@ -82,7 +83,7 @@ class NodeFaults:
         return _done_to(kind, who)
 
     def _effect_of_stop(self, group: FaultGroup, kind: type[e.Event], who: list[str]) -> str:
-        """Say what it means for the majority that these nodes stop. Return "" if their votes don't count anyway."""
+        """Say what it means for the majority that these nodes stop. Return "" if their votes don't count."""
         cluster, is_removal = self.walk.cluster, kind is e.NodeRemoved
         if is_removal and (needed := [name for name in who if self._still_votes(name, group)]):
             nodes = list_or_count(needed)
@@ -116,11 +117,10 @@ def _done_to(kind: type[e.Event], who: list[str]) -> str:
 
 def _first_start(kind: type[e.Event], who: list[str]) -> str:
     """Return the sentence for nodes that have never run. Their "crash" only means that they are still off."""
+    nodes, count = list_or_count(who), len(who)
     if kind is e.NodeCrashed:
-        return tr_count(
-            "{nodes} has not started yet.", "{nodes} have not started yet.", len(who), nodes=list_or_count(who)
-        )
-    return tr_count("{nodes} starts.", "{nodes} start.", len(who), nodes=list_or_count(who))
+        return tr_count("{nodes} has not started yet.", "{nodes} have not started yet.", count, nodes=nodes)
+    return tr_count("{nodes} starts.", "{nodes} start.", count, nodes=nodes)
 
 
 def _reads_disk(cluster: Cluster, count: int) -> str:

@@ -44,7 +44,7 @@ class Faults:
             group.on_leaders.append(event)
         if isinstance(event, RETURNS):
             # `finish` would do this too late: after a pause, a node handles its waiting messages at once.
-            walk.note_return(str(event.node))
+            walk.note_lagging(str(event.node))
 
     def parameter(self, event: e.ParameterSet) -> None:
         """Remember a changed parameter, unless it was switched off."""
@@ -64,12 +64,13 @@ class Faults:
 
     def finish(self) -> None:
         """Make one beat of all collected faults and repairs."""
-        walk, group, self._group = self.walk, self._group, None
+        walk, group = self.walk, self._group
         if group is None:
             return
+        self._group = None
         # A link can be cut and repaired at the same time. Only the final change counts.
         links = [it for it in group.all(e.LinkChanged) if it.cut == walk.cluster.is_cut(it.source, it.target)]
-        walk.note_return(*(it.target for it in links if not it.cut))
+        walk.note_lagging(*(it.target for it in links if not it.cut))
         draft = self._draft(group, links)
         if not draft.sentence:
             return
@@ -83,16 +84,16 @@ class Faults:
             is_return=all(isinstance(it, RETURNS) for it in group.events),
         )
         walk.note(beat)
-        walk.actions.append(group.first)
+        walk.fault_positions.append(group.first)
         walk.situation += 1
 
     def _draft(self, group: FaultGroup, links: list[e.LinkChanged]) -> Draft:
         """Return the words for a group of faults. The sentence is "" if there is nothing to say."""
-        walk, (texts, because) = self.walk, self._nodes.describe(group)
+        texts, because = self._nodes.describe(group)
         if links:
-            network = describe_links(walk, links, group.first)
+            network = describe_links(self.walk, links, group.first)
             texts, because = [*texts, network.sentence], network.reason or because
-        texts += describe_settings(group, walk.cluster.parameters)
+        texts += describe_settings(group, self.walk.cluster.parameters)
         if len(texts) > 1 and cells(sentences(*texts)) > LONGEST_SENTENCE:
             return Draft(sentences(*texts[:-1]), texts[-1])  # The last sentence moves to the line of the reason.
         return Draft(sentences(*texts), because)

@@ -34,6 +34,7 @@ def describe_settings(group: FaultGroup, parameters: Parameters) -> list[str]:
         elif isinstance(event, e.ParameterSet) and event.value is not True:
             value = f"{int(event.value) / 1000:g} ms" if event.name.endswith("_us") else event.value
             texts.append(tr("`{name}` is {value} now.", name=_key_of(event.name), value=str(value).replace("_", "-")))
+    # A later command of the same moment can have switched a setting off again.
     still_on = [it.name for it in group.all(e.ParameterSet) if it.value is True and getattr(parameters, it.name, True)]
     if titles := [_SETTINGS.get(name) or f"`{_key_of(name)}`" for name in still_on]:
         texts.append(tr("The cluster now uses {settings}.", settings=listed(titles)))

@@ -54,6 +54,7 @@ class JointEntry:
         """Add the beat for the last confirmations, which let the leader commit the entry."""
         shown = () if self._half is None else self._half.nodes
         because = tr("Now majorities of the old voters and of the new voters have sent a confirmation.")
+        # If the followers aren't enough, the leader's own fsync was the last thing that the commit needed.
         if self._leader and not self._own and not is_quorum(self._config, self._followers):
             draft = Draft(tr("{node} has saved the new list on its own disk.", node=leader), because)
             beat = self._note([self._leader], self._followers, draft)
@@ -81,12 +82,14 @@ def _confirming(who: list[str], *, too: bool = False) -> str:
 
 
 def _half_confirmed(config: Config, counted: list[str]) -> str:
-    """Return a text if exactly one group of a joint configuration has a majority. Otherwise return ""."""
+    """Return a text if exactly one list of a joint configuration has a majority. Otherwise return ""."""
     ready = short = ""
-    for title, group in groups(config):
-        have = len(set(counted) & set(group))
-        if have >= majority(len(group)):
-            ready = share_in_words(have, len(group), title or "voters")
+    for title, voters in groups(config):
+        have = len(set(counted) & set(voters))
+        if have >= majority(len(voters)):
+            ready = share_in_words(have, len(voters), title)
         else:
-            short = share_in_words(have, len(group), title or "voters")
-    return ready and short and tr("{ready} and {short} have confirmed it. That isn't enough.", ready=ready, short=short)
+            short = share_in_words(have, len(voters), title)
+    if not (ready and short):
+        return ""
+    return tr("{ready} and {short} have confirmed it. That isn't enough.", ready=ready, short=short)

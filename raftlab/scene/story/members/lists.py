@@ -62,7 +62,7 @@ class Members:
         if _has_two_lists(config):
             self._note_joint(event)
             return
-        old = voters_of(before) or self._voters
+        old = voters_of(before) or self._voters  # `before` is empty if the source doesn't show the leader's list.
         self._voters, self._joint = config.voters, None
         if set(old) != set(config.voters) or _has_two_lists(before):
             self._note_new_list(event, old)
@@ -74,11 +74,12 @@ class Members:
         because = tr("A learner gets all entries, but it doesn't count for the majority.")
         draft = Draft(text.format(who=list_or_count(learners)), because)
         self.walk.note(Beat("conf.learner", *self.walk.now, node=leader, draft=draft))
-        self.walk.note_return(*learners)
+        self.walk.note_lagging(*learners)
 
     def _note_joint(self, event: e.ConfigChanged) -> None:
         """Add the beat for a configuration that has both the old and the new voters. A new situation begins."""
-        walk, old, new = self.walk, event.config.outgoing, event.config.voters
+        walk, name = self.walk, str(event.node)
+        old, new = event.config.outgoing, event.config.voters
         if walk.cluster.parameters.config_on == "apply":
             # In etcd, this entry is already committed, and that needed only a majority of the old voters.
             kind, self._joint = "conf.both", None
@@ -91,22 +92,19 @@ class Members:
             text = tr("{node} sends both lists. New voters: {who}.")
             rule = tr("{old_majority} of {old} old voters and {new_majority} of {new} new voters must confirm it.")
         rule = rule.format(old_majority=majority(len(old)), old=len(old), new_majority=majority(len(new)), new=len(new))
-        draft = Draft(text.format(node=event.node, who=list_or_count(new, _NAMED_VOTERS)), rule)
+        draft = Draft(text.format(node=name, who=list_or_count(new, _NAMED_VOTERS)), rule)
         if walk.cluster.off:  # The usual reason names the majorities, and a broken rule can make them false.
             because = tr('The entry "old+new" also lists the old voters: {old}.', old=list_or_count(old, _NAMED_VOTERS))
             draft = replace(draft, sure_reason=because)
-        walk.note(
-            ConfigEntry(kind, *walk.now, node=str(event.node), index=event.index, voters=(*old, *new), draft=draft)
-        )
+        walk.note(ConfigEntry(kind, *walk.now, node=name, index=event.index, voters=(*old, *new), draft=draft))
         walk.situation += 1
 
     def _note_new_list(self, event: e.ConfigChanged, old: Sequence[str]) -> None:
         """Add the beat for a configuration that has only the new voters. A new situation begins."""
         walk, name, index, new = self.walk, str(event.node), event.index, event.config.voters
         term = walk.cluster.nodes[name].log.term_at(index)
-        if any(
-            (it.index, it.entry_term, it.voters) == (index, term, new) for it in walk.noted("conf.new", ConfigEntry)
-        ):
+        earlier = walk.noted("conf.new", ConfigEntry)
+        if any((it.index, it.entry_term, it.voters) == (index, term, new) for it in earlier):
             return  # In etcd, the next leader can apply the same entry later.
         change, result = _what_changes(name, old, new), tr("The cluster has only 1 voter now.")
         if len(new) > 1:

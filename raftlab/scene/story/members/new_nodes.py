@@ -33,12 +33,14 @@ class FutureVoters:
         """Add a beat when new nodes start to get the log. Skip nodes that already have it, or can't get it now."""
         walk, cluster, leader = self.walk, self.walk.cluster, str(event.node)
         self._catching_up = event.new_nodes
-        near = (cluster.nodes[it] for it in event.new_nodes if runs(cluster, it) and not cluster.is_cut(leader, it))
-        new = [it.name for it in near if it.log.last_index is UNKNOWN or it.log.last_index < event.up_to]
+        reachable = (
+            cluster.nodes[it] for it in event.new_nodes if runs(cluster, it) and not cluster.is_cut(leader, it)
+        )
+        new = [it.name for it in reachable if it.log.last_index is UNKNOWN or it.log.last_index < event.up_to]
         if not new:
             return
         for name in new:
-            walk.returned.pop(name, None)  # This beat shows how they catch up, so they need no "log.catchup".
+            walk.lagging.pop(name, None)  # This beat shows how they catch up, so they need no "log.catchup".
         for beat in walk.noted("conf.learner", Beat)[-1:]:
             if beat.at_us == event.at_us:  # The leader has added these learners as part of the same change.
                 walk.forget(beat)

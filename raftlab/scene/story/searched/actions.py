@@ -16,90 +16,75 @@ from raftlab.view.message_words import is_heartbeat
 from raftlab.view.quorum import voters_of
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator
+    from collections.abc import Iterator
 
-    from raftlab.core.model import Node
     from raftlab.scene.story.searched.node_step import NodeStep
 
 
-def old_leader(node: Node, leaders: Iterable[Node]) -> Iterator[str]:
-    """Yield a sentence if a node leads an older term than another node. It explains why the node serves a client."""
-    if node.role is LEADER and any(it.current_term > node.current_term for it in leaders):
-        yield tr("{name} still leads the older term {term}.", name=node.name, term=node.current_term)
-
-
-def action_words(step: NodeStep, *, has_timers: bool) -> tuple[str, ...]:
-    """Return the sentence and the notes for a step that no message has caused. Return () if it is unimportant."""
-    name, node = step.name, step.after
+def action_words(step: NodeStep, *, has_timers: bool) -> list[str]:
+    """Return the sentence and the notes for a step that no message has caused. Return [] if it is unimportant."""
+    name, term = step.name, step.after.current_term
     if step.all(e.BecameCandidate) and has_timers and step.timeline.state(step.start).leaders():
-        return (
-            tr("{name}'s timer runs out. It starts an election in term {term}.", name=name, term=node.current_term),
-        )
+        return [tr("{name}'s timer runs out. It starts an election in term {term}.", name=name, term=term)]
     if step.all(e.BecameCandidate):
-        return (tr("{name} starts an election in term {current_term}.", name=name, current_term=node.current_term),)
+        return [tr("{name} starts an election in term {current_term}.", name=name, current_term=term)]
     for asked in step.all(e.ClientAsked):
         return _request(step, asked)
     for entry in step.new_entries():
         if entry.kind == "config" and step.all(e.CommandGiven):
             config = Config.parse(entry.text)
-            return list_sentence(name, config), *_voter_changes(step.before.config, config, entry.index)
+            return [list_sentence(name, config), *_voter_changes(step.before.config, config, entry.index)]
     if any(it.reason == "own term" for it in step.all(e.ConfigRefused)):  # not translated
         why = tr("It has not committed an entry of its own term yet.")
-        return tr("{name} refuses to change the voters.", name=name), why
+        return [tr("{name} refuses to change the voters.", name=name), why]
     if step.all(e.NodeCrashed):
         return _crash(step)
     if step.all(e.NodeRestarted):
-        return tr("{name} restarts.", name=name), *effects_of(step)
+        return [tr("{name} restarts.", name=name), *effects_of(step)]
     if step.all(e.DiskFoundTorn):
-        return (tr("{name} does not start. Its disk has lost data.", name=name),)
+        return [tr("{name} does not start. Its disk has lost data.", name=name)]
     for taken in step.all(e.SnapshotTaken):
-        return (tr("{name} replaces its log up to entry {index} with a snapshot.", name=name, index=taken.index),)
+        return [tr("{name} replaces its log up to entry {index} with a snapshot.", name=name, index=taken.index)]
     for done in step.all(e.FsyncDone):
-        return tuple(_saving(step, done))
-    return tuple(_sent(step)) if isinstance(step.events[0], e.TimerFired) else ()
+        return list(_saving(step, done))
+    return list(_sent(step)) if isinstance(step.events[0], e.TimerFired) else []
 
 
-def _request(step: NodeStep, asked: e.ClientAsked) -> tuple[str, ...]:
+def _request(step: NodeStep, asked: e.ClientAsked) -> list[str]:
     """Return the sentence and the notes for a client's request."""
     name, node = step.name, step.after
     if asked.reads and step.new_entries():
-        return (
-            tr(
-                "A client asks {name} for `{text}`. {name} stores an empty entry {index}.",
-                name=name,
-                text=asked.text,
-                index=node.log.last_index,
-            ),
-            tr("Before its first read, a leader must commit an entry of its own term."),
-        )
+        text = tr("A client asks {name} for `{text}`. {name} stores an empty entry {index}.")
+        sentence = text.format(name=name, text=asked.text, index=node.log.last_index)
+        return [sentence, tr("Before its first read, a leader must commit an entry of its own term.")]
     for sent in step.all(e.MessageSent):
         if isinstance(sent.message, m.ReadIndex):
             sentence = tr("A client asks {name} for `{text}`.", name=name, text=asked.text)
             why = tr("A follower can answer a read, too. But {name} must ask {leader} first.")
-            return sentence, why.format(name=name, leader=sent.to)
+            return [sentence, why.format(name=name, leader=sent.to)]
     if node.status is not UP:
-        return (tr("A client sends a request to {name}, but {name} is not running.", name=name),)
+        return [tr("A client sends a request to {name}, but {name} is not running.", name=name)]
     if asked.reads and node.role is not LEADER:
         sentence = tr("A client asks {name} for `{text}`, but {name} is not the leader.", name=name, text=asked.text)
-        return sentence, tr("{name} knows no leader that it could ask. So it refuses the read.", name=name)
+        return [sentence, tr("{name} knows no leader that it could ask. So it refuses the read.", name=name)]
     if asked.reads:
         sentence = tr("A client asks {name} for `{text}`.", name=name, text=asked.text)
         if any(it.read_index is UNKNOWN for it in step.all(e.ReadStarted)):
-            return sentence, tr("{leader} must first commit an entry of its own term.", leader=name)
-        return (sentence,)
+            return [sentence, tr("{leader} must first commit an entry of its own term.", leader=name)]
+        return [sentence]
     if node.role is not LEADER:
         sentence = tr("A client sends `{text}` to {name}, but {name} is not the leader.", text=asked.text, name=name)
-        return sentence, tr("Only a leader takes commands, so {name} refuses this command.", name=name)
+        return [sentence, tr("Only a leader takes commands, so {name} refuses this command.", name=name)]
     if not step.new_entries():
-        return (tr("A client sends `{text}` to {name}, but {name} doesn't store it.", text=asked.text, name=name),)
+        return [tr("A client sends `{text}` to {name}, but {name} doesn't store it.", text=asked.text, name=name)]
     if step.all(e.RetryDue):
-        return (tr("The client sends `{text}` again. {name} stores it.", text=asked.text, name=name),)
+        return [tr("The client sends `{text}` again. {name} stores it.", text=asked.text, name=name)]
     sentence = tr("{name} gets `{text}` from a client, and stores it.", name=name, text=asked.text)
     commits_alone = step.all(e.CommitAdvanced) and len(step.timeline.header.nodes) > 1
-    return (sentence, tr("No message with this entry has reached another node.")) if commits_alone else (sentence,)
+    return [sentence, tr("No message with this entry has reached another node.")] if commits_alone else [sentence]
 
 
-def _crash(step: NodeStep) -> tuple[str, ...]:
+def _crash(step: NodeStep) -> list[str]:
     """Return the sentence and the notes for a crash."""
     name, node = step.name, step.after
     lost = step.before.log.between(node.log.last_index + 1, step.before.log.last_index)
@@ -113,7 +98,7 @@ def _crash(step: NodeStep) -> tuple[str, ...]:
     if node.commit_index < step.before.commit_index and not notes:
         text = tr("{name} keeps its log. After a restart, it must learn again what is committed. That is normal.")
         notes.append(text.format(name=name))
-    return tr("{name} crashes.", name=name), *notes
+    return [tr("{name} crashes.", name=name), *notes]
 
 
 def _saving(step: NodeStep, done: e.FsyncDone) -> Iterator[str]:
@@ -146,23 +131,16 @@ def _sent(step: NodeStep) -> Iterator[str]:
     if behind := sorted({it.to for it in sent if isinstance(it.message, m.InstallSnapshot)}):
         yield tr("{name} sends its snapshot to {nodes}.", name=name, nodes=list_or_count(behind, MOST_NAMES))
     for it in arriving:
-        message = it.message
+        if not (isinstance(message := it.message, m.AppendEntries) and is_heartbeat(message)):
+            continue
         # Such a heartbeat calls an entry committed, but the follower can't check that it has the same entry.
-        if (
-            isinstance(message, m.AppendEntries)
-            and is_heartbeat(message)
-            and message.leader_commit > message.prev_log_index
-        ):
+        if message.leader_commit > message.prev_log_index:
             text = tr("{name}'s heartbeat tells {peer}: “Entry {index} is committed”.")
             yield text.format(name=name, peer=it.to, index=message.leader_commit)
-            yield (
-                tr(
-                    "The heartbeat compares the two logs only up to entry {index}.",
-                    index=message.prev_log_index,
-                )
-                if message.prev_log_index
-                else tr("But the heartbeat doesn't say which command or term this entry has.")
-            )
+            if message.prev_log_index:
+                yield tr("The heartbeat compares the two logs only up to entry {index}.", index=message.prev_log_index)
+            else:
+                yield tr("But the heartbeat doesn't say which command or term this entry has.")
             return
     if sent and all(is_heartbeat(it.message) for it in sent):
         text = tr("{name} sends a heartbeat: a message without entries.")
@@ -188,12 +166,10 @@ def missing_messages(step: NodeStep) -> Iterator[str]:
     lost = step.loses_messages_to()
     if step.all(e.ReadStarted) and len(lost) == len(sent) > 1 and all(is_heartbeat(it.message) for it in sent):
         yield tr("{name} first asks the others, but gets no answer.", name=step.name)
+    elif len(lost) == 1:
+        yield tr("{sender}'s message to {name} is lost.", sender=sent[0].node, name=lost[0])
     elif lost:
-        yield (
-            tr("{sender}'s message to {name} is lost.", sender=sent[0].node, name=lost[0])
-            if len(lost) == 1
-            else tr("{sender}'s messages to {nodes} are lost.", sender=sent[0].node, nodes=list_or_count(lost))
-        )
+        yield tr("{sender}'s messages to {nodes} are lost.", sender=sent[0].node, nodes=list_or_count(lost))
     model = step.timeline.state(step.start).link_model
     for it in sent:  # A message is slow if it takes more than twice the usual time.
         if (it.due_us or 0) > it.at_us + 2 * model.latency_us:

@@ -36,7 +36,7 @@ _LATE_US: Final = 15_000
 
 
 class Arrival:
-    """A step that begins with a message. Each method that returns a draft returns None if its case doesn't apply.
+    """A step that begins with a message. The methods for the cases, such as `conflict`, return a draft or None.
 
     `notes` has the sentences about the message's effects. If a leader steps down, the first note says so.
     """
@@ -100,9 +100,8 @@ class Arrival:
         if not (entries := _sent_again(self.step, self.event)):
             return None
         text = tr("{sender} tries again, and now sends {entries} to {name}.")
-        return self.draft(
-            text.format(sender=self.event.sender, name=self.step.name, entries=entry_names(entries)), self.notes
-        )
+        sentence = text.format(sender=self.event.sender, name=self.step.name, entries=entry_names(entries))
+        return self.draft(sentence, self.notes)
 
     def belongs_to(self, earlier: StepDraft) -> bool:
         """Return whether the step of an earlier draft has sent this message, and its beat can show the arrival, too."""
@@ -131,8 +130,7 @@ def _sent_again(step: NodeStep, event: e.MessageReceived) -> Sequence[Entry]:
     """Return the entries of a message if the leader has sent it because this node refused an earlier message."""
     if not isinstance(event.message, m.AppendEntries):
         return ()
-    earlier = (step.timeline.event(at) for at in range(event.cause or 0, -1, -1))
-    first = next((it for it in earlier if it.starts_step), None)
+    first = step.timeline.event(step.timeline.step_start(event.cause or 0))  # The sender's step begins with this.
     if isinstance(first, e.MessageReceived) and isinstance(first.message, m.AppendEntriesReply):
         return () if first.message.success or first.sender != step.name else event.message.entries
     return ()
@@ -171,14 +169,8 @@ def _unnoticed_conflict(step: NodeStep, message: m.Message | None) -> Draft | No
         return None
     sentence = tr("{name} confuses {what} with {own}: both are entry {index} of term {term}.")
     why = tr("Raft compares only an entry's number and term. So {name} keeps {own}.")
-    values = {
-        "name": step.name,
-        "what": entry_content(sent),
-        "own": entry_content(own),
-        "index": sent.index,
-        "term": sent.term,
-    }
-    return Draft(sentence.format(**values), why.format(**values))
+    facts = {"name": step.name, "what": entry_content(sent), "own": entry_content(own)}
+    return Draft(sentence.format(index=sent.index, term=sent.term, **facts), why.format(**facts))
 
 
 def _arrival_sentence(step: NodeStep, event: e.MessageReceived, *, is_copy: bool, is_late: bool) -> str:
@@ -191,9 +183,8 @@ def _arrival_sentence(step: NodeStep, event: e.MessageReceived, *, is_copy: bool
     if is_late:
         return tr("{name} gets a late message from {sender}.", name=name, sender=sender)
     if gone := deleted_entries(step):
-        return tr(
-            "{sender}'s message makes {name} delete {entries}.", sender=sender, name=name, entries=entry_names(gone)
-        )
+        entries = entry_names(gone)
+        return tr("{sender}'s message makes {name} delete {entries}.", sender=sender, name=name, entries=entries)
     if message and is_heartbeat(message) and any(it.reason == "log" for it in step.all(e.AppendRefused)):
         return tr("{sender}'s heartbeat shows that {name}'s log is different.", sender=sender, name=name)
     if message and is_heartbeat(message):

@@ -5,17 +5,16 @@ from __future__ import annotations
 from itertools import pairwise
 from typing import TYPE_CHECKING
 
-from msgspec.structs import replace
-
 from raftlab.core import events as e
 from raftlab.core import messages as m
+from raftlab.core.model import LEADER
 from raftlab.core.origin import FOUND_RUN
 from raftlab.core.rulebook.rule import GUARANTEES
 from raftlab.core.widths import cells
 from raftlab.language import sentences, shown, tr, tr_as
 from raftlab.scene.story.beat import LONGEST_REASON
 from raftlab.scene.story.mistakes import add_mistakes
-from raftlab.scene.story.searched.actions import action_words, missing_messages, old_leader
+from raftlab.scene.story.searched.actions import action_words, missing_messages
 from raftlab.scene.story.searched.arrivals import Arrival
 from raftlab.scene.story.searched.broken import broken_beat
 from raftlab.scene.story.searched.node_step import NodeStep, StepDraft
@@ -42,18 +41,21 @@ def is_from_search(timeline: Timeline, stop: int) -> bool:
 def searched_beats(timeline: Timeline, stop: int) -> list[Beat]:
     """Return the beats of the events before `stop`."""
     steps = _steps(timeline, 1, stop)
-    is_reach = timeline.header.found not in ("", *GUARANTEES)
+    is_reach = timeline.header.found not in ("", *GUARANTEES)  # The search has looked for a user's `--reach`.
     beats = _beats_of(steps, REACH_STYLE if is_reach else Style())
     findings = [broken for step in steps for broken in step.all(e.InvariantBroken)]
     if findings or is_reach:
         add_mistakes(steps, beats)
     # One step can break several invariants. The story ends with the invariant that the search has reported.
-    for broken in ([it for it in findings if it.invariant == timeline.header.found] or findings)[-1:]:
-        last = broken_beat(timeline, stop - 1, broken)
-        others = {it.invariant for it in findings} - {broken.invariant}
+    if reported := [it for it in findings if it.invariant == timeline.header.found] or findings:
+        last = broken_beat(timeline, stop - 1, reported[-1])
+        others = {it.invariant for it in findings} - {reported[-1].invariant}
         notes = [tr("The run also breaks “{name}”.", name=shown(it)) for it in GUARANTEES if it in others]
-        last.wording.printed_notes = [] if is_reach else notes
-        beats.append(replace(last, reason=sentences(last.reason, *notes)) if is_reach else last)
+        if is_reach:
+            last.reason = sentences(last.reason, *notes)
+        else:
+            last.wording.printed_notes = notes
+        beats.append(last)
     return sorted(beats, key=lambda beat: beat.position)
 
 
@@ -73,9 +75,8 @@ def _gets_heartbeat(step: NodeStep) -> bool:
 def _steps(timeline: Timeline, first: int, stop: int) -> list[NodeStep]:
     """Return the steps from `first` to just before `stop` in which a node does something."""
     starts = [position for position in range(first, stop) if timeline.event(position).starts_step]
-    steps = [
-        NodeStep(timeline, *it) for it in pairwise([*starts, stop]) if any(one.node for one in timeline.events(*it))
-    ]
+    spans = pairwise([*starts, stop])
+    steps = [NodeStep(timeline, *span) for span in spans if any(it.node for it in timeline.events(*span))]
     return [step for step in steps if not isinstance(step.events[0], e.MessageDropped)]
 
 
@@ -88,7 +89,7 @@ def _beats_of(steps: list[NodeStep], style: Style) -> list[Beat]:
 
 def _finished(draft: StepDraft, steps: list[NodeStep], style: Style) -> Beat:
     """Return the beat for a draft. Its reason has all notes, and as many notes about missing messages as fit."""
-    missing = draft.lost_message_notes
+    missing = draft.missing_message_notes
     # Without one of these notes, the story can be false. So keep them all, but say each note only once.
     notes = list(dict.fromkeys(draft.notes))
     if style.shows_missed_leader and draft.misses_leader:
@@ -134,17 +135,19 @@ def _add_step(step: NodeStep, drafts: list[StepDraft], style: Style) -> None:
     sent = step.all(e.MessageSent)
     has_lost_heartbeats = sent and all(is_heartbeat(it.message) and it.fate != "deliver" for it in sent)
     if results and results[-1].kind == "elect.win" and has_lost_heartbeats:
-        results[-1].lost_message_notes = [tr("Its heartbeats are lost.")]
+        results[-1].missing_message_notes = [tr("Its heartbeats are lost.")]
 
 
 def _action_drafts(step: NodeStep, style: Style) -> Iterator[StepDraft]:
     """Yield the draft for a step that no message has caused, if there is something to say."""
     if not (words := action_words(step, has_timers=style.has_timers)):
         return
-    (sentence, *notes), leaders = words, step.timeline.state(step.start).leaders()
-    if step.all(e.ClientAsked):
-        notes = [*old_leader(step.before, leaders), *notes]
-    draft = StepDraft(step, sentence, notes, sends_messages=True, lost_message_notes=list(missing_messages(step)))
+    sentence, *notes = words
+    node, leaders = step.before, step.timeline.state(step.start).leaders()
+    is_old_leader = node.role is LEADER and any(it.current_term > node.current_term for it in leaders)
+    if is_old_leader and step.all(e.ClientAsked):  # The reader wonders why this node serves a client.
+        notes.insert(0, tr("{name} still leads the older term {term}.", name=node.name, term=node.current_term))
+    draft = StepDraft(step, sentence, notes, sends_messages=True, missing_message_notes=list(missing_messages(step)))
     draft.misses_leader = any(it.name in step.loses_messages_to() for it in leaders)
     commits = [it for it in step.all(e.CommitAdvanced) if it.rule == "advance_commit"]
     if results := [*step.all(e.BecameLeader), *commits]:

@@ -36,36 +36,33 @@ def _broken_sentence(broken: e.InvariantBroken) -> str:
 
 def broken_beat(timeline: Timeline, position: int, broken: e.InvariantBroken) -> Beat:
     """Return the beat that explains how an invariant broke. It names no revision, as the picture shows none."""
-    found: list[tuple[Entry, str]] = []
-    reason = tr("{sentence}.", sentence=shown(broken.text))
-    node, client_words = broken.node or "", ""
+    beat = Beat("broken", position, timeline.time_of(position), _broken_sentence(broken), weight=ALWAYS)
+    beat.node = broken.node or ""
     if broken.invariant == "Linearizable Read":
-        reason = _old_answer(timeline, position)
-        if read := _last_read(timeline, position):
-            node, client_words = read.node or "", client_label(read)
+        _explain_old_read(timeline, beat)
     elif broken.invariant == "Election Safety":
-        reason = _several_leaders(timeline.state(position), broken.node) or reason
+        beat.reason = _several_leaders(timeline.state(position), beat.node)
     elif broken.invariant == "At Most Once":  # The checker's text names the client, but the story doesn't.
-        reason = tr("The client has repeated one request, and {name} applies it twice.", name=broken.node)
-    elif broken.invariant == "Leader Completeness":  # A lost command is easier to understand than other entries.
-        found = sorted(_lacking_entries(timeline, position), key=lambda it: it[0].kind != "normal")
-    elif broken.invariant == "Log Matching" and broken.node:
-        found = [
-            *_log_differences(timeline, position, broken.node),
-            *_earlier_differences(timeline, position, broken.node),
-        ]
-        found += _snapshot_differences(timeline, position, broken.node)
-    elif broken.invariant == "State Machine Safety":
-        found = list(_applied_differences(timeline, position))
-    lit, reason = next(((entry.index, sentence) for entry, sentence in found), (0, reason))
-    beat = Beat("broken", position, timeline.time_of(position), _broken_sentence(broken), reason, ALWAYS, node=node)
-    beat.look.lit_index = lit
-    if client_words:
-        beat.look.client_words, beat.look.marked = client_words, Marks(clients=(tr("client"),))
+        beat.reason = tr("The client has repeated one request, and {name} applies it twice.", name=broken.node)
+    elif wrong := next(_wrong_entries(timeline, position, broken), None):
+        entry, beat.reason = wrong
+        beat.look.lit_index = entry.index
+    beat.reason = beat.reason or tr("{sentence}.", sentence=shown(broken.text))
     return beat
 
 
-def _several_leaders(cluster: Cluster, name: str | None) -> str:
+def _wrong_entries(timeline: Timeline, position: int, broken: e.InvariantBroken) -> Iterator[tuple[Entry, str]]:
+    """Yield each entry that shows how an invariant about logs broke, with a sentence. The clearest one comes first."""
+    if broken.invariant == "Leader Completeness":  # A lost command is easier to understand than other entries.
+        yield from sorted(_lacking_entries(timeline, position), key=lambda it: it[0].kind != "normal")
+    elif broken.invariant == "State Machine Safety":
+        yield from _applied_differences(timeline, position)
+    elif broken.invariant == "Log Matching" and broken.node:
+        for differences in (_log_differences, _earlier_differences, _snapshot_differences):
+            yield from differences(timeline, position, broken.node)
+
+
+def _several_leaders(cluster: Cluster, name: str) -> str:
     """Return a sentence if the node `name` and other nodes lead the same term now. Otherwise return ""."""
     term = next((it.current_term for it in cluster.leaders() if it.name == name), None)
     names = sorted(it.name for it in cluster.leaders() if it.current_term == term)
@@ -73,29 +70,24 @@ def _several_leaders(cluster: Cluster, name: str | None) -> str:
     return text.format(nodes=list_or_count(names, MOST_NAMES), term=term) if len(names) > 1 else ""
 
 
-def _last_read(timeline: Timeline, position: int) -> e.ReadAnswered | None:
-    reads = [it for it in timeline.events(0, position + 1) if isinstance(it, e.ReadAnswered)]
-    return reads[-1] if reads else None
-
-
-def _old_answer(timeline: Timeline, position: int) -> str:
-    """Return a text that says why the last read got an old value. If possible, name a command that the read missed."""
-    answer = ""
-    missed = tr("Before this read began, a client already knew newer data.")
-    if read := _last_read(timeline, position):
-        answer = (
-            tr("The answer `{key}={value}` is old.", key=read.key, value=read.value)
-            if read.value is not None
-            else tr("The answer says that `{key}` doesn't exist. This answer is old.", key=read.key)
-        )
-        for name, entry in missed_commands(timeline, position, read):
-            is_plain = isinstance(parse(entry.text), Put | Delete | Add)
-            if not is_plain or entry.text in (f"{read.key}={read.value}", f"add {read.key} 0"):  # not translated
-                continue  # This command doesn't show that the value has changed.
-            missed = tr(
-                "Before this read, {name} told a client that {entry} was done.", name=name, entry=entry_name(entry)
-            )
-    return sentences(answer, missed)
+def _explain_old_read(timeline: Timeline, beat: Beat) -> None:
+    """Show the client of the last read, and say why its value is old. If possible, name a command that it missed."""
+    beat.reason = tr("Before this read began, a client already knew newer data.")
+    reads = [it for it in timeline.events(0, beat.position + 1) if isinstance(it, e.ReadAnswered)]
+    if not reads:
+        return
+    read = reads[-1]
+    beat.node, beat.look.client_words = read.node or "", client_label(read)
+    beat.look.marked = Marks(clients=(tr("client"),))
+    harmless = (f"{read.key}={read.value}", f"add {read.key} 0")  # not translated
+    for name, entry in missed_commands(timeline, beat.position, read):  # We name the last one that changes the value.
+        if isinstance(parse(entry.text), Put | Delete | Add) and entry.text not in harmless:
+            what = entry_name(entry)
+            beat.reason = tr("Before this read, {name} told a client that {entry} was done.", name=name, entry=what)
+    answer = tr("The answer `{key}={value}` is old.", key=read.key, value=read.value)
+    if read.value is None:
+        answer = tr("The answer says that `{key}` doesn't exist. This answer is old.", key=read.key)
+    beat.reason = sentences(answer, beat.reason)
 
 
 def missed_commands(timeline: Timeline, position: int, read: e.ReadAnswered) -> Iterator[tuple[str, Entry]]:
@@ -124,15 +116,15 @@ def _lacking_entries(timeline: Timeline, position: int) -> Iterator[tuple[Entry,
             for entry in old.log.between(max(old.log.snapshot_index, new.log.snapshot_index) + 1, event.index):
                 own = new.log.entry(entry.index)
                 if own is None or own.text != entry.text:
-                    is_repeated = entry.kind == "normal" and any(it.text == entry.text for it in new.log)
+                    what = entry_content(entry)
+                    if entry.kind == "normal" and any(it.text == entry.text for it in new.log):
+                        what = tr("one copy of {command}", command=what)
                     sentence = tr(
                         "{name} leads term {term}, but lacks {what}. {other} committed it as entry {index} in term "
                         "{commit_term}.",
                         name=new.name,
                         term=new.current_term,
-                        what=tr("one copy of {command}", command=entry_content(entry))
-                        if is_repeated
-                        else entry_content(entry),
+                        what=what,
                         other=old.name,
                         index=entry.index,
                         commit_term=old.current_term,

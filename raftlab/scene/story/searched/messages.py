@@ -56,8 +56,8 @@ def effects_of(step: NodeStep, *, shows_applying: bool = True) -> Iterator[str]:
         yield from _late_votes(step)
     if old.role is CANDIDATE and isinstance(message, m.RequestVoteReply) and new.current_term > old.current_term:
         yield tr("{name} is now a follower in term {term}.", name=name, term=new.current_term)
-    yield from _voting(step, message)
-    yield from _check_results(step, message)
+    yield from _voting(step)
+    yield from _answers_to_leader(step)
     if old.role is LEADER and new.current_term == old.current_term:
         for empty in [it for it in step.new_entries() if it.kind == "noop"]:
             yield tr("{name} stores an empty entry {index}.", name=name, index=empty.index)
@@ -69,32 +69,29 @@ def effects_of(step: NodeStep, *, shows_applying: bool = True) -> Iterator[str]:
         yield deletion_note(name, deleted)
     for entry in step.new_entries():
         what = entry_name(entry)
-        yield (
-            tr("{name} stores {what} as entry {index}.", name=name, what=what, index=entry.index)
-            if entry.kind == "normal"
-            else tr("{name} stores {what}.", name=name, what=what)
-        )
-    yield from _wrong_confirmations(step, message)
+        if entry.kind == "normal":
+            yield tr("{name} stores {what} as entry {index}.", name=name, what=what, index=entry.index)
+        else:
+            yield tr("{name} stores {what}.", name=name, what=what)
+    yield from _wrong_confirmations(step)
     if step.all(e.SnapshotInstalled):
         yield tr("{name} installs the leader's snapshot, because the leader has deleted old entries.", name=name)
     elif shows_applying and step.all(e.CommitAdvanced):
-        yield tr(
-            "{name} applies {entries}.",
-            name=name,
-            entries=entry_names(new.log.between(old.last_applied + 1, new.last_applied)),
-        )
+        applied = new.log.between(old.last_applied + 1, new.last_applied)
+        yield tr("{name} applies {entries}.", name=name, entries=entry_names(applied))
     if step.all(e.NodeRestarted) and new.config != old.config:
         yield tr("{name} uses an old list of voters again: {voters}.", name=name, voters=voter_names(new.config))
 
 
-def _check_results(step: NodeStep, message: m.Message | None) -> Iterator[str]:
+def _answers_to_leader(step: NodeStep) -> Iterator[str]:
     """Yield sentences if the node refuses a leader's message, or answers the heartbeat for a read."""
-    name, old, new, steps_down = step.name, step.before, step.after, step.steps_down()
+    name, old, new, message = step.name, step.before, step.after, step.message
     if _is_read_check(step) and not step.all(e.AppendRefused):
         yield tr("{leader} checks that it still leads.", leader=new.leader)
         yield tr("{name} accepts {leader} as the leader.", name=name, leader=new.leader)
     for refused in step.all(e.AppendRefused):
-        if refused.reason == "log" and _is_read_check(step) and refused.prev_log_index > old.log.last_index:
+        lacks_entry = refused.prev_log_index > old.log.last_index
+        if refused.reason == "log" and _is_read_check(step) and lacks_entry:
             yield tr(
                 "{leader} checks that it still leads. {name} lacks entry {index}, but accepts {leader} as the leader.",
                 name=name,
@@ -102,48 +99,41 @@ def _check_results(step: NodeStep, message: m.Message | None) -> Iterator[str]:
                 leader=refused.leader,
             )
         elif refused.reason == "log":
-            if message and is_heartbeat(message) and not steps_down:  # After a step-down, the reason has no room.
+            if message and is_heartbeat(message) and not step.steps_down():  # A step-down leaves no room.
                 yield tr("The heartbeat asks: do you have my entry {index}?", index=refused.prev_log_index)
-            text = (
-                tr("{name} refuses {leader}'s message: {name} has no entry {index}.")
-                if refused.prev_log_index > old.log.last_index
-                else LOGS_DIFFER
-            )
+            text = tr("{name} refuses {leader}'s message: {name} has no entry {index}.") if lacks_entry else LOGS_DIFFER
             yield text.format(name=name, leader=refused.leader, index=refused.prev_log_index)
         else:
             yield tr("{name} refuses {leader}'s message: {name} has a higher term.", name=name, leader=refused.leader)
 
 
-def _wrong_confirmations(step: NodeStep, message: m.Message | None) -> Iterator[str]:
+def _wrong_confirmations(step: NodeStep) -> Iterator[str]:
     """Yield a sentence if the node confirms an entry that it hasn't compared, or hasn't saved."""
-    name, new = step.name, step.after
+    name, new, message = step.name, step.after, step.message
     for answer in [it.message for it in step.all(e.MessageSent) if isinstance(it.message, m.AppendEntriesReply)]:
         sent_index = message.prev_log_index + len(message.entries) if isinstance(message, m.AppendEntries) else None
         if answer.success and sent_index is not None and answer.match_index > max(sent_index, new.commit_index):
             leader = step.timeline.state(step.start).nodes[step.all(e.MessageReceived)[0].sender]
-            text = (
-                tr("{name} confirms entry {index}, although the message doesn't have this entry.")
-                if leader.log.last_index
-                else tr("{name} confirms entry {index}, although {leader}'s log is empty.")
-            )
+            text = tr("{name} confirms entry {index}, although the message doesn't have this entry.")
+            if not leader.log.last_index:
+                text = tr("{name} confirms entry {index}, although {leader}'s log is empty.")
             yield text.format(name=name, index=answer.match_index, leader=leader.name)
         elif answer.success and (unsaved := new.log.between(new.durable_index + 1, answer.match_index)):
             yield tr("{name} confirms {entries} without waiting for its disk.", name=name, entries=entry_names(unsaved))
 
 
-def _voting(step: NodeStep, message: m.Message | None) -> Iterator[str]:
+def _voting(step: NodeStep) -> Iterator[str]:
     """Yield sentences that say how the node answers a vote request."""
     name, old, new = step.name, step.before, step.after
     for vote in step.all(e.VoteGranted):
         is_unsaved = new.disk and (new.disk.term, new.disk.vote) != (new.current_term, vote.candidate)
-        yield (
-            tr("{name} votes for {candidate} without waiting for its own disk.", name=name, candidate=vote.candidate)
-            if is_unsaved and step.all(e.MessageSent)
-            else tr("{name} votes for {candidate}.", name=name, candidate=vote.candidate)
-        )
+        text = tr("{name} votes for {candidate}.")
+        if is_unsaved and step.all(e.MessageSent):
+            text = tr("{name} votes for {candidate} without waiting for its own disk.")
+        yield text.format(name=name, candidate=vote.candidate)
         if step.all(e.MessageHeld):
             yield tr("{name}'s answer waits for the disk.", name=name)
-        if isinstance(message, m.RequestVote) and _wins_by_term(message, old.log):
+        if isinstance(step.message, m.RequestVote) and _wins_by_term(step.message, old.log):
             yield tr("{candidate}'s last entry has a higher term than {name}'s.", name=name, candidate=vote.candidate)
     for refusal in step.all(e.VoteRefused):
         if refusal.reason == "log":
@@ -168,7 +158,8 @@ def pipelining_notes(step: NodeStep, sender: str) -> Iterator[str]:
 
 def _wrong_match(step: NodeStep) -> e.ProgressChanged | None:
     """Return the event in which a leader raises a match index, although the two logs differ at this index."""
-    for it in step.all(e.ProgressChanged)[:1]:
+    if changes := step.all(e.ProgressChanged):
+        it = changes[0]
         log = step.timeline.state(step.start).nodes[it.peer].log
         known = step.before.progress[it.peer].match_index if it.peer in step.before.progress else 0
         is_news = it.match_index > max(known, log.snapshot_index)

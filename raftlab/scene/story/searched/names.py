@@ -18,7 +18,7 @@ if TYPE_CHECKING:
 
 
 MOST_NAMES: Final = 9
-"""In a found run, each node matters. So a sentence counts the nodes only if there are more than this."""
+"""In a run from a search, each node matters. So a sentence counts the nodes only if there are more than this."""
 
 
 def names_key(entry: Entry, key: str) -> bool:
@@ -35,11 +35,10 @@ def entry_content(entry: Entry) -> str:
 
 def list_sentence(name: str, config: Config) -> str:
     """Return the sentence for a leader that stores a list of voters. A joint configuration only starts a change."""
+    voters = ", ".join(config.voters)
     if config.outgoing:
-        return tr(
-            "{name} starts to change the list of voters to: {voters}.", name=name, voters=", ".join(config.voters)
-        )
-    return tr("{name} stores a new list of voters: {voters}.", name=name, voters=", ".join(config.voters))
+        return tr("{name} starts to change the list of voters to: {voters}.", name=name, voters=voters)
+    return tr("{name} stores a new list of voters: {voters}.", name=name, voters=voters)
 
 
 def client_label(read: e.ReadAnswered) -> str:

@@ -8,6 +8,7 @@ from msgspec import Struct
 
 from raftlab.core import events as e
 from raftlab.core import messages as m
+from raftlab.core.events.replication import appended_by
 from raftlab.core.model import LEADER
 from raftlab.language import tr
 from raftlab.scene.kinds import ALWAYS
@@ -63,8 +64,7 @@ class NodeStep:
 
     def new_entries(self) -> list[Entry]:
         """Return the entries that the node stores."""
-        several = [entry for event in self.all(e.EntriesAppended) for entry in event.entries]
-        return several + [event.entry for event in self.all(e.EntryAppended)]
+        return [entry for event in self.events for entry in appended_by(event)]
 
 
 class StepDraft(Struct):
@@ -76,7 +76,7 @@ class StepDraft(Struct):
     kind: str = "found"
     arrival_positions: list[int] = []  # The beat shows the messages that arrive at these positions.
     sends_messages: bool = False  # The beat also shows how the messages of this step arrive, if they arrive next.
-    lost_message_notes: Sequence[str] = ()  # These sentences about missing messages are used if the reason has room.
+    missing_message_notes: Sequence[str] = ()  # The reason gets these sentences if it has room.
     misses_leader: bool = False  # A message to a leader is lost.
     client_words: str = ""
     is_commit: bool = False  # A leader commits entries.

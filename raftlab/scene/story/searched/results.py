@@ -25,7 +25,7 @@ from raftlab.scene.words import list_or_count
 from raftlab.view.quorum import counted_voters, majority, uncounted_voters, voters_of
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator
+    from collections.abc import Iterator
 
     from raftlab.core.log import Entry
     from raftlab.scene.story.searched.node_step import NodeStep
@@ -50,9 +50,8 @@ def _still(step: NodeStep, sentence: str, *notes: str) -> StepDraft:
 def _stays_leader(step: NodeStep) -> StepDraft:
     """Return the draft for a leader that takes a higher term, but doesn't step down."""
     name, term = step.name, step.after.current_term
-    draft = _still(
-        step, tr("{name} is in term {current_term} now, but stays the leader.", name=name, current_term=term)
-    )
+    sentence = tr("{name} is in term {current_term} now, but stays the leader.", name=name, current_term=term)
+    draft = _still(step, sentence)
     if isinstance(step.message, m.AppendEntries) and step.message.entries:
         text = tr("{name} should be a follower now. But it still acts as a leader, so it ignores {entries}.")
         draft.notes.append(text.format(name=name, entries=entry_names(step.message.entries)))
@@ -112,9 +111,8 @@ def _why_old(step: NodeStep, read: e.ReadAnswered) -> str:
     unapplied = (it for it in node.log if it.index > node.last_applied and names_key(it, read.key))
     committed = [it for it in unapplied if it in committed_before(step)]
     if committed and committed[0].index > node.commit_index:
-        return tr(
-            "{name} has {entries}, but doesn't know of the commit.", name=step.name, entries=entry_names(committed)
-        )
+        entries = entry_names(committed)
+        return tr("{name} has {entries}, but doesn't know of the commit.", name=step.name, entries=entries)
     return ""
 
 
@@ -135,27 +133,28 @@ def _commits_and_lists(step: NodeStep) -> Iterator[StepDraft]:
     entries = list(new.log.between(old.commit_index + 1, new.commit_index)) if is_commit else []
     lists = [it.entry for it in step.all(e.EntryAppended) if it.rule == "change_members"]
     arrivals = [step.start] if step.all(e.MessageReceived) else []
-    for stored in lists[1:] if step.all(e.CommandGiven) else lists:  # `action_words` shows the command's list.
+    untold = lists[1:] if step.all(e.CommandGiven) else lists  # `action_words` tells the list that a command asks for.
+    for stored in untold:
         if earlier := [it for it in entries if it.index < stored.index]:
             yield _commit(step, earlier, arrivals)
         entries, arrivals = entries[len(earlier) :], []
         config = Config.parse(stored.text)
-        yield _still(
-            step,
-            list_sentence(name, config),
-            tr("Entry {index} contains this list.", index=stored.index),
-            tr("The old list is still valid, too.")
-            if config.outgoing
-            else tr("{name} now uses only this list.", name=name),
-        )
+        use = tr("{name} now uses only this list.", name=name)
+        if config.outgoing:
+            use = tr("The old list is still valid, too.")
+        where = tr("Entry {index} contains this list.", index=stored.index)
+        yield _still(step, list_sentence(name, config), where, use)
     if entries or (is_commit and not lists):
         yield _commit(step, entries, arrivals)
 
 
 def _commit(step: NodeStep, entries: list[Entry], arrivals: list[int]) -> StepDraft:
     """Return the draft in which a leader commits `entries`."""
+    known = committed_before(step)
+    named = [it for it in entries if it not in known] or entries  # We prefer entries that no node had committed yet.
+    sentence = tr("{name} commits {entries}.", name=step.name, entries=entry_names(named))
     notes = list(_commit_notes(step, entries[-1])) if entries else []
-    return StepDraft(step, _commit_sentence(step, entries), notes, arrival_positions=list(arrivals), is_commit=True)
+    return StepDraft(step, sentence, notes, arrival_positions=list(arrivals), is_commit=True)
 
 
 def _commit_notes(step: NodeStep, entry: Entry) -> Iterator[str]:
@@ -192,10 +191,3 @@ def _copies(leader: str, entry: Entry, have: list[str], rivals: list[str]) -> st
         one, several = tr("Only {name} has this entry."), tr("{nodes} have this entry.")
     text = several if len(have) > 1 else one
     return text.format(index=entry.index, name=leader, nodes=list_or_count(have, MOST_NAMES), text=entry.text)
-
-
-def _commit_sentence(step: NodeStep, entries: Iterable[Entry]) -> str:
-    """Return a sentence that names the entries that a leader commits. Prefer entries that no node had committed yet."""
-    known = committed_before(step)
-    new = [entry for entry in entries if entry not in known]
-    return tr("{name} commits {entries}.", name=step.name, entries=entry_names(new or entries))

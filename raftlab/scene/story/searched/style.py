@@ -1,4 +1,4 @@
-"""Define how much the story of a found run tells."""
+"""Define how much the story tells, for a run that a search has found."""
 
 from __future__ import annotations
 

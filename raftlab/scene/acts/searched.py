@@ -13,7 +13,7 @@ if TYPE_CHECKING:
     from raftlab.scene.story.beat_families import SearchedStep
 
 
-def show_found(director: Director, beat: SearchedStep) -> Act:
+def show_step(director: Director, beat: SearchedStep) -> Act:
     """Show one step of a node. Animate only the messages that arrive."""
     acts = [show_arrival(director, position) for position in beat.arrival_positions]
     if not acts:
@@ -28,7 +28,7 @@ def show_mistake(director: Director, beat: Beat) -> Act:
     return Act(picture, picture)
 
 
-def show_found_still(director: Director, beat: Beat) -> Act:
+def show_step_result(director: Director, beat: Beat) -> Act:
     """Show the result of a step, without an animation."""
     picture = director.with_candidates(show_still(director, beat).end, beat.position)
     return Act(picture, picture)
