@@ -47,7 +47,7 @@ def test_a_win_also_shows_the_nodes_that_refuse_because_their_logs_are_newer() -
     text = f"nodes: 5\nhistories: {histories}\nscript: [{{at: 0s, timer: {{node: n4, after: 1ms}}}}]"
     lane = Lane.begin(read_scenario(text, "logs", "logs.yaml"))
     lane.move_to(100_000)
-    story = Show(lane.timeline)
+    story = Show(tell(lane.timeline))
 
     end = story.act([it.kind for it in story.beats].index("elect.win")).end
 
