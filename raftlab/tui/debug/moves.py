@@ -12,7 +12,10 @@ if TYPE_CHECKING:
     from raftlab.tui.debug.screen import DebugScreen
 
 _NOT_FOUND: Final = {
-    "election": (tr("No earlier event shows that a node starts an election."), tr("No later event shows that a node starts an election.")),
+    "election": (
+        tr("No earlier event shows that a node starts an election."),
+        tr("No later event shows that a node starts an election."),
+    ),
     "commit": (tr("No earlier event shows a leader's commit."), tr("No later event shows a leader's commit.")),
     "fault": (tr("No earlier event shows a fault."), tr("No later event shows a fault.")),
     "important": (tr("There is no earlier important event."), tr("There is no later important event.")),
