@@ -7,6 +7,7 @@ import os
 import re
 import sys
 from contextlib import suppress
+from time import monotonic
 from typing import Final, NamedTuple
 
 from raftlab.core.errors import RaftlabError
@@ -22,6 +23,9 @@ LEAST: Final = Size(80, 24)
 """The smallest usable size, in columns and rows."""
 _PASTE_START: Final = "\x1b[200~"
 _PASTE_END: Final = "\x1b[201~"
+_CTRL_C: Final = b"\x03"
+_LONGEST_KEY: Final = 8  # in bytes
+_PAUSE_S: Final = 0.5
 _ESCAPES: Final = re.compile(r"\x1b(\[[0-?]*[@-~]|\][^\x07\x1b]*\x07)?")
 
 
@@ -72,22 +76,39 @@ class _Keyboard:
 
     A byte that isn't UTF-8 becomes "�". Old terminals send such bytes for a click beyond column 95.
     A pasted text loses its escape sequences. Otherwise Textual would run the rest of this text as keys.
+    If the end marker of a pasted text is missing, ctrl+c ends this text. After a pause, any other key ends it, too.
     """
 
     def __init__(self) -> None:
         self._decoder = codecs.getincrementaldecoder("utf-8")("replace")
-        self._unfinished = ""
+        self._is_pasting = False
+        self._waiting = ""  # This is a pasted text without its end, or the first part of a start marker.
+        self._ended_with_escape = False
+        self._last_read_s = 0.0
 
     def decode(self, data: bytes, final: bool = False) -> str:
-        """Return the next characters. Keep a pasted text back until its end arrives."""
-        text, keys = self._unfinished + self._decoder.decode(data, final), ""
-        while True:
-            before, start, rest = text.partition(_PASTE_START)
-            pasted, end, text = rest.partition(_PASTE_END)
-            if not end:
-                self._unfinished = start + rest
-                return keys + before
-            keys += before + start + _ESCAPES.sub("", pasted) + end
+        """Return the next characters. Keep a pasted text back until it ends."""
+        new, keys = self._decoder.decode(data, final), ""
+        is_key = data == _CTRL_C or (len(data) <= _LONGEST_KEY and monotonic() - self._last_read_s > _PAUSE_S)
+        text = self._waiting + new
+        if self._is_pasting and is_key and _PASTE_END not in text:
+            text = self._waiting + _PASTE_END + new
+        elif self._ended_with_escape and new.startswith(_PASTE_START[1:]):
+            self._is_pasting = True  # Textual already has the marker's first byte: it could have been the key esc.
+            keys, text = _PASTE_START[1:], new.removeprefix(_PASTE_START[1:])
+        while (marker := _PASTE_END if self._is_pasting else _PASTE_START) in text:
+            before, _, text = text.partition(marker)
+            keys += (_ESCAPES.sub("", before) if self._is_pasting else before) + marker
+            self._is_pasting = not self._is_pasting
+        self._waiting = text if self._is_pasting else _half_start_marker(text)
+        keys += text.removesuffix(self._waiting)
+        self._ended_with_escape, self._last_read_s = keys.endswith("\x1b"), monotonic()
+        return keys
+
+
+def _half_start_marker(text: str) -> str:
+    """Return the first part of a start marker if the text ends with it, or else "". The key esc alone doesn't count."""
+    return next((_PASTE_START[:size] for size in range(2, len(_PASTE_START)) if text.endswith(_PASTE_START[:size])), "")
 
 
 def accept_every_byte() -> None:

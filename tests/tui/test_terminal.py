@@ -111,6 +111,17 @@ def test_a_pasted_log_line_with_colours_becomes_one_note(trace: Path) -> None:
     assert f"C1 ERROR {long.decode()} quite" in " ".join(Path(f"{trace}.notes.yaml").read_text().split())
 
 
+def test_ctrl_c_works_after_a_paste_without_an_end_marker(trace: Path) -> None:
+    terminal = Terminal(["debug", str(trace)], 100, 30)
+    assert terminal.read_until(b"A cluster of"), terminal.output[-2000:]
+    terminal.type(b"a\x1b[200~lost end")
+    assert terminal.read_until(b"Type a note"), terminal.output[-2000:]
+
+    terminal.type(b"\x03")
+
+    assert terminal.close() == 0
+
+
 @pytest.mark.parametrize("how", ["SIGHUP", "closed"])
 def test_a_terminal_that_hangs_up_ends_it(trace: Path, how: str) -> None:
     terminal = Terminal(["debug", str(trace)], 100, 30)
