@@ -29,6 +29,7 @@ from raftlab.view.node_words import log_words, node_facts, without_guesses
 if TYPE_CHECKING:
     from collections.abc import Callable
 
+    from raftlab.diagnose.finding import Diagnosis
     from raftlab.diagnose.playbook import Action
     from raftlab.session.debug_view import DebugView
     from raftlab.trace import Timeline
@@ -52,59 +53,67 @@ def _muted(text: str) -> list[Line]:
     return [(Piece(text, "muted"),)]
 
 
+def _bold(text: str) -> list[Line]:
+    return [(Piece(text, "ink", BOLD),)]
+
+
 # -- the diagnosis ------------------------------------------------------------------------------------------------
 
 
 def diagnosis(view: DebugView) -> list[Line]:
-    """Return lines that say what went wrong and what to do. The first advice is at the top, where you always see it."""
-    found = view.diagnosis
+    """Return lines that say what went wrong and what to do.
+
+    At a later broken rule of the user's own Raft, they are still about the first one. The later rule's advice could
+    point to correct code, so only its proof follows, at the end.
+    """
+    found, event = view.diagnosis, view.event
     if found is None:
         return _muted(tr("There is no diagnosis for this run."))
+    lines = _findings(view, found)
+    is_broken_rule = view.timeline.header.is_own_raft and isinstance(event, InvariantBroken)
+    if not (is_broken_rule and found.findings and view.position > found.findings[0].main):
+        return lines
+    first = view.timeline.event(found.findings[0].main)
+    assert isinstance(first, InvariantBroken)
+    note = sentences(
+        tr("Perhaps your code for this rule is correct: {invariant} broke earlier.", invariant=shown(first.invariant)),
+        tr("The first broken rule can cause the later ones, so begin there:"),
+    )
+    return [*_muted(note), *lines, (), *_bold(words_of(view.timeline.event(view.position))), *why(view)]
+
+
+def _findings(view: DebugView, found: Diagnosis) -> list[Line]:
+    """Return the main finding, and the other headlines. The first advice is before the steps, so it is visible."""
     from raftlab.diagnose.answer import id_warning  # The first screen of a large trace doesn't wait for this import.
     from raftlab.diagnose.rendering import labelled, next_step, numbered
 
-    headline = id_warning(found.findings[:1]) or found.headline
-    lines: list[Line] = [(Piece(headline, "ink", BOLD),)]
-    is_broken_rule = view.timeline.header.is_own_raft and isinstance(view.event, InvariantBroken)
-    if is_broken_rule and found.findings and view.position > found.findings[0].main:
-        lines[:0] = _later_broken_rule(view, found.findings[0].main)
-    top = len(lines)
-    for finding in found.findings[:1]:
-        for number, step in enumerate(finding.steps, 1):
-            text = f"{number}  {step.when}  {step.text}  {line_name(view.timeline, step.file, step.line)}"
-            lines.append((Piece(text, "ink", BOLD if step.event == view.position else 0),))
-        lines += _muted(sentences(finding.effect, found.ending, found.remarks))
-        lines.append(())
-        for number, (action, head) in enumerate(numbered(finding.do_first)):
-            head = head.removeprefix("1. ")  # The numbered steps follow the first advice.
-            advice = _advice(action, head + labelled(action, number, is_over=found.is_over))
-            if number:
-                lines += advice
-            else:
-                lines[top:top] = [*(_muted(next_step(found)) if found.is_over else []), *advice]
-        lines += _muted(found.write_test) if found.write_test else []
-    others = (id_warning([it]) or it.headline for it in found.findings[1:])
-    return lines + [(Piece(tr("Also found: {headline}", headline=it), "ink", BOLD),) for it in others]
+    lines = _bold(id_warning(found.findings[:1]) or found.headline)
+    if not found.findings:
+        return lines
+    main, *others = found.findings
+    advice = [
+        # The first advice has no "1. ", because the steps below it have numbers, too.
+        _advice(action, head.removeprefix("1. ") + labelled(action, number, is_over=found.is_over))
+        for number, (action, head) in enumerate(numbered(main.do_first))
+    ]
+    if advice:
+        lines += [*(_muted(next_step(found)) if found.is_over else []), *advice[0]]
+    for number, step in enumerate(main.steps, 1):
+        text = f"{number}  {step.when}  {step.text}  {line_name(view.timeline, step.file, step.line)}"
+        lines.append((Piece(text, "ink", BOLD if step.event == view.position else 0),))
+    lines += [*_muted(sentences(main.effect, found.ending, found.remarks)), ()]
+    lines += [line for later in advice[1:] for line in later]
+    lines += _muted(found.write_test) if found.write_test else []
+    for other in others:
+        lines += _bold(tr("Also found: {headline}", headline=id_warning([other]) or other.headline))
+    return lines
 
 
 def _advice(action: Action, title: str) -> list[Line]:
     lines: list[Line] = [(Piece(title, "gold_text", BOLD),)]
-    lines += _muted(action.note) if action.note else []
-    lines += _muted(action.risk) if action.risk else []
+    lines += [(Piece(it, "muted"),) for it in (action.note, action.risk) if it]
     lines += [(Piece(row, "ink", BOLD),) for row in action.command.splitlines()]
     return lines + (_muted(action.reason) if action.reason else [])
-
-
-def _later_broken_rule(view: DebugView, first_position: int) -> list[Line]:
-    """Return the lines for a rule that breaks after the first one. Its own advice could point to correct code."""
-    first = view.timeline.event(first_position)
-    assert isinstance(first, InvariantBroken)
-    warning = tr(
-        "Perhaps your code for this rule is correct: {invariant} broke earlier.",
-        invariant=shown(first.invariant),
-    )
-    advice = tr("The first broken rule can cause the later ones, so begin there:")
-    return [*why(view), (), *_muted(sentences(warning, advice))]
 
 
 def line_name(timeline: Timeline, file: str, line: int) -> str:
@@ -138,9 +147,8 @@ def why(view: DebugView) -> list[Line]:
     ]
     if len(lines) == 1 and not isinstance(view.timeline.event(view.position), CommandGiven):
         lines += [(), *_muted(tr("The trace names no earlier event as the cause of this event."))]
-    effects = view.effects
-    if effects:
-        lines += [(), (Piece(tr("This event led to"), "muted"),), *(_event(view.timeline, place) for place in effects)]
+    if effects := view.effects:
+        lines += [(), *_muted(tr("This event led to")), *(_event(view.timeline, place) for place in effects)]
     return lines
 
 
@@ -195,8 +203,7 @@ def diff(view: DebugView) -> list[Line]:
             title = tr("from event {first:,} (the mark) to event {last:,} (here)", first=first, last=last)
         else:
             title = tr("from event {first:,} (here) to event {last:,} (the mark)", first=first, last=last)
-        head: list[Line] = [(Piece(title, "ink", BOLD),), ()]
-        return head + (_changes(timeline, first, last) or _muted(tr("Nothing is different.")))
+        return [*_bold(title), (), *(_changes(timeline, first, last) or _muted(tr("Nothing is different.")))]
     if position < 0:
         return _muted(tr("Nothing has changed yet."))
     if isinstance(view.event, InvariantBroken):
@@ -232,24 +239,17 @@ def line(view: DebugView) -> list[Line]:
     origin, event = view.timeline.origin(view.position), view.event
     facts = [(tr("event"), f"{view.position:,}, {type(event).__name__}")]
     facts.append((tr("time"), full_time(event.at_us, view.timeline.header.unit)))
-    is_own_raft = view.timeline.header.is_own_raft
-    if event.rule and not is_own_raft:  # Nobody knows which rule the recorded code has followed.
+    if event.rule and not view.timeline.header.is_own_raft:  # Nobody knows which rule the recorded code has followed.
         facts.append((tr("rule"), f"{event.rule} {section(event)}".rstrip()))
     text = msgspec.json.encode(event).decode()
     if origin is not None:
         facts.append((tr("file"), f"{origin.file}:{origin.line}"))
         text = line_of(origin.file, origin.line, origin.stamp, is_trusted=not view.timeline.is_from_file)
-    note = (
-        _muted(tr("`log` lists only the changed entries. `last` says where the log ends."))
-        if '"boot": ' in text
-        else []
-    )
-    return [
-        *((Piece(f"{padded(name, 5)}  ", "muted"), Piece(value)) for name, value in facts),
-        (),
-        (Piece(text),),
-        *note,
-    ]
+    lines: list[Line] = [(Piece(f"{padded(name, 5)}  ", "muted"), Piece(value)) for name, value in facts]
+    lines += [(), (Piece(text),)]
+    if '"boot": ' in text:  # Only a recorder of the user's own Raft writes this field.
+        lines += _muted(tr("`log` lists only the changed entries. `last` says where the log ends."))
+    return lines
 
 
 DETAILS: Final[dict[str, Callable[[DebugView], list[Line]]]] = {
