@@ -7,17 +7,18 @@ from typing import TYPE_CHECKING, ClassVar
 from textual.binding import Binding, BindingType
 from textual.screen import Screen
 
-from raftlab.core.commands import AnyCommand
-from raftlab.language import typed
+from raftlab.core.commands import AnyCommand, Propose
+from raftlab.language import tr, tr_as, typed
+from raftlab.session.actions import present
 from raftlab.session.cluster_keys import CLUSTER_KEYS
 from raftlab.session.drafts import Cut, Membership
 from raftlab.session.menus import Menus, Question
 from raftlab.session.questions import AnswerCheck, Choice, Field, Writing
 from raftlab.tui.chooser import Chooser
-from raftlab.tui.choosing import ProposeScreen
 from raftlab.tui.columns import CutScreen, MembersScreen
 from raftlab.tui.keys import shown
 from raftlab.tui.prompt import Prompt
+from raftlab.view.looks import to_the_leader, word_for
 
 if TYPE_CHECKING:
     from raftlab.core.model import Cluster
@@ -33,10 +34,44 @@ def binding_for(name: str) -> Binding:
     return shown(row.key, action, row.label, row.tip)
 
 
+class ProposeScreen(Prompt):
+    """Asks for a value to write. The request goes to the leader, unless the user chooses a node with tab."""
+
+    BINDINGS: ClassVar[list[BindingType]] = [
+        Binding("tab", "target(1)", tr("ask another node"), priority=True),
+        Binding("shift+tab", "target(-1)", tr("ask another node"), show=False, priority=True),
+    ]
+
+    def __init__(self, cluster: Cluster, value: str, *, with_roles: bool) -> None:
+        super().__init__(tr_as("key", "write"), value=value)
+        text = tr("to {name} ({role})") if with_roles else tr("to {name}")
+        self._targets: list[tuple[str | None, str]] = [(None, to_the_leader(cluster))]
+        for name, node in present(cluster).items():
+            self._targets.append((name, text.format(name=name, role=word_for(cluster, node))))
+        self._place = 0
+
+    def on_mount(self) -> None:
+        self.action_target(0)
+
+    def action_target(self, way: int) -> None:
+        self._place = (self._place + way) % len(self._targets)
+        _, words = self._targets[self._place]
+        self._hint = f"{words} · {tr('tab: another node · enter: send · esc: close')}"
+        self._words.update(self._hint)
+
+    def command(self, text: str) -> Propose:
+        """Return the command that sends `text` to the chosen node."""
+        node, _ = self._targets[self._place]
+        return Propose(typed(text).strip(), node)
+
+
 class Acting(Screen[None]):
     """The base class for screens on which the user can change a cluster."""
 
     BINDINGS: ClassVar[list[BindingType]] = [binding_for(name) for name in CLUSTER_KEYS]
+
+    shows_roles: ClassVar[bool] = True
+    """Whether the dialog for a client's command names each node's role."""
 
     # -- methods for subclasses -----------------------------------------------------------------------------------
 
@@ -86,12 +121,6 @@ class Acting(Screen[None]):
         """Handle the key for a row of `ACTIONS`."""
         self.menus().ask_for(name)
 
-    def _check_answers(self) -> None:
-        """Check the answers that clients got. If an answer is wrong, the user can open it in the debugger."""
-        from raftlab.tui.histories import HistoriesScreen
-
-        HistoriesScreen(self.timeline()).ask(self, self.open_debugger)
-
     def open_debugger(self, position: int, title: str = "") -> None:
         """Open the debugger on this run, at the event `position`."""
         from raftlab.session import Lane, Session
@@ -110,13 +139,16 @@ class Acting(Screen[None]):
                 prompt = Prompt(label, value=value, hint=hint, check=lambda text: check(typed(text)))
                 prompt.ask(self, lambda text: then(typed(text)))
             case Writing():
-                ProposeScreen(self.cluster(), question.value).ask(self, question.then)
+                dialog = ProposeScreen(self.cluster(), question.value, with_roles=self.shows_roles)
+                dialog.ask(self, lambda text: question.then(dialog.command(text)))
             case Cut():
                 CutScreen(question, offers_one_way=self.offers("link")).ask(self, self._cut)
             case Membership():
                 MembersScreen(question, with_joint=self.offers("joint")).ask(self, self.give)
             case AnswerCheck():
-                self._check_answers()
+                from raftlab.tui.histories import HistoriesScreen
+
+                HistoriesScreen(self.timeline()).ask(self, self.open_debugger)
 
     def _cut(self, commands: tuple[AnyCommand, ...]) -> None:
         for command in commands:

@@ -41,10 +41,9 @@ if TYPE_CHECKING:
 
 _HUNG_UP: Final = 129
 """The exit code that shells use for SIGHUP."""
-_LOOK_S: Final = 3.0
-"""The seconds between two checks that the terminal is still open."""
-_QUIET_TURNS: Final = 3
-_MOST_TURNS: Final = 40
+_CHECK_TERMINAL_EVERY_S: Final = 3.0
+_QUIET_ROUNDS: Final = 3
+_MOST_ROUNDS: Final = 40
 """The next key waits until the event loop has made 3 rounds without a message. It waits at most 40 rounds."""
 _MOVES: Final = ("up", "down", "left", "right", "pageup", "pagedown")
 """These keys open no dialog, and people hold them down. So raftlab handles the next key without waiting."""
@@ -68,7 +67,11 @@ def _harmless(text: str) -> str:
 
 
 class RaftlabApp(App[None]):
-    """The terminal app. `q` returns to the previous screen. On the first screen, `q` exits."""
+    """The terminal app. `q` returns to the previous screen. On the first screen, `q` exits.
+
+    If the terminal closes, no screen can end normally. The app then calls the functions in `at_hang_up`, in order.
+    `failure` and the lines in `unsaved` are for the error message after the exit.
+    """
 
     TITLE = "raftlab"
     ENABLE_COMMAND_PALETTE = False
@@ -94,10 +97,9 @@ class RaftlabApp(App[None]):
     def __init__(self, first: Callable[[], Screen[None]], save: Callable[[], None] = lambda: None) -> None:
         # Without `ansi_color`, Textual would only turn the colours into greys when NO_COLOR is set.
         super().__init__(ansi_color="NO_COLOR" in os.environ)
-        self._first, self._save = first, save
+        self._first = first
         self.failure: RaftlabError | None = None
-        self.last_cleanups: list[Callable[[], None]] = []
-        self.last_saves: set[Callable[[], object]] = set()
+        self.at_hang_up: list[Callable[[], object]] = [save]
         self.unsaved: list[str] = []
         self._typed: deque[events.Key | events.Paste] = deque()  # The first key is being handled, and the others wait.
         self._harmless = _Harmless()
@@ -110,7 +112,7 @@ class RaftlabApp(App[None]):
             self._leave_on_signals()
             # Collect garbage rarely, because each frame makes thousands of short-lived objects.
             gc.set_threshold(50_000)
-            self.set_interval(_LOOK_S, self._leave_if_closed)  # A terminal can close without sending SIGHUP.
+            self.set_interval(_CHECK_TERMINAL_EVERY_S, self._leave_if_closed)  # It can close without a SIGHUP.
         self.app_resume_signal.subscribe(self, lambda _: self.screen.refresh(layout=True))
         self.push_screen(self._first())
 
@@ -135,10 +137,8 @@ class RaftlabApp(App[None]):
             termios.tcgetattr(0)
         except termios.error:
             try:
-                for save in (*self.last_saves, self._save):
-                    save()
-                for clean in self.last_cleanups:
-                    clean()
+                for work in self.at_hang_up:
+                    work()
             finally:
                 os._exit(_HUNG_UP)
 
@@ -150,15 +150,12 @@ class RaftlabApp(App[None]):
             os.kill(0, signal.SIGTSTP)  # Suspend the whole process group, such as `make` and raftlab.
 
     def _handle_exception(self, error: Exception) -> None:
-        """Exit after an exception.
-
-        Store a user's mistake or a problem with a file in `failure`, and print no traceback for it.
-        """
+        """Exit after an exception. A user's mistake or a problem with a file goes to `failure`, without a traceback."""
         cause = error.error if isinstance(error, WorkerFailed) else error
-        if isinstance(cause, RaftlabError | OSError):
-            self.failure = self.failure or (
-                cause if isinstance(cause, RaftlabError) else RaftlabError(problem_text(cause))
-            )
+        if isinstance(cause, OSError):
+            cause = RaftlabError(problem_text(cause))
+        if isinstance(cause, RaftlabError):
+            self.failure = self.failure or cause
             self.exit()
         else:
             super()._handle_exception(error)
@@ -198,14 +195,14 @@ class RaftlabApp(App[None]):
             is_move = isinstance(event, events.Key) and event.key in _MOVES
             self.call_later(self._next_key if is_move else self._wait_for_effect)
 
-    async def _wait_for_effect(self, turns: int = 0, quiet_turns: int = 0) -> None:
+    async def _wait_for_effect(self, rounds: int = 0, quiet_rounds: int = 0) -> None:
         """Wait until Textual has handled the last key, then pass on the next key. Textual has no event for this."""
         await asyncio.sleep(0)
         focused = self.screen.focused if self.screen_stack else None
-        way = (self, *self.screen_stack, *(focused.ancestors_with_self if focused else ()))
-        quiet_turns = 0 if any(it.message_queue_size for it in way) else quiet_turns + 1
-        if quiet_turns < _QUIET_TURNS and turns < _MOST_TURNS:
-            self.call_later(self._wait_for_effect, turns + 1, quiet_turns)
+        receivers = (self, *self.screen_stack, *(focused.ancestors_with_self if focused else ()))
+        quiet_rounds = 0 if any(it.message_queue_size for it in receivers) else quiet_rounds + 1
+        if quiet_rounds < _QUIET_ROUNDS and rounds < _MOST_ROUNDS:
+            self.call_later(self._wait_for_effect, rounds + 1, quiet_rounds)
         else:
             await self._next_key()
 
@@ -224,7 +221,7 @@ class RaftlabApp(App[None]):
 
     def action_go_back(self) -> None:
         """Close the current screen. If it is the first screen, exit."""
-        if len(self.screen_stack) > 2:
+        if len(self.screen_stack) > 2:  # Textual's own empty screen is always at the bottom.
             self.pop_screen()
         else:
             self.exit()
@@ -246,11 +243,11 @@ class RaftlabApp(App[None]):
 
     def on_resize(self, event: events.Resize) -> None:
         """Show a message if the window becomes too small."""
-        small = event.size.width < LEAST.width or event.size.height < LEAST.height
-        shown = isinstance(self.screen, TooSmall) if len(self.screen_stack) > 1 else False
-        if small and not shown:
+        is_small = event.size.width < LEAST.width or event.size.height < LEAST.height
+        has_message = len(self.screen_stack) > 1 and isinstance(self.screen, TooSmall)
+        if is_small and not has_message:
             self.push_screen(TooSmall())
-        elif shown and not small:
+        elif has_message and not is_small:
             self.pop_screen()
 
     def action_commands(self) -> None:

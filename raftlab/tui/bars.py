@@ -37,16 +37,14 @@ class TitleLine(Cells):
         theme = self.word_colours
         canvas = self.blank(theme.panel)
         width = canvas.width
-        right = fit(self._right, width // 2)
-        room = width - cell_len(right) - 3
         canvas.text(1, 0, "raftlab", theme.ink, "", BOLD)
-        x = 9
+        x, right = 9, fit(self._right, width // 2)
         if self._label:
-            fitted = fit(f" {self._label} ", width - 11)
-            canvas.text(x, 0, fitted, theme.pill_text, theme.pill, BOLD)
-            x += cell_len(fitted) + 1
+            label = fit(f" {self._label} ", width - 11)
+            canvas.text(x, 0, label, theme.pill_text, theme.pill, BOLD)
+            x += cell_len(label) + 1
             right = right if x + cell_len(right) < width else ""
-            room = width - cell_len(right) - 3
+        room = width - cell_len(right) - 3
         for text, ink in ((self._title, theme.muted), (self._notes, theme.muted), (self._alarm, theme.bad_text)):
             if text and x + 1 < room:
                 fitted = fit(text, room - x - 1)

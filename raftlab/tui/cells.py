@@ -86,7 +86,7 @@ class Cells(Widget):
 
     def draw(self) -> Canvas | None:
         """Return the canvas to show now, or None to keep the old canvas."""
-        return self.blank()
+        raise NotImplementedError
 
     def redraw(self) -> None:
         """Call `draw`, and send the changed cells to the terminal."""
@@ -131,8 +131,9 @@ def changes(old: Canvas, new: Canvas) -> list[Region]:
         if before == after:
             continue
         places = [x for x, (one, other) in enumerate(zip(before, after, strict=True)) if one != other]
-        halves = (x for x in range(1, new.width) if not (before[x][0] and after[x][0]))
-        places = sorted({*places, *(it for x in halves for it in (x - 1, x))})  # A wide letter needs both of its cells.
+        # A wide letter needs both of its cells. Its second cell has no text.
+        second_cells = (x for x in range(1, new.width) if not (before[x][0] and after[x][0]))
+        places = sorted({*places, *(it for x in second_cells for it in (x - 1, x))})
         start = last = places[0]
         for x in places[1:]:
             if x - last > NEAR:

@@ -125,7 +125,7 @@ class MembersScreen(Columns[ChangeMembers]):
         shown("enter", "ask", tr("send the change")),
     ]
 
-    def __init__(self, draft: Membership, *, with_joint: bool = True) -> None:
+    def __init__(self, draft: Membership, *, with_joint: bool) -> None:
         super().__init__(tr("change the membership"), draft.cluster, draft.COLUMNS, draft.places)
         self.draft, self._with_joint = draft, with_joint
 
@@ -134,7 +134,9 @@ class MembersScreen(Columns[ChangeMembers]):
 
     def lines(self) -> list[Line]:
         draft = self.draft
-        colour = "muted" if not draft.is_new else "ink" if draft.commands() else "bad_text"
+        colour = "muted"
+        if draft.is_new:
+            colour = "ink" if draft.commands() else "bad_text"
         rows: list[Line] = [(Piece(row, colour),) for row in wrap(draft.words(), 3 * _WIDTH)]
         # The text always gets 3 rows, so the box keeps its height.
         return [

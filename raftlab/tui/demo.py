@@ -117,7 +117,7 @@ class DemoScreen(Screen[None]):
         yield KeyLine(id="keys")
 
     def on_mount(self) -> None:
-        self.query_one(TitleLine).show(self._title, "", tr("on real etcd"), "", "")
+        self.query_one(TitleLine).show(self._title, right=tr("on real etcd"))
         self.set_interval(_REDRAW_S, self._show)
 
     def on_unmount(self) -> None:

@@ -19,14 +19,9 @@ def fit(text: str, width: int) -> str:
     return f"{set_cell_size(text, width - 1).rstrip()}…" if width > 0 else ""
 
 
-def right_aligned(text: str, width: int) -> str:
-    """Return the text with spaces added on the left, so that it is at least `width` cells wide."""
-    return " " * (width - cell_len(text)) + text
-
-
 def wrap(text: str, width: int) -> list[str]:
     """Wrap the text into lines of at most `width` cells. Break at spaces where possible."""
-    if width > 0 and cell_len(text) > len(text):
+    if width > 0 and cell_len(text) > len(text):  # Chinese has wide letters, and can break without a space.
         return widths.wrap(text, width, break_on_hyphens=False) or [""]
     lines: list[str] = []
     line = ""
@@ -58,12 +53,3 @@ def key_rows(keys: str, width: int) -> list[str]:
         else:
             rows.append(key)
     return rows
-
-
-def top_with(row: int, top: int, height: int) -> int:
-    """Return the new first row of a list with `height` visible rows.
-
-    The list scrolls from `top` as little as possible to bring `row` into its middle half.
-    """
-    margin = height // 4
-    return row - margin if row < top + margin else max(top, row - height + 1 + margin)

@@ -52,7 +52,7 @@ class Follow:
             if self._following.is_raftlab_trace:
                 self._take(self._read())
             else:
-                screen.run_worker(self._read_beside(), exclusive=True, group="follow")
+                screen.run_worker(self._read_in_thread(), exclusive=True, group="follow")
 
     def _show_words(self) -> None:
         if self.words != self._words_shown:
@@ -73,7 +73,7 @@ class Follow:
             self._problem = ""
         return found
 
-    async def _read_beside(self) -> None:
+    async def _read_in_thread(self) -> None:
         """Read in a daemon thread. A worker thread of Textual would delay the exit until the reading is over."""
         result: Future[Opened | None] = Future()
 
@@ -83,7 +83,7 @@ class Follow:
             except Exception as error:
                 result.set_exception(error)
 
-        result.set_running_or_notify_cancel()
+        result.set_running_or_notify_cancel()  # Otherwise the exit would cancel it, and `set_result` would fail.
         Thread(target=read, daemon=True).start()
         self._take(await asyncio.wrap_future(result))
 

@@ -11,7 +11,7 @@ from textual.binding import BindingType
 from raftlab.language import tr, tr_as
 from raftlab.scene.cells import BOLD
 from raftlab.scene.cells.canvas import CROWN
-from raftlab.tui.fitting import right_aligned, wrap
+from raftlab.tui.fitting import wrap
 from raftlab.tui.keys import bindings_of, hidden, is_enabled, key_words
 from raftlab.tui.modal import Modal
 from raftlab.tui.pane import Line, Piece
@@ -93,9 +93,11 @@ def _symbols(of_screen: Iterable[tuple[str, str]], unused: list[str]) -> list[Li
         (tr("dashed"), tr("not known to be committed")),
         ("● ✎ ⚑", tr("a breakpoint, a note, the marked event")),
     ]
-    symbols = [it for it in dict([*symbols, *of_screen]).items() if it[0] not in unused]
-    rows: list[Line] = [(Piece(right_aligned(it, _KEYS), "ink", BOLD), Piece(f"   {words}")) for it, words in symbols]
-    return [(Piece(tr("signs"), "muted", BOLD),), *rows]
+    lines: list[Line] = [(Piece(tr("signs"), "muted", BOLD),)]
+    for symbol, words in dict([*symbols, *of_screen]).items():
+        if symbol not in unused:
+            lines.append((Piece(" " * (_KEYS - cell_len(symbol)) + symbol, "ink", BOLD), Piece(f"   {words}")))
+    return lines
 
 
 def _wrapped(group: list[Line], width: int) -> list[Line]:
@@ -121,5 +123,5 @@ def _side_by_side(parts: list[list[Line]]) -> list[Line]:
     found: list[Line] = []
     for one, other in zip_longest(left, right, fillvalue=()):
         used = sum(cell_len(piece.text) for piece in one)
-        found.append((*one, Piece(" " * (width - used)), *other) if other else one or ())
+        found.append((*one, Piece(" " * (width - used)), *other) if other else one)
     return found

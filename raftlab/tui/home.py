@@ -93,7 +93,7 @@ class HomeScreen(Screen[None]):
         self._room: Room | None = None
         self._current = 0
         self._done: list[bool] = []
-        self._typed = 0
+        self._typed = 0  # The user has just typed this number. Another digit can follow.
         self._rows: list[int | None] = []
 
     def compose(self) -> ComposeResult:
@@ -137,8 +137,7 @@ class HomeScreen(Screen[None]):
             # Draw the preview after a delay, so that it doesn't slow down scrolling.
             self._preview_timer = self.set_timer(_PREVIEW_AFTER_S, self.show_cluster)
         self.call_after_refresh(self._show_lines)
-        done = sum(self._progress.lesson(lesson.name).done for lesson in self._lessons)
-        words = tr("{done} of {count} lessons done", done=done, count=len(self._lessons))
+        words = tr("{done} of {count} lessons done", done=self._done.count(True), count=len(self._lessons))
         self.query_one("#title", TitleLine).show(tr("learn Raft"), "", words)
         self.query_one("#keys", KeyLine).redraw()
 
@@ -147,9 +146,9 @@ class HomeScreen(Screen[None]):
             return
         lessons = self.query_one("#lessons", Pane)
         lines = self._list(lessons.size.width - 2)
-        row, height = self._rows.index(self._current) if self._lessons else 0, lessons.size.height
+        row = self._rows.index(self._current) if self._lessons else 0
         # Keep two rows above and below the cursor, for a heading and for the label "3 more".
-        lessons.top = max(0, min(max(lessons.top, row - height + 3), row - 2))
+        lessons.top = max(0, min(max(lessons.top, row - lessons.size.height + 3), row - 2))
         lessons.show_lines(lines)
         about = self.query_one("#about", Pane)
         about.top = 0
@@ -159,7 +158,7 @@ class HomeScreen(Screen[None]):
         """Return the lines of the list. Store the lesson's index for each line in `_rows`, or None for other lines."""
         lines: list[Line] = []
         self._rows = []
-        for term, group in enumerate(self._groups, 1):
+        for term, group in enumerate(self._groups, 1):  # Each group has the colour of a term.
             lines += [*([()] if lines else []), (Piece(group.title, "ink", BOLD),)]
             self._rows += [None] * (len(lines) - len(self._rows))
             for lesson in group.lessons:
@@ -231,8 +230,8 @@ class HomeScreen(Screen[None]):
     def on_click(self, event: events.Click) -> None:
         pane = self.query_one("#lessons", Pane)
         row = event.y + pane.top
-        if event.widget is pane and self.is_active and row < len(self._rows) and self._rows[row] is not None:
-            self._current = self._rows[row] or 0
+        if event.widget is pane and self.is_active and row < len(self._rows) and (place := self._rows[row]) is not None:
+            self._current = place
             self.action_learn()
 
     def action_watch(self) -> None:

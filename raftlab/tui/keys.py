@@ -79,14 +79,14 @@ def key_words(binding: Binding) -> str:
     return " ".join(_DISPLAY.get(key, key) for key in binding.key.split(","))
 
 
-class _Hint(NamedTuple):
-    key: str
+class _Key(NamedTuple):
+    name: str
     label: str
     action: str
 
     @property
     def width(self) -> int:
-        return cell_len(self.key) + 1 + cell_len(self.label)
+        return cell_len(self.name) + 1 + cell_len(self.label)
 
 
 class KeyLine(Cells):
@@ -125,47 +125,49 @@ class KeyLine(Cells):
         theme = self.word_colours
         canvas = self.blank(theme.panel)
         gap, margin = (2, 0) if self.is_tight else (3, 1)
-        hints = list(self._labelled())
-        last = [it for it in hints if it.key in _ALWAYS]
-        rest = [it for it in hints if it.key not in _ALWAYS]
-        reserve = sum(it.width + gap for it in last)
+        keys = list(self._labelled())
+        last = [it for it in keys if it.name in _ALWAYS]
+        others = [it for it in keys if it.name not in _ALWAYS]
+        last_width = sum(it.width + gap for it in last)
         # If there is little room, the status message hides some keys. `?` still lists them all.
-        status = fit(self._status, canvas.width - reserve - 2)
+        status = fit(self._status, canvas.width - last_width - 2)
         room = canvas.width - (cell_len(status) + 2 if status else 0)
-        fitting = _fitting(rest, room - reserve - margin, gap)
-        for hint in rest[len(fitting) :]:
-            if hint.action == _ASK_FOR_HINT:
-                last[0] = hint  # In a hard task, a learner needs `h` more than `q`.
-        without_quit = _fitting(rest, room - last[-1].width, gap) if last else []
+        fitting = _fitting(others, room - last_width - margin, gap)
+        without_quit = _fitting(others, room - last[-1].width, gap) if last else []
+        needed = [it for it in others[len(fitting) :] if it.action == _ASK_FOR_HINT]
         if any(it.action == _RETRY for it in without_quit[len(fitting) :]):
-            fitting, last = without_quit, last[-1:]  # The text of a task often says "press `t`".
+            visible = [*without_quit, last[-1]]  # The text of a task often says "press `t`".
+        elif needed:
+            visible = [*fitting, *needed, *last[1:]]  # In a hard task, a learner needs `h` more than `q`.
+        else:
+            visible = [*fitting, *last]
         x, self._columns = 1, {}
-        for hint in (*fitting, *last):
-            canvas.text(x, 0, hint.key, theme.ink, "", BOLD)
-            canvas.text(x + cell_len(hint.key) + 1, 0, hint.label, theme.muted)
-            self._columns[range(x, x + hint.width)] = hint.action
-            x += hint.width + gap
+        for key in visible:
+            canvas.text(x, 0, key.name, theme.ink, "", BOLD)
+            canvas.text(x + cell_len(key.name) + 1, 0, key.label, theme.muted)
+            self._columns[range(x, x + key.width)] = key.action
+            x += key.width + gap
         if status:
             canvas.text(canvas.width - cell_len(status) - 1, 0, status, theme.muted)
         return canvas
 
-    def _labelled(self) -> Iterator[_Hint]:
-        """Yield the keys with their current labels. A screen's method `key_words` can change or hide a label."""
-        label_of = getattr(self.screen, "key_words", lambda action: "")
+    def _labelled(self) -> Iterator[_Key]:
+        """Yield the keys with their current labels. A screen's method `key_label` can change or hide a label."""
+        label_of = getattr(self.screen, "key_label", lambda action: "")
         # Above another screen, `q` doesn't leave raftlab. Textual's own empty screen is always at the bottom.
         renamed = {tr_as("key", "quit"): tr_as("key", "close")} if len(self.app.screen_stack) > 2 else {}
         for binding in self.hints():
             if (label := label_of(binding.action)) is not None:
                 default = renamed.get(binding.description, binding.description)
-                yield _Hint(key_words(binding), label or default, binding.action)
+                yield _Key(key_words(binding), label or default, binding.action)
 
 
-def _fitting(hints: list[_Hint], room: int, gap: int) -> list[_Hint]:
-    """Return as many of the first hints as fit into `room` cells."""
+def _fitting(keys: list[_Key], room: int, gap: int) -> list[_Key]:
+    """Return as many of the first keys as fit into `room` cells."""
     found, used = [], 1
-    for hint in hints:
-        used += hint.width + gap
+    for key in keys:
+        used += key.width + gap
         if used > room:
             break
-        found.append(hint)
+        found.append(key)
     return found

@@ -330,7 +330,7 @@ class LearnScreen(Acting):
     def check_action(self, action: str, parameters: tuple[object, ...]) -> bool:
         return is_possible(self, action, parameters)
 
-    def key_words(self, action: str) -> str | None:
+    def key_label(self, action: str) -> str | None:
         return label_of(self, action)
 
     def action_tab(self) -> None:

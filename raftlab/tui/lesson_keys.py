@@ -96,10 +96,7 @@ def is_possible(screen: LearnScreen, action: str, parameters: tuple[object, ...]
 
 
 def label_of(screen: LearnScreen, action: str) -> str | None:
-    """Return the current label for the key of `action`.
-
-    Return "" for the default label, or None to hide the key.
-    """
+    """Return the label of a key in the last line, "" for the default label, or None to hide the key."""
     play = screen.play
     if action == "open_menu('more')":
         words = play.allowed.intersection(_MORE_COMMANDS)
@@ -125,8 +122,10 @@ def label_of(screen: LearnScreen, action: str) -> str | None:
         return None
     if action == "do('reset')" and not play.step.is_task:
         return tr("watch again")
-    if action == "enter" and screen.pause.is_on:
+    if action != "enter":
+        return ""
+    if screen.pause.is_on:
         return None
-    if action == "enter" and screen.controls.asks and play.step.type_key(screen.controls.typed, " ").endswith(" "):
-        return tr("next number")
-    return screen.controls.enter_words if action == "enter" else ""
+    # If the answer needs another number, the step accepts a space after the typed text.
+    needs_another = screen.controls.asks and play.step.type_key(screen.controls.typed, " ").endswith(" ")
+    return tr("next number") if needs_another else screen.controls.enter_words

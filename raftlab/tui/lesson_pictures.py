@@ -48,8 +48,11 @@ class LessonPictures:
         step, show = self._screen.play.step, self._screen.show
         if show.is_playing:
             is_board = show.board_is_playing
-        else:  # First show the picture that the learner acts on. `tab` switches to the other one.
-            is_board = bool(step.board) and (not step.show or self._screen.controls.on_board != self.is_turned)
+        elif step.board and step.show:  # First show the picture that the learner acts on. `tab` shows the other one.
+            on_board = self._screen.controls.on_board
+            is_board = not on_board if self.is_turned else on_board
+        else:
+            is_board = bool(step.board)
         return "board" if is_board else f"cluster{show.front}"
 
     def arrange(self) -> None:

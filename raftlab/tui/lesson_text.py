@@ -31,12 +31,21 @@ class _Heights(NamedTuple):
     reply: int
 
 
+class _Layout(NamedTuple):
+    """The text gets this many `lines`. If a line is left over, it becomes a border between picture and text."""
+
+    lines: int
+    with_picture: bool = True
+    is_too_long: bool = False
+    has_border: bool = False
+
+
 class LessonText:
     """Shows the text of the current step, and decides whether the picture has room.
 
     Attributes:
         with_picture: The picture is on the screen.
-        wants_picture: The learner's own choice, or None if the learner hasn't chosen.
+        wants_picture: The learner's own choice, or None. An animation ends a choice against the picture.
         is_too_long: The whole text doesn't fit below the picture.
         needs_scrolling: The text has changed, so the next `show` scrolls to its newest lines.
     """
@@ -55,31 +64,41 @@ class LessonText:
 
     def show(self) -> None:
         screen, pane = self._screen, self._screen.query_one(ProsePane)
+        if screen.show.is_playing and not self.wants_picture:
+            self.wants_picture = None
         width = _WIDTH_BESIDE if screen.beside else screen.size.width
         height = screen.size.height - 2  # The title and the keys each need a line.
-        height -= 0 if screen.beside else len(screen.pictures.tables().rows)
-        free = height - LEAST_PICTURE - screen.pictures.are_two  # Two pictures need a line for a title.
+        without_picture = height - len(screen.pictures.tables().rows)
+        below_picture = without_picture - LEAST_PICTURE - (1 if screen.pictures.are_two else 0)  # 1 for a title
         parts = step_parts(screen.controls)
-        if not screen.beside and sum(pane.height_of(it, width) for it in parts) > free:
+        if not screen.beside and sum(pane.height_of(it, width) for it in parts) > below_picture:
             parts = step_parts(screen.controls, is_tight=True)
         heights = _Heights(*(pane.height_of(it, width) for it in parts))
-        most = free + self._spare_lines()
-        important = self._important_lines(heights, most)
-        if free < important <= most:  # A low picture is better than none.
-            free = important
-        self._choose_picture(fits_whole=sum(heights) <= free, fits_important=important <= free)
-        room = height if screen.beside or not self.with_picture else min(sum(heights), free)
-        if self._has_news and room == free < sum(heights):
-            room = _whole_parts((heights.reply, heights.answers, heights.goal), free, default=free)
-        has_border = self.with_picture and not screen.beside and room < free
-        screen.query_one("#lesson").set_class(screen.beside, "beside").set_class(has_border, "ruled")
+        layout = _Layout(height) if screen.beside else self._small_layout(heights, below_picture, without_picture)
+        self.with_picture, self.is_too_long = layout.with_picture, layout.is_too_long
+        screen.query_one("#lesson").set_class(screen.beside, "beside").set_class(layout.has_border, "ruled")
         screen.query_one("#clusters").display = self.with_picture or bool(screen.play.step.tables)
-        pane.styles.height = room + has_border
+        pane.styles.height = layout.lines + 1 if layout.has_border else layout.lines
         to_picture = [] if self.with_picture else [(), *prose(tr("Press `tab` to see the picture."), "muted")]
         pane.show_lines([line for part in (*parts, to_picture) for line in part])
         if self.needs_scrolling:
-            pane.scroll_to_row(min(sum(heights) + len(to_picture) - room, self._lowest_top(heights)))
+            pane.scroll_to_row(min(sum(heights) + len(to_picture) - layout.lines, self._lowest_top(heights)))
             self.needs_scrolling = False
+
+    def _small_layout(self, heights: _Heights, below_picture: int, without_picture: int) -> _Layout:
+        """Return the layout in a small window. The last two arguments say how many lines the text would have."""
+        most = below_picture + self._spare_lines()
+        important = self._important_lines(heights, most)
+        room = important if below_picture < important <= most else below_picture  # A low picture is better than none.
+        if sum(heights) <= room:
+            return _Layout(sum(heights), has_border=sum(heights) < room)
+        is_playing = self._screen.show.is_playing
+        prefers_picture = important <= room if self.wants_picture is None else self.wants_picture
+        if not (is_playing or prefers_picture):
+            return _Layout(without_picture, with_picture=False, is_too_long=True)
+        from_the_end = (heights.reply, heights.answers, heights.goal)
+        lines = _whole_parts(from_the_end, room, default=room) if self._has_news else room
+        return _Layout(lines, is_too_long=not is_playing, has_border=lines < room)
 
     def _spare_lines(self) -> int:
         """Return how many lines the pictures can give to the text."""
@@ -98,14 +117,6 @@ class LessonText:
         # Without it, "Not quite" would seem to be about the right answer above it.
         goal = heights.goal if heights.answers else 0
         return _whole_parts((heights.reply, heights.answers, goal), most, default=heights.reply)
-
-    def _choose_picture(self, *, fits_whole: bool, fits_important: bool) -> None:
-        is_playing = self._screen.show.is_playing
-        if is_playing and not self.wants_picture:
-            self.wants_picture = None
-        self.is_too_long = not (self._screen.beside or is_playing or fits_whole)
-        prefers_picture = fits_important if self.wants_picture is None else self.wants_picture
-        self.with_picture = prefers_picture or not self.is_too_long
 
     def _lowest_top(self, heights: _Heights) -> int:
         """Return how far to scroll at most: down to the question or the hint, but not past the start of a reply."""

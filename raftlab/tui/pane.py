@@ -34,7 +34,7 @@ Line = tuple[Piece, ...]
 
 
 class Pane(Cells):
-    """Shows lines of text. A long line wraps if it has only one style. Otherwise its end is cut off."""
+    """Shows lines of text. A long line wraps if it has only one piece. Otherwise its end is cut off."""
 
     scroll_key = ""
     """If the arrow keys alone don't scroll this pane, the label for hidden rows begins with this text."""
@@ -69,7 +69,7 @@ class Pane(Cells):
             x = self._margin
             for piece in row:
                 left = width - self._margin - x
-                text = piece.text[: max(0, left)] if piece.text.startswith("──") else fit(piece.text, left)
+                text = fit(piece.text, left)
                 canvas.text(x, y, text, getattr(theme, piece.ink), "", piece.attributes)
                 if piece.term:
                     canvas.text(x, y, text, self.palette.on_fills[hue(piece.term)], self.palette.fills[hue(piece.term)])
@@ -95,7 +95,8 @@ class Pane(Cells):
         if len(line) != 1:
             return [line]
         piece = line[0]
-        inset = " " * (len(piece.text) - len(re.sub(r"^(\d  )? *", "", piece.text)))  # A step's number stays alone.
+        # The later rows begin below the first word. A step's number, as in "1  n1 leads", doesn't count as a word.
+        inset = " " * (len(piece.text) - len(re.sub(r"^(\d  )? *", "", piece.text)))
         fits = cell_len(piece.text) <= room
         first, *rest = wrap(piece.text, room) if fits else wrap(piece.text, max(8, room - len(inset)))
         return [
@@ -106,7 +107,7 @@ class Pane(Cells):
     def _mark(self, canvas: Canvas, y: int, row: Line, arrow: str, hidden: int) -> None:
         """Draw a label such as "↓ 3 more lines". If the label would cover text, draw only the arrow, in the margin."""
         theme, text = self.word_colours, f" {self.more(arrow, hidden)} "
-        covers = self._margin + cell_len("".join(piece.text for piece in row).rstrip(" ─") + text) > canvas.width
+        covers = self._margin + cell_len("".join(piece.text for piece in row).rstrip(" ") + text) > canvas.width
         if covers and self.scroll_key and y > 0:  # Nobody can guess this key, so the label replaces the row.
             text = f" {self.more(arrow, hidden + 1)} "
             canvas.text(0, y, " " * canvas.width, theme.ink, theme.ground)

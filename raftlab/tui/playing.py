@@ -66,7 +66,7 @@ class Playing(Clock):
 
     @property
     def words(self) -> str:
-        """The speed as a text, such as "plays at 1/4 of the speed"."""
+        """The speed as a text, such as "plays at 1/4 of normal speed"."""
         speed = self._session.speed
         if speed == 1:
             return tr("plays at normal speed")

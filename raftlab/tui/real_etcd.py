@@ -15,15 +15,12 @@ from raftlab.language import sentences, tr
 from raftlab.scene.cells import BOLD
 from raftlab.scene.picture import MEMBERS
 from raftlab.session import Lane, Opened, Session
-from raftlab.session.drafts import Membership
 from raftlab.session.following import Following
 from raftlab.session.menus import Menus, Question
 from raftlab.session.questions import Writing
 from raftlab.session.real_guide import RealGuide
 from raftlab.session.real_player import RealPlayer
 from raftlab.tui.bars import TitleLine
-from raftlab.tui.choosing import ProposeScreen
-from raftlab.tui.columns import MembersScreen
 from raftlab.tui.keys import KeyLine
 from raftlab.tui.modal import is_open
 from raftlab.tui.pane import Line, Piece
@@ -67,15 +64,22 @@ class Guide(ProsePane):
     def update(self) -> None:
         """Show the newest lines. This pane has a fixed height, so the picture keeps its size."""
         self._guide.catch_up()
-        # Beside the advice, the pane has `room` lines. The history gets at most `most` of them.
-        room, most = (10, 7) if self.screen.size.height >= _HIGH_WINDOW else (5, 4)
-        meanings = [marked(text, "muted") for text in self._meanings()]
-        advice = [marked(self._advice(), attributes=BOLD)]
         width = self.screen.size.width - 2
+        height, most_history = (11, 7) if self.screen.size.height >= _HIGH_WINDOW else (6, 4)
+        advice = [marked(self._advice(), attributes=BOLD)]
         if self._refusal and monotonic() - self._refused_at < _REFUSAL_S:
-            advice = flow(marked(self._refusal, "gold_text", BOLD), width)[:room]
-            room -= len(advice) - 1
-        most = min(most, room)
+            advice = flow(marked(self._refusal, "gold_text", BOLD), width)[: height - 1]
+        room = height - len(advice)
+        history = self._history(min(most_history, room), width)
+        meanings = [marked(text, "muted") for text in self._meanings()]
+        # If there are too few lines, leave out the first explanations.
+        meanings = meanings[max(0, len(meanings) + len(history) - room) :]
+        gap: list[Line] = [()] * (room - len(history) - len(meanings))
+        self.styles.height = height + 1  # The border needs a line.
+        self.show_lines([*history, *gap, *advice, *meanings])
+
+    def _history(self, most: int, width: int) -> list[Line]:
+        """Return at most `most` lines with the newest things that have happened."""
         history: list[Line] = []
         for at_us, text in reversed(self._guide.history):
             when = f"{at_us / 1e6:5.1f} s  "
@@ -83,12 +87,7 @@ class Guide(ProsePane):
             if len(history) + len(rows) > most:
                 break
             history[:0] = [(Piece(" " * len(when) if number else when), *row) for number, row in enumerate(rows)]
-        # If there are too few lines, leave out the first explanations.
-        meanings = meanings[max(0, len(meanings) + len(history) - room) :]
-        gap: list[Line] = [()] * (room - len(history) - len(meanings))
-        lines = [*history, *gap, *advice, *meanings]
-        self.styles.height = len(lines) + 1
-        self.show_lines(lines)
+        return history
 
     def rows(self, line: Line, room: int) -> list[Line]:
         return super().rows(line, room)[:1]
@@ -141,6 +140,9 @@ class _Growing(Following):
 class RealEtcdScreen(WatchScreen):
     """Shows a real cluster. It has the keys of WatchScreen, except those that work only in a simulation."""
 
+    player: RealPlayer
+    shows_roles = False  # The roles can change while the user types.
+
     def symbols(self) -> list[tuple[str, str]]:
         """Return the symbols that only this screen has, for the help."""
         return [
@@ -148,8 +150,6 @@ class RealEtcdScreen(WatchScreen):
             ("n1 addr", tr("an entry with the address of n1")),  # not translated
             ("v3.5", tr("an entry with the version of etcd")),
         ]
-
-    player: RealPlayer
 
     def __init__(self, live: LiveEtcd) -> None:
         super().__init__(RealPlayer(live), tr("real etcd"))
@@ -190,14 +190,10 @@ class RealEtcdScreen(WatchScreen):
 
     def ask(self, question: Question) -> None:
         if isinstance(question, Writing):
-            # etcd accepts requests during elections, too. The roles can change while the user types.
-            ProposeScreen(self.cluster(), question.value, with_roles=False).ask(self, self.give)
-            return
-        self.action_end(-1)  # The dialog is about the cluster's current state, so show that state.
-        if isinstance(question, Membership):
-            MembersScreen(question, with_joint=False).ask(self, self.give)
+            question.then = self.give  # Don't check that there is a leader: etcd accepts requests in an election, too.
         else:
-            super().ask(question)
+            self.action_end(-1)  # The dialog is about the cluster's current state, so show that state.
+        super().ask(question)
 
     def offers(self, word: str) -> bool:
         return word in _OFFERED
@@ -205,9 +201,9 @@ class RealEtcdScreen(WatchScreen):
     def check_action(self, action: str, parameters: tuple[object, ...]) -> bool:
         return action != "undo" and (action != "ask_for" or parameters[0] in _OFFERED)
 
-    def key_words(self, action: str) -> str | None:
+    def key_label(self, action: str) -> str | None:
         """Hide the keys "back" and "play" from the last line, to make room for the keys that change the cluster."""
-        return None if action in ("back", "play") else super().key_words(action)
+        return None if action in ("back", "play") else super().key_label(action)
 
     def open_debugger(self, position: int, title: str = "") -> None:
         from raftlab.tui.debug import DebugScreen

@@ -28,6 +28,7 @@ from raftlab.tui.pane import Line, Pane, Piece
 from raftlab.tui.playing import Clock
 from raftlab.tui.prose import ProsePane, flow, prose
 from raftlab.tui.scene_view import LEAST, SceneView
+from raftlab.tui.terminal import Size
 
 if TYPE_CHECKING:
     from textual import events
@@ -46,8 +47,7 @@ _ACTION_BINDINGS: Final = (
     shown("m", "ask_for('read')", tr_as("key", "read"), tr("read a value")),
 )
 _ON = tr_as("switch", "on")
-_GREEN: Final = 3
-"""This term's colour is green."""
+_GREEN_TERM: Final = 3
 
 
 def _game_file() -> Path:
@@ -128,35 +128,44 @@ class RoomScreen(Acting):
         if not is_open(self):
             return
         self._save_game()
-        panel, (width, height) = self.room.panel(), self.size
-        if panel.asks:  # A refusal must not hide the question, and a small terminal has room for only one question.
-            panel = replace(panel, text=panel.note, note="")
-        if self._refusal:  # A small terminal has no room for the refusal, the question and the result together.
-            panel = replace(panel, note=self._refusal, text="" if panel.look in ("good", "bad") else panel.text)
+        width, height = self.size
         is_wide = width >= _WIDE
-        if is_wide and not (panel.player or panel.options or panel.page):  # The right side would be empty.
-            panel = replace(panel, text="", news="", page=paragraphs(panel.text, panel.news))
-        most = height - 2 - (LEAST.height if panel.player else 9)
-        words = _words(panel, width)
-        if not is_wide and self._words.height_of(words, width) + 1 > most:  # Shorten before you scroll.
-            words = _words(panel, width, has_room=False)
+        panel = self._panel_to_show(is_wide=is_wide)
         self.query_one("#room").set_class(is_wide, "beside").set_class(bool(panel.player), "playing")
-        needed = min(self._words.height_of(words, width) + 1, most)
-        self._words.styles.height = "1fr" if is_wide else max(7 if panel.player else 0, needed)
-        self._words.show_lines(words)
-        # From here on, `width` and `height` are the room for the list: beside the text, or below it.
-        width, height = (min(width - 48, 92), height - 3) if is_wide else (width - 4, height - 2 - needed)
+        text_height = self._show_words(panel, is_wide=is_wide)
+        room = Size(min(width - 48, 92), height - 3) if is_wide else Size(width - 4, height - 2 - text_height)
         if panel.player:
             self._show_scene(panel.player)
         elif panel.page:
             gap: list[Line] = [()] if is_wide else []
-            self._list.show_lines([row for it in prose(panel.page) for row in (*flow(it, width), *gap)])
+            self._list.show_lines([row for it in prose(panel.page) for row in (*flow(it, room.width), *gap)])
         else:
-            self._list.show_lines(self._options(panel, width, height) if panel.options else [])
+            self._list.show_lines(self._options(panel, *room) if panel.options else [])
         title = " · ".join(filter(None, (panel.title, panel.progress) if is_wide else (panel.progress, panel.title)))
         self.query_one(TitleLine).show(tr("Break Raft"), title if self.room.name else "")
         self._keys.redraw()
         self._clock.follow()
+
+    def _panel_to_show(self, *, is_wide: bool) -> Panel:
+        panel = self.room.panel()
+        if panel.asks:  # A refusal must not hide the question, and a small terminal has room for only one question.
+            panel = replace(panel, text=panel.note, note="")
+        if self._refusal:  # A small terminal has no room for the refusal, the question and the result together.
+            panel = replace(panel, note=self._refusal, text="" if panel.look in ("good", "bad") else panel.text)
+        if is_wide and not (panel.player or panel.options or panel.page):  # The right side would be empty.
+            panel = replace(panel, text="", news="", page=paragraphs(panel.text, panel.news))
+        return panel
+
+    def _show_words(self, panel: Panel, *, is_wide: bool) -> int:
+        """Show the texts and the buttons. Return how many lines they take from the list in a narrow window."""
+        width, most = self.size.width, self.size.height - 2 - (LEAST.height if panel.player else 9)
+        words = _words(panel, width)
+        if not is_wide and self._words.height_of(words, width) + 1 > most:  # Shorten before you scroll.
+            words = _words(panel, width, has_room=False)
+        needed = min(self._words.height_of(words, width) + 1, most)
+        self._words.styles.height = "1fr" if is_wide else max(7 if panel.player else 0, needed)
+        self._words.show_lines(words)
+        return needed
 
     def _save_game(self) -> None:
         if self.room.name == "game" and self._saved != (saved := self.room.game.saved()):
@@ -167,10 +176,7 @@ class RoomScreen(Acting):
                     file.write(saved.encode())
 
     def _options(self, panel: Panel, width: int, height: int) -> list[Line]:
-        """Return the lines of the list, and scroll to the cursor.
-
-        With few rows, show only the current option's note.
-        """
+        """Return the lines of the list, and scroll to the cursor. With few rows, only this option has its note."""
         lines: list[Line] = []
         cursor, heading, self._rows = self._cursors.get(panel.id, 0), "", {}
         room = (height - 2) // len(panel.options)  # Each option can have this many lines.
@@ -182,7 +188,9 @@ class RoomScreen(Acting):
                 lines.append(())
             style = BOLD | REVERSE if place == cursor else BOLD
             mark = (
-                Piece(f" {_ON}  ", term=_GREEN) if it.look == "switch" else Piece(f"{it.key or '•':^5}", "ink", style)
+                Piece(f" {_ON}  ", term=_GREEN_TERM)
+                if it.look == "switch"
+                else Piece(f"{it.key or '•':^5}", "ink", style)
             )
             label = Piece(padded(f" {it.label}", width - 6 - cell_len(it.badge)), "ink", style)
             ink = "ink" if place == cursor else "bad_text" if it.look == "bad" else "muted"
@@ -267,9 +275,9 @@ class RoomScreen(Acting):
     def _take(self, panel: Panel, button: Button) -> None:
         if button in panel.options:
             # In the list of experiments, the cursor moves on to the next experiment.
-            place = panel.options.index(button) + (panel.id == "experiments")
+            place = panel.options.index(button) + (1 if panel.id == "experiments" else 0)
             self._cursors[panel.id] = place % len(panel.options)
-        if panel.id == "entrance":
+        if panel.id == "entrance":  # For a new rule or a new game, the lists begin at their first option again.
             self._cursors.update(predict=0)
         elif panel.id == "won":
             self._cursors.update(experiments=0, guessing=0)

@@ -58,8 +58,8 @@ def entry_changes(old: Log, new: Log) -> list[EntryChange]:
 
 
 def _last(log: Log) -> int:
-    tail = log.tail(1)
-    return tail[-1].index if tail else 0
+    """Return the index of the last entry that the trace shows, or 0."""
+    return max((it.index for it in log.tail(1)), default=0)
 
 
 def entry_lines(changes: list[EntryChange]) -> list[Line]:
@@ -95,13 +95,8 @@ def _entry_line(where: str, old: str, new: str) -> Line:
         return head, Piece(f"+ {new}", "ink", BOLD)
     if not new:
         return head, Piece(f"- {old}  " + tr_as("entry", "removed"), "bad_text")
-    return (
-        head,
-        Piece(f"{old}", "bad_text"),
-        Piece(" → ", "muted"),
-        Piece(new, "ink", BOLD),
-        Piece("  " + tr_as("entry", "overwritten"), "bad_text"),
-    )
+    note = Piece("  " + tr_as("entry", "overwritten"), "bad_text")
+    return head, Piece(old, "bad_text"), Piece(" → ", "muted"), Piece(new, "ink", BOLD), note
 
 
 def _text(entry: Entry | None) -> str:
@@ -142,8 +137,7 @@ def cluster_lines(old: Cluster, new: Cluster) -> list[Line]:
     if links:
         found.append((Piece(tr("links"), "gold_text", BOLD),))
         found += [(Piece(f"  {link}  ", "muted"), Piece(state, "ink", BOLD)) for link, state in links]
-    gone, come = old.flights.keys() - new.flights.keys(), new.flights.keys() - old.flights.keys()
-    if gone or come:
+    if old.flights.keys() != new.flights.keys():
         found.append((Piece(tr("network"), "gold_text", BOLD),))
         found.append(_field_line(f"  {tr('messages in flight')}  ", str(len(old.flights)), str(len(new.flights))))
     return found

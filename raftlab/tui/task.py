@@ -37,8 +37,8 @@ def _reply(controls: LessonControls, is_tight: bool) -> list[Line]:
     if reply := controls.reply():
         right, title, words, where = reply
         heading, (first, *rest) = Piece(title, "ink" if right else "bad_text", BOLD), prose(without_buttons(words))
-        start = [first] if not title else [(heading, Piece(" "), *first)] if is_tight else [(heading,), first]
-        lines += [(), *start, *rest]
+        with_title = [(heading, Piece(" "), *first)] if is_tight else [(heading,), first]
+        lines += [(), *(with_title if title else [first]), *rest]
         if where:
             lines += [(), *prose(where, "muted")]
     if controls.demos:
@@ -70,16 +70,17 @@ def _answers(controls: LessonControls) -> list[Line]:
     if play.asks_number:
         return [(), *(row for line in play.form(controls.typed) for row in prose(line) or [()])]
     found: list[Line] = [()] if play.choices else []
-    is_solved = any(right for _, _, right in controls.options())
-    is_wrong = (reply := controls.reply()) is not None and not reply[0]
-    # A wrong choice comes last, because the title "Not quite" must not follow the right answer.
-    for place, (label, marked, right) in sorted(enumerate(controls.options()), key=lambda it: is_solved and it[1][1]):
-        if is_solved and not (marked or right):
-            continue
+    is_wrong = (reply := controls.reply()) is not None and not reply.is_right
+    options = dict(enumerate(controls.options(), 1))
+    if any(it.is_marked_right for it in options.values()):
+        # The chosen option comes last, because the title "Not quite" must not follow the right answer.
+        chosen = {number: it for number, it in options.items() if it.is_chosen}
+        options = {number: it for number, it in options.items() if it.is_marked_right and not it.is_chosen} | chosen
+    for number, (label, marked, right) in options.items():
         if marked and is_wrong:
             sign, ink, attributes = "✗ ", "bad_text", 0
         else:
             sign = "✓ " if right and not marked else ""
             ink, attributes = "ink", BOLD | REVERSE if marked or right else 0
-        found.append((Piece(f" {place + 1}  {sign}", ink, attributes | BOLD), *prose(label, ink, attributes)[0]))
+        found.append((Piece(f" {number}  {sign}", ink, attributes | BOLD), *prose(label, ink, attributes)[0]))
     return found

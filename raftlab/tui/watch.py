@@ -96,6 +96,7 @@ class WatchScreen(Acting):
         self.update_views()
 
     def action_end(self, beat: int) -> None:
+        """Go to the first step (`beat` = 0) or to the last one (-1)."""
         self.player.go(beat if beat >= 0 else len(self.player.show.beats) - 1)
         self.update_views()
 
@@ -126,11 +127,8 @@ class WatchScreen(Acting):
             self.refused(str(error))
         self.update_views()
 
-    def key_words(self, action: str) -> str | None:
-        """Return the current label for the key of `action`.
-
-        Return "" for the default label, or None to hide the key.
-        """
+    def key_label(self, action: str) -> str | None:
+        """Return the label of a key in the last line, "" for the default label, or None to hide the key."""
         if action.startswith("ask_for"):
             return None  # The last line has no room for these keys. The menu `m` lists their actions.
         return tr_as("key", "stop") if action == "play" and self.player.playing else ""

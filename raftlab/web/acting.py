@@ -108,20 +108,16 @@ class Acting:
             return tr("Choose {name}", name=name), partial(question.move, name)
         if isinstance(question, Membership) and name in question.places:
             return tr("Move {name}", name=name), partial(question.move, name)
-        clicks = (
-            ("restart", row.status == "crashed", tr("Restart {name}", name=name), Restart(name)),
-            ("resume", row.status == "paused", tr("Let {name} run again", name=name), Resume(name)),
-            ("crash", row.status != "crashed", tr("Crash {name}", name=name), Crash(name)),
-            (
-                "timer",
-                (row.status, row.role) == ("up", "follower"),
-                tr("Start an election on {name}", name=name),
-                SetTimer(name, 0),
-            ),
-        )
-        for word, fits, label, command in clicks:
-            if fits and self.offers(word) and question is None:
-                return label, partial(self._click, command)
+        if question is not None:
+            return None
+        if row.status == "crashed" and self.offers("restart"):
+            return tr("Restart {name}", name=name), partial(self._click, Restart(name))
+        if row.status == "paused" and self.offers("resume"):
+            return tr("Let {name} run again", name=name), partial(self._click, Resume(name))
+        if row.status != "crashed" and self.offers("crash"):
+            return tr("Crash {name}", name=name), partial(self._click, Crash(name))
+        if (row.status, row.role) == ("up", "follower") and self.offers("timer"):
+            return tr("Start an election on {name}", name=name), partial(self._click, SetTimer(name, 0))
         return None
 
     def _link(self, one: str, other: str, is_cut: bool) -> None:
@@ -192,16 +188,10 @@ class Acting:
         return dialog(title, self.close, hint, body, id=f"question-{self._asked}")
 
     def _cut(self, draft: Cut) -> Child:
-        nodes = (
-            switch(
-                name,
-                side == 0,
-                partial(draft.move, name),
-                data_keys=name if len(name) == 1 else str(number),
-                data_focus=number == 1,
-            )
-            for number, (name, side) in enumerate(draft.places.items(), 1)
-        )
+        nodes = []
+        for number, (name, side) in enumerate(draft.places.items(), 1):
+            key = name if len(name) == 1 else str(number)  # The nodes of Figure 7 have names such as "f".
+            nodes.append(switch(name, side == 0, partial(draft.move, name), data_keys=key, data_focus=number == 1))
         return tag("div.row", nodes), self._send(tr("Cut"), draft)
 
     def _members(self, draft: Membership) -> Child:
@@ -218,13 +208,10 @@ class Acting:
 
         way = button(_WAYS[draft.way], draft.change_way)
         stay = switch(tr("Stay in joint consensus"), draft.stays, draft.change_stay)
+        method = self.offers("joint") and (way, stay)  # In a lesson, the cluster decides the method.
         return (
             tag("div.members", (row(*it) for it in draft.places.items())),
-            tag(
-                "div.row",
-                button(tr("Add a node"), add, data_keys="a", data_focus=True),
-                (way, stay) if self.offers("joint") else None,  # In a lesson, the cluster decides the method.
-            ),
+            tag("div.row", button(tr("Add a node"), add, data_keys="a", data_focus=True), method),
             tag("p.muted", marked(capital(draft.words())), role="status"),
             self._send(tr("Send the change"), draft),
         )

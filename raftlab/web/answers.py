@@ -82,7 +82,7 @@ class Numbers(Answers):
         super().__init__(controls)
         self._labels = self._labels or [tr("Your answer:")]
         self._values = (controls.play.chosen or "").split() or [""] * len(self._labels)
-        self._focus, self._checks = -1, 0
+        self._first_empty, self._checks = -1, 0  # After each check, the first empty field gets the focus.
 
     def view(self) -> Iterator[Child]:
         play = self._controls.play
@@ -96,13 +96,14 @@ class Numbers(Answers):
                 autocomplete="off", disabled=play.passed,
                 id=f"number-{play.index}-{place}-{play.passed}", aria_label=label, data_keys=" ".join("0123456789"),
                 on_input=partial(self._values.__setitem__, place), on_enter=lambda text: self.check(),
-                data_focus=place == self._focus and self._checks,
+                data_focus=place == self._first_empty and self._checks,
             )  # fmt: skip
             yield tag("label", tag("span", inline(label)), field)
 
     def check(self) -> None:
         values = [it.strip() for it in self._values]
-        self._checks, self._focus = self._checks + 1, values.index("") if "" in values else -1
+        self._checks += 1
+        self._first_empty = values.index("") if "" in values else -1
         if all(values) and self._controls.asks:
             self._controls.answer(" ".join(values))
 

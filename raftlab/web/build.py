@@ -115,8 +115,8 @@ def _write_python(parts: Path, library: Path) -> None:
     lock = {"info": json.loads(pyodide["pyodide-lock.json"])["info"], "packages": {}}
     (parts / "pyodide-lock.json").write_text(json.dumps(lock))
     zipfile.ZipFile(io.BytesIO(_fetch(*MSGSPEC))).extractall(library)
+    skipped = shutil.ignore_patterns("__pycache__", "*.so", "*.pyd", *_LEFT_OUT)
     for package in (_HERE.parent, Path(yaml.__file__).parent):
-        skipped = shutil.ignore_patterns("__pycache__", "*.so", "*.pyd", *_LEFT_OUT)
         shutil.copytree(package, library / package.name, ignore=skipped)
     # Leave out the code for a real etcd, because a browser can't start etcd.
     for path in list((library / "raftlab" / "lab").iterdir()):
@@ -131,6 +131,7 @@ def _write_python(parts: Path, library: Path) -> None:
     msgspec = next(library.glob("msgspec/*.so"))
     for name, code in (("python.bin", pyodide["pyodide.asm.wasm"]), ("msgspec.bin", msgspec.read_bytes())):
         (parts / name).write_bytes(gzip.compress(code, 6, mtime=0))
+    # worker.js loads these files only when Python opens them. Until then, it needs their sizes.
     later = {name: len(it) for name, it in _files(parts).items() if re.fullmatch(r"lessons/.*|\w+\.bin", name)}
     files = {"lock": lock, "later": later, "msgspecPath": f"/library/msgspec/{msgspec.name}"}
     (parts / "files.json").write_text(json.dumps(files))

@@ -90,12 +90,10 @@ def _row_in_words(row: Row, shown: Picture) -> Iterator[str]:
         yield tr("Its last entry is {last}.", last=row.last)
     for cell in row.log:
         text = cell.command or cell.text
-        entry = (
-            f"{cell.index} ({text})"
-            if shown.without_terms
-            else tr("{index} ({text}, term {term})", index=cell.index, text=text, term=cell.term)
-        )
-        words = _ENTRIES.get(cell.state, _ENTRIES["waiting"])
-        yield (tr("It has entry {entry}.") if shown.without_roles or row.fault == WRONG_COMMIT else words).format(
-            entry=entry
-        )
+        entry = f"{cell.index} ({text})"
+        if not shown.without_terms:
+            entry = tr("{index} ({text}, term {term})", index=cell.index, text=text, term=cell.term)
+        if shown.without_roles or row.fault == WRONG_COMMIT:
+            yield tr("It has entry {entry}.", entry=entry)
+        else:
+            yield _ENTRIES.get(cell.state, _ENTRIES["waiting"]).format(entry=entry)

@@ -51,6 +51,8 @@ def tag(name: str, /, *children: Child, **attributes: Any) -> Element:
         data_centre: This works like data_reveal, but only the list around the element scrolls.
         data_opens_in_place: The page doesn't scroll to the element when it first appears.
         data_clicker: A held key counts only once. The full-screen mode ends when the reader leaves this page.
+        data_leave: In an embedded page, these keys give the focus to the slides around it.
+        data_leaves_reply: The button would hide the tutor's reply, so a held or fast enter doesn't click it.
         data_copy: A click copies this text.
         data_fullscreen: A click turns the full-screen mode on or off.
         data_teacher: A click opens the teacher's window, which shows the element with the id "teacher".

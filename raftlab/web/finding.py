@@ -73,7 +73,7 @@ class Findings:
         return tag("section.finding", tag("div", texts), advice, finding is main and test)
 
     def _list(self, findings: list[Finding]) -> list[Element]:
-        """Return links in time order. If nobody can write, the most important link comes first instead.
+        """Return links in time order. If the cluster can't write, the most important link comes first instead.
 
         A long list has only the most important findings until you ask for all.
         """
@@ -128,6 +128,8 @@ def command(text: str) -> Element:
 
 
 def _advice(*actions: Action, to_main: Child = None, over: str = "") -> Element:
+    """Return the box of advice. The link `to_main`, or `over` after an outage has ended, replaces "Do this first"."""
+
     def how(action: Action) -> Child:
         return (
             bool(action.note) and tag("p.muted", _words(action.note)),

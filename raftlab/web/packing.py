@@ -108,12 +108,10 @@ def _needed(sources: dict[str, bytes]) -> dict[str, str]:
 
 
 def _pack_of_data(name: str) -> str | None:
+    """Return the pack of a file that isn't a module, or None if the browser loads this file on its own."""
     if name.startswith("lessons/"):
-        return (
-            "pages"
-            if name.startswith(("lessons/scenarios/", "lessons/lecture/", "lessons/course.", "lessons/break-"))
-            else None
-        )
+        is_packed = name.startswith(("lessons/scenarios/", "lessons/lecture/", "lessons/course.", "lessons/break-"))
+        return "pages" if is_packed else None
     if name.startswith("msgspec"):
         return None
     return "logs" if name.startswith(_FOR_LOGS) else "pages"

@@ -86,7 +86,11 @@ class Stage:
         """
         browser, shown = self._browser, calm(scene()).after
         is_narrow = (is_narrow or browser.is_phone) and not self.is_wide
-        drawing, area = self._layout(shown, is_narrow=is_narrow, has_message=self.has_message or bool(scene().flying))
+        if self._fits:
+            has_message = self.has_message or bool(scene().flying)
+            drawing, area = self._fitted_layout(shown, is_narrow=is_narrow, has_message=has_message)
+        else:
+            drawing, area = self._fixed_layout(shown, is_narrow=is_narrow)
         painting, buttons = drawing.painting(shown), []
         for row in shown.rows:
             if click := node(row):
@@ -104,35 +108,34 @@ class Stage:
 
         return picture(draw, area, tr("The cluster"), lines, description(shown), buttons)
 
-    def _layout(self, shown: Picture, *, is_narrow: bool, has_message: bool) -> tuple[Drawing, Area]:
-        theme, is_dark = self._browser.theme, self._browser.is_dark
-        if self._fits:
-            is_still = self.is_still and not (shown.bars or shown.client)
-            self.was_crowded |= is_crowded(shown)
-            needs_height = len(shown.rows) > 3 or not self._browser.is_phone
-            is_tall = is_narrow and needs_height and (is_still or not self.was_crowded)
-            places = fitted(
-                shown,
-                is_narrow=is_narrow,
-                is_still=is_still,
-                is_tall=is_tall,
-                has_message=has_message,
-                is_flat=self.is_wide,
-            )
-            left, top = (0, 10) if is_narrow else (56, 190)
-            top = int(places.top) - 70 if is_still or (is_narrow and self.has_rows_only) else top
-            drawing = self._drawings.setdefault((is_dark, places), Drawing(theme, lambda _: places))
-            has_label = shown.check or shown.deleted or any(it.commit_index for it in shown.rows)
-            below = 64 if has_label or not is_still else 12
-            return drawing, (left, top, places.width - 2 * left, places.bottom + below - top)
-        drawing = self._drawings.setdefault((is_dark, is_narrow), Drawing(theme, narrow if is_narrow else wide))
-        is_zoomed = self.zooms and not any(it.log or it.last or it.snapshot for it in shown.rows)
-        return drawing, _NARROW if is_narrow else _WIDE_WITHOUT_LOGS if is_zoomed else _WIDE
+    def _fixed_layout(self, shown: Picture, *, is_narrow: bool) -> tuple[Drawing, Area]:
+        new = Drawing(self._browser.theme, narrow if is_narrow else wide)
+        drawing = self._drawings.setdefault((self._browser.is_dark, is_narrow), new)
+        if is_narrow:
+            return drawing, _NARROW
+        has_logs = any(it.log or it.last or it.snapshot for it in shown.rows)
+        return drawing, _WIDE_WITHOUT_LOGS if self.zooms and not has_logs else _WIDE
+
+    def _fitted_layout(self, shown: Picture, *, is_narrow: bool, has_message: bool) -> tuple[Drawing, Area]:
+        self.was_crowded |= is_crowded(shown)
+        is_still = self.is_still and not (shown.bars or shown.client)
+        needs_height = len(shown.rows) > 3 or not self._browser.is_phone
+        is_tall = is_narrow and needs_height and (is_still or not self.was_crowded)
+        sizes = {"is_narrow": is_narrow, "is_still": is_still, "is_tall": is_tall, "is_flat": self.is_wide}
+        places = fitted(shown, has_message=has_message, **sizes)
+        new = Drawing(self._browser.theme, lambda _: places)
+        drawing = self._drawings.setdefault((self._browser.is_dark, places), new)
+        left, top = (0, 10) if is_narrow else (56, 190)
+        if is_still or (is_narrow and self.has_rows_only):  # Cut off the empty room above the first row.
+            top = int(places.top) - 70
+        has_label = shown.check or shown.deleted or any(it.commit_index for it in shown.rows)
+        below = 64 if has_label or not is_still else 12
+        return drawing, (left, top, places.width - 2 * left, places.bottom + below - top)
 
 
 def is_crowded(shown: Picture) -> bool:
-    """Return whether a picture needs room for more than one bar or client."""
-    return len(shown.bars) + bool(shown.client) > 1
+    """Return whether a picture needs room for two bars, or for a bar and a client."""
+    return len(shown.bars) > (0 if shown.client else 1)
 
 
 def calm(scene: Scene) -> Scene:
@@ -161,4 +164,5 @@ def _links(painting: Painting, shown: Picture, click: Callable[[str, str, bool],
                 )
                 action = partial(click, one, other, row.is_cut)
                 kind = "g.cut" if row.is_cut else "g.voter" if other in voters else "g"
+                # The CSS makes one curve wide and invisible, so that it is easy to click.
                 yield tag(kind, tag("title", words), curve, curve, on_click=action)

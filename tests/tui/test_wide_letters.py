@@ -7,7 +7,7 @@ from textual.screen import Screen
 from textual.widgets import Static
 
 from raftlab.session.questions import Option
-from raftlab.tui.chooser import Chooser, RowAction
+from raftlab.tui.chooser import EditableList, RowAction
 from raftlab.tui.modal import Modal
 from raftlab.tui.pane import Pane, Piece
 from tests.tui.screens import SMALL, showing, words_in
@@ -16,7 +16,7 @@ from tests.tui.screens import SMALL, showing, words_in
 async def test_a_list_keeps_its_columns_and_each_key_stays_with_its_words() -> None:
     options = [Option("a", "成员变更", "添加节点"), Option("b", "n1", "领导者")]
     actions = [RowAction(key, "跳到下一个断点", print) for key in "abc"]
-    async with showing(lambda: Chooser("操作", options, 0, actions), SMALL) as (app, pilot):
+    async with showing(lambda: EditableList("操作", lambda: options, actions, ""), SMALL) as (app, pilot):
         await pilot.pause()
         assert "成员变更   添加节点" in words_in(app, "#box-lines")
         assert "n1         领导者" in words_in(app, "#box-lines")

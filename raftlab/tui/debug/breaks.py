@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING
 from raftlab.language import sentences, tr, tr_as, tr_count
 from raftlab.session.criteria import message_of
 from raftlab.session.hit_search import HitSearch
-from raftlab.tui.chooser import Chooser, Option, RowAction
+from raftlab.tui.chooser import EditableList, Option, RowAction
 from raftlab.tui.debug.option_lines import place_words, tab_lines
 from raftlab.tui.fitting import join
 from raftlab.tui.pane import Line
@@ -55,9 +55,8 @@ class BreakKeys:
         hint = sentences(tr("Type where to stop, such as `kind BecameLeader` or `n1.term > 2`."), self._this_event())
         value = "" if old is None else old.condition.text
         words = self.screen.workbench.suggestions()
-        Prompt(tr("break at"), value=value, hint=hint, check=breakpoints.condition, following=words).ask(
-            self.screen, take
-        )
+        prompt = Prompt(tr("break at"), value=value, hint=hint, check=breakpoints.condition, following=words)
+        prompt.ask(self.screen, take)
 
     def _this_event(self) -> str:
         """Return a hint with a condition that matches the current event, or "" before the first event."""
@@ -101,24 +100,18 @@ class BreakKeys:
             RowAction("d,delete", tr_as("key", "delete"), delete, stays=True),
             RowAction("a", tr_as("key", "add"), lambda _: self.ask(), adds=True),
         )
-        Chooser(
-            tr("breakpoints"), lambda: break_options(self.screen.view), 0, actions, tr("There is no breakpoint.")
-        ).ask(self.screen, run)
+        empty = tr("There is no breakpoint.")
+        EditableList(tr("breakpoints"), lambda: break_options(self.screen.view), actions, empty).ask(self.screen, run)
 
 
 def break_options(view: DebugView) -> list[Option]:
     """Return a row for each breakpoint, with its previous and its next match."""
-    return [
-        Option(
-            str(it.number),
-            f"{'●' if it.enabled else '○'} {it.number}  {it.words}",
-            it.condition.problem
-            or join(
-                ["" if it.enabled else tr_as("switch", "off"), _hits(view.workbench, it.track, view.position)], ", "
-            ),
-        )
-        for it in view.workbench.breakpoints.all
-    ]
+    found = []
+    for it in view.workbench.breakpoints.all:
+        symbol, state = ("●", "") if it.enabled else ("○", tr_as("switch", "off"))
+        note = it.condition.problem or join([state, _hits(view.workbench, it.track, view.position)], ", ")
+        found.append(Option(str(it.number), f"{symbol} {it.number}  {it.words}", note))
+    return found
 
 
 def _hits(workbench: Workbench, track: Track, position: int) -> str:

@@ -56,14 +56,14 @@ class EventList(Cells):
 
     def show(self, view: DebugView) -> None:
         """Show the list around the current event of `view`."""
-        old, self._view = self._view, view
-        left = 3 + len(row_time(view.timeline.end_us, view.timeline.header.unit))  # The last label is the widest.
-        if left != self._left:
-            old, self._left = None, left
-        if old is None or (old.position, old.level, old.listing) != (view.position, view.level, view.listing):
-            self._follow()
+        old, old_left = self._view, self._left
+        self._view = view
+        self._left = 3 + len(row_time(view.timeline.end_us, view.timeline.header.unit))  # The last time is the widest.
+        is_same = old and (old.position, old.level, old.listing) == (view.position, view.level, view.listing)
+        if is_same and self._left == old_left:
+            self.redraw()  # The user might have scrolled away with the mouse.
         else:
-            self.redraw()
+            self._follow()
 
     def step(self, way: int) -> int | None:
         """Return the position of the event in the row below (`way` = 1) or above (-1) the current event."""
@@ -83,9 +83,11 @@ class EventList(Cells):
         If no row fits, the result is `row`. Outside the list, each row counts as one line.
         """
         listed, reached = view.listed, row
-        while (lines := lines - (len(self._read(view, listed[row])[1]) if 0 <= row < len(listed) else 1)) >= 0:
+        while True:
+            lines -= len(self._read(view, listed[row])[1]) if 0 <= row < len(listed) else 1
+            if lines < 0:
+                return reached
             reached, row = row, row + way
-        return reached
 
     def _follow(self) -> None:
         """Scroll as little as possible to keep the current row away from the top and the bottom."""
@@ -153,26 +155,37 @@ class EventList(Cells):
         palette, is_chosen, left = self.palette, position == view.position, self._left
         when, level = row_time(event.at_us, view.timeline.header.unit), event.importance()
         is_cause = position in view.causes
-        ink = palette.ink if level >= TURN or is_cause else palette.muted if level > NOISE else palette.slot
-        ink, ground = palette.bad if level >= ALARM else ink, ""
+        time_ink = palette.muted if level > NOISE or is_cause else palette.slot
+        ink = palette.ink if level >= TURN or is_cause else time_ink
         if is_chosen:
-            ink, ground = palette.ground, palette.ink
-            canvas.fill(1, y, canvas.width - 1, len(lines), ground)
-        elif is_cause:
-            for line_y in range(y, y + len(lines)):
-                canvas.text(0, line_y, "┃", palette.lines[hue(view.term)], style=BOLD)
+            ink = time_ink = palette.ground
+            canvas.fill(1, y, canvas.width - 1, len(lines), palette.ink)
+        elif level >= ALARM:
+            ink = palette.bad
         if symbols := view.workbench.symbols(position):
-            canvas.text(1, y, symbols[-1], ink if ground else palette.gold, style=BOLD)
-        faint = palette.muted if level > NOISE or is_cause else palette.slot
+            canvas.text(1, y, symbols[-1], ink if is_chosen else palette.gold, style=BOLD)
         if when != before or is_chosen:
-            canvas.text(2, y, when.rjust(left - 3), ink if ground else faint)
-        found = _span_of(view.search_text, "".join(lines)) if view.search_text and not is_chosen else (0, 0)
+            canvas.text(2, y, when.rjust(left - 3), time_ink)
         for line_y, line in enumerate(lines, y):
             canvas.text(left, line_y, line, ink, style=BOLD if level >= TURN or is_chosen else 0)
-            start, stop = max(found[0], len(line) - len(line.lstrip())), max(found[1], 0)
-            canvas.text(left + cell_len(line[:start]), line_y, line[start:stop], palette.ground, palette.gold)
-            found = found[0] - len(line), found[1] - len(line)
+            if is_cause and not is_chosen:
+                canvas.text(0, line_y, "┃", palette.lines[hue(view.term)], style=BOLD)
+        if view.search_text and not is_chosen:
+            self._highlight(canvas, y, lines, view.search_text)
         return when
+
+    def _highlight(self, canvas: Canvas, y: int, lines: tuple[str, ...], text: str) -> None:
+        """Mark the first match of `text` in a sentence. Ignore spaces, because a line break changes them."""
+        match = re.search(" *".join(map(re.escape, text.replace(" ", ""))), "".join(lines), re.IGNORECASE)
+        if match is None:
+            return
+        above = 0  # The earlier lines have this many characters.
+        for line_y, line in enumerate(lines, y):
+            indent = len(line) - len(line.lstrip())
+            start, stop = max(match.start() - above, indent), max(match.end() - above, 0)
+            x = self._left + cell_len(line[:start])
+            canvas.text(x, line_y, line[start:stop], self.palette.ground, self.palette.gold)
+            above += len(line)
 
 
 @lru_cache(maxsize=512)  # Each key press wraps the same sentences several times.
@@ -182,12 +195,6 @@ def _wrapped(text: str, width: int, most: int) -> tuple[str, ...]:
         return (fit(text, width),)
     lines = wrap(text[: 2 * width * most], width, subsequent_indent="  ", break_on_hyphens=False) or [""]
     return tuple(lines) if len(lines) <= most else (*lines[: most - 1], fit(f"{lines[most - 1]}…", width))
-
-
-def _span_of(search_text: str, text: str) -> tuple[int, int]:
-    """Return where `search_text` starts and stops in `text`, or (0, 0). Ignore spaces: a line break changes them."""
-    match = re.search(" *".join(map(re.escape, search_text.replace(" ", ""))), text, re.IGNORECASE)
-    return match.span() if match else (0, 0)
 
 
 def _title(view: DebugView) -> str:

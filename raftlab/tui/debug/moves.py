@@ -46,18 +46,16 @@ class Moves:
             self._loaded_end = None if is_complete else session.position
 
     def over(self, way: int) -> None:
-        """Go to the next step. A step is an event together with its direct effects.
-
-        With `way` = -1, go back to a step's start.
-        """
+        """Go to the next step (`way` = 1) or to a step's start (-1). A step is an event with its direct effects."""
         timeline, position = self.session.timeline, self.session.position
         place = stepping.over(timeline, position) if way > 0 else stepping.back_over(timeline, position)
         if way < 0 and position < 0:
             self.screen.say(tr("There is no earlier event."))
+        elif place is None:
+            self.screen.seek(len(timeline) - 1)
+            self.screen.say(tr("This is the last step."))
         else:
-            self.screen.seek(len(timeline) - 1 if place is None else place)
-            if place is None:
-                self.screen.say(tr("This is the last step."))
+            self.screen.seek(place)
 
     def into(self) -> None:
         """Go to the event that caused the current event."""
@@ -102,23 +100,21 @@ class Moves:
             self.screen.seek(found)
         elif kind == "commit" and "commits" not in self.session.timeline.header.knows:
             self.screen.say(tr("raftlab found no commits in these files."))
+        elif way > 0 and self.screen.scans.event_index.behind:
+            self.screen.say(tr("raftlab is still reading the trace, and has found no match yet."))
         else:
             earlier, later = _NOT_FOUND[kind]
-            reading = tr("raftlab is still reading the trace, and has found no match yet.")
-            self.screen.say(earlier if way < 0 else reading if self.screen.scans.event_index.behind else later)
+            self.screen.say(earlier if way < 0 else later)
 
     def row(self, way: int) -> None:
         """Go one row down (`way` = 1) or up (-1) in the list. If the diagnosis hides the list, scroll it instead."""
         if self.screen.tabs.front == "diagnosis" and self.screen.has_class("-narrow", "-picture"):
             self.screen.tabs.scroll(way)
-        else:
-            self._seek_if_any(self.screen.query_one(EventList).step(way))
+        elif (position := self.screen.query_one(EventList).step(way)) is not None:
+            self.screen.seek(position)
 
     def page(self, way: int) -> None:
-        self._seek_if_any(self.screen.query_one(EventList).page(way))
-
-    def _seek_if_any(self, position: int | None) -> None:
-        if position is not None:
+        if (position := self.screen.query_one(EventList).page(way)) is not None:
             self.screen.seek(position)
 
     def end(self, way: int) -> None:

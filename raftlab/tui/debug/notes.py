@@ -9,7 +9,7 @@ from raftlab.language import tr, tr_as
 from raftlab.session.clock import short_time
 from raftlab.session.notes import Note
 from raftlab.session.notes.placing import fits, note_for
-from raftlab.tui.chooser import Chooser, Option, RowAction
+from raftlab.tui.chooser import EditableList, Option, RowAction
 from raftlab.tui.debug.option_lines import place_words, tab_lines
 from raftlab.tui.pane import Line, Piece
 from raftlab.tui.prompt import Prompt
@@ -30,10 +30,12 @@ class NoteKeys:
 
     def ask(self, position: int | None = None) -> None:
         """Let the user edit the note at `position`. By default, write or edit the note of the current event."""
-        if position is None and not self._go_to_an_event():
+        if position is not None:
+            old = self.screen.workbench.notes.at(position)
+        elif self._go_to_an_event():
+            position, old = self.screen.session.position, self._current_note()
+        else:
             return
-        old = self._own() if position is None else self.screen.workbench.notes.at(position)
-        position = self.screen.session.position if position is None else position
         note = old or note_for(self.screen.session.timeline, position)
         hint = tr("Type a note for event {position:,}. An empty note is a bookmark.", position=position)
         prompt = Prompt(tr_as("key", "note"), value=note.text, hint=hint, empty=True, select=False)
@@ -48,7 +50,7 @@ class NoteKeys:
             self.screen.seek(0)  # This fails, and says so, if the file has changed.
         return self.screen.session.position >= 0
 
-    def _own(self) -> Note | None:
+    def _current_note(self) -> Note | None:
         """Return the note that was written for the current event, or None."""
         session = self.screen.session
         note = self.screen.workbench.notes.at(session.position)
@@ -58,7 +60,7 @@ class NoteKeys:
         """Set or delete a bookmark at the current event. If the event has a note with text, change nothing."""
         if not self._go_to_an_event():
             return
-        position, old = self.screen.session.position, self._own()
+        position, old = self.screen.session.position, self._current_note()
         if old is None:
             self._put(note_for(self.screen.session.timeline, position), "")
         elif old.text:
@@ -99,10 +101,9 @@ class NoteKeys:
                 tr("There is no later note or bookmark.") if way > 0 else tr("There is no earlier note or bookmark.")
             )
         else:
-            self._go_to(str(note.position))
+            self._go_to(note.position)
 
-    def _go_to(self, value: str) -> None:
-        position = int(value)
+    def _go_to(self, position: int) -> None:
         if position >= len(self.screen.session.timeline):
             self.screen.say(tr("That event is after the end of this trace."))
             return
@@ -118,9 +119,9 @@ class NoteKeys:
             RowAction("d,delete", tr_as("key", "delete"), lambda value: self._remove(int(value)), stays=True),
             RowAction("a", tr("add a note"), lambda _: self.ask(), adds=True),
         )
-        Chooser(tr_as("tab", "notes"), lambda: note_options(self.screen.view), 0, actions, tr("There is no note.")).ask(
-            self.screen, self._go_to
-        )
+        title, empty = tr_as("tab", "notes"), tr("There is no note.")
+        dialog = EditableList(title, lambda: note_options(self.screen.view), actions, empty)
+        dialog.ask(self.screen, lambda value: self._go_to(int(value)))
 
 
 def written_for(note: Note, timeline: Timeline) -> str:
@@ -136,11 +137,11 @@ def note_options(view: DebugView) -> list[Option]:
     """Return a row for each note, with a sentence about its event."""
     found = []
     for note in view.workbench.notes:
-        is_there = note.position < len(view.timeline)
-        sentence = tr("after the end of this trace")
-        if is_there:
+        if note.position < len(view.timeline):
+            where = place_words(view.workbench, note.position)
             sentence = written_for(note, view.timeline) or describe(view.timeline.event(note.position))
-        where = place_words(view.workbench, note.position) if is_there else f"{note.position:,}"
+        else:
+            where, sentence = f"{note.position:,}", tr("after the end of this trace")
         found.append(Option(str(note.position), f"✎ {where}  {note.text or tr('bookmark')}", sentence))
     return found
 
@@ -148,13 +149,11 @@ def note_options(view: DebugView) -> list[Option]:
 def note_lines(view: DebugView) -> list[Line]:
     """Return the lines of the tab "notes"."""
     notes = view.workbench.notes
-    lines = tab_lines(
-        note_options(view),
-        tr(
-            "Press 'a' to write a note here, or 'k' to set a bookmark. "
-            "Press '.' for the next note or bookmark, and ',' for the previous one."
-        ),
+    hint = tr(
+        "Press 'a' to write a note here, or 'k' to set a bookmark. "
+        "Press '.' for the next note or bookmark, and ',' for the previous one."
     )
+    lines = tab_lines(note_options(view), hint)
     if notes.problem:
         effect = tr("If you write a note, raftlab renames this file and begins a new one")
         lines.append((Piece(followed_by(notes.problem, effect), "bad_text"),))

@@ -113,9 +113,9 @@ class DebugScreen(Screen[None]):
 
     def on_mount(self) -> None:
         if isinstance(self.app, RaftlabApp):
-            self.app.last_saves.add(self.workbench.notes.save_again)
+            self.app.at_hang_up.insert(0, self.workbench.notes.save_again)
             if self._following is not None:
-                self.app.last_cleanups.append(self._following.close)
+                self.app.at_hang_up.append(self._following.close)
         self.set_timer(LOAD_AFTER_S, self._load)
         if self._follow is not None:
             self.set_interval(LOOK_EVERY_S, self._follow.look)
@@ -123,7 +123,6 @@ class DebugScreen(Screen[None]):
     def on_unmount(self) -> None:
         lines = self.workbench.notes.save_again()
         if isinstance(self.app, RaftlabApp):
-            self.app.last_saves.discard(self.workbench.notes.save_again)
             self.app.unsaved += lines
 
     def on_resize(self) -> None:
@@ -135,7 +134,7 @@ class DebugScreen(Screen[None]):
         self.session.playing = False
         self.playing.follow()
 
-    def key_words(self, action: str) -> str | None:
+    def key_label(self, action: str) -> str | None:
         """Return the label of a key in the last line, "" for the default label, or None to hide the key.
 
         If a rule is broken, `i` takes the place of `f`. A narrow window needs the room for `tab`.
@@ -297,14 +296,11 @@ class DebugScreen(Screen[None]):
     # -- keys -----------------------------------------------------------------------------------------------------
 
     def action_do(self, what: str, *arguments: int) -> None:
-        """Call the method that `what` names. For example, "breaks.run" calls `self.breaks.run`.
-
-        Textual passes at most one of the `arguments`.
-        """
+        """Call the method that `what` names. For example, "breaks.run" calls `self.breaks.run`."""
         attrgetter(what)(self)(*arguments)
 
     def action_jump(self, kind: str, way: int) -> None:
-        self.moves.jump(kind, way)
+        self.moves.jump(kind, way)  # `do` can't call this: Textual passes only one value to `*arguments`.
 
     def seek(self, position: int) -> None:
         """Stop playing, and go to the event at `position`."""
@@ -320,7 +316,8 @@ class DebugScreen(Screen[None]):
     def action_step(self, way: int) -> None:
         self.session.playing = False
         moved = self.session.step() if way > 0 else self.session.step_back()
-        self._message = "" if moved else tr("This is the last event.") if way > 0 else tr("There is no earlier event.")
+        at_end = tr("This is the last event.") if way > 0 else tr("There is no earlier event.")
+        self._message = "" if moved else at_end
         self.update_views()
 
     def action_play(self) -> None:

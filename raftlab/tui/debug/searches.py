@@ -5,7 +5,7 @@ A search runs in short pieces, so the screen still reacts to keys.
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, NamedTuple
+from typing import TYPE_CHECKING
 
 from raftlab.core.errors import RaftlabError
 from raftlab.language import tr
@@ -23,11 +23,6 @@ if TYPE_CHECKING:
     from raftlab.tui.debug.screen import DebugScreen
 
 
-class _LastSearch(NamedTuple):
-    text: str = ""
-    is_condition: bool = False
-
-
 class Searches:
     """Handles the search keys, and holds the running search. The list highlights `search_text`."""
 
@@ -35,7 +30,7 @@ class Searches:
         self.screen = screen
         self.search: TextSearch | HitSearch | None = None
         self.search_text = ""
-        self._last = _LastSearch()
+        self._last_text, self._is_condition = "", False  # The key enter repeats this search.
         self._nothing = ""
         self._arrived: Callable[[int], str] | None = None
 
@@ -86,10 +81,11 @@ class Searches:
         hint = tr(
             "the text to find. After the search, press enter for the next match, or backspace for the previous match."
         )
-        value = "" if self._last.is_condition else self._last.text
+        value = "" if self._is_condition else self._last_text
 
         def find(text: str) -> None:
-            self._last, self.search_text = _LastSearch(text), text
+            self._last_text = self.search_text = text
+            self._is_condition = False
             self.again(1)
 
         Prompt("/", value=value, hint=hint).ask(self.screen, find)
@@ -99,10 +95,10 @@ class Searches:
         hint = tr(
             'such as  n2.term > 3  or  kind == "BecameLeader" and node == "n2"  or  any(n.term < term for n in nodes)'
         )
-        value = self._last.text if self._last.is_condition else ""
+        value = self._last_text if self._is_condition else ""
 
         def find(text: str) -> None:
-            self._last = _LastSearch(text, is_condition=True)
+            self._last_text, self._is_condition = text, True
             self.again(1)
 
         Prompt(":", value=value, hint=hint, check=self._query).ask(self.screen, find)
@@ -119,9 +115,8 @@ class Searches:
         """Repeat the last search, forward (`way` = 1) or backward (-1)."""
         from raftlab.trace.query import Query
 
-        text, is_condition = self._last
-        if text:
-            query = Query(text, describe, self.screen.workbench.breakpoints.nodes) if is_condition else None
+        if text := self._last_text:
+            query = Query(text, describe, self.screen.workbench.breakpoints.nodes) if self._is_condition else None
             session = self.screen.session
             nothing = (
                 tr("There is no later event with {text!r}.", text=text)

@@ -34,10 +34,7 @@ ROOM: Final = 14
 
 
 class TimeScale(Cells):
-    """Shows three lines: symbols for faults, bars for leaders, and time labels.
-
-    A click goes to the event at that time.
-    """
+    """Shows three lines: symbols for faults, bars for leaders, and time labels. A click goes to that time."""
 
     def __init__(self, choose: Callable[[int], None], *, id: str | None = None) -> None:
         super().__init__(id=id)
@@ -77,28 +74,21 @@ class TimeScale(Cells):
                 self._span(canvas, view, span)
         self._symbols(canvas, view, view.workbench.break_times(), "●", palette.gold)
         self._symbols(canvas, view, (note.at_us for note in view.workbench.notes), "✎", palette.gold)
-        last = (
-            it for it, where in view.corrections if isinstance(it, NodeCrashed) and where.stop == len(view.timeline)
-        )
-        # Add the crashes of nodes that stay down until the end. `_faults` has all other crashes.
-        crashes = {self._x(view, it.at_us): SYMBOLS["crash"] for it in last}
+        # The diagnosis can add a crash. Show it if the node stays down until the end. `_faults` has all other crashes.
+        lasting = (it for it, positions in view.corrections if positions.stop == len(view.timeline))
+        crashes = {self._x(view, it.at_us): SYMBOLS["crash"] for it in lasting if isinstance(it, NodeCrashed)}
         symbols = sorted((crashes | self._faults(view) | {self._x(view, view.now_us): "▼"}).items())
         for x, symbol in symbols:
             canvas.text(x, 0, symbol, palette.ink if symbol == "▼" else palette.bad, style=BOLD)
         for symbol, word in WORDS.items():
-            width = cell_len(word) + 3  # The word is nearer to its own symbol than to the next one.
-            right = ((x + 1, x + 2) for x, it in symbols if it == symbol and x + width < canvas.width)
-            left = ((x - width, x - width + 2) for x, it in symbols if it == symbol and x >= width)
-            if x := next((x for start, x in (*right, *left) if canvas.is_free(start, 0, width)), 0):
-                canvas.text(x, 0, word, palette.muted)
+            columns = [x for x, it in symbols if it == symbol]
+            if start := _place_for(word, columns, canvas):
+                canvas.text(start, 0, word, palette.muted)
         self._times(canvas, view)
         return canvas
 
     def _faults(self, view: DebugView) -> dict[int, str]:
-        """Return the fault symbol for each column that has one.
-
-        The result is cached, because a run can have many faults.
-        """
+        """Return the fault symbol for each column that has one. A run can have many faults, so this is cached."""
         key = (len(view.event_index.overview.marks), self._bounds(view), self.size.width)
         if self._faults_key != key:
             marks = (mark for mark in view.event_index.overview.marks if mark.kind in SYMBOLS)
@@ -137,3 +127,11 @@ class TimeScale(Cells):
             x, words = self._x(view, time_us), scale_time(time_us, unit, times.step)
             if x + cell_len(words) < canvas.width:
                 canvas.text(x, 2, words, self.palette.slot)
+
+
+def _place_for(word: str, columns: list[int], canvas: Canvas) -> int | None:
+    """Return a free place for a word of the legend, beside a symbol in one of the `columns`. Prefer the right side."""
+    width = cell_len(word) + 3  # One space stays at the word's own symbol, and two at the next symbol.
+    right = (x + 2 for x in columns if x + width < canvas.width and canvas.is_free(x + 1, 0, width))
+    left = (x - width + 2 for x in columns if x >= width and canvas.is_free(x - width, 0, width))
+    return next(right, None) or next(left, None)

@@ -19,12 +19,7 @@ if TYPE_CHECKING:
 def show_title(line: TitleLine, title: str, view: DebugView, opened: Opened | None, follow_words: str) -> None:
     """Show the title, warnings about the trace, the number of broken rules so far, and the current position."""
     timeline, header = view.timeline, view.timeline.header
-    notes = (
-        follow_words,
-        clock_note(header),
-        _skipped_note(header),
-        timeline.cut_short and tr("cut short"),
-    )
+    notes = (follow_words, clock_note(header), _skipped_note(header), timeline.cut_short and tr("cut short"))
     broken = len(opened.broken_until(view.position)) if opened and opened.broken else 0
     alarm = (
         tr_count("{count} broken rule", "{count} broken rules", broken) if broken else "",

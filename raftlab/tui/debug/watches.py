@@ -8,8 +8,9 @@ from rich.cells import cell_len
 
 from raftlab.core.widths import padded
 from raftlab.language import tr, tr_as
-from raftlab.tui.chooser import Chooser, Option, RowAction
+from raftlab.tui.chooser import EditableList, Option, RowAction
 from raftlab.tui.debug.option_lines import place_words, tab_lines
+from raftlab.tui.fitting import join
 from raftlab.tui.pane import Line
 from raftlab.tui.prompt import Prompt
 from raftlab.view.clauses import one_after_another
@@ -43,9 +44,8 @@ class WatchKeys:
         words = {"": (*watches.nodes, "leader", "leaders", "term", "commit", "quorum"), **nodes}
         hint = tr("a value, such as  n1.commit  leader  len(leaders)  [n.term for n in nodes]")
         value = "" if old is None else old.words
-        Prompt(tr_as("value", "watch"), value=value, hint=hint, check=watches.expression, following=words).ask(
-            self.screen, take
-        )
+        prompt = Prompt(tr_as("value", "watch"), value=value, hint=hint, check=watches.expression, following=words)
+        prompt.ask(self.screen, take)
 
     def go(self, way: int, watches: Sequence[Watch] = ()) -> None:
         """Go to the next (`way` = 1) or the previous (-1) event that changes a watched value."""
@@ -87,13 +87,8 @@ class WatchKeys:
             RowAction("d,delete", tr_as("key", "delete"), delete, stays=True),
             RowAction("a", tr_as("key", "add"), lambda _: self.ask(), adds=True),
         )
-        Chooser(
-            tr_as("tab", "watches"),
-            lambda: watch_options(self.screen.view),
-            0,
-            actions,
-            tr("You aren't watching any value."),
-        ).ask(self.screen, go)
+        title, empty = tr_as("tab", "watches"), tr("You aren't watching any value.")
+        EditableList(title, lambda: watch_options(self.screen.view), actions, empty).ask(self.screen, go)
 
 
 def watch_options(view: DebugView) -> list[Option]:
@@ -105,20 +100,15 @@ def watch_options(view: DebugView) -> list[Option]:
     for place, it in enumerate(view.workbench.watches.all):
         now, was = it.value(view.cluster, view.event), it.value(before, previous)
         changed = tr("before: {was}", was=was) if now != was and position >= 0 else ""
-        notes = " · ".join(filter(None, (changed, _change(view, it))))
-        found.append(Option(str(place), f"{padded(it.words, width)}  {now}", notes))
+        found.append(Option(str(place), f"{padded(it.words, width)}  {now}", join([changed, _last_change(view, it)])))
     return found
 
 
-def _change(view: DebugView, watch: Watch) -> str:
+def _last_change(view: DebugView, watch: Watch) -> str:
     place = view.workbench.watches.last_change(watch, view.position) if view.position >= 0 else None
-    if place is None:
-        return ""
-    return (
-        tr("it changes here")
-        if place == view.position
-        else tr("since event {event}", event=place_words(view.workbench, place))
-    )
+    if place == view.position:
+        return tr("it changes here")
+    return "" if place is None else tr("since event {event}", event=place_words(view.workbench, place))
 
 
 def watch_lines(view: DebugView) -> list[Line]:

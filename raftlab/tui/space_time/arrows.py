@@ -27,10 +27,7 @@ class Arrows:
         self._losses: list[tuple[int, int, str]] = []  # the column, the row and the label of each lost message
 
     def paint(self) -> None:
-        """Draw the arrows with braille dots.
-
-        A cell with two arrows gets all dots, in the later arrow's colour.
-        """
+        """Draw the arrows with braille dots. A cell with two arrows gets all dots, in the later arrow's colour."""
         page = self._page
         cells: dict[tuple[int, int], tuple[int, str]] = {}  # the dots and the colour at each (x, row)
         symbols: list[tuple[int, int, str, str]] = []
@@ -40,25 +37,26 @@ class Arrows:
             if not self._can_be_seen(arrow):
                 continue
             way = arrow_way(arrow, page.places, columns)
-            if way is None or way.end_row < first or way.start_row > last:
+            if way is None or way.end[1] < first or way.start[1] > last:  # [1] is the row.
                 continue
             colour = self._colour(arrow)
-            inks = {False: colour, True: page.dim(colour, True)}  # The key says whether a row is in the future.
+            pale = page.dim(colour, future=True)
             for x, row, dots in way.cells():
                 if first <= row <= last and x not in lanes:
-                    cells[x, row] = cells.get((x, row), (0, ""))[0] | dots, inks[row > now]
-            symbols += [(x, row, symbol, inks[row > now]) for x, row, symbol in way.symbols]
+                    old_dots, _ = cells.get((x, row), (0, ""))
+                    cells[x, row] = old_dots | dots, pale if row > now else colour
+            symbols += [
+                (x, row, it, pale if row > now else colour) for x, row, it in way.symbols if row in page.visible
+            ]
             if arrow.fate is Fate.LOST:
                 self._losses.append((*way.end, message_label(arrow.message)))
         for (x, row), (dots, ink) in cells.items():
             page.put(x, page.y(row), chr(BRAILLE + dots), ink, page.faint(row > now))
         for x, row, symbol, ink in symbols:
-            if first <= row <= last:
-                self.symbols.add(symbol)
-            if first <= row <= last and x not in lanes:
-                page.put(
-                    x, page.y(row), symbol, page.theme.bad_text if symbol == "✕" else ink, BOLD | page.faint(row > now)
-                )
+            self.symbols.add(symbol)
+            if x not in lanes:
+                style = BOLD | page.faint(row > now)
+                page.put(x, page.y(row), symbol, page.theme.bad_text if symbol == "✕" else ink, style)
 
     def _can_be_seen(self, arrow: Arrow) -> bool:
         """Return whether an arrow might cross the visible rows."""

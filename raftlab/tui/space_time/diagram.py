@@ -27,7 +27,7 @@ def draw_diagram(page: Page, rows: Rows, arrows: Arrows, times: list[str], now: 
     `times` has the time labels of the visible rows. `now` has each node's state at the current event.
     """
     _paint_names(page, now)
-    _paint_ground(page)
+    _highlight_current_row(page)
     _paint_lanes(page)
     for place in page.visible:
         rows.reserve_columns(place)
@@ -53,8 +53,7 @@ def _paint_names(page: Page, now: dict[str, LaneState]) -> None:
         canvas.text(plan.sentences, 0, tr("what happens"), theme.muted, theme.panel)
 
 
-def _paint_ground(page: Page) -> None:
-    """Highlight the row of the current event."""
+def _highlight_current_row(page: Page) -> None:
     theme, canvas = page.theme, page.canvas
     here = page.now_row
     if here in page.visible and page.position in page.rows[here].moment:
@@ -67,8 +66,6 @@ def _paint_lanes(page: Page) -> None:
         states, future = rows[place].states, page.is_future(place)
         for name, x in page.plan.columns.items():
             state = states.get(name, ABSENT)
-            colour = theme.muted if state.term is None else term_colour(state.term)
-            if state.look is Look.CRASHED:
-                colour = theme.muted
+            colour = theme.muted if state.term is None or state.look is Look.CRASHED else term_colour(state.term)
             bold = BOLD if state.look in (Look.LEADER, Look.OLD_LEADER) else 0
             page.put(x, page.y(place), LANE_LINES[state.look], page.dim(colour, future), bold | page.faint(future))

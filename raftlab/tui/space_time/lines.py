@@ -24,7 +24,7 @@ _LOST_AT: Final = (0.62, 0.5, 0.75, 0.38, 0.87, 0.25)
 
 
 class Way(Struct, frozen=True):
-    """A straight line from `start` to `end`, both given as (column, row). A `broken` line is dashed.
+    """A straight line from `start` to `end`, both given as (column, row).
 
     Each item of `symbols` is (column, row, symbol). Row 0 is the first row of the layout. A line can begin or end
     outside the layout.
@@ -32,22 +32,14 @@ class Way(Struct, frozen=True):
 
     start: tuple[int, int]
     end: tuple[int, int]
-    broken: bool
+    is_dashed: bool
     symbols: tuple[tuple[int, int, str], ...]
-
-    @property
-    def start_row(self) -> int:
-        return self.start[1]
-
-    @property
-    def end_row(self) -> int:
-        return self.end[1]
 
     def cells(self) -> Iterable[tuple[int, int, int]]:
         """Yield the column, the row and the braille dots of each cell that the line crosses."""
         (x, y), (to_x, to_y) = self.start, self.end
         for across, down, dots in _dots(to_x - x, to_y - y):
-            yield x + across, y + down, (dots & _EVERY_OTHER_DOT or dots) if self.broken else dots
+            yield x + across, y + down, (dots & _EVERY_OTHER_DOT or dots) if self.is_dashed else dots
 
 
 def arrow_way(arrow: Arrow, places: Places, columns: Mapping[str, int]) -> Way | None:
@@ -57,13 +49,13 @@ def arrow_way(arrow: Arrow, places: Places, columns: Mapping[str, int]) -> Way |
         return None
     sent = None if arrow.sent is None else places.row_of(arrow.sent)
     step = 1 if target > source else -1
-    left, reached = source + step, target - step
+    begin, reached = source + step, target - step  # The line stays between the two lanes.
     head = "▸" if step > 0 else "◂"
     if arrow.fate is Fate.LOST and arrow.ends is not None:
         ends = places.row_near(arrow.ends)
         ends = ends if sent is None else max(ends, sent + 1)
-        at = _free(left, reached, places.written.get(ends, range(0)))
-        return Way((left, ends - 1 if sent is None else sent), (at, ends), False, ((at, ends, "✕"),))
+        at = _free(begin, reached, places.written.get(ends, range(0)))
+        return Way((begin, ends - 1 if sent is None else sent), (at, ends), False, ((at, ends, "✕"),))
     if arrow.fate is Fate.UNSENT and arrow.ends is not None:  # A short dashed line ends at the receiver.
         ends, stub = places.row_of(arrow.ends), _stub(target, source)
         symbols = (reached - step * stub, ends, "?"), (reached, ends, head)
@@ -72,12 +64,12 @@ def arrow_way(arrow: Arrow, places: Places, columns: Mapping[str, int]) -> Way |
         return None
     if arrow.fate is Fate.UNSEEN:  # A short dashed line starts at the sender.
         stub = _stub(source, target)
-        return Way((left, sent), (left + step * (stub - 1), sent), True, ((left + step * stub, sent, "?"),))
+        return Way((begin, sent), (begin + step * (stub - 1), sent), True, ((begin + step * stub, sent, "?"),))
     # If the message arrives after the last row, its arrow leaves the diagram at the bottom.
     ends = places.beyond if arrow.ends is None else places.row_of(arrow.ends)
     before_head = reached - step
-    far = before_head if step * (before_head - left) >= 0 else left
-    return Way((left, sent), (far, ends), False, ((reached, ends, head),))
+    far = before_head if step * (before_head - begin) >= 0 else begin
+    return Way((begin, sent), (far, ends), False, ((reached, ends, head),))
 
 
 class Places:
@@ -105,9 +97,9 @@ def _stub(lane: int, other: int) -> int:
     return 1 if other > lane else max(2, min(6, (lane - other) // 3))
 
 
-def _free(left: int, reached: int, taken: range) -> int:
+def _free(begin: int, reached: int, taken: range) -> int:
     """Return the column where the arrow of a lost message ends. Avoid the columns in `taken` if possible."""
-    places = [round(left + (reached - left) * part) for part in _LOST_AT]
+    places = [round(begin + (reached - begin) * part) for part in _LOST_AT]
     return next((at for at in places if at not in taken), places[0])
 
 

@@ -43,11 +43,6 @@ class Words(Struct, frozen=True):
     level: int
 
 
-def words_of(moment: Moment) -> Words:
-    main = moment.event(moment.main)
-    return Words(moment_sign(moment), moment_words(moment), describe(main), main.importance())
-
-
 class Rows:
     """Draws rows. `marks` collects the symbols that it has drawn, for the legend.
 
@@ -86,7 +81,9 @@ class Rows:
         """Return the texts for the row of `moment`, from the cache if possible."""
         found = self._known.get(moment.first)
         if found is None:
-            found = self._known[moment.first] = words_of(moment)
+            main = moment.event(moment.main)
+            found = Words(moment_sign(moment), moment_words(moment), describe(main), main.importance())
+            self._known[moment.first] = found
         return found
 
     def _paint_mark(self, place: int, relation: Relation, style: int) -> None:
@@ -103,25 +100,25 @@ class Rows:
         self.marks.add(symbol)
         ink = theme.bad_text if symbol in "✕!" else theme.muted if future else theme.ink
         page.canvas.text(x, y, symbol, ink, "", style | BOLD)
-        at, left = self._words_at(place)
+        at, room = self._words_at(place)
         if term is not None:
             taken = page.chip(at, y, term) + 1
             page.put(at + taken - 1, y, " ", ink)
-            at, left = at + taken, left - taken
+            at, room = at + taken, room - taken
         bold = BOLD if words.level >= TURN or relation is Relation.HERE else 0
         if words.labels:
-            left = _room_for(words.labels, left)
-            page.write(at, y, words_that_fit(words.labels, left), left, ink, style | bold)
+            room = _room_for(words.labels, room)
+            page.write(at, y, words_that_fit(words.labels, room), room, ink, style | bold)
 
     def reserve_columns(self, place: int) -> None:
         """Store which columns a row's symbol and labels will use, so that the ✕ of a lost message can avoid them."""
         page = self._page
         moment, term = page.rows[place].moment, self._new_term(place)
         if moment.lane in page.plan.columns:
-            at, left = self._words_at(place)
+            at, room = self._words_at(place)
             chip = page.chip_room(term)
             labels = self._words(moment).labels
-            label = words_that_fit(labels, _room_for(labels, left - chip))
+            label = words_that_fit(labels, _room_for(labels, room - chip))
             x = page.plan.columns[moment.lane]
             page.places.written[place] = range(min(x, at) - 1, max(x + 2, at + chip + cell_len(label) + 1))
 

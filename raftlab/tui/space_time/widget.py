@@ -6,6 +6,7 @@ The diagram marks the causes and effects of the current event, and the events th
 from __future__ import annotations
 
 from bisect import bisect_right
+from itertools import pairwise
 from typing import TYPE_CHECKING, Final
 
 from rich.cells import cell_len
@@ -14,7 +15,6 @@ from raftlab.core.errors import TraceError
 from raftlab.language import tr, tr_count
 from raftlab.session.clock import row_time, short_time
 from raftlab.tui.cells import Cells
-from raftlab.tui.fitting import top_with
 from raftlab.tui.space_time.arrows import Arrows
 from raftlab.tui.space_time.diagram import draw_diagram
 from raftlab.tui.space_time.page import Page, Plan
@@ -32,6 +32,7 @@ if TYPE_CHECKING:
     from raftlab.scene.cells import Canvas
     from raftlab.trace import Timeline
     from raftlab.view.space_time.arrows import Arrow
+    from raftlab.view.space_time.moments import Moment
     from raftlab.view.space_time.window import Row, Window
 
 _NARROWEST: Final = 8
@@ -81,21 +82,6 @@ class SpaceTime(Cells):
         self._lay_out()
         self.redraw()
 
-    def _hidden(self, seen: list[Row]) -> int:
-        """Count the events that the filter hides between the first and last visible row."""
-        window = self._window
-        assert window is not None
-        there = {row.moment.first for row in seen}
-        between = (row.moment for row in self._between(seen[0].moment.first, seen[-1].moment.first))
-        return sum(len(it.events) for it in between if it.first not in there and it.first not in window.shown)
-
-    def _between(self, first: int, last: int) -> list[Row]:
-        """Return the rows from position `first` to `last`, including the rows that the filter hides."""
-        window = self._window
-        assert window is not None
-        start, stop = window.place_of(first), window.place_of(last)
-        return [] if start is None or stop is None else window.moments[start : stop + 1]
-
     @property
     def _height(self) -> int:
         return max(1, self.size.height - 1 - self._foot)
@@ -124,7 +110,8 @@ class SpaceTime(Cells):
         stays = self._rows[self.top].moment.first == first and self.top <= here < self.top + self._height
         if is_new and not stays:
             self.top = here - self._height // 2
-        self.top = top_with(here, self.top, self._height)
+        margin = self._height // 4  # Scroll as little as possible to bring the current row into the middle half.
+        self.top = min(max(self.top, here - self._height + 1 + margin), here - margin)
         self._clamp()
 
     def _has_enough_rows(self, window: Window, position: int) -> bool:
@@ -170,8 +157,11 @@ class SpaceTime(Cells):
             return canvas
         seen = self._rows[self.top : self.top + self._height]
         first, last = seen[0].moment.first, seen[-1].moment.first
-        around = [row.moment for row in self._between(min(first, self._position), max(last, self._position))]
-        hidden, times = self._hidden(seen), self._times(seen, width)
+        around = _moments(self._window, min(first, self._position), max(last, self._position))
+        visible = {row.moment.first for row in seen}
+        between = (it for it in _moments(self._window, first, last) if it.first not in visible)
+        hidden = sum(len(it.events) for it in between if it.first not in self._window.shown)
+        times = _times(seen, self._timeline.header.unit, width)
         note = tr_count("{count:,} routine event hidden", "{count:,} routine events hidden", hidden)
         page = Page(
             canvas, theme, self.app.no_color, self._plan(width, seen, times), self._rows,
@@ -187,25 +177,15 @@ class SpaceTime(Cells):
             self.top = max(self.top, here - self._height + 1)
         return self.draw()
 
-    def _times(self, seen: list[Row], width: int) -> list[str]:
-        """Return the time label of each row, or "" where it would repeat the label above."""
-        assert self._timeline is not None
-        unit, found, before = self._timeline.header.unit, [], ""
-        for row in seen:
-            label = _stamp(row.moment.at_us, unit, width)
-            found.append("" if label == before else label)
-            before = label
-        return found
-
     def _plan(self, width: int, seen: list[Row], times: list[str]) -> Plan:
         """Choose the nodes that fit into `width`. Give each of them a column."""
         assert self._timeline is not None
-        time_width = max([cell_len(label) for label in times] or [0])
+        time_width = max(map(cell_len, times))
         left = 2 + time_width + 1
         space = width - left
         here = self._timeline.event(self._position) if self._position >= 0 else None
         wanted = [here.node] if here is not None and here.node else []
-        first, last = (seen[0].moment.first, seen[-1].moment.last) if seen else (0, -1)
+        first, last = seen[0].moment.first, seen[-1].moment.last
         inside = [it for it in self._arrows if any(at is not None and first <= at <= last for at in (it.sent, it.ends))]
         names, missing = lanes_that_fit(self._names, max(1, space // _NARROWEST), [*wanted, *taking_part(seen, inside)])
         count = max(1, len(names))
@@ -220,6 +200,14 @@ def _row_at(rows: list[Row], position: int) -> int:
     return max(0, bisect_right(rows, position, key=lambda row: row.moment.first) - 1)
 
 
-def _stamp(at_us: int, unit: str, width: int) -> str:
-    """Return a time as a text. A narrow pane leaves out the unit."""
-    return short_time(at_us, unit) if width >= _WIDTH_FOR_UNITS else row_time(at_us, unit)
+def _moments(window: Window, first: int, last: int) -> list[Moment]:
+    """Return the moments from position `first` to `last`, including those that the filter hides."""
+    start, stop = window.place_of(first), window.place_of(last)
+    return [] if start is None or stop is None else [row.moment for row in window.moments[start : stop + 1]]
+
+
+def _times(rows: list[Row], unit: str, width: int) -> list[str]:
+    """Return each row's time label, or "" where it would repeat the label above. A narrow pane leaves out the unit."""
+    label_of = short_time if width >= _WIDTH_FOR_UNITS else row_time
+    labels = [label_of(row.moment.at_us, unit) for row in rows]
+    return ["" if label == above else label for above, label in pairwise(["", *labels])]

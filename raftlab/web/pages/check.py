@@ -94,13 +94,9 @@ class Check(Page):
             except TraceError as error:
                 self._errors.append(screen_text(tr("{text}.", text=str(error).replace(path, Path(path).name))))
             except MemoryError:
-                self._errors.append(
-                    tr(
-                        "The browser has too little memory for {path}. Use `raftlab check` in a terminal.",
-                        path=_name(path),
-                    )
-                )
-        self._answers = sorted(
+                text = tr("The browser has too little memory for {path}. Use `raftlab check` in a terminal.")
+                self._errors.append(text.format(path=_name(path)))
+        self._answers = sorted(  # First come recordings with a broken rule, then those with notes.
             join_nodes(answers), key=lambda it: (not it.broken, not (it.broken or it.notes), _name(it.file))
         )
         if self._answers:
@@ -122,7 +118,7 @@ class Check(Page):
         elif not answer.first:
             stepper.front = "events"
         leaders = opened.timeline.postings("BecameLeader")
-        stepper.cursor.seek(answer.first.event if answer.first else leaders[0] if leaders else answer.events - 1)
+        stepper.cursor.seek(answer.first.event if answer.first else min(leaders, default=answer.events - 1))
         self._chosen = _Chosen(answer, stepper)
 
     def view(self) -> Element:
@@ -154,18 +150,12 @@ class Check(Page):
     def _notice(self, errors: list[Element]) -> Element:
         if self._reading:
             stop = button(tr("Stop"), None, data_restart=True, data_keys="escape", data_focus=True)
-            return tag(
-                "div.file-notice",
-                tag("h1", tr("Checking {file}", file=_name(self._reading)), aria_live="polite"),
-                stop,
-            )
+            title = tag("h1", tr("Checking {file}", file=_name(self._reading)), aria_live="polite")
+            return tag("div.file-notice", title, stop)
         choose = chooser("label.button.main", tr("Choose recordings"), self.take_files)
+        label = tr("Download the recorder for {language}")
         recorders = (
-            button(
-                it.title(),
-                partial(self._download, it),
-                aria_label=tr("Download the recorder for {language}", language=it.title()),
-            )
+            button(it.title(), partial(self._download, it), aria_label=label.format(language=it.title()))
             for it in RECORDERS
         )
         steps = (
@@ -202,24 +192,18 @@ class Check(Page):
         self._browser.downloads[file] = data_path("assets", "recorders", file).read_text("utf-8")
 
     def _list(self) -> Child:
-        broken, count = sum(bool(it.broken) for it in self._answers), len(self._answers)
+        broken, count = sum(1 for it in self._answers if it.broken), len(self._answers)
         names = Counter(_name(it.file) for it in self._answers)
-        rows = (
-            tag(
-                "button.recording",
-                tag(
-                    "span", re.sub(r"\.jsonl(\.gz)?$", "", _name(it.file)),
-                    names[_name(it.file)] > 1 and f" ({_difference(it)})",
-                ), " ",
-                tag("b", shown(it.first.invariant)) if it.first else tag("span.muted", _unbroken_words(it)),
-                on_click=partial(self._choose, it),
-                aria_current=self._chosen is not None and it is self._chosen.answer and "true",
-            )
-            for it in self._answers
-        )  # fmt: skip
-        return tag(
-            "h2", tr("Your code breaks a rule in {broken} of {count} recordings.", broken=broken, count=count)
-        ), tag("div.scrolls", rows)
+
+        def row(it: Answer) -> Element:
+            is_ambiguous = names[_name(it.file)] > 1
+            name = tag("span", re.sub(r"\.jsonl(\.gz)?$", "", _name(it.file)), is_ambiguous and f" ({_difference(it)})")
+            result = tag("b", shown(it.first.invariant)) if it.first else tag("span.muted", _unbroken_words(it))
+            current = self._chosen is not None and it is self._chosen.answer and "true"
+            return tag("button.recording", name, " ", result, on_click=partial(self._choose, it), aria_current=current)
+
+        title = tr("Your code breaks a rule in {broken} of {count} recordings.", broken=broken, count=count)
+        return tag("h2", title), tag("div.scrolls", map(row, self._answers))
 
 
 def _difference(answer: Answer) -> str:

@@ -95,13 +95,7 @@ class Home(Page):
                 tag("a.button.game", tr("Play a game"), href="#/break/game"),
                 tag("p", tag("b", tr("Do you teach Raft?")), lecture_links("a", "a")),
             ),
-            tag(
-                "section",
-                tag("div.row", tag("b" if down else "b.arrow", hint), pause),
-                stage,
-                words,
-                aria_label=hint,
-            ),
+            tag("section", tag("div.row", tag("b" if down else "b.arrow", hint), pause), stage, words, aria_label=hint),
         )
         foot = tag("footer.muted", tag("a", tr("Licences"), href="licences.txt"))
         return tag("div.home", header(menu()), tag("main", hero, self._cards), foot)
@@ -137,6 +131,7 @@ class Home(Page):
         player, cluster = self._player, self._player.state()
         kinds = [beat.kind for beat in player.show.beats[player.beat :]]
         running = sum(node.status is UP for node in cluster.nodes.values())
+        # After a commit, don't say that nothing else happens. Give the next command instead.
         if len(kinds) > 1 and kinds != ["entry.commit", "stays"]:
             # A visitor can't understand yet why an entry of an older term waits. The next command commits it anyway.
             player.go(player.beat + (2 if kinds[1] == "entry.old" and len(kinds) > 2 else 1))

@@ -60,16 +60,12 @@ class Course(Page):
             done = tag("h1", tr("You have finished the course."), tabindex=-1, data_focus=True)
             return tag("div.next", done, tag("a.button.main", tr("Watch a scenario"), href="#/watch"))
         record = progress.lesson(lesson.name)
+        label = tr("Go on") if record.steps else tr("Start")
         words = tag(
             "div.next",
             tag("p.muted", tr("Lesson {number}: {title}", number=lesson.number, title=lesson.title)),
             tag("h1", marked(lesson.summary), tabindex=-1, data_focus=True),
-            tag(
-                "a.button.main",
-                tr("Go on") if record.steps else tr("Start"),
-                href=f"#/learn/{lesson.name}",
-                data_keys="enter",
-            ),
+            tag("a.button.main", label, href=f"#/learn/{lesson.name}", data_keys="enter"),
         )
         try:
             players = [] if self._browser.is_phone else self._preview(lesson.name, record.at).players
@@ -79,13 +75,10 @@ class Course(Page):
 
     def _group(self, term: int, group: Group, progress: Progress, current: Entry | None) -> Element:
         done = sum(progress.lesson(it.name).done for it in group.lessons)
+        count = tr("{done} of {count} done", done=done, count=len(group.lessons))
         return tag(
             "section.current" if current in group.lessons else "section",
-            tag(
-                "div",
-                tag("h2", group.title),
-                tag("p.muted", tr("{done} of {count} done", done=done, count=len(group.lessons))),
-            ),
+            tag("div", tag("h2", group.title), tag("p.muted", count)),
             tag("ol", (_entry(it, progress, is_current=it is current) for it in group.lessons)),
             style=term_style(term, self._browser),
         )

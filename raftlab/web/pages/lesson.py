@@ -15,7 +15,6 @@ from msgspec.structs import replace
 
 from raftlab.boards.board import Key
 from raftlab.language import tr
-from raftlab.scene.scene import Scene
 from raftlab.scene.sheet import Sheet
 from raftlab.session.board_show import BoardShow
 from raftlab.session.lesson_controls import LessonControls
@@ -80,7 +79,7 @@ class LessonPage(Page):
 
     def address(self) -> str:
         """Return an address that keeps the step after a reload. The saved progress keeps all steps but the last."""
-        return f"#/learn/{self._name}" + "?step=last" * (self.play.index == self.play.steps - 1)
+        return f"#/learn/{self._name}" + ("?step=last" if self.play.index == self.play.steps - 1 else "")
 
     def is_moving(self) -> bool:
         return self._show.moving
@@ -108,8 +107,9 @@ class LessonPage(Page):
         text = tag(
             "div.text", self._prose(play.text), not play.step.answer and goal, tabindex=-1, data_focus=self._begun
         )
-        reply, is_new = tag("div", self._reply()), play.kind != "read" and not self._show.is_playing
-        reply = tag("div.reply", reply.children, tabindex=-1, data_focus=is_new and (reply.text or None))
+        reply = tag("div.reply", self._reply(), tabindex=-1)
+        if reply.text and play.kind != "read" and not self._show.is_playing:
+            reply.attributes["data-focus"] = reply.text
         hint = bool(controls.hints) and tag("div.muted.hint", self._prose(controls.hints[-1]))
         task = tag(
             "div.task",
@@ -152,26 +152,15 @@ class LessonPage(Page):
             )
             for at in range(play.steps)
         )  # fmt: skip
-        title = tag(
-            "h1",
-            self.title if self._number is None else f"{self._number}. {self.title}",
-            " ",
-            tag("span.muted", tr("step {index} of {steps}", index=play.index + 1, steps=play.steps)),
-        )
-        hall = tag("a", tr("Present"), href=f"#/present/lesson/{play.lesson.name}?scene={play.index + 1}")
-        links = tag(
-            "nav.muted",
-            legend(self._browser, play.lesson),
-            not self._browser.is_phone and hall,
-            tag("a", tr("All lessons"), href="#/learn"),
-        )
+        step = tag("span.muted", tr("step {index} of {steps}", index=play.index + 1, steps=play.steps))
+        title = tag("h1", self.title if self._number is None else f"{self._number}. {self.title}", " ", step)
+        present = tag("a", tr("Present"), href=f"#/present/lesson/{play.lesson.name}?scene={play.index + 1}")
+        back = tag("a", tr("All lessons"), href="#/learn")
+        links = tag("nav.muted", legend(self._browser, play.lesson), not self._browser.is_phone and present, back)
         return header(tag("div.steps", title, tag("div", marks)), links)
 
     def _way_to_task(self) -> Child:
-        """Return a button that scrolls to the task.
-
-        Only a phone needs it, because there the task is below the picture.
-        """
+        """Return a button that scrolls to the task. Only on a phone is the task below the picture."""
 
         def jump() -> None:
             self._jumps += 1
@@ -265,12 +254,13 @@ class LessonPage(Page):
 
     @property
     def _lacks_room(self) -> bool:
-        stages = len(self._show.players) + bool(self._show.board and self._show.board.sheet.act)
-        return stages >= (1 if self._browser.is_phone else 2)
+        """Whether the pictures of nodes must be narrow: there are two of them, or the screen is a phone's."""
+        on_board = 1 if self._show.board and self._show.board.sheet.act else 0
+        return len(self._show.players) + on_board >= (1 if self._browser.is_phone else 2)
 
     def _figures(self) -> Iterator[Element]:
         step, show = self.play.step, self._show
-        are_two = len(step.show) + bool(step.board) > 1
+        are_two = len(step.show) > (0 if step.board else 1)
 
         def figure(name: str, is_animated: bool, *parts: Child) -> Element:
             title = are_two and tag("figcaption", marked(self.play.words.clusters[name]))
@@ -279,39 +269,22 @@ class LessonPage(Page):
         if show.board is not None:
             yield figure(step.board, show.board_is_playing, self._board(show.board))
         # Clusters side by side must have the same layout. So if one cluster needs extra room, all get it.
-        needs_room = any(
-            self._stages[name].was_crowded or is_crowded(calm(self._scene(number)).after)
-            for number, name in enumerate(step.show)
+        scenes = [show.labelled_scene(number) for number in range(len(step.show))]
+        needs_room = any(self._stages[it].was_crowded for it in step.show) or any(
+            is_crowded(calm(it).after) for it in scenes
         )
         # Two wide pictures fit on a phone's screen. But with long logs, their letters would be too small.
-        pictures = (self._scene(number).after for number in range(len(step.show)))
-        are_flat = (
-            self._browser.is_phone
-            and len(step.show) > 1
-            and all(len(it.columns) <= 3 or not any(row.log for row in it.rows) for it in pictures)
-        )
+        has_long_logs = any(len(it.after.columns) > 3 and any(row.log for row in it.after.rows) for it in scenes)
         for number, name in enumerate(step.show):
-            stage, scene = self._stage(name), partial(self._scene, number)
+            stage, scene = self._stage(name), partial(show.labelled_scene, number)
             stage.was_crowded = needs_room
-            stage.is_wide = are_flat
-            # A still picture with short logs is very large. Its nodes would shrink when the animation begins.
-            has_short_logs = all(len(row.log) < 3 for row in scene().after.rows)
-            shows_messages = any(it.message or it.see == "down.term" for it in step.beats)
-            shows_messages &= not (has_short_logs or self.play.allowed)
-            stage.has_message = bool(step.on_the_way or shows_messages) and not self._browser.is_phone
-            if self._browser.is_phone and not self.play.allowed:
-                stage.is_still = not show.is_playing  # After the animation, the explanation needs the room.
-                stage.has_rows_only = not show.players[number].show.has_bar_or_client()
-            elif stage.has_message:  # The step is about single messages, so its animation needs no more room.
-                stage.is_still = not show.players[number].show.has_bar_or_client()
-            else:
-                stage.has_rows_only = False
-                stage.is_still &= self._lacks_room or step.goal is None or not has_short_logs
+            stage.is_wide = self._browser.is_phone and len(scenes) > 1 and not has_long_logs
+            self._reserve_room(stage, number)
             view = partial(self._acting.picture, stage) if number == self.play.session.focus else stage.view
             is_animated = show.is_playing and not show.board_is_playing and number == show.front
             room = tag("div.room", view(scene, is_narrow=self._lacks_room))
             words = caption(scene())
-            if len(step.show) > 1 and words.text == caption(self._scene(1 - number)).text:
+            if len(step.show) > 1 and words.text == caption(scenes[1 - number]).text:
                 # One caption tells about both clusters.
                 words.attributes["data-shared"] = "hidden" if number else "across"
             yield figure(name, is_animated, words, room, len(step.show) > 1 and self._tables(number))
@@ -327,8 +300,22 @@ class LessonPage(Page):
         stage.is_still = not self._has_moved
         return stage
 
-    def _scene(self, number: int) -> Scene:
-        return self._show.labelled_scene(number)
+    def _reserve_room(self, stage: Stage, number: int) -> None:
+        """Tell the stage of a cluster what will appear in this step, so that its nodes keep their size."""
+        step, show, is_phone = self.play.step, self._show, self._browser.is_phone
+        # A still picture with short logs is very large. Its nodes would shrink when the animation begins.
+        has_short_logs = all(len(row.log) < 3 for row in show.labelled_scene(number).after.rows)
+        names_messages = any(it.message or it.see == "down.term" for it in step.beats)
+        shows_messages = names_messages and not (has_short_logs or self.play.allowed)
+        stage.has_message = bool(step.on_the_way or shows_messages) and not is_phone
+        if is_phone and not self.play.allowed:
+            stage.is_still = not show.is_playing  # After the animation, the explanation needs the room.
+            stage.has_rows_only = not show.players[number].show.has_bar_or_client()
+        elif stage.has_message:  # The step is about single messages, so its animation needs no more room.
+            stage.is_still = not show.players[number].show.has_bar_or_client()
+        else:
+            stage.has_rows_only = False
+            stage.is_still &= self._lacks_room or step.goal is None or not has_short_logs
 
     def _board(self, board: BoardShow) -> Iterator[Child]:
         yield caption(board.sheet)

@@ -65,7 +65,7 @@ class Lecture(Page):
     def __init__(self, browser: Browser, address: Address, parts: list[Part], back: Callable[[], str]) -> None:
         self._browser, self._address, self._parts, self._back = browser, address, parts, back
         self._presenter = Presenter(parts, other_parts, act=act_within_limits)
-        self._hall = LectureDrawing(LIGHT if address.options.get("light") else DARK)
+        self._drawing = LectureDrawing(LIGHT if address.options.get("light") else DARK)
         self._presenter.go(max(1, min(len(parts), number_in(address.options, "scene", 1))) - 1)
         if "without" in address.options:
             self._presenter.press("o")
@@ -78,7 +78,8 @@ class Lecture(Page):
         self._replay = Replay(self._presenter.player, address.options)
         self._is_embedded = "embed" in address.options
         self.title = self._presenter.part.title
-        self._clicks, self._note = 0, ""
+        self._clicks = 0  # When this number grows, the picture gets the focus.
+        self._note = ""  # This text replaces the keys in the picture until the next key.
         self._has_teacher = False  # The teacher has opened the second window.
 
     def address(self) -> str | None:
@@ -86,7 +87,7 @@ class Lecture(Page):
         number = next((at for at, it in enumerate(self._parts, 1) if part is it or part is it.without), None)
         if self._replay.waiting or number is None:
             return None
-        place = {"scene": number, "do": "", "step": 1, "light": int(self._hall.theme is LIGHT)}
+        place = {"scene": number, "do": "", "step": 1, "light": int(self._drawing.theme is LIGHT)}
         place["without"] = int(part is not self._parts[number - 1])
         place["rules"], place["answer"] = int(self._presenter.shows_rules), int(player.scene().is_revealed)
         options = {name: it for name, it in (self._address.options | place | moment_options(player)).items() if it}
@@ -128,7 +129,7 @@ class Lecture(Page):
         self._click()
 
     def _change_colours(self) -> None:
-        self._hall = LectureDrawing(DARK if self._hall.theme is LIGHT else LIGHT)
+        self._drawing = LectureDrawing(DARK if self._drawing.theme is LIGHT else LIGHT)
         self._click()
 
     def _confirm_copy(self) -> None:
@@ -185,7 +186,9 @@ class Lecture(Page):
         view = self._presenter.view()
         if self._note:
             view = replace(view, message=self._note, keys=())
-        return self._hall.frame(replace(view, scene=calm(view.scene)) if view.scene and self._browser.is_calm else view)
+        return self._drawing.frame(
+            replace(view, scene=calm(view.scene)) if view.scene and self._browser.is_calm else view
+        )
 
     def view(self) -> Element:
         if self._replay.waiting:
@@ -205,7 +208,7 @@ class Lecture(Page):
             tabindex=0 if self._is_embedded else -1,
             data_focus=not self._is_embedded and str(self._clicks), on_click=partial(self.press, "space"),
         )  # fmt: skip
-        colours = "".join(f"--{name}:{it};" for name, it in asdict(self._hall.theme).items() if it[0] == "#")
+        colours = "".join(f"--{name}:{it};" for name, it in asdict(self._drawing.theme).items() if it[0] == "#")
         bar, keys = (None, self._leaving_keys(view)) if self._is_embedded else (self._bar(), None)
         return tag(
             "div.hall", screen, bar, self._has_teacher and self._teacher(view),
@@ -219,7 +222,7 @@ class Lecture(Page):
         return [
             tag(
                 "button.node", on_click=partial(self._click_node, row.name), aria_label=row.name,
-                style=placed(self._hall.node_area(view.scene, row.name), _AREA),
+                style=placed(self._drawing.node_area(view.scene, row.name), _AREA),
             )
             for row in view.scene.after.rows
         ]  # fmt: skip
@@ -257,7 +260,7 @@ class Lecture(Page):
         return tag(
             "nav.row",
             (button(label, partial(self._click, key)) for label, key in keys.items()),
-            button(tr("Dark") if self._hall.theme is LIGHT else tr("Light"), self._change_colours),
+            button(tr("Dark") if self._drawing.theme is LIGHT else tr("Light"), self._change_colours),
             any(part.notes for part in self._parts) and button(tr("Save the notes"), self._save_notes),
             not self._browser.is_phone and button(tr("Teacher's window"), self._open_teacher, data_teacher=True),
             link and button(tr("Copy the link"), self._confirm_copy, data_copy=self._browser.site + link),

@@ -71,10 +71,7 @@ class ScenarioPage(Page):
         self._player.finish_step()
 
     def _closing(self, action: Callable[[], object]) -> Callable[[], None]:
-        """Return a function that closes all dialogs and then calls `action`.
-
-        The dialogs would be out of date after it.
-        """
+        """Return a function that closes all dialogs, because they would be out of date, and then calls `action`."""
 
         def close_and_act() -> None:
             self._is_sharing = False
@@ -145,16 +142,8 @@ class ScenarioPage(Page):
         label = tag("p.modified", self._run.off and modified_label((self._run.off,)))
         # On a phone, the buttons are below the card. So scroll back to the picture after each action.
         run = not self._is_embedded and f"{self._run.setup()} {len(self._player.actions)}"
-        return tag(
-            "div.card",
-            label,
-            caption(scene),
-            picture,
-            self._options(scene),
-            self._controls(scene),
-            data_reveal=run,
-            data_opens_in_place=True,
-        )
+        parts = (label, caption(scene), picture, self._options(scene), self._controls(scene))
+        return tag("div.card", parts, data_reveal=run, data_opens_in_place=True)
 
     def _options(self, scene: Scene) -> Element:
         found, verdict = [], ""
@@ -166,12 +155,8 @@ class ScenarioPage(Page):
                 answer, words = partial(self._answer, place), (tag("i", mark), " ", tag("span", marked(text)))
                 found.append(tag("button.button", words, on_click=answer, data_look=look, data_keys=str(place + 1)))
             if scene.is_revealed:
-                is_right = self._chosen == question.right
-                verdict = (
-                    tr("That is right.")
-                    if is_right
-                    else tr("The right answer is {letter}.", letter=LETTERS[question.right])
-                )
+                correction = tr("The right answer is {letter}.", letter=LETTERS[question.right])
+                verdict = tr("That is right.") if self._chosen == question.right else correction
         return tag("div.guesses", tag("p.unseen", verdict, role="status"), found)
 
     def _controls(self, scene: Scene) -> Element:
@@ -219,21 +204,14 @@ class ScenarioPage(Page):
         present = tag("a.button", tr("Present (F5)"), href=link, data_fullscreen=True, data_keys="f5")
         moment = run.options() | {"step": str(self._player.beat + 1)}
         debug = tag("a.button", tr("Open the debugger"), href=f"#/debug/{self._name}?{urlencode(moment)}")
+        seed = button(tr("Change the seed"), self._ask_seed)
+        share = button(tr("Share or embed"), self._closing(self._share))
+        how = tr("Click a node or a link in the picture.")
         return tag(
             "div.levers",
-            _section(
-                tr("Change what happens"), tr("Click a node or a link in the picture."), self._acting.view(self._undo())
-            ),
-            _section(
-                tr("Try another run"),
-                note,
-                tag("div.row", rule, button(tr("Change the seed"), self._ask_seed), again, debug),
-            ),
-            _section(
-                tr("Show it to others"),
-                "",
-                tag("div.row", button(tr("Share or embed"), self._closing(self._share)), present),
-            ),
+            _section(tr("Change what happens"), how, self._acting.view(self._undo())),
+            _section(tr("Try another run"), note, tag("div.row", rule, seed, again, debug)),
+            _section(tr("Show it to others"), "", tag("div.row", share, present)),
             self._is_sharing and self._sharing(),
         )
 

@@ -39,6 +39,7 @@ def card(cursor: Cursor, draw: Callable[[Callable[[], Scene]], Element], search_
         line = card_line(cursor, chosen.proof, search_text, chosen.step.text, explains_ids=bool(quote))
     if quote and not line:
         line = card_line(cursor, selection.position, search_text, "", explains_ids=True)
+    is_own_raft = run.timeline.header.is_own_raft
     return tag(
         "div.card",
         tag("div.moment", highlighted(caption(scene), search_text), arrows),
@@ -46,9 +47,7 @@ def card(cursor: Cursor, draw: Callable[[Callable[[], Scene]], Element], search_
         _why_down(selection),
         snapshot_note(scene.after),
         draw(lambda: scene),
-        picture_notes(
-            scene.after, cursor.group, run.diagnosed.without_lines, is_own_raft=run.timeline.header.is_own_raft
-        ),
+        picture_notes(scene.after, cursor.group, run.diagnosed.without_lines, is_own_raft=is_own_raft),
         data_reveal=cursor.reveals or None,
     )
 

@@ -42,11 +42,8 @@ class EventRow:
     def view(self, cursor: Cursor, go: Callable[[int], None], *, tabindex: int | None = None) -> Element:
         """Return the row as a button that calls `go`."""
         run, position = cursor.run, self.position
-        event, unit, is_marked = (
-            run.timeline.event(position),
-            run.timeline.header.unit,
-            position == cursor.selection.marked,
-        )
+        event, unit = run.timeline.event(position), run.timeline.header.unit
+        is_marked = position == cursor.selection.marked
         # Without times, the row shows no number: it would look like a step of the diagnosis, or like a line.
         time = "" if unit == "step" else row_time(event.at_us if self.at_us is None else self.at_us, unit)
         looks = {

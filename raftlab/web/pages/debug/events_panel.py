@@ -60,7 +60,7 @@ class EventsPanel:
 
     def _set_level(self, level: str) -> None:
         self._cursor.scans.level = int(level)
-        self._cursor.visit(self._cursor.selection.position)
+        self._cursor.visit(self._cursor.selection.position)  # The selection must get the new list of events.
 
     def _message_of(self, position: int) -> object:
         """Return a value that is equal for events in which one node repeats one message."""

@@ -40,17 +40,14 @@ def chooser(look: str, label: str, take: TakeFiles) -> Element:
 
 def request_for_files(take: TakeFiles) -> Element:
     example = tag("a.button", tr("Open an example"), href=f"#/debug/{EXAMPLE}")
+    how = tr(
+        "Choose one log file from each node. Then raftlab tells you what went wrong. The files stay on this computer."
+    )
     return tag(
         "div.file-notice.empty",
         chips("n1.log", "n2.log", "n3.log"),
         headline(tr("Drop your log files here")),
-        tag(
-            "p",
-            tr(
-                "Choose one log file from each node. Then raftlab tells you what went wrong. The files "
-                "stay on this computer."
-            ),
-        ),
+        tag("p", how),
         tag("div.row", chooser("label.button.main", tr("Choose files"), take), example),
         tag("p", _SYSTEMS),
         tag("p", tr("raftlab doesn't store your files. After a reload of this page, you must choose them again.")),
@@ -64,14 +61,11 @@ def loading(names: Sequence[str], done: float) -> Element:
         words = tr_as("file", "ready") if part >= 1 else f"{part:.0%}" if part >= 0 else tr_as("file", "waits")
         return chips(name), tag("progress", value=max(0, part), aria_label=name), tag("span.muted", words)
 
+    title = tr("Reading {file}", file=names[int(done)]) if done < len(names) else tr("Looking for problems")
     return tag(
         "div.file-notice",
         tag("div.bars", (bar(name, done - place) for place, name in enumerate(names))),
-        tag(
-            "h1",
-            tr("Reading {file}", file=names[int(done)]) if done < len(names) else tr("Looking for problems"),
-            aria_live="polite",
-        ),
+        tag("h1", title, aria_live="polite"),
         tag("p", tr("raftlab reads all lines first. Then it puts the events in order and looks for problems.")),
         button(tr("Stop"), None, data_restart=True, data_keys="escape", data_focus=True),
         id="loading",
@@ -120,7 +114,7 @@ def _error_words(error: TraceError, names: dict[str, str]) -> tuple[str, str]:
     if isinstance(error, UnknownFormatError):
         return tr("raftlab finds no Raft events in {name}.", name=name), _SYSTEMS
     why = str(error) if error.line else error.message[:1].upper() + error.message[1:]
-    why = why.replace("Raftlab", "raftlab")
+    why = why.replace("Raftlab", "raftlab")  # The name keeps its small letter at the start of a sentence.
     for path, short in names.items():
         why = why.replace(path, short)
     title = tr("raftlab can't read {name}.", name=name) if name else tr("raftlab can't read these files.")

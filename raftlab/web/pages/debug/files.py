@@ -136,10 +136,7 @@ class Debug(Page):
 
         advance()
 
-    def take_files(self, paths: Sequence[str]) -> None:
-        self._take(paths, None)
-
-    def _take(self, paths: Sequence[str], drop: _Drop | None) -> None:
+    def take_files(self, paths: Sequence[str], drop: _Drop | None = None) -> None:
         if not paths:
             return
         # Recordings go to the page "Your own Raft", unless they come with an HTML file from the checker Porcupine.
@@ -156,10 +153,7 @@ class Debug(Page):
 
     def _drop(self, paths: Sequence[str]) -> None:
         """Add dropped files to the open files if they fit together. Otherwise open only the new files."""
-        if self._run is None or not self._names:
-            self.take_files(paths)
-        else:
-            self._take(paths, _Drop(self._names, self._run, paths))
+        self.take_files(paths, _Drop(self._names, self._run, paths) if self._run and self._names else None)
 
     def _add(self, paths: Sequence[str]) -> None:
         self.take_files(joined(self._names, paths))
@@ -193,18 +187,20 @@ class Debug(Page):
         return tag("p.dropped", left_out, note, " ", offer, role="status")
 
     def _read(self, skip: float = 0) -> None:
-        kind = format_file(self._names)
-        logs = [it for it in self._names if it != kind]
+        """Open the chosen files. `skip` is the part to leave out at the beginning of each file, such as 0.9."""
+        paths = list(self._names)
+        patterns = format_file(paths) if len(paths) > 1 else None  # A YAML file alone describes nothing.
+        logs = [it for it in paths if it != patterns]
         self._files_read, self._shown_s = 0, monotonic()
         try:
             try:
-                opened = open_traces(logs or [*self._names], kind if logs else None, self._progress, skip=skip)
+                opened = open_traces(logs, patterns, self._progress, skip=skip)
                 drop = self._dropped
                 if drop and not drop.is_added and completes(opened, drop.new, drop.run.opened, drop.old):
-                    self._take(joined(drop.old, drop.new), drop._replace(is_added=True))
+                    self.take_files(joined(drop.old, drop.new), drop._replace(is_added=True))
                 else:
                     self._show(opened)
-            except SeveralClustersError as error:
+            except SeveralClustersError as error:  # The outer `try` also catches the errors of this diagnosis.
                 self._diagnose_clusters(error.clusters, skip)
             except UnrelatedFilesError as error:
                 self._notice = notices.unrelated_files(error.groups, self.take_files)
@@ -253,12 +249,11 @@ class Debug(Page):
         """Show the error. After a drop on an open run, open the readable files. If there are none, keep this run."""
         drop, rest = self._dropped, [it for it in self._names if it != error.file]
         if drop is None:
-            self._notice = notices.refusal(
-                error, self._names, self.take_files, self._continue_button(error.file or "", rest)
-            )
+            go_on = self._continue_button(error.file or "", rest)
+            self._notice = notices.refusal(error, self._names, self.take_files, go_on)
         elif error.file in self._names and not drop.is_added and (good := readable(rest)):
             left_out = (short for path, short in self._names.items() if path not in good)
-            self._take(good, drop._replace(new=good, left_out=(*drop.left_out, *left_out)))
+            self.take_files(good, drop._replace(new=good, left_out=(*drop.left_out, *left_out)))
         else:
             self._dropped = drop._replace(error=notices.refusal_above_run(error, self._names))
             self._names, self._run, self._notice = drop.old, drop.run, notices.request_for_files(self.take_files)

@@ -6,10 +6,7 @@ import re
 from textwrap import shorten
 from typing import Final, NamedTuple
 
-from raftlab.core.events import (
-    NodeObserved,
-    SourceNoted,
-)
+from raftlab.core.events import NodeObserved, SourceNoted
 from raftlab.core.model import Cluster
 from raftlab.core.screen_text import screen_text
 from raftlab.language import sentences, tr
@@ -30,7 +27,7 @@ _START_OF_NOTE: Final = 10
 """If the log line has this many first characters of a note, the note counts as the node's own words."""
 _LONGEST_TITLE_WORDS: Final = 60
 _JSON_TEXT: Final = re.compile(r'"((?:\\.|[^"\\])*)"?(:"(?:\\.|[^"\\])*"?)?')
-"""This matches a text in JSON, or a key and its text."""
+"""This matches a text in JSON, or a key and its text. Group 1 is the key, and group 2 is `:"text"`."""
 _PLAIN_ERROR: Final = re.compile(r" [A-Z] \| (.*?) (error: )(.*)")
 """This matches a message and its error in a line of etcd that isn't JSON."""
 _LEVELS: Final = {
@@ -71,8 +68,8 @@ def quoted(view: DebugView, position: int, *, reads_line: bool = False) -> Quote
     if "A tick missed to fire" in event.text:  # not translated
         return Quote(tr("{node} skips a clock tick, because it is starting or busy.", node=event.node), event.text)
     level, _, text = event.text.partition(": ")
-    runs = (it.node for it, where in view.corrections if position in where and isinstance(it, NodeObserved))
-    if level == "fatal" and event.node in runs:
+    still_running = (it.node for it, where in view.corrections if position in where and isinstance(it, NodeObserved))
+    if level == "fatal" and event.node in still_running:
         return Quote(tr("A second process of {node} stops with an error.", node=event.node), text)
     if level in _LEVELS:
         return Quote(_LEVELS[level].format(node=event.node), text)
@@ -145,7 +142,9 @@ def _from_deciding_field(line: str, step: str) -> str:
     field = next((it for name in names for it in fields if it[1].lstrip("-").partition("=")[0] == name), None)
     if field and field[1] == "error" and field[2] and field.end() > _TWO_LINES:
         return _with_end_of_error(f"{message[0]},", '"error":"', field[2].removeprefix(':"'))
-    if field is None or field is fields[0] or field.end() + _SHORT_VALUE * (not field[2]) <= _CARD_CHARACTERS:
+    if field is None or field is fields[0]:
+        return line
+    if (field.end() if field[2] else field.end() + _SHORT_VALUE) <= _CARD_CHARACTERS:
         return line
     start, is_cut, _ = message[0].partition("; ")
     return f"{start}{'' if is_cut else ','} … {line[field.start() :]}"

@@ -48,28 +48,28 @@ class RunView:
         self.about = _about(opened, title)
         self._show(run)
         leaders = opened.timeline.postings("BecameLeader")
-        self._go(self._findings.chosen.main if self._findings.chosen else leaders[0] if leaders else 0, scrolls=False)
+        self._go(self._findings.chosen.main if self._findings.chosen else min(leaders, default=0), scrolls=False)
 
     def _show(self, run: DiagnosedRun) -> None:
         """Make the diagnosis and the time scale for the stepper's run."""
         history, nodes = run.history, self.cursor.run.nodes
         found = replace(run.diagnosis, findings=run.shown_findings)
         self.can_use_more_files = run.lacks_files or (bool(self.opened.files) and not history.voters())
-        lanes = dict.fromkeys(nodes if history.simulated else history.files, True)
-        lanes |= dict.fromkeys(run.without_file, False)
-        short = _short_names({*lanes, *nodes, *(it.peer for it in history.signs)})
+        rows = dict.fromkeys(nodes if history.simulated else history.files, True)
+        rows |= dict.fromkeys(run.without_file, False)
+        short = _short_names({*rows, *nodes, *(it.peer for it in history.signs)})
         words = found.remarks + "".join(step.text for it in found.findings[:1] for step in it.steps)
-        mentioned = dict.fromkeys((*lanes, *sorted(it for it in short if it in words)))
+        mentioned = dict.fromkeys((*rows, *sorted(it for it in short if it in words)))
         found = _with_id_note(found, [it for it in mentioned if it in short])
         self._findings = Findings(found, lambda step: self.cursor.place_of(run.proofs[step]), self._go)
         self._short = {it: plain_name(it, history.restored_names()) for it in nodes if it != original_name(it)} | short
-        self._scale = self._time_scale(run, lanes)
+        self._scale = self._time_scale(run, rows)
 
-    def _time_scale(self, run: DiagnosedRun, lanes: dict[str, bool]) -> TimeScale:
-        """Return a time scale with a row for each node in `lanes`. The dict says whether the node has log lines."""
+    def _time_scale(self, run: DiagnosedRun, rows: dict[str, bool]) -> TimeScale:
+        """Return a time scale with a row for each node in `rows`. The dict says whether the node has log lines."""
         steps = [step for it in run.shown_findings for step in it.steps]
         return TimeScale(
-            self._browser, run.timeline, lanes, run.periods_to_draw, is_unsure=run.can_miss_a_leader, steps=steps,
+            self._browser, run.timeline, rows, run.periods_to_draw, is_unsure=run.can_miss_a_leader, steps=steps,
             added_us=run.added_us, labels=run.history.picture_names() | self._short,
         )  # fmt: skip
 
@@ -123,10 +123,7 @@ def _short_id(node: str) -> str:
 
 
 def _short_names(nodes: set[str]) -> dict[str, str]:
-    """Shorten each ID as the picture does, and remove the port of each IP address.
-
-    Skip nodes that would then look the same.
-    """
+    """Shorten each ID as the picture does, and remove each IP address's port, unless two nodes would look the same."""
     forms = {
         it: _short_id(it) if is_etcd_id(original_name(it)) else re.sub(r"^([\d.]{7,}):\d+$", r"\1", it) for it in nodes
     }

@@ -21,7 +21,7 @@ from raftlab.web.pages.debug.time_window import TimeWindow
 from raftlab.web.sheet import term_style
 
 _TOP: Final = 32  # the height of the pins above the rows
-_LANE: Final = 32  # the height of a row
+_ROW: Final = 32  # the height of a row
 _LETTER: Final = 9  # the width of a letter
 _PIN: Final = 30  # the smallest distance between two pins
 _NAME_MARGIN: Final = 28  # the gap between the longest name and the rows
@@ -35,7 +35,7 @@ _SMALLEST_MARK: Final = 6
 _CRASH: Final = 8  # the radius of a crash's mark
 _ELECTION: Final = 7  # the radius of a lost election's mark
 _ZOOM: Final = 3  # One click zooms by this factor.
-_MOST_LANES: Final = 15
+_MOST_ROWS: Final = 15
 TWO_COLUMNS_PX: Final = 1200
 """From this width of the window on, debug.css puts the diagnosis beside the time scale."""
 _KINDS: Final = {
@@ -61,7 +61,7 @@ _ERROR: Final = tr("stopped with an error")
 
 
 class TimeScale:
-    """Draws when each node was the leader, cut off or down. `lanes[node]` is true if its log file is open.
+    """Draws when each node was the leader, cut off or down. `rows[node]` is true if its log file is open.
 
     `is_unsure` means that the files can miss a leader, so a gap is only a time without a known leader.
     The scale covers all `steps`, because a slow write or a pause can begin before the first log line.
@@ -72,7 +72,7 @@ class TimeScale:
         self,
         browser: Browser,
         timeline: Timeline,
-        lanes: dict[str, bool],
+        rows: dict[str, bool],
         periods: Sequence[Period],
         *,
         is_unsure: bool = False,
@@ -81,14 +81,14 @@ class TimeScale:
         labels: dict[str, str] | None = None,
     ) -> None:
         self._added_us = added_us or {}
-        self._labels = {it: (labels or {}).get(it, it) for it in list(lanes)[:_MOST_LANES]}
+        self._labels = {it: (labels or {}).get(it, it) for it in list(rows)[:_MOST_ROWS]}
         self._browser, self._timeline = browser, timeline
-        self._lanes = dict(list(lanes.items())[:_MOST_LANES])
-        self._left_out = len(lanes) - len(self._lanes)
-        self._y = {name: _TOP + _LANE * place + _LANE // 2 for place, name in enumerate(self._lanes)}
-        self._bottom = _TOP + _LANE * len(self._lanes)
+        self._rows = dict(list(rows.items())[:_MOST_ROWS])
+        self._left_out = len(rows) - len(self._rows)
+        self._y = {name: _TOP + _ROW * place + _ROW // 2 for place, name in enumerate(self._rows)}
+        self._bottom = _TOP + _ROW * len(self._rows)
         self._periods = [it for kind in _KINDS for it in periods if it.kind == kind and it.node in ("", *self._y)]
-        self._words = _KINDS if all(lanes.values()) and not is_unsure else _KINDS | {"gap": tr("no known leader")}
+        self._words = _KINDS if all(rows.values()) and not is_unsure else _KINDS | {"gap": tr("no known leader")}
         self._window = TimeWindow(timeline, min([timeline.time_of(0), *(it.at_us for it in steps)]))
         leads = (it for it in self._periods if it.kind == "leads")
         self._last_lead = max(leads, key=lambda it: it.from_us, default=None)
@@ -103,9 +103,8 @@ class TimeScale:
     def _left(self) -> int:
         """Return where the rows begin. The names of the nodes come before this."""
         longest = max(map(cells, self._labels.values()), default=0)
-        return _NAME_MARGIN + _LETTER * min(
-            longest, _LONGEST_NAME_ON_PHONE if self._browser.is_phone else _LONGEST_NAME
-        )
+        most = _LONGEST_NAME_ON_PHONE if self._browser.is_phone else _LONGEST_NAME
+        return _NAME_MARGIN + _LETTER * min(longest, most)
 
     @property
     def _width(self) -> int:
@@ -210,7 +209,7 @@ class TimeScale:
         for name, y in self._y.items():
             label = self._labels[name]
             yield tag("text", label if len(label) <= letters else f"…{label[1 - letters :]}", y=y)
-            if self._lanes[name]:
+            if self._rows[name]:
                 left = self._x(self._added_us.get(name, self._window.start_us))
                 yield tag("path", d=f"M{left} {y}H{self._right}")
             elif x := self._free_place(name, cells(tr("no log file")) * _LETTER):
@@ -230,14 +229,12 @@ class TimeScale:
         return x if x + width <= self._right else 0
 
     def _times(self) -> Iterator[Child]:
-        unit, least_us = (
-            self._timeline.header.unit,
-            ceil(self._window.length_us * _TIME_LABEL / (self._right + _RIGHT_MARGIN - self._left)),
-        )
+        unit = self._timeline.header.unit
+        least_us = ceil(self._window.length_us * _TIME_LABEL / (self._right + _RIGHT_MARGIN - self._left))
         times = round_times(self._window.start_us, self._window.end_us, least_us, unit)
         for time_us in times:
             words = scale_time(time_us, unit, times.step)
-            if unit == "step":  # On this page, only the diagnosis has steps.
+            if unit == "step":  # The label says "event", because on this page a step belongs to the diagnosis.
                 words = tr("event {position:,}", position=max(0, self._timeline.index_at(time_us)))
             if self._x(time_us) + cells(words) * _LETTER / 2 < self._width + _RIGHT_MARGIN:
                 yield tag("text.tick", words, x=self._x(time_us), y=self._bottom + 14)
@@ -247,11 +244,11 @@ class TimeScale:
 
         Crashes come before lost elections in `periods`, so they get their room first.
         """
-        lanes: dict[str, list[Period]] = {it.node: [] for it in periods}
+        marked: dict[str, list[Period]] = {it.node: [] for it in periods}
         for period in periods:
-            marks, x = lanes[period.node], self._x(period.from_us)
+            marks, x = marked[period.node], self._x(period.from_us)
             has_mark = period.kind == "lost" or (period.kind == "crashed" and period.from_us >= self._window.start_us)
-            gaps = (abs(x - self._x(it.from_us)) - _CRASH * (it.kind != period.kind) for it in marks)
+            gaps = (abs(x - self._x(it.from_us)) - (0 if it.kind == period.kind else _CRASH) for it in marks)
             if has_mark and all(gap >= _SMALLEST_MARK for gap in gaps):
                 marks.append(period)
                 yield _ELECTION if period.kind == "lost" else _CRASH
@@ -336,7 +333,7 @@ class TimeScale:
 
 
 def _legend(shown: list[Period], lost_terms: set[int], words: dict[str, str]) -> Child:
-    """Explain each kind of period in `shown`. `lost_terms` has the terms of the lost elections that have a mark."""
+    """Explain each kind of period in `shown`. `lost_terms` has the terms of the lost elections with a mark, or 0."""
     kinds = dict.fromkeys(it.kind for it in shown if it.kind != "removed")
     # An election and a leader's bar have the colour of their term. The legend shows the first of these colours.
     fills = {it.kind: f"--fill:{term_colour(it.term)}" for it in reversed(shown) if it.term or it.kind == "leads"}
@@ -349,5 +346,5 @@ def _legend(shown: list[Period], lost_terms: set[int], words: dict[str, str]) ->
         # With only one colour, a follower in the picture could look like a leader.
         fills["leads"] = f"--fill:linear-gradient(90deg, {term_colour(led[-2])} 50%, {term_colour(led[-1])} 0)"
     signs = (tag(f"span.is-{it}", words[it], style=fills.get(it)) for it in kinds if it != "lost" or any(lost_terms))
-    white = not all(lost_terms) and tag("span.is-lost", tr("tried to become the leader, but logged no new term"))
-    return signs, white
+    no_term = not all(lost_terms) and tag("span.is-lost", tr("tried to become the leader, but logged no new term"))
+    return signs, no_term

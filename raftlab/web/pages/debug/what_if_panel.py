@@ -51,8 +51,8 @@ class WhatIfPanel:
             event = lane.timeline.event(position)
             when, words = short_time(event.at_us, "us"), words_of(event)
             label = tr("Leave out: {words} ({when})", words=words, when=when)
-            undo = button(tr("Leave out"), lambda: self._compare(without(lane, position)), aria_label=label)
-            return tag("li", tag("time", when), tag("span", words), undo)
+            remove = button(tr("Leave out"), lambda: self._compare(without(lane, position)), aria_label=label)
+            return tag("li", tag("time", when), tag("span", words), remove)
 
         commands = sorted(lane.timeline.postings("CommandGiven"), key=lambda it: abs(it - here))
         return tag(
