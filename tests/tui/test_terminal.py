@@ -12,6 +12,8 @@ import pytest
 from raftlab.session.lane import header_of
 from raftlab.session.opening import open_scenario
 from raftlab.trace.writer import TraceWriter
+from raftlab.tutor.library import lesson_names
+from raftlab.tutor.progress import Progress
 from tests.tui.screens import recorded
 
 pytest.importorskip("termios")
@@ -63,6 +65,21 @@ def test_without_a_terminal_learn_lists_the_course() -> None:
 
     assert done.returncode == 0
     assert "quorum-math" in done.stdout
+    assert "The next lesson: raftlab learn why-logs" in done.stdout
+
+
+def test_after_the_whole_course_no_lesson_is_the_next_one() -> None:
+    progress = Progress.open()
+    for name in lesson_names():
+        progress.finish_lesson(name)
+    progress.save()
+
+    done = subprocess.run(
+        [sys.executable, "-m", "raftlab", "learn"], stdin=subprocess.DEVNULL, capture_output=True, text=True
+    )
+
+    assert "quorum-math" in done.stdout
+    assert "The next lesson" not in done.stdout
 
 
 @pytest.mark.parametrize("how", ["q", "ctrl-c", "SIGINT", "SIGTERM", "SIGQUIT"])
