@@ -1511,7 +1511,9 @@ def test_the_banner_is_red_while_the_cluster_lacks_its_data_or_is_split(name, wo
 def test_the_card_shows_the_text_of_a_step_instead_of_a_list_of_recorded_values():
     reader = dropped(*sorted((OUTAGES / "emptymajority-35").iterdir()))
 
-    assert texts(reader, "sentence") == ["n1 and n2 start without data. An empty etcd node begins in term 0 or 1."]
+    assert texts(reader, "sentence") == [
+        "n1 and n2 start without data. The term shows this: an empty etcd node begins in term 0 or 1."
+    ]
 
 
 def test_the_labels_of_a_time_scale_without_times_have_room(tmp_path):
