@@ -52,7 +52,7 @@ AIMS: Final[dict[tuple[str, ...], str]] = {
 WHY_TWO_COMMANDS: Final = {
     "read-at-once": tr("Even with `read-at-once`, a leader must commit an entry of its term before it answers a read."),
     "truncate-without-conflict": tr(
-        "In this variant, a heartbeat deletes nothing. So a run needs at least two entries to lose an entry."
+        "In this variant, a heartbeat deletes nothing. So an entry can get lost only if there are at least two entries."
     ),
 }
 """A user can expect that one command is enough for these variants. If a search finds nothing, it shows the note."""

@@ -55,7 +55,7 @@ def test_only_a_later_broken_rule_points_to_the_first_one(tmp_path: Path) -> Non
 
     assert "so begin there" not in first
     assert "so begin there" in later
-    assert "Perhaps your code for this rule is correct: Vote Once broke earlier." in later
+    assert "Vote Once broke earlier. So your code for this later rule may be correct." in later
     assert RULES["Vote Once"].look_at in later
     assert RULES["Needless Truncation"].look_at not in later
 

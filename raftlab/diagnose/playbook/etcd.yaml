@@ -821,7 +821,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - &fsync
       text: "Measure the speed of the <same_trouble:disk|disks> on {same_trouble}."
       command: curl -s {client_url}/metrics | grep -E 'wal_fsync.*(0.008"|count)'
-      reason: Run this command twice, one minute apart. It counts all disk writes (`_count`), and those that took at most 8 ms (`le="0.008"`). If over 1% of the writes in this minute took longer, the disk is probably too slow.
+      reason: Run this command twice, one minute apart. It counts all fsyncs of etcd's log (`_count`), and those that took at most 8 ms (`le="0.008"`). Subtract the first results from the second results. If over 1% of the fsyncs in this minute took longer, the disk is probably too slow.
     - text: Move other programs to another disk, or give etcd its own SSD.
   slow-disks:
     - text: "Check what these nodes share: a disk, a storage system, or a job such as a backup."

@@ -76,7 +76,10 @@ def diagnosis(view: DebugView) -> list[Line]:
     first = view.timeline.event(found.findings[0].main)
     assert isinstance(first, InvariantBroken)
     note = sentences(
-        tr("Perhaps your code for this rule is correct: {invariant} broke earlier.", invariant=shown(first.invariant)),
+        tr(
+            "{invariant} broke earlier. So your code for this later rule may be correct.",
+            invariant=shown(first.invariant),
+        ),
         tr("The first broken rule can cause the later ones, so begin there:"),
     )
     return [*_muted(note), *lines, (), *_bold(words_of(view.timeline.event(view.position))), *why(view)]
