@@ -848,7 +848,7 @@ def test_small_letters_find_a_title_with_a_capital_letter() -> None:
 def test_no_buyer_and_no_seat_comes_twice(earlier: int, name: str, seat: str, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(Player, "actions", [UserAction(0, Propose("x=1"))] * earlier)
 
-    assert Offers(Part("one", "One", player)).next_buyer() == Propose(f"{seat}={name}", client=name)
+    assert Offers(Part("one", "One", player), player()).next_buyer() == Propose(f"{seat}={name}", client=name)
 
 
 def test_a_lecture_and_each_of_its_scenes_begin_with_a_title_slide() -> None:

@@ -81,7 +81,7 @@ class Presenter:
 
     @property
     def offers(self) -> Offers:
-        return Offers(self.part)
+        return Offers(self.part, self.player)
 
     @property
     def rules(self) -> tuple[str, ...]:

@@ -19,6 +19,7 @@ if TYPE_CHECKING:
 
     from raftlab.scene.scene import Scene
     from raftlab.session.part import Part, Task
+    from raftlab.session.player import Player
 
 _BUYERS: Final = ("Kim", "Mia", "Max", "Zoe", "Sam", "Amy", "Joe", "Liz", "Ben", "Sue", "Ted", "Pam")
 """A lecture's cluster sells tickets. The key `w` sends these buyers in turn. They want the seats a, b, c and so on."""
@@ -32,8 +33,8 @@ def has_dashed_entry(scene: Scene) -> bool:
 class Offers:
     """Answers questions about the current picture of a part. It changes nothing."""
 
-    def __init__(self, part: Part) -> None:
-        self.part, self.player = part, part.begin()
+    def __init__(self, part: Part, player: Player) -> None:
+        self.part, self.player = part, player
 
     def names(self) -> list[str]:
         return [row.name for row in self.player.scene().after.rows]
