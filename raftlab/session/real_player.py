@@ -23,11 +23,11 @@ if TYPE_CHECKING:
     from raftlab.scene.story import Beat
     from raftlab.trace import Timeline
 
-LOOK_MS: Final = 200
+POLL_MS: Final = 200
 """The player reads the cluster's new events at this interval."""
 SETTLE_MS: Final = 400
 """After new events, the player waits this long before it makes beats. A beat also depends on the next events."""
-LONGEST: Final = 10_000
+MAX_EVENTS_BEHIND: Final = 10_000
 """The picture can be at most this many events behind. The player leaves out older events."""
 _NEWS: Final = (
     "CommandGiven", "NodeCrashed", "NodeRestarted", "NodeRemoved", "BecameFollower", "BecameCandidate", "BecameLeader",
@@ -59,7 +59,7 @@ class RealPlayer(Player):
         self.playing = True
         self._start, self._stop = 0, len(live.timeline)
         self._action: int | None = None  # This is the position of a command that is not shown yet.
-        self._look_ms = 0.0  # the time since the player has read new events
+        self._since_poll_ms = 0.0  # the time since the player has read new events
         self._news_ms = 0.0  # the time for which events have waited for their beats
         self._clock_ms = 0.0  # the time since the cluster's first event
 
@@ -101,12 +101,20 @@ class RealPlayer(Player):
             self._news_ms = 0
 
     def tick(self, elapsed_ms: float) -> None:
+        self._poll(elapsed_ms)
+        self._play(elapsed_ms)
+
+    def _poll(self, elapsed_ms: float) -> None:
+        """Advance the three clocks, and read the cluster's new events if it is time for that."""
         timeline = self.live.timeline
         self._clock_ms = max(self._clock_ms + elapsed_ms, (timeline.end_us - timeline.time_of(0)) / 1000)
-        self._look_ms += elapsed_ms
-        if self._look_ms >= LOOK_MS and self.live.read_some():
-            self._look_ms = 0
+        self._since_poll_ms += elapsed_ms
+        if self._since_poll_ms >= POLL_MS and self.live.read_some():
+            self._since_poll_ms = 0
         self._news_ms = self._news_ms + elapsed_ms if self._has_news() else 0
+
+    def _play(self, elapsed_ms: float) -> None:
+        """Begin the beats of the new events if they have waited long enough. Otherwise play the current beats."""
         if self._news_ms >= SETTLE_MS and (self._action or self.shows_now):
             # Without PreVote, a node that is cut off starts elections for ever.
             # If nothing else is new, play no animation.
@@ -123,7 +131,7 @@ class RealPlayer(Player):
     def skip_to_now(self) -> None:
         """Show the newest picture."""
         if self._has_news():
-            self._make_beats(self._action or self._stop)
+            self.show, self._start, self._stop = self._beats_from(self._action or self._stop)
         self._action = None
         self.go_to_end()
 
@@ -141,19 +149,19 @@ class RealPlayer(Player):
         """Return whether an important event has no beat yet. Ignore the kind of event that `but` names."""
         return any(at >= self._stop for kind in _NEWS if kind != but for at in self.live.timeline.postings(kind)[-1:])
 
-    def _make_beats(self, start: int) -> None:
+    def _beats_from(self, start: int) -> tuple[Show, int, int]:
+        """Return the beats up to the newest event, and the positions where their events start and stop."""
         timeline = self.live.timeline
-        self._start, self._stop = max(start, len(timeline) - LONGEST), len(timeline)
-        self.show = _show(timeline, self._start)
+        start, stop = max(start, len(timeline) - MAX_EVENTS_BEHIND), len(timeline)
+        return _show(timeline, start), start, stop
 
     def _add_news(self) -> None:
         """Rebuild the beats to include the new events. If the current beat would disappear, keep the old beats."""
         if self._action or self.shows_now or not self._has_news():
             return
-        before, beat = (self.show, self._start, self._stop), self.show.beats[self.beat]
-        self._make_beats(self._start)
-        places = [(it.kind, it.position) for it in self.show.beats]
+        beat = self.show.beats[self.beat]
+        show, start, stop = self._beats_from(self._start)
+        places = [(it.kind, it.position) for it in show.beats]
         if (beat.kind, beat.position) in places:
             self.beat = places.index((beat.kind, beat.position))
-        else:
-            self.show, self._start, self._stop = before
+            self.show, self._start, self._stop = show, start, stop
