@@ -27,7 +27,7 @@ from raftlab.web.elements import Element, button, marked, tag
 from raftlab.web.page import Address, Browser, Page, Problem
 from raftlab.web.prose import prose
 from raftlab.web.sharing import leaving_keys, link_warning, replay_notice
-from raftlab.web.stage import calm, picture, placed
+from raftlab.web.stage import Area, calm, picture, placed
 
 _AREA = (0, 0, WIDTH, HEIGHT)
 _SCENE_BUTTON = (568, 340)
@@ -201,10 +201,10 @@ class Lecture(Page):
             )
             for place, title in enumerate(view.titles)
         )  # fmt: skip
-        words = self._words(view)  # This call draws the scene. `_nodes` needs the positions from that drawing.
+        frame, node_areas = self._draw_with_nodes(view)
         screen = tag(
-            "main", picture(self._draw, _AREA, self.title, scenes, self._nodes(view)),
-            words, description(view.scene.after) if view.scene else None, id="screen",
+            "main", picture(self._draw, _AREA, self.title, scenes, self._nodes(node_areas)),
+            self._words(view, frame), description(view.scene.after) if view.scene else None, id="screen",
             tabindex=0 if self._is_embedded else -1,
             data_focus=not self._is_embedded and str(self._clicks), on_click=partial(self.press, "space"),
         )  # fmt: skip
@@ -215,17 +215,18 @@ class Lecture(Page):
             id="hall", style=colours, data_black=view.black, data_clicker=True, data_leave=keys,
         )  # fmt: skip
 
-    def _nodes(self, view: LectureScreen) -> list[Element]:
-        """Return a button on each node, if the teacher can choose a node now."""
+    def _draw_with_nodes(self, view: LectureScreen) -> tuple[Frame, dict[str, Area]]:
+        """Draw the picture. Return its frame, and the area of each node that the teacher can choose now."""
+        frame = self._draw()
         if not view.scene or view.rules or view.cut is not None or not self._presenter.player.can_act:
-            return []
+            return frame, {}
+        return frame, {row.name: self._drawing.node_area(view.scene, row.name) for row in view.scene.after.rows}
+
+    def _nodes(self, areas: dict[str, Area]) -> list[Element]:
         return [
-            tag(
-                "button.node", on_click=partial(self._click_node, row.name), aria_label=row.name,
-                style=placed(self._drawing.node_area(view.scene, row.name), _AREA),
-            )
-            for row in view.scene.after.rows
-        ]  # fmt: skip
+            tag("button.node", on_click=partial(self._click_node, name), aria_label=name, style=placed(area, _AREA))
+            for name, area in areas.items()
+        ]
 
     def _leaving_keys(self, view: LectureScreen) -> str | None:
         if view.rules:
@@ -236,12 +237,11 @@ class Lecture(Page):
         is_last = presenter.part is presenter.parts[-1] and not any(it.rule for it in self._parts)
         return leaving_keys(presenter.player, is_first=not presenter.at and not presenter.part.lecture, is_last=is_last)
 
-    def _words(self, view: LectureScreen) -> Element:
+    def _words(self, view: LectureScreen, frame: Frame) -> Element:
         """Return the texts of the picture for a screen reader. The nodes are described separately."""
         if view.titles:
             texts = [view.titles[min(view.chosen - view.first, len(view.titles) - 1)]]
         else:
-            frame = self._draw()
             shapes = (it for it in (*frame.moving, *frame.still) if isinstance(it, Text))
             texts = [it.text for it in shapes if it.key.startswith(_SPOKEN)]
             if view.scene and view.scene.is_revealed and (question := view.scene.question):
