@@ -44,6 +44,13 @@ class KeptLogs:
 
     The copies exist only as long as this object. `kind` is the format of the log files. With None, raftlab detects the
     format.
+
+    A file is in at most one of these four collections:
+
+    - `_waiting`: the file is one of `logs`. The first `catch_up` takes it out, and copies it if it can.
+    - `_growing`: raftlab keeps the file open, and adds its new lines to its copy.
+    - `_rotated`: the file was already rotated at the start. raftlab has copied it once, and keeps that copy.
+    - `_left_out`: other copies have all lines of the file. If the file changes, raftlab checks it again.
     """
 
     def __init__(self, logs: Iterable[Path], kind: str | None) -> None:
@@ -51,10 +58,10 @@ class KeptLogs:
         self._waiting = list(self._first_logs)
         self._growing: dict[Path, _Copy] = {}
         self._rotated: dict[Path, Path] = {}
+        self._left_out: set[Path] = set()
         self._ends: dict[bytes, Path] = {}  # This maps the last known line of each rotated file to its copy.
-        self._left_out: set[Path] = set()  # The copies of other files have all lines of these files.
-        self._seen_states: dict[Path, tuple[int, int, int]] = {}  # Files without a copy: inode, size and time.
-        self._suspects: set[Path] = set()  # These new files can have caused an error.
+        self._seen_states: dict[Path, tuple[int, int, int]] = {}  # `_file_state` of each file outside `_growing`
+        self._suspects: set[Path] = set()  # These new files in `_growing` can have caused an error.
         self._folder: Path | None = None
         self._numbers = count()
         self._lock = RLock()
@@ -103,7 +110,7 @@ class KeptLogs:
             self._keep(log)
 
     def _keep(self, log: Path) -> None:
-        if _is_text(log):
+        if _is_plain_text(log):
             copy = _Copy(log, self._free_path(), self._mark_end, self._copied_lines)
             self._cleanup.callback(copy.close)
             self._growing[log] = copy
@@ -126,9 +133,12 @@ class KeptLogs:
             copy.open_new_file(self._growing.values())
         self._left_out &= others.keys() - changed.keys()
         for path, lines in sorted(changed.items()):
-            if lines and self._merge_if_known(lines):
+            is_known = bool(lines) and self._merge_if_known(lines)
+            if not lines or path in self._rotated:
+                continue
+            if is_known:
                 self._left_out.add(path)
-            elif lines and path not in self._rotated:
+            else:
                 self._keep(path)
                 if path in self._growing:
                     self._growing[path].read()
@@ -139,7 +149,7 @@ class KeptLogs:
         with suppress(TraceError, OSError):
             if os.path.isfile(path) and not reason_to_skip(path):
                 head = Source(path).head.lstrip(b"\0")
-                if b"\0" not in head[:_TEXT_TEST_BYTES] and (self._kind or detect(head)):
+                if not _is_binary(head) and (self._kind or detect(head)):
                     return list(_lines(path))
         return []
 
@@ -160,10 +170,12 @@ class KeptLogs:
     def _mark_end(self, copy: Path) -> None:
         self._ends.update(dict.fromkeys(deque(_lines(copy), maxlen=1), copy))
 
-    def _copied_lines(self) -> set[int]:
-        """Return the hashes of the lines in all copies."""
+    def _copied_lines(self) -> dict[int, bool]:
+        """Map the hash of each line in the copies to whether a copy or a rotated file ends with this line."""
         copies = (*self._rotated.values(), *(it.path for it in self._growing.values()))
-        return {hash(line) for copy in copies for line in _lines(copy)}
+        hashes = [list(map(hash, _lines(copy))) for copy in copies]
+        ends = {*map(hash, self._ends), *(lines[-1] for lines in hashes if lines)}
+        return {line: line in ends for lines in hashes for line in lines}
 
 
 def _file_state(path: Path) -> tuple[int, int, int]:
@@ -194,26 +206,30 @@ def _insert(copy: Path, after: bytes, new: list[bytes]) -> None:
     draft.replace(copy)
 
 
-def _is_text(path: Path) -> bool:
+def _is_binary(head: bytes) -> bool:
+    return b"\0" in head.lstrip(b"\0")[:_TEXT_TEST_BYTES]
+
+
+def _is_plain_text(path: Path) -> bool:
     with suppress(OSError), path.open("rb") as file:
         head = file.read(HEAD_BYTES)
-        return not head.startswith((GZIP_MAGIC, ZSTD_MAGIC)) and b"\0" not in head.lstrip(b"\0")[:_TEXT_TEST_BYTES]
+        return not head.startswith((GZIP_MAGIC, ZSTD_MAGIC)) and not _is_binary(head)
     return False
 
 
 class _Copy:
     """Appends the new lines of the file `log` to the file `path`.
 
-    After a rotation, this class calls `mark_end(path)`. `copied_lines` returns the hashes of old lines.
+    After a rotation, this class calls `mark_end(path)`. `copied_lines` is `KeptLogs._copied_lines`.
     """
 
     def __init__(
-        self, log: Path, path: Path, mark_end: Callable[[Path], None], copied_lines: Callable[[], set[int]]
+        self, log: Path, path: Path, mark_end: Callable[[Path], None], copied_lines: Callable[[], dict[int, bool]]
     ) -> None:
         self.path, self._log, self._mark_end, self._copied_lines = path, log, mark_end, copied_lines
         self._file: IO[bytes] = log.open("rb", buffering=0)
         self._offset, self._tail = 0, b""
-        self._old_lines: set[int] = set()  # Their hashes, from a rotation until the first new line.
+        self._old_lines: dict[int, bool] = {}  # This has `copied_lines()` from a rotation until the first new line.
         path.touch()
 
     def open_new_file(self, copies: Iterable[_Copy]) -> None:
@@ -221,7 +237,7 @@ class _Copy:
         try:
             there = self._log.stat()
             is_open = any(os.path.samestat(there, os.fstat(it._file.fileno())) for it in copies)
-            if not there.st_size or is_open or not _is_text(self._log):
+            if not there.st_size or is_open or not _is_plain_text(self._log):
                 return
             new = self._log.open("rb", buffering=0)
         except OSError:
@@ -258,15 +274,22 @@ class _Copy:
         self._offset, self._tail = self._file.seek(0), b""
 
     def _pass_old_lines(self, piece: bytes) -> int:
-        """Return how many bytes at the start of `piece` are old lines or zeros. At a new line, clear `_old_lines`."""
-        start = len(piece) - len(piece.lstrip(b"\0"))
+        """Return how many bytes at the start of `piece` are old lines or zeros. At a new line, clear `_old_lines`.
+
+        A node can begin each file with the same lines. So if a new line follows, repeated lines are old only up to the
+        last line of a copy. This could be better, because such a beginning is lost if `piece` has nothing else.
+        """
+        start = old_bytes = len(piece) - len(piece.lstrip(b"\0"))
         while end := piece.find(b"\n", start) + 1:
-            if hash(piece[start:end]) not in self._old_lines:
-                self._old_lines = set()
-                break
+            line = hash(piece[start:end])
+            if line not in self._old_lines:
+                self._old_lines = {}
+                return old_bytes
+            if self._old_lines[line]:
+                old_bytes = end
             start = end
         if not start and len(piece) == _PIECE:
-            self._old_lines = set()  # Don't wait for ever for the end of a huge line.
+            self._old_lines = {}  # Don't wait for ever for the end of a huge line.
         return start
 
     def _append(self, data: bytes) -> None:

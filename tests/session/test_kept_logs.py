@@ -1,0 +1,48 @@
+"""After a rotation, the copy of a log file has each line as often as the node wrote it."""
+
+from __future__ import annotations
+
+from contextlib import closing
+from typing import TYPE_CHECKING
+
+import pytest
+
+from raftlab.session.kept_logs import KeptLogs
+
+if TYPE_CHECKING:
+    from pathlib import Path
+
+
+def write(log: Path, words: str) -> None:
+    log.write_text("".join(f"{word}\n" for word in words.split()))
+
+
+@pytest.mark.parametrize("is_moved", [False, True])
+@pytest.mark.parametrize(
+    ("after_rotation", "added"),
+    [
+        pytest.param("start new", "start new", id="same first line"),
+        pytest.param("hello new", "hello new", id="first line of another node"),
+        pytest.param("two start new", "start new", id="overlap and same first line"),
+        pytest.param("one two new", "new", id="rewritten without its start"),
+        pytest.param("start one", "", id="rewritten without its end"),
+        pytest.param("hello other new", "new", id="copy of another log file"),
+    ],
+)
+def test_a_rotation_loses_no_new_line_and_repeats_no_old_line(
+    after_rotation: str, added: str, is_moved: bool, tmp_path: Path
+) -> None:
+    log, other = logs = [tmp_path / "n1.log", tmp_path / "n2.log"]
+    write(log, "start one two")
+    write(other, "hello other")
+    with closing(KeptLogs(logs, "etcd")) as kept:
+        kept.catch_up(logs)
+
+        if is_moved:
+            log.rename(tmp_path / "away")
+        write(log, after_rotation)
+        kept.catch_up(logs)
+
+        copy = kept.copies()[log]
+        assert copy is not None
+        assert copy.read_text().split() == f"start one two {added}".split()
