@@ -38,7 +38,7 @@ beats:
     check: s1.leads and s3.log_has("x=2") and s1.commit <= 1
   - at: 755ms
     say: "s1 stores `y=4`, an entry of its own term 4."
-    why: "To commit `x=2`, s1 needs such an entry. Real leaders add one as soon as they win."
+    why: "To commit `x=2`, s1 needs such an entry. In etcd, a new leader adds one at once."
   - see: entry.can
     say: "Part (e): s1 commits `y=4`. This also commits `x=2`."
     why: "A majority has an entry of s1's own term. Now no leader can replace `x=2`."

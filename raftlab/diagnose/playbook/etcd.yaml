@@ -282,7 +282,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
           cp -a DATA_DIR BACKUP_DIR &&
           etcd FLAGS --force-new-cluster
         reason: &after-force "After this start, remove the flag."
-        risk: &after-force-risk "Risk: the cluster keeps only this node's data. You lose all changes that this node doesn't have."
+        risk: &after-force-risk "Risk: the cluster keeps only this node's data. You lose all changes that this node doesn't have. You also lose its entries after its commit index."
       - <<: *one-survivor
         text: "{?cannot_commit}{?!can_recover}If only {survivor} has good data, stop all nodes. Then copy {survivor}'s data directory to a safe place. Start {survivor} with `--force-new-cluster`."
         is_fallback: false
