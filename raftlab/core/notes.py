@@ -1,4 +1,4 @@
-"""Define the notes in which an importer tells the diagnosis something, in raftlab's own words.
+"""Define the notes in which an importer tells the diagnosis or a screen something, in fixed words.
 
 A trace stores only the text of a note. So each form here both writes and reads its note, and its words are a part of
 the trace format. If you change the words, keep the old ones at the end of the form, for older trace files.
@@ -42,6 +42,9 @@ RISKY_SETTING: Final = NoteForm(stored("raftlab found a risky setting: {setting}
 LATE_ANSWER: Final = NoteForm(
     "ignored a late vote answer from {peer} for term {asked_in}",  # not translated
     "ignored a late vote answer from {peer}",  # not translated
+)
+ADDRESS_UPDATED: Final = NoteForm(
+    "updated member (updated-remote-peer-id: {peer}, updated-remote-peer-urls: [{urls}])"  # not translated
 )
 SECOND_PROCESS: Final = NoteForm("a second process starts with the same ID")  # not translated
 SECOND_PROCESS_STOPS: Final = NoteForm("the second process stops (error: {error})")  # not translated

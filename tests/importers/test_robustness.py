@@ -75,7 +75,7 @@ def test_the_check_sees_a_line_that_is_lost(tmp_path: Path) -> None:
     imported = read([path])
     imported.files[0].used -= 1
 
-    with pytest.raises(AssertionError, match="told"):
+    with pytest.raises(AssertionError, match="used"):
         check_account(imported)
 
 

@@ -1,4 +1,4 @@
-"""A note must not seem to quote a level that its log line doesn't have."""
+"""A note must not seem to say something that its log line doesn't say."""
 
 from raftlab.core.events import SourceNoted
 from raftlab.view.describe.observed import _noted
@@ -8,3 +8,9 @@ def test_an_error_that_stops_a_node_shows_no_level() -> None:
     event = SourceNoted(1, "n1", None, None, "fatal: failed to verify flags")
 
     assert _noted(event) == "n1 stops with an error: failed to verify flags"
+
+
+def test_a_node_that_logs_a_new_address_does_not_seem_to_have_changed_it() -> None:
+    text = "updated member (updated-remote-peer-id: n2, updated-remote-peer-urls: [http://x:1])"
+
+    assert _noted(SourceNoted(1, "n3", None, None, text)) == "n3 learns that the address of n2 is now http://x:1"

@@ -546,7 +546,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       reason: While both clusters accept requests, their data becomes more and more different. After the stop, {node}'s keys are still in its data directory.
     - text: "{?only_one}{?!old_side}If {node} is still running, save its keys in a file."
       command: etcdctl --endpoints={client_url} get "" --prefix -w json > keys.json
-      reason: "Perhaps clients have written to {node} since {time}. If you choose the old cluster, you can copy the missing keys from `keys.json`. This file has the keys and values in Base64."
+      reason: "Perhaps clients have written to {node} since {time}. If you choose the old cluster, you can copy the new or changed keys from `keys.json`. This file has the keys and values in Base64."
     - text: "{?only_one}{?!old_side}Choose which cluster you keep: the old cluster or {node}'s cluster. If the flag was a mistake, you usually keep the old cluster."
       wipes: true
       reason: "The old cluster doesn't have the changes that {node} has made since {time}. And perhaps {node} doesn't have the old cluster's newest changes."

@@ -54,7 +54,7 @@ swapped:
     first: "The process at {peer}'s address has the ID of {owner}."
     other: "The process at {other.peer}'s address has the ID of {other.owner}."
     panic: "The process at {stops_at}'s address stops."
-    opens: "The process at {peer}'s address starts with the data directory `{opens.directory}`."
+    opens: "The process at {peer}'s address starts with the data directory `{opens.directory}`. A node's ID is a part of its data."
     other_opens: "The process at {other.peer}'s address starts with the data directory `{other_opens.directory}`."
     stop: [&begins "{?stop.is_signal}{stop} gets a signal, and starts to shut down.", "{?stop.seen}{stop} stops."]
 old-id:
