@@ -114,10 +114,10 @@ def command(what: str, form: str, **options: Any) -> None:
             show(len(rows) / len(loads))
             rows.append(generator.measure(load, seconds))
     if hardware.shared:
-        text = tr("etcd {version} on this machine. Nodes: {nodes}. CPUs for nodes and clients: {cpus}.")
+        title = tr("etcd {version} on this machine. Nodes: {nodes}. CPUs for nodes and clients: {cpus}.")
     else:
-        text = tr("etcd {version}. Nodes: {nodes}. CPUs per node in the prediction: {cpus} (change with `--cpus`).")
-    title = text.format(version=version, nodes=hardware.nodes, cpus=hardware.cpus)
+        title = tr("etcd {version}. Nodes: {nodes}. CPUs per node in the prediction: {cpus} (change with `--cpus`).")
+    title = title.format(version=version, nodes=hardware.nodes, cpus=hardware.cpus)
     _print_rows(title, with_predictions(rows, hardware), form)
 
 
