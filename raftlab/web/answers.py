@@ -7,7 +7,6 @@ from functools import partial
 
 from raftlab.language import tr
 from raftlab.session.lesson_controls import LessonControls
-from raftlab.tutor.steps import AskStep
 from raftlab.web.elements import Child, Element, tag
 from raftlab.web.prose import inline
 
@@ -18,7 +17,7 @@ class Answers:
     def __init__(self, controls: LessonControls) -> None:
         self._controls, step = controls, controls.play.step
         words = controls.play.words.steps[step.id].options
-        self._labels = [words[name] for name in step.parts] if isinstance(step, AskStep) else []
+        self._labels = [words[name] for name in step.parts]
 
     def view(self) -> Iterator[Child]:
         """Yield the buttons or fields for the answer."""

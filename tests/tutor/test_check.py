@@ -15,7 +15,8 @@ from raftlab.core.errors import LessonError
 from raftlab.session.lesson_check import check_lesson
 from raftlab.tutor import lesson_names, open_lesson
 from raftlab.tutor.lesson_file import read_lesson
-from raftlab.tutor.steps import ActStep, AskStep, ReadStep
+from raftlab.tutor.steps import ActStep, ReadStep
+from raftlab.tutor.steps.questions import QuestionStep
 from tests.tutor.small import STRUCTURE, TEXT, small
 
 
@@ -45,7 +46,7 @@ def test_a_lesson_lets_the_learner_act_and_ends_with_exam_questions(name: str) -
 def test_the_last_lesson_is_the_exam_and_mostly_asks() -> None:
     lesson, _ = open_lesson(lesson_names()[-1])
 
-    assert sum(isinstance(step, AskStep) for step in lesson.steps) >= 12
+    assert sum(isinstance(step, QuestionStep) for step in lesson.steps) >= 12
 
 
 def test_a_short_log_solves_the_vote_task_although_an_even_shorter_log_votes_for_it() -> None:

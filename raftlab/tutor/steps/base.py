@@ -58,6 +58,7 @@ class LessonStep(Struct, frozen=True, kw_only=True):
     answer: str = ""
     unit: str = ""  # The learner can type this unit after a number, such as "ms".
     options: tuple[str, ...] = ()
+    parts: tuple[str, ...] = ()  # These name the sentences to put in order, or the numbers to type.
     script: tuple[Action, ...] = ()
     goal: Goal | None = None
     fails: tuple[Fail, ...] = ()

@@ -16,15 +16,30 @@ if TYPE_CHECKING:
     from raftlab.tutor.step_fields import StepFields
 
 
-class AskStep(LessonStep, frozen=True, kw_only=True):
-    """This step asks a question. The answer is an option or a whole number. Only subclasses use `parts`."""
+class QuestionStep(LessonStep, frozen=True, kw_only=True):
+    """All kinds of questions have these titles, and these sections in their text."""
 
-    parts: tuple[str, ...] = ()
-
-    kind = "ask"
     wanted = tr("First answer the question.")
     right_title = tr("Right.")
     wrong_title = tr("Not yet.")
+
+    @property
+    def sections(self) -> tuple[str, ...]:
+        options = [f"option {name}" for name in self.options or self.parts]  # not translated
+        general = [] if options else ["wrong"]
+        return (
+            "question",
+            *options,
+            "right",
+            *general,
+            *(f"wrong {path.leads_to}" for path in self.wrong),  # not translated
+        )
+
+
+class AskStep(QuestionStep, frozen=True, kw_only=True):
+    """This step asks a question. The answer is an option or a whole number."""
+
+    kind = "ask"
     required: ClassVar[tuple[str, ...]] = ("answer",)
     optional: ClassVar[tuple[str, ...]] = ("options", "wrong", "unit", "then", "hints", "taught-in")
 
@@ -55,24 +70,9 @@ class AskStep(LessonStep, frozen=True, kw_only=True):
         question = _question(fields, answer, {text: text for text in wrong})
         return {"options": options, "unit": unit, "script": fields.actions("then"), **question}
 
-    @property
-    def sections(self) -> tuple[str, ...]:
-        options = [f"option {name}" for name in self.options or self.parts]  # not translated
-        general = [] if options else ["wrong"]
-        return (
-            "question",
-            *options,
-            "right",
-            *general,
-            *(f"wrong {path.leads_to}" for path in self.wrong),  # not translated
-        )
-
     def read_answer(self, text: str) -> str:
         if not self.options:
-            try:
-                return str(int(text.removesuffix(self.unit)))
-            except ValueError:
-                raise CommandError(tr("the answer must be a whole number, not {text!r}", text=text)) from None
+            return _whole_number(text, self.unit)
         if text in self.options:
             return text
         if text.isdecimal() and 1 <= int(text) <= len(self.options):
@@ -100,7 +100,7 @@ class PredictStep(AskStep, frozen=True, kw_only=True):
         return right is not None
 
 
-class OrderStep(AskStep, frozen=True, kw_only=True):
+class OrderStep(QuestionStep, frozen=True, kw_only=True):
     """The learner puts sentences in order.
 
     `parts` names the sentences in their order on the screen. An answer looks like "312".
@@ -160,7 +160,7 @@ class OrderStep(AskStep, frozen=True, kw_only=True):
         return next((names.get(it, "") for it, right in zip(answer, self.answer, strict=False) if it != right), "")
 
 
-class NumbersStep(AskStep, frozen=True, kw_only=True):
+class NumbersStep(QuestionStep, frozen=True, kw_only=True):
     """This step asks for one number for each of its `parts`. An answer has spaces between the numbers: "3 12"."""
 
     kind = "numbers"
@@ -181,7 +181,7 @@ class NumbersStep(AskStep, frozen=True, kw_only=True):
             raise CommandError(
                 tr("the answer must have {count} numbers, with spaces between them", count=len(self.parts))
             )
-        return " ".join(AskStep.read_answer(self, number) for number in text.split())
+        return " ".join(_whole_number(number) for number in text.split())
 
     def type_key(self, typed: str, key: str) -> str:
         before, space, last = typed.rpartition(" ")
@@ -189,7 +189,7 @@ class NumbersStep(AskStep, frozen=True, kw_only=True):
             return typed + key
         if key != " " and last and self.missing(typed) and all(len(it) == 1 for it in self.answer.split()):
             return f"{typed} {key}"  # If each right number has one digit, the learner can type "31" for "3 1".
-        return before + space + LessonStep.type_key(self, last, key)
+        return before + space + super().type_key(last, key)
 
     def missing(self, typed: str) -> str:
         return "" if len(typed.split()) == len(self.parts) else tr("Type a number first.")
@@ -210,6 +210,14 @@ class NumbersStep(AskStep, frozen=True, kw_only=True):
         """Return the name of the first part for which the learner typed a wrong number."""
         numbers = zip(self.parts, answer.split(), self.answer.split(), strict=False)
         return next((name for name, number, right in numbers if number != right), "")
+
+
+def _whole_number(text: str, unit: str = "") -> str:
+    """Return a typed number in the format of an answer: "050ms" gives "50". Raise CommandError for other texts."""
+    try:
+        return str(int(text.removesuffix(unit)))
+    except ValueError:
+        raise CommandError(tr("the answer must be a whole number, not {text!r}", text=text)) from None
 
 
 def _question(fields: StepFields, answer: str, wrong: Mapping[str, str]) -> dict[str, Any]:
