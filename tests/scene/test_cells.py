@@ -446,7 +446,7 @@ def test_no_node_covers_the_line_of_a_partition(height: int, count: int, cuts: t
 def test_a_narrow_picture_has_room_for_an_entry_and_the_one_before_it(longest: int) -> None:
     picture = Picture(columns=(8, 9, 10, 11, 12), lit=11, longest=longest)
 
-    assert all(places(picture, width, 15).columns >= 2 for width in range(70, 140))
+    assert all(places(picture, width, 15).entry_count >= 2 for width in range(70, 140))
 
 
 @pytest.mark.parametrize(

@@ -39,7 +39,7 @@ class _Labels(NamedTuple):
 
 def paint_entry(painting: Painting, cell: Cell, x: int, y: int, palette: Palette) -> None:
     """Draw an entry: filled if it is committed, dashed if it isn't, and with a cross if it will be deleted."""
-    canvas, term, high, width = painting.canvas, hue(cell.term), painting.places.high, painting.places.column - 1
+    canvas, term, high, width = painting.canvas, hue(cell.term), painting.places.high, painting.places.entry_width - 1
     heading, tag, lines, indent, needs_gap = _labels(painting, cell, width)
     if cell.state == "committed":
         ink, term_ink = palette.on_fills[term], palette.on_ends[term]

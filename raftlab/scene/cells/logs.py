@@ -25,9 +25,9 @@ def paint_columns(painting: Painting) -> None:
     if picture.columns == (1,) or not any(row.log or row.snapshot for row in picture.rows):
         return
     top, bottom = places.ys[0] - 1 - places.edge, places.ys[-1] + places.edge
-    width = places.column - 1
+    width = places.entry_width - 1
     for place, index in enumerate(painting.columns):
-        x, lit = places.log_x + place * places.column, index in (picture.lit, *picture.also_lit)
+        x, lit = places.log_x + place * places.entry_width, index in (picture.lit, *picture.also_lit)
         if lit:
             painting.canvas.fill(x, top, width, bottom - top + 1, palette.lit)
         ink = palette.ink if lit else palette.muted
@@ -57,7 +57,7 @@ def paint_log(painting: Painting, row: Row) -> None:
     if label := row.remark or row.fault or _group_after_log(painting, row):
         _after_log(painting, row, label, palette)
     elif columns and row.log and (row.has_newer or row.log[-1].index > columns[-1]):
-        canvas.text(min(places.log_x + len(columns) * places.column, places.width - 1), y, "…", palette.muted)
+        canvas.text(min(places.log_x + len(columns) * places.entry_width, places.width - 1), y, "…", palette.muted)
     if columns and row.snapshot >= columns[0]:
         _snapshot(painting, row, y, palette)
     elif columns and row.log and row.log[-1].index < columns[0]:
@@ -69,7 +69,7 @@ def paint_log(painting: Painting, row: Row) -> None:
 def _after_log(painting: Painting, row: Row, label: str, palette: Palette) -> None:
     """Write a label after a row's last entry, in up to 3 lines. If it doesn't fit, try below the snapshot."""
     places, y = painting.places, painting.y[row.name]
-    x = places.log_x + row.filled(painting.columns) * places.column
+    x = places.log_x + row.filled(painting.columns) * places.entry_width
     lines = wrap(label, max(2, places.width - x)) if places.high else []
     if len(lines) not in (2, 3):  # Half of a label would only confuse the reader.
         lines = [label] if cells(label) <= places.width - x else []
@@ -82,7 +82,7 @@ def _after_log(painting: Painting, row: Row, label: str, palette: Palette) -> No
 
 def _group_after_log(painting: Painting, row: Row) -> str:
     """Return a node's group in brackets, or "" if the log leaves no room. A bare word would look like an entry."""
-    room = painting.places.width - painting.places.log_x - row.filled(painting.columns) * painting.places.column
+    room = painting.places.width - painting.places.log_x - row.filled(painting.columns) * painting.places.entry_width
     return f"({row.group})" if row.group and cells(row.group) + 2 <= room else ""
 
 
@@ -98,7 +98,7 @@ def paint_groups(painting: Painting) -> None:
 def paint_check(painting: Painting, check: Check) -> None:
     """Write the leader's question above or below the entry that the follower compares, if a line is free there."""
     places, y = painting.places, painting.y[check.node]
-    x = painting.entry_x(check.index) + (places.column - 1) // 2
+    x = painting.entry_x(check.index) + (places.entry_width - 1) // 2
     ink = painting.palette.bad if check.matches is False else painting.palette.ink
     line, arrow = y - 1 - places.edge, "↓"
     if places.has_row_at(line) or y == places.ys[0]:
@@ -117,7 +117,7 @@ def _deleted(painting: Painting, row: Row, palette: Palette) -> None:
     y = below if is_below else painting.y[row.name]
     for cell in (it for name, it in painting.picture.deleted if name == row.name and it.index in painting.columns):
         x = painting.entry_x(cell.index)
-        if not (is_below or canvas.is_free(x, y, places.column - 1)):
+        if not (is_below or canvas.is_free(x, y, places.entry_width - 1)):
             continue
         left = x - 1 - cells(word)
         is_below_log = is_below and left >= places.log_x  # Below a node, the word would seem to be about this node.
@@ -125,7 +125,7 @@ def _deleted(painting: Painting, row: Row, palette: Palette) -> None:
             canvas.text(left, y, word, palette.bad)
         text = str(cell.term) if painting.shows_only_terms else cell.text
         canvas.text(x, y, "×", palette.bad, style=BOLD)
-        canvas.text(x + 1, y, cut(" " + text, places.column - 2), palette.lines[hue(cell.term)])
+        canvas.text(x + 1, y, cut(" " + text, places.entry_width - 2), palette.lines[hue(cell.term)])
 
 
 def _last_entry(painting: Painting, end: LogEnd, y: int, palette: Palette) -> None:
@@ -148,7 +148,7 @@ def _snapshot(painting: Painting, row: Row, y: int, palette: Palette) -> None:
     places = painting.places
     count = sum(index <= row.snapshot for index in painting.columns)
     term = row.snapshot_term
-    width, text = count * places.column - 1, snapshot_text(row.snapshot)
+    width, text = count * places.entry_width - 1, snapshot_text(row.snapshot)
     if row.shows_snapshot_term:
         text = tr("term {term}", term=term)
         text = text if cells(text) <= width else str(term)

@@ -30,7 +30,7 @@ class Painting:
         self.canvas, self.places, self.picture, self.palette = canvas, places, picture, palette
         self.y = {row.name: y for row, y in zip(picture.rows, places.ys, strict=True)}
         self.rows = {row.name: row for row in picture.rows}
-        self.columns = _shown(picture, places.columns)
+        self.columns = _shown(picture, places.entry_count)
         self.shows_only_terms = len(picture.columns) > COLUMNS  # So many entries leave no room for commands and bars.
         self.client = client_with_room(self)
 
@@ -56,7 +56,7 @@ class Painting:
 
     def entry_x(self, index: int) -> int:
         """Return the x of the left edge of a visible entry."""
-        return self.places.log_x + self.columns.index(index) * self.places.column
+        return self.places.log_x + self.columns.index(index) * self.places.entry_width
 
     def palette_of(self, row: Row) -> Palette:
         """Return the colours for a node and its log. They are pale if the beat isn't about the node."""

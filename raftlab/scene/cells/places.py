@@ -1,4 +1,7 @@
-"""Compute the layout of a picture in a terminal. Columns and lines count from 0, starting at the top left corner."""
+"""Compute the layout of a picture in a terminal. Columns and lines count from 0, starting at the top left corner.
+
+From left to right, a picture has the majority bars, the leader, room for messages, the followers, and their entries.
+"""
 
 from __future__ import annotations
 
@@ -22,6 +25,11 @@ ROOMY: Final = 18
 LEAST_MESSAGE_ROOM: Final = 11
 MOST_MESSAGE_ROOM: Final = 26
 """These two limit the width of the space in which messages fly."""
+_GOOD_MESSAGE_ROOM: Final = 20
+_WIDE_ENTRY: Final = 11
+"""If the messages have `_GOOD_MESSAGE_ROOM`, the entries get the other columns, until they have this width."""
+_HIGH_SHAPE: Final = 3
+"""A high shape has this many lines."""
 
 
 class Places(Struct, frozen=True):
@@ -30,7 +38,7 @@ class Places(Struct, frozen=True):
     Attributes:
         bottom: This is the last line that a picture can use.
         bar: A majority bar has this width.
-        column: An entry has this width, including the gap after it.
+        entry_width: An entry has this width, including the gap after it.
         high: If true, a shape also uses the lines above and below its text. Otherwise it is one line high.
         ys: This has the middle line of each row.
         cuts: The partitions are drawn on these lines.
@@ -44,8 +52,8 @@ class Places(Struct, frozen=True):
     follower_x: int
     follower_width: int
     log_x: int
-    column: int
-    columns: int
+    entry_width: int
+    entry_count: int
     high: bool
     ys: tuple[int, ...]
     cuts: tuple[int, ...]
@@ -65,12 +73,12 @@ class Places(Struct, frozen=True):
         return any(abs(y - it) <= self.edge for it in self.ys)
 
 
-class _Columns(NamedTuple):
-    """The width of a majority bar, the number of visible entries, and the width of each entry."""
+class _Spacing(NamedTuple):
+    """The line of the first row, the distance between two rows, and the extra lines for a partition."""
 
-    bar: int
-    entries: int
-    width: int
+    first_y: int
+    distance: int
+    cut_lines: int
 
 
 def places(picture: Picture, width: int, height: int, *, flat: bool = False) -> Places:
@@ -79,86 +87,27 @@ def places(picture: Picture, width: int, height: int, *, flat: bool = False) -> 
     leader_width, follower_width = (7, 6) if is_narrow else (9, 7)
     leader_x = MARGIN + (0 if len(picture.columns) > COLUMNS else BAR + gap)  # Many entries leave no room for bars.
     room = width - MARGIN - (leader_x + leader_width + 1) - (follower_width + gap)
-    columns = _columns(picture, room, is_narrow=is_narrow)
-    leader_x, room = leader_x - (BAR - columns.bar), room + (BAR - columns.bar)
-    follower_x = leader_x + leader_width + 1 + min(MOST_MESSAGE_ROOM, room - columns.entries * columns.width + 1)
-    high, ys, cuts = _lines(picture, height, flat=flat)
+    from_bar, entry_count, entry_width = _share_room(picture, room, is_narrow=is_narrow)
+    leader_x -= from_bar
+    message_room = min(MOST_MESSAGE_ROOM, room + from_bar - entry_count * entry_width + 1)
+    follower_x = leader_x + leader_width + 1 + message_room
+    high_spacing = None if flat else _high_spacing(picture, height)
+    ys, cuts = _row_and_cut_lines(picture, high_spacing or _flat_spacing(picture, height))
     return Places(
         width=width,
         bottom=height - (2 if height >= ROOMY else 1),
-        bar=columns.bar,
+        bar=BAR - from_bar,
         leader_x=leader_x,
         leader_width=leader_width,
         follower_x=follower_x,
         follower_width=follower_width,
         log_x=follower_x + follower_width + gap,
-        column=columns.width,
-        columns=columns.entries,
-        high=high,
+        entry_width=entry_width,
+        entry_count=entry_count,
+        high=high_spacing is not None,
         ys=ys,
         cuts=cuts,
     )
-
-
-def _columns(picture: Picture, room: int, *, is_narrow: bool) -> _Columns:
-    """Share `room` between the messages and the entries. A shorter bar can add to this room."""
-    wanted, bar = max(1, len(picture.columns)), BAR
-    shows_only_terms = wanted > COLUMNS
-    least = 4 if shows_only_terms else 7 if is_narrow else 8  # An entry needs at least this width.
-    if picture.longest > 5 and not shows_only_terms:  # We show fewer entries, so that long commands stay readable.
-        least = max(least, min(picture.longest + 4, (room - LEAST_MESSAGE_ROOM) // (2 if is_narrow else 3)))
-    if not (shows_only_terms or picture.only_ends) and room - LEAST_MESSAGE_ROOM < wanted * least:
-        # If all entries fit with tight boxes and a shorter bar, we show them all.
-        # If not, a shorter bar can still make room for two whole commands.
-        tries = [(wanted, _tight_column(picture))]
-        tries += [(2, picture.longest + 1)] if picture.longest >= least else []
-        shortest = max(LEAST_BAR, 5 * len(picture.rows) + 1, *(cells(it.label) for it in picture.bars))
-        for count, tight in tries:
-            lacking = max(0, count * tight + LEAST_MESSAGE_ROOM - room)
-            if not lacking or BAR - lacking >= shortest:
-                bar, room = BAR - lacking, room + lacking
-                least = (room - LEAST_MESSAGE_ROOM) // count
-                break
-    fewest = 2 if room >= 3 * least else 1  # We need at least two entries to show where logs begin to differ.
-    count = min(wanted, max(fewest, (room - LEAST_MESSAGE_ROOM) // least))
-    width = max(least, min(11, (room - 20) // count))
-    if picture.only_ends:
-        # One column says where each log ends. It gets wider only for very long numbers, so the nodes rarely move.
-        ends = (" " * 13, *(row.last for row in picture.rows if row.last))
-        width = 1 + max(cells(tr("last {last}", last=it)) for it in ends)
-    return _Columns(bar, count, width)
-
-
-def _lines(picture: Picture, height: int, *, flat: bool) -> tuple[bool, tuple[int, ...], tuple[int, ...]]:
-    """Return the values of `Places.high`, `Places.ys` and `Places.cuts`."""
-    count = max(1, len(picture.rows))
-    first, last = (6, height - 5) if height >= ROOMY else (4, height - 3)  # The middles of the rows are in this range.
-    if height < 13 and not (picture.bars or picture.cuts):  # Only these need the line below the last row.
-        last += 1
-    free, steps = last - first, max(1, count - 1)
-    # `pitch` is the distance between two rows, and `cut_room` is what a partition adds to it.
-    pitch = (free - 2) // steps  # We keep 2 lines for a partition, if the rows can then still be high.
-    if pitch < 3:
-        pitch = free // steps
-    pitch = min(pitch, 7 if count < 4 else 5)
-    high = pitch >= 3 and not flat and free + 1 >= 3 * steps + len(picture.cuts)  # Each partition needs its own line.
-    if not high:
-        first -= 1
-        free = last + 1 - first
-        pitch = max(1, min(3, free // steps))
-    spare = free - pitch * steps
-    wanted_room = min(max(0, 6 - pitch), spare + 1) if high else 1 if pitch < 3 else 0
-    least_room = 1 if pitch == 1 else 0  # Rows that touch leave no line for a partition.
-    cut_room = min(wanted_room, max(least_room, (spare + 1) // max(1, len(picture.cuts))))
-    y = first + max(0, spare - wanted_room) // 2
-    ys, cuts = list[int](), list[int]()
-    for place in range(len(picture.rows)):
-        if place in picture.cuts:
-            y += cut_room
-            cuts.append((ys[-1] + y) // 2)
-        ys.append(y)
-        y += pitch
-    return high, tuple(ys), tuple(cuts)
 
 
 def fewest_lines(picture: Picture) -> int:
@@ -166,7 +115,97 @@ def fewest_lines(picture: Picture) -> int:
     return 4 + len(picture.rows) + len(picture.cuts) + 3 * max(0, len(picture.bars) - 1)
 
 
-def _tight_column(picture: Picture) -> int:
-    """Return the smallest width in which each entry shows its term and its whole text, with the gap after it."""
+def _share_room(picture: Picture, room: int, *, is_narrow: bool) -> tuple[int, int, int]:
+    """Share `room` columns between the messages and the entries.
+
+    Return how many more columns we take from the majority bar, how many entries we show, and the width of each entry.
+    """
+    all_entries, for_entries = max(1, len(picture.columns)), room - LEAST_MESSAGE_ROOM
+    from_bar, least_width = 0, _usual_entry_width(picture, for_entries, is_narrow=is_narrow)
+    shows_commands = all_entries <= COLUMNS and not picture.only_ends
+    if shows_commands and all_entries * least_width > for_entries:
+        from_bar, least_width = _squeeze(picture, for_entries, least_width)
+        room, for_entries = room + from_bar, for_entries + from_bar
+    least_count = 2 if room >= 3 * least_width else 1  # We need two entries to show where logs begin to differ.
+    count = min(all_entries, max(least_count, for_entries // least_width))
+    if picture.only_ends:
+        return from_bar, count, _log_end_width(picture)
+    return from_bar, count, max(least_width, min(_WIDE_ENTRY, (room - _GOOD_MESSAGE_ROOM) // count))
+
+
+def _usual_entry_width(picture: Picture, for_entries: int, *, is_narrow: bool) -> int:
+    """Return the width that an entry normally needs. All entries together have `for_entries` columns."""
+    if len(picture.columns) > COLUMNS:
+        return 4  # So many entries show only their terms.
+    width, least_count = (7, 2) if is_narrow else (8, 3)
+    if picture.longest <= 5:
+        return width
+    # We show fewer entries, so that long commands stay readable.
+    return max(width, min(picture.longest + 4, for_entries // least_count))
+
+
+def _squeeze(picture: Picture, for_entries: int, usual_width: int) -> tuple[int, int]:
+    """Use the first plan that fits. Return the columns that it takes from the bar, and the width of an entry."""
     texts = (len(str(it.term)) + cells(it.command or it.text) for row in picture.rows for it in row.log)
-    return 2 + max(4, 1 + picture.longest, *texts)
+    tight_width = 2 + max(4, 1 + picture.longest, *texts)  # This is just enough for the term and the whole text.
+    plans = [(max(1, len(picture.columns)), tight_width)]  # The best plan shows all entries.
+    if picture.longest >= usual_width:
+        plans.append((2, picture.longest + 1))  # The next plan shows two whole commands.
+    least_bar = max(LEAST_BAR, 5 * len(picture.rows) + 1, *(cells(it.label) for it in picture.bars))
+    for count, width in plans:
+        from_bar = max(0, count * width - for_entries)
+        if from_bar <= max(0, BAR - least_bar):
+            return from_bar, (for_entries + from_bar) // count
+    return 0, usual_width
+
+
+def _log_end_width(picture: Picture) -> int:
+    """Return the width of the text that says where a log ends. Only very long numbers change it, and move the nodes."""
+    ends = (" " * 13, *(row.last for row in picture.rows if row.last))
+    return 1 + max(cells(tr("last {last}", last=it)) for it in ends)
+
+
+def _row_range(picture: Picture, height: int) -> tuple[int, int]:
+    """Return the first and the last line on which a high row can have its middle."""
+    if height >= ROOMY:
+        return 6, height - 5
+    keeps_line_below = height >= 13 or picture.bars or picture.cuts
+    return 4, height - (3 if keeps_line_below else 2)
+
+
+def _high_spacing(picture: Picture, height: int) -> _Spacing | None:
+    """Return the spacing for high shapes, or None if they don't fit."""
+    top, bottom = _row_range(picture, height)
+    lines, gaps, cuts = bottom - top, max(1, len(picture.rows) - 1), max(1, len(picture.cuts))
+    if lines + 1 < _HIGH_SHAPE * gaps + cuts:  # Each partition needs its own line.
+        return None
+    most_distance = 7 if len(picture.rows) < 4 else 5
+    distance = (lines - 2) // gaps  # We keep 2 lines for a partition, if the rows can then still be high.
+    distance = min(most_distance, distance if distance >= _HIGH_SHAPE else lines // gaps)
+    spare = lines - distance * gaps
+    for_cut = min(max(0, 6 - distance), spare + 1)  # The rows beside a partition look best 6 lines apart.
+    return _Spacing(top + max(0, spare - for_cut) // 2, distance, min(for_cut, (spare + 1) // cuts))
+
+
+def _flat_spacing(picture: Picture, height: int) -> _Spacing:
+    """Return the spacing for shapes that are one line high."""
+    top, bottom = _row_range(picture, height)
+    top, bottom, gaps = top - 1, bottom + 1, max(1, len(picture.rows) - 1)  # A flat shape has no upper or lower edge.
+    distance = max(1, min(3, (bottom - top) // gaps))
+    spare = bottom - top - distance * gaps
+    for_cut = 1 if distance < 3 else 0
+    # If the rows touch, a partition always gets its own line. Otherwise it can use the line between two rows.
+    adds_line = distance == 1 or spare + 1 >= len(picture.cuts)
+    return _Spacing(top + max(0, spare - for_cut) // 2, distance, for_cut if adds_line else 0)
+
+
+def _row_and_cut_lines(picture: Picture, spacing: _Spacing) -> tuple[tuple[int, ...], tuple[int, ...]]:
+    """Return the values of `Places.ys` and `Places.cuts`."""
+    y, ys, cuts = spacing.first_y, list[int](), list[int]()
+    for place in range(len(picture.rows)):
+        if place in picture.cuts:
+            y += spacing.cut_lines
+            cuts.append((ys[-1] + y) // 2)
+        ys.append(y)
+        y += spacing.distance
+    return tuple(ys), tuple(cuts)
