@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING, Final
 
 from raftlab.core.model import LEADER
 from raftlab.explore.defaults import AIMS, STAYS_IN_TERM_0, TRUE_RULES, WHY_TWO_COMMANDS, default_limits, needs_clocks
-from raftlab.explore.guarantees import Used
+from raftlab.explore.guarantees import limits_used
 from raftlab.explore.limits import STEPS, USUAL_RANGE, Limits
 from raftlab.language import listed, sentences, shown, tr
 
@@ -248,7 +248,7 @@ def _never_happened(runs: AllRuns) -> Iterator[str]:
         return
     if not any(node.commit_index for node in nodes):
         yield tr("In these runs, no entry is committed.")
-    used = {fact.limit for past in runs.model.pasts.key for fact in past if type(fact) is Used}
+    used = {name for past in runs.model.tables.pasts.key for name, _ in limits_used(past)}
     for name in ("commands", "retries", "reads", "restarts", "torn", "snapshots", "changes"):
         if getattr(limits, name) and name not in used:
             limit = f"{name}={getattr(limits, name)}"

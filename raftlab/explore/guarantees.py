@@ -207,18 +207,30 @@ def facts_of(event: events.Event, node: Node) -> Iterator[Fact]:
         yield Known(event.revision)
 
 
-Past = frozenset[Fact] | str
-"""The past of a run is a set of facts. After a guarantee breaks, the past is only the name of that guarantee."""
+class Broken(Struct, frozen=True):
+    """The past of a run that has broken `guarantee`. The run's facts no longer matter."""
+
+    guarantee: str
+
+
+Past = frozenset[Fact] | Broken
+Counts = tuple[tuple[str, int], ...]
 
 
 def remember(past: Past, facts: tuple[Fact, ...]) -> Past:
-    """Return `past` with the new facts added. If a fact breaks a guarantee, return the guarantee's name instead."""
-    if isinstance(past, str):
+    """Return `past` with the new facts added. If a fact breaks a guarantee, return `Broken` instead."""
+    if isinstance(past, Broken):
         return past
     for happened in facts:
         fact = happened.after(past)
         if fact not in past:
             past, name = past | {fact}, fact.guarantee
             if name and any(fact.contradicts(it) or it.contradicts(fact) for it in past if it.guarantee == name):
-                return name
+                return Broken(name)
     return past
+
+
+def limits_used(past: Past) -> Counts:
+    """Return sorted pairs such as ("restarts", 2). The last pair for a limit says how often the run has used it."""
+    facts = () if isinstance(past, Broken) else past
+    return tuple(sorted((it.limit, it.number) for it in facts if type(it) is Used))

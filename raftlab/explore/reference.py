@@ -14,7 +14,7 @@ from typing import Any, Final
 from msgspec.structs import asdict, replace
 
 from raftlab.core.errors import RaftlabError
-from raftlab.explore.cluster import BITS, FIELD
+from raftlab.explore.fields import BITS, FIELD
 from raftlab.explore.limits import Limits
 from raftlab.explore.result import Result, SearchedRuns
 from raftlab.explore.search import Parents, Search

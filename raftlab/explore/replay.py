@@ -82,7 +82,7 @@ class Plan:
             else:
                 now_us += PAUSE_US * max(1, len(action.commands()))
             self.actions.append((now_us, action))
-            state, sent = model.after(state, action)
+            state, sent = model.tables.after(state, action)
             sent_us.update(dict.fromkeys(sent, now_us))
         self.end_us = now_us
 

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable
+from functools import partial
 from typing import TypeVar
 
 Key = TypeVar("Key")
@@ -26,6 +27,11 @@ class Memo(dict[Key, Value]):
 def cached(function: Table[Value]) -> Table[Value]:
     """Return a cached version of a function. A call takes half the time of `memo[key]` or of `functools.cache`."""
     return Memo(function).__getitem__
+
+
+def table_per_key(function: Callable[[Key, int], Value]) -> Memo[Key, Table[Value]]:
+    """Return a cache for a function with two arguments. `tables[key](number)` gives `function(key, number)`."""
+    return Memo(lambda key: cached(partial(function, key)))
 
 
 class Originals(dict[Key, Key]):

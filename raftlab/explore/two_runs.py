@@ -98,7 +98,7 @@ class _Run:
         """Do an action if it is possible, and return the messages that the node sends."""
         if action is None or not self._is_possible(action):
             return ()
-        self._state, sent = self.model.after(self._state, action)
+        self._state, sent = self.model.tables.after(self._state, action)
         self.actions.append(action)
         self.sent.append(sent)
         if self.model.cluster(self._state).nodes[action.node].held:  # These messages wait for the disk.

@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING, Any, NamedTuple
 
 import numpy as np
 
-from raftlab.explore.cluster import BITS, FIELD
+from raftlab.explore.fields import BITS, FIELD
 from raftlab.jobs.caches import Cache, Caches
 
 if TYPE_CHECKING:

@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING, Final
 
 import numpy as np
 
-from raftlab.explore.cluster import BITS
+from raftlab.explore.fields import BITS
 from raftlab.jobs.states import MIX
 
 if TYPE_CHECKING:

@@ -9,12 +9,14 @@ import numpy as np
 
 from raftlab.core.model import LEADER, UP, Node
 from raftlab.explore.actions import Change
-from raftlab.explore.cluster import BITS, ClusterModel
+from raftlab.explore.cluster import ClusterModel
+from raftlab.explore.fields import BITS
+from raftlab.explore.guarantees import Broken
 from raftlab.jobs.arrays import Arrays, Steps, each_item, in_its_field
 from raftlab.jobs.caches import Caches
 
 if TYPE_CHECKING:
-    from raftlab.explore.cluster import Answers, Differences, Exchange, Move, Moves
+    from raftlab.explore.moves import Answers, Differences, Exchange, Move, Moves
     from raftlab.explore.tables import Table
     from raftlab.jobs.states import Integers
 
@@ -55,10 +57,10 @@ class ClusterArrays(Arrays):
         super().__init__(caches)
         self._model = model
         number, listed = self._number, self._listed
-        self._all_own, self._all_losses = self._always(model.own), self._always(model.losses)
-        self._all_nodes, self._all_pasts = self._always(model.nodes.nodes), self._always(model.pasts.key)
+        self._all_own, self._all_losses = self._always(model.tables.own), self._always(model.tables.losses)
+        self._all_nodes, self._all_pasts = self._always(model.nodes.nodes), self._always(model.tables.pasts.key)
         # A cache `_list_…` gives the number and the size of a list. A cache `…_at` reads one item of such a list.
-        self._is_broken = self._cache(1, lambda pasts, past: (type(pasts[past]) is str,))
+        self._is_broken = self._cache(1, lambda pasts, past: (type(pasts[past]) is Broken,))
         self._own_table = self._cache(1, lambda table, past: (number(table(past)),))
         self._list_actors = self._cache(2, cache(lambda own, network: listed(model.actors(own, network << BITS))))
         self._actor_at = self._cache(2, self._read_actor)

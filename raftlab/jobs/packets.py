@@ -13,7 +13,8 @@ from typing import TYPE_CHECKING, Any, Literal
 import numpy as np
 from msgspec import Struct
 
-from raftlab.explore.cluster import FIELD, ClusterModel
+from raftlab.explore.cluster import ClusterModel
+from raftlab.explore.fields import FIELD
 from raftlab.jobs.states import Layout
 
 if TYPE_CHECKING:

@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING
 
 import numpy as np
 
-from raftlab.explore.cluster import FIELD
+from raftlab.explore.fields import FIELD
 from raftlab.explore.reference import ReferenceModel
 from raftlab.jobs.arrays import Arrays, Steps, each_item, in_its_field
 from raftlab.jobs.caches import Caches

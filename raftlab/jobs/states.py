@@ -11,7 +11,7 @@ from typing import TYPE_CHECKING, Final, Literal
 
 import numpy as np
 
-from raftlab.explore.cluster import BITS, FIELD
+from raftlab.explore.fields import BITS, FIELD
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Sequence
