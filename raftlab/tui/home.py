@@ -117,7 +117,10 @@ class HomeScreen(Screen[None]):
         self._lessons = [lesson for group in self._groups for lesson in group.lessons]
         done = [self._progress.lesson(lesson.name).done for lesson in self._lessons]
         if done != self._done:
-            self._current = done.index(False) if False in done else 0
+            # Choose the next open lesson. If the user has just finished one, look after this one first.
+            just_finished = [at for at, was_done in enumerate(self._done[: len(done)]) if done[at] and not was_done]
+            start = max(just_finished, default=0)
+            self._current = next((at for at in (*range(start, len(done)), *range(start)) if not done[at]), 0)
         self._done, self._typed = done, 0
         self.call_after_refresh(self.show_all)
 

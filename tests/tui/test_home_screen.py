@@ -68,6 +68,19 @@ async def test_the_next_lesson_to_do_is_chosen_under_its_group(size: tuple[int, 
         assert app.screen.play.lesson.name == lesson_names()[8]
 
 
+async def test_after_a_finished_lesson_the_next_one_is_chosen_although_earlier_ones_are_open() -> None:
+    async with showing(HomeScreen) as (app, pilot):
+        await pilot.press("enter")
+        await pilot.pause()
+        Progress.open().finish_lesson(lesson_names()[5])
+        await pilot.press("q")
+        await pilot.pause()
+        await pilot.press("enter")
+        await pilot.pause()
+
+        assert app.screen.play.lesson.name == lesson_names()[6]
+
+
 async def test_a_lesson_that_was_begun_says_how_far_one_is() -> None:
     async with showing(HomeScreen) as (app, pilot):
         await pilot.press("2", "enter")
