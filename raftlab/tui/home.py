@@ -106,7 +106,7 @@ class HomeScreen(Screen[None]):
         yield KeyLine(id="keys")
 
     def on_screen_resume(self) -> None:
-        """Reload the learner's progress, and go to the first unfinished lesson if the progress has changed."""
+        """Reload the learner's progress, and go to the next unfinished lesson if the progress has changed."""
         self._progress = Progress.open()
         if self._progress.notice:
             self.notify(self._progress.notice, severity="error", timeout=20)
@@ -117,7 +117,7 @@ class HomeScreen(Screen[None]):
         self._lessons = [lesson for group in self._groups for lesson in group.lessons]
         done = [self._progress.lesson(lesson.name).done for lesson in self._lessons]
         if done != self._done:
-            # Choose the next open lesson. If the user has just finished one, look after this one first.
+            # If the user has just finished a lesson, the search begins there.
             just_finished = [at for at, was_done in enumerate(self._done[: len(done)]) if done[at] and not was_done]
             start = max(just_finished, default=0)
             self._current = next((at for at in (*range(start, len(done)), *range(start)) if not done[at]), 0)
