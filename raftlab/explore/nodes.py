@@ -84,7 +84,18 @@ class NodeStates:
         if node.held:
             # Remove duplicates. Otherwise the number of waiting heartbeat replies could grow without limit.
             node.held = tuple(dict.fromkeys(node.held))
-        key = (
+        number = self.numbers[self.key(node)]
+        if number == len(self.nodes):
+            self.nodes.append(node)
+        return number
+
+    def key(self, node: Node) -> Hashable:
+        """Return the values that tell two states of a node apart.
+
+        If a field is missing here, the search merges different states, and it can miss a bug.
+        So tests/explore/test_nodes.py lists the fields that we ignore on purpose.
+        """
+        return (
             _PLAIN_FIELDS(node),
             tuple(node.log),
             tuple(node.progress),
@@ -97,10 +108,6 @@ class NodeStates:
             node.snapshot and (node.snapshot.config, node.snapshot.machine.dump()),
             self._with_leader and node.leader,
         )
-        number = self.numbers[key]
-        if number == len(self.nodes):
-            self.nodes.append(node)
-        return number
 
     def enter(self, node: Node) -> Step:
         """Put `node` into the cluster, and return the `Step` with which rules can run at this node."""
@@ -131,7 +138,9 @@ class NodeStates:
                 raise
             self.stuck.add(self._why_stuck(node))
             return Reaction(number)
-        # Deliver to n1 last. n1 is usually the leader, and a run is clearer if a follower's vote decides.
+        # This order only makes the runs that we show easier to read. n1 is usually the first leader. If n2 starts an
+        # election and asks n3 first, n2 gets its majority from a follower, and not from the old leader n1.
+        # We sort here because the result is cached: the search doesn't have to sort in each step.
         if len(self._sent) > 1:
             self._sent.sort(key=lambda it: it.node == "n1")
         return Reaction(self.number(node), tuple(self._sent), tuple(self._facts))
