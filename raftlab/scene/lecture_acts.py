@@ -36,6 +36,14 @@ if TYPE_CHECKING:
 class LectureActs:
     """Adds buyers, tickets, timers and labels to the acts of a lecture.
 
+    A new rule belongs in one of three methods:
+    - `_fitted_to_beat`, if the rule needs only one picture and its beat. Example: hide a bar that would cover a buyer.
+      Try this method first. `detailed` calls it for the first and the last picture of an act.
+    - `detailed`, if the rule needs the whole act or the previous beat. Example: don't show a message twice.
+      This method runs only for a simulated cluster. Its pictures still have their positions in the trace.
+    - `finished`, if the rule must see the details that `beat_acts` adds after `detailed`, or must also hold for a real
+      cluster. Example: a slow message stays on its way. Here, a picture no longer has its position in the trace.
+
     With `shows_groups`, the nodes of a membership change get the labels "old voter" and "new voter".
     """
 
